@@ -50,6 +50,8 @@ const programs: Readonly<Record<string, Program>> = {
   'etcd-snapshot-etcd': scheduledSnapshot,
   true: () => '',
   whoami: () => 'root\n',
+  pwd: () => '/root\n',
+  printenv: ([name]) => (name === 'HOME' ? '/root\n' : failed(1)),
   hostname: (_, { machine }) => `${machine.address}\n`,
   uname: (_, { machine }) => `${machine.hostname}\n`,
   id: (words, { machine }) => (machine.users.has(words.at(-1) ?? '') ? '100\n' : failed(1, 'id: no such user')),

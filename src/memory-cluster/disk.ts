@@ -1,4 +1,4 @@
-// Simulates a host's file system. It has no links, and each file's group has the same name as its owner.
+// Simulates a host's file system. It has no links.
 import { posix } from 'node:path';
 import type { Database, Log } from './database.ts';
 
@@ -9,7 +9,15 @@ export type Content =
   | { readonly kind: 'log'; readonly log: Log }
   | { readonly kind: 'database' | 'snapshot'; readonly database: Database };
 
-export type Entry = Content & { readonly mode: number; readonly owner: string; readonly modifiedAtMs: number };
+export type Entry = Content & {
+  readonly mode: number;
+  readonly owner: string;
+  /** By default, the group has the same name as the owner. */
+  readonly group?: string | undefined;
+  readonly modifiedAtMs: number;
+};
+
+export const groupOf = ({ group, owner }: Entry): string => group ?? owner;
 
 export class NoSuchFile extends Error {
   constructor(path: string) {

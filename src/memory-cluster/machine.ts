@@ -1,10 +1,11 @@
 // Simulates a host: its power, network and disk, and a systemd that runs etcd according to the unit on that disk.
 import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { ClusterClock } from './clock.ts';
 import type { Data } from './database.ts';
 import type { Disk } from './disk.ts';
 import type { Etcd, EtcdHost, Server } from './etcd.ts';
-import { whyRejected } from './flags.ts';
+import { whyEtcdExits } from './etcd-start.ts';
 import { readPodAsUnit } from './kubeadm/pods.ts';
 import {
   type DataPaths,
@@ -16,6 +17,7 @@ import {
   settingsFrom,
   writeData,
 } from './settings.ts';
+import { whyBadSetting, whyNotSpawned } from './unit-start.ts';
 import { type Launch, launchOf, readUnit, type Unit } from './units.ts';
 
 export const ETCD_UNIT = 'etcd.service';
@@ -77,6 +79,10 @@ export class Machine implements EtcdHost {
   etcdFailure: string | undefined;
   /** The arguments and environment with which etcd was last started. */
   etcdLaunch: Launch = { argv: [], environment: new Map() };
+  /** The settings with which etcd was last started. */
+  runningFlags: Flags = new Map();
+  /** The units whose running process was started while systemd had not loaded the last change of their files. */
+  readonly staleStarts = new Set<string>();
   etcdStartedAtMs = 0;
   /** How often systemd has restarted etcd by itself since it was last told to start it. */
   restarts = 0;
@@ -135,13 +141,26 @@ export class Machine implements EtcdHost {
   unit(name: string): Unit | undefined {
     const pod = this.#runsPods && readPodAsUnit(this.disk, name);
     if (pod) return pod;
-    const unit = this.#loadedUnits.get(name) ?? readUnit(this.disk, this.unitFolders, name, this.hostname);
+    const unit = this.#loadedUnits.get(name) ?? this.writtenUnit(name);
     if (unit && this.folder === undefined) this.#loadedUnits.set(name, unit);
     return unit;
   }
 
+  /** Returns the unit as its files describe it now. */
+  writtenUnit(name: string): Unit | undefined {
+    return readUnit(this.disk, this.unitFolders, name, this.hostname);
+  }
+
+  /** True if the files of a unit have changed since systemd loaded it. */
+  needsReload(name: string): boolean {
+    const loaded = this.#loadedUnits.get(name);
+    return loaded !== undefined && !isDeepStrictEqual(loaded, this.writtenUnit(name));
+  }
+
+  /** Loads the units that are in use again. systemd reads the files of any other unit when that is next needed. */
   reloadUnits(): void {
     this.#loadedUnits.clear();
+    for (const name of [...this.pids.keys(), ...this.enabledUnits]) this.unit(name);
   }
 
   /** The settings for the next start of etcd. */
@@ -168,6 +187,8 @@ export class Machine implements EtcdHost {
 
   start(unit = this.etcdUnit): void {
     if (this.pids.has(unit)) return;
+    if (this.needsReload(unit)) this.staleStarts.add(unit);
+    else this.staleStarts.delete(unit);
     this.#lastPid += 1;
     this.pids.set(unit, this.#lastPid);
     this.startTimesMs.set(this.#lastPid, this.#clock.now());
@@ -252,29 +273,18 @@ export class Machine implements EtcdHost {
     }
     if (!this.data) this.startedEmptyAtMs = this.#clock.now();
     this.etcdLaunch = launchOf(unit, this.disk);
+    this.runningFlags = flags;
     this.#openPaths = undefined;
     this.#etcd.start(this, settingsFrom(flags, this.installedVersion), this.data);
     if (unit.type === 'notify' && Number.isFinite(unit.startTimeoutMs)) this.#limitStart(unit.startTimeoutMs);
   }
 
-  /** Returns the error, if any, with which etcd would exit before opening its data. */
-  #obstacleTo({ user }: Unit, flags: Flags): string | undefined {
-    const files = ['cert-file', 'key-file', 'peer-cert-file', 'peer-key-file', 'config-file'].map(one =>
-      flags.get(one),
-    );
-    const missing = files.find(path => path && !this.disk.find(path));
-    if (missing !== undefined) return `open ${missing}: no such file or directory`;
-    const rejected = whyRejected(flags, []);
-    if (rejected !== undefined) return `error verifying flags, ${rejected}`;
-    const [taken] = flags.get('listen-metrics-urls')?.match(/[\d.]{7,15}:23(79|80)\b/) ?? [];
-    if (taken !== undefined) return `listen tcp ${taken}: bind: address already in use`;
-    const paths = dataPaths(flags);
-    const directory = this.disk.find(paths.directory) ?? this.disk.find(posix.dirname(paths.directory));
-    const owners = [directory, this.disk.find(`${paths.snap}/db`)].flatMap(entry => entry?.owner ?? []);
-    if (user !== 'root' && owners.some(owner => owner !== user))
-      return `cannot access data directory: open ${paths.directory}/.touch: permission denied`;
+  /** Returns the error, if any, with which the start fails before etcd joins its cluster. */
+  #obstacleTo(unit: Unit, flags: Flags): string | undefined {
+    const obstacle = whyBadSetting(unit) ?? whyNotSpawned(unit, this) ?? whyEtcdExits(unit, this.disk);
+    if (obstacle !== undefined) return obstacle;
     if (this.isFull) return 'no space left on device';
-    return hasDamagedData(this.disk, paths) ? 'wal: crc mismatch, or invalid database' : undefined;
+    return hasDamagedData(this.disk, dataPaths(flags)) ? 'wal: crc mismatch, or invalid database' : undefined;
   }
 
   /** Enforces the unit's start timeout. etcd notifies systemd that it is ready only once it has a leader. */

@@ -3,19 +3,19 @@ import { parse } from 'yaml';
 import type { Data, InitialCluster } from './database.ts';
 import type { Disk } from './disk.ts';
 import type { Settings } from './etcd.ts';
+import { type Flags, normalValue } from './flags.ts';
 import type { Launch } from './units.ts';
 
 const DEFAULT_QUOTA_BYTES = 2 ** 31;
 const SEGMENT = '0000000000000000-0000000000000000.wal';
 
-/** Options of etcd or etcdctl, without their dashes. */
-export type Flags = ReadonlyMap<string, string>;
+export type { Flags };
 
 /**
  * Returns etcd's effective settings. A configuration file replaces all flags and variables. If a flag is given twice,
  * the last value wins.
  */
-export function flagsOf({ argv, environment }: Launch, disk: Disk): Flags {
+export function flagsOf({ argv, environment }: Launch, disk: Pick<Disk, 'text'>): Flags {
   const flags = new Map<string, string>();
   for (const [name, value] of environment)
     if (name.startsWith('ETCD_') && value !== '') flags.set(name.slice(5).toLowerCase().replaceAll('_', '-'), value);
@@ -43,7 +43,7 @@ function flagsInFile(text: string): Flags {
 }
 
 export function settingsFrom(flags: Flags, version: string): Settings {
-  if (flags.get('force-new-cluster') === 'true')
+  if (normalValue('force-new-cluster', flags.get('force-new-cluster') ?? '') === 'true')
     throw new Error('the in-memory cluster does not model --force-new-cluster');
   const urls = (name: string, port: number): readonly string[] =>
     (flags.get(name) ?? `http://localhost:${port}`).split(',');
@@ -58,8 +58,14 @@ export function settingsFrom(flags: Flags, version: string): Settings {
     initialCluster: flags.has('initial-cluster') ? initialClusterFrom(flags) : new Map([[name, peerUrls]]),
     token: flags.get('initial-cluster-token') ?? 'etcd-cluster',
     joins: flags.get('initial-cluster-state') === 'existing',
-    quotaBytes: Number(flags.get('quota-backend-bytes') ?? DEFAULT_QUOTA_BYTES),
+    quotaBytes: quotaFrom(flags),
   };
+}
+
+/** A quota of 0 means the default, and a negative one means that there is none. */
+function quotaFrom(flags: Flags): number {
+  const bytes = Number(flags.get('quota-backend-bytes') ?? 0);
+  return bytes < 0 ? Number.MAX_SAFE_INTEGER : bytes || DEFAULT_QUOTA_BYTES;
 }
 
 export function initialClusterFrom(flags: Flags): InitialCluster {

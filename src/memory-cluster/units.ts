@@ -3,9 +3,19 @@
 import { posix } from 'node:path';
 import type { Disk } from './disk.ts';
 
+/** One assignment in a unit or drop-in. */
+export interface Directive {
+  /** The name of its section, or '' if it stands before the first one. */
+  readonly section: string;
+  readonly name: string;
+  readonly value: string;
+}
+
 export interface Unit {
   readonly path: string;
   readonly dropIns: readonly string[];
+  /** The assignments of all its files, in the order in which they apply. */
+  readonly directives: readonly Directive[];
   /** The words of `ExecStart`, before variables are expanded. */
   readonly command: readonly string[];
   /** The unit's environment variables, each in the form `NAME=VALUE`. */
@@ -24,36 +34,67 @@ export interface Launch {
   readonly environment: ReadonlyMap<string, string>;
 }
 
-const wordsOf = (text: string): readonly string[] =>
-  text.match(/(?:"[^"]*"|\S)+/g)?.map(word => word.replaceAll('"', '')) ?? [];
+export const wordsOf = (text: string): readonly string[] =>
+  text.match(/(?:"[^"]*"|'[^']*'|\S)+/g)?.map(word => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2')) ?? [];
 
-const milliseconds = (span: string): number =>
-  span === 'infinity' ? Number.POSITIVE_INFINITY : Number.parseFloat(span) * 1000;
+const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, m: 60_000, min: 60_000, h: 3_600_000 };
+
+function milliseconds(span: string): number {
+  if (span === 'infinity') return Number.POSITIVE_INFINITY;
+  const parts = [...span.matchAll(/([\d.]+)\s*([a-z]*)/g)];
+  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS_MS[unit] ?? 1000), 0);
+}
+
+function directivesIn(text: string): readonly Directive[] {
+  const directives: Directive[] = [];
+  let section = '';
+  for (const line of text
+    .replace(/^\s*[#;].*\n/gm, '')
+    .replaceAll('\\\n', ' ')
+    .split('\n')) {
+    section = /^\s*\[(.*)\]\s*$/.exec(line)?.[1] ?? section;
+    const [, name, value = ''] = /^\s*([\w-]+)\s*=(.*)$/.exec(line) ?? [];
+    if (name !== undefined) directives.push({ section, name, value: value.trim() });
+  }
+  return directives;
+}
+
+/** Returns the values of a directive of the section `[Service]`. An empty value discards the earlier ones. */
+export function valuesOf({ directives }: Pick<Unit, 'directives'>, name: string): readonly string[] {
+  const values = directives.filter(one => one.section === 'Service' && one.name === name).map(({ value }) => value);
+  return values.slice(values.lastIndexOf('') + 1);
+}
+
+/** Splits a command of a unit into its prefix, such as `-` to ignore a failure, and its words. */
+export function commandOf(line: string): { readonly prefix: string; readonly words: readonly string[] } {
+  const [prefix = ''] = /^[-+!:@]*/.exec(line) ?? [];
+  return { prefix, words: wordsOf(line.slice(prefix.length)) };
+}
+
+/** Drop-ins apply in the order of their names. Of two with the same name, only the one in the first folder counts. */
+function dropInsOf(disk: Disk, folders: readonly string[], name: string): readonly string[] {
+  const paths = new Map<string, string>();
+  for (const folder of folders.map(one => `${one}/${name}.d`).toReversed())
+    for (const file of disk.find(folder) ? disk.names(folder) : []) paths.set(file, `${folder}/${file}`);
+  const files = [...paths.keys()].filter(file => file.endsWith('.conf'));
+  return files.sort().flatMap(file => paths.get(file) ?? []);
+}
 
 /** Reads a unit with its drop-ins. Returns undefined if none of the folders has the unit. */
 export function readUnit(disk: Disk, folders: readonly string[], name: string, hostname: string): Unit | undefined {
   const path = folders.map(folder => `${folder}/${name}`).find(file => disk.text(file));
   if (path === undefined) return undefined;
-  const dropIns = folders
-    .map(folder => `${folder}/${name}.d`)
-    .flatMap(folder => (disk.find(folder) ? disk.names(folder).map(file => `${folder}/${file}`) : []))
-    .filter(file => file.endsWith('.conf'));
-  const text = [path, ...dropIns]
-    .map(file => disk.text(file))
-    .join('\n')
-    .replaceAll('\\\n', ' ')
-    .replaceAll('%H', hostname)
-    .replaceAll('%p', posix.basename(name, '.service'));
-  const all = (directive: string): readonly string[] => {
-    const values = [...text.matchAll(new RegExp(`^${directive}=(.*)$`, 'gm'))].map(([, value = '']) => value.trim());
-    // An empty value resets the list.
-    return values.slice(values.lastIndexOf('') + 1);
-  };
+  const dropIns = dropInsOf(disk, folders, name);
+  const directives = [path, ...dropIns].flatMap(file =>
+    directivesIn((disk.text(file) ?? '').replaceAll('%H', hostname).replaceAll('%p', posix.basename(name, '.service'))),
+  );
+  const all = (directive: string): readonly string[] => valuesOf({ directives }, directive);
   const last = (directive: string, fallback: string): string => all(directive).at(-1) ?? fallback;
   return {
     path,
     dropIns,
-    command: wordsOf(last('ExecStart', '')),
+    directives,
+    command: commandOf(last('ExecStart', '')).words,
     environment: all('Environment').flatMap(wordsOf),
     environmentFiles: all('EnvironmentFile').map(file => file.replace(/^-/, '')),
     type: last('Type', 'simple'),
@@ -72,10 +113,12 @@ export function launchOf(unit: Unit, disk: Disk): Launch {
   const lines = [...unit.environment, ...unit.environmentFiles.flatMap(file => disk.text(file)?.split('\n') ?? [])];
   const environment = new Map<string, string>();
   for (const line of lines) {
-    const [, name, , value = ''] = /^(\w+)=("?)(.*)\2$/.exec(line) ?? [];
+    const [, name, , value = ''] = /^(\w+)\s*=\s*(["']?)(.*)\2$/.exec(line.trim()) ?? [];
     if (name !== undefined) environment.set(name, value);
   }
-  const expand = (word: string): readonly string[] =>
-    word.startsWith('$') ? wordsOf(environment.get(word.slice(1)) ?? '') : [word];
+  const expand = (word: string): readonly string[] => {
+    if (/^\$\w+$/.test(word)) return wordsOf(environment.get(word.slice(1)) ?? '');
+    return [word.replace(/\$\{(\w+)\}/g, (_, name) => environment.get(name) ?? '')];
+  };
   return { argv: unit.command.flatMap(expand), environment };
 }

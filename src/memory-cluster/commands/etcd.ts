@@ -1,7 +1,7 @@
 // Simulates running the etcd binary directly: for its version, for its help, or as a scratch instance that tests
 // settings.
 import { SETTINGS_FAIL } from '../../host/scripts/try-settings.ts';
-import { FLAG_VALUES, whyRejected } from '../flags.ts';
+import { FLAG_VALUES, whyRejected, whyShadowed } from '../flags.ts';
 import { flagsOf } from '../settings.ts';
 import { failed, lines, type Program, unknown } from './program.ts';
 
@@ -18,7 +18,8 @@ export const trySettings: Program = ([, ...words], { machine, input }) => {
   const variables = words.flatMap(word => [...word.matchAll(/^(ETCD_\w+)=(.*)/g)]);
   const environment = new Map(variables.map(([, name = '', value = '']) => [name, value]));
   const keys = Object.entries(JSON.parse(input || '{}')).map(([name, value]) => [name, String(value)] as const);
-  const rejected = whyRejected(new Map([...flagsOf({ argv, environment }, machine.disk), ...keys]), argv);
+  const launch = { argv, environment };
+  const rejected = whyRejected(new Map([...flagsOf(launch, machine.disk), ...keys]), argv) ?? whyShadowed(launch);
   return rejected === undefined ? '' : { code: SETTINGS_FAIL, stdout: `${rejected}\n`, stderr: '' };
 };
 

@@ -1,8 +1,9 @@
 // Simulates coreutils, find and rsync, with the options that quorate uses.
 import { posix } from 'node:path';
-import type { Disk, Entry } from '../disk.ts';
+import { modeAfter } from '../../modules/files/file-mode.ts';
+import { type Disk, type Entry, groupOf } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
-import { failed, lines, type Options, optionsOf, type Program, succeedsIf, unknown } from './program.ts';
+import { failed, lines, type Options, optionsOf, type Program, type Shell, succeedsIf, unknown } from './program.ts';
 import { hasEtcdutl } from './snapshots.ts';
 
 /** Builds a simulated program that applies `action` to each of its path operands. */
@@ -45,7 +46,7 @@ function formatStatus(format: string, disk: Disk, path: string): string {
     Y: seconds,
     Z: seconds,
     U: disk.ownerOf(path),
-    G: entry.owner,
+    G: groupOf(entry),
     u: 0,
     g: 0,
     i: 1,
@@ -74,19 +75,89 @@ const mv: Program = (words, { machine: { disk } }) => {
 
 const chmod: Program = (words, { machine: { disk } }) => {
   const [mode = '', ...paths] = optionsOf(words, '').operands;
-  for (const path of paths) disk.set(path, { ...disk.get(path), mode: Number.parseInt(mode, 8) });
+  for (const path of paths) {
+    const entry = disk.get(path);
+    const after = modeAfter(mode, { mode: entry.mode.toString(8), isDirectory: entry.kind === 'directory' });
+    disk.set(path, { ...entry, mode: Number.parseInt(after, 8) });
+  }
   return '';
 };
 
+const pathsBelow = (disk: Disk, path: string): readonly string[] =>
+  [...disk.below(path).keys()].map(name => posix.join(path, name));
+
 const chown: Program = (words, { machine: { disk } }) => {
   const { flags, operands } = optionsOf(words, 'R H');
-  const [owners = '', path = ''] = operands;
-  const owner = owners.split(':')[0] || disk.get(path).owner;
-  if (disk.isSquashed(path)) return failed(1, `chown: changing ownership of '${path}': Operation not permitted`);
-  if (flags.has('R')) disk.setOwner(path, owner);
-  else disk.set(path, { ...disk.get(path), owner });
+  const [owners = '', ...paths] = operands;
+  const [owner, group] = owners.split(':');
+  for (const path of flags.has('R') ? paths.flatMap(one => [one, ...pathsBelow(disk, one)]) : paths) {
+    const entry = disk.get(path);
+    if (disk.isSquashed(path)) return failed(1, `chown: changing ownership of '${path}': Operation not permitted`);
+    disk.set(path, {
+      ...entry,
+      owner: owner || entry.owner,
+      group: group === undefined ? groupOf(entry) : group || owner,
+    });
+  }
   return '';
 };
+
+const cp: Program = (words, { machine: { disk } }) => {
+  const [from = '', to, more] = optionsOf(words, 'a p r R').operands;
+  if (to === undefined || more !== undefined) return unknown('number of paths');
+  disk.copy(from, disk.find(to)?.kind === 'directory' ? posix.join(to, posix.basename(from)) : to);
+  return '';
+};
+
+const install: Program = (words, { machine: { disk }, cluster }) => {
+  const { flags, operands } = optionsOf(words, 'd T m= o=');
+  const mode = Number.parseInt(flags.get('m') ?? '755', 8);
+  const owner = flags.get('o') ?? 'root';
+  const [from = '', to = ''] = operands;
+  if (flags.has('d')) for (const path of operands) disk.makeDirectory(path, mode, owner);
+  else disk.set(to, { ...disk.get(from), mode, owner, group: undefined, modifiedAtMs: cluster.clock.now() });
+  return '';
+};
+
+const touch: Program = (words, { machine: { disk }, cluster }) => {
+  for (const path of optionsOf(words, '').operands) {
+    const entry = disk.find(path);
+    if (entry) disk.set(path, { ...entry, modifiedAtMs: cluster.clock.now() });
+    else disk.writeText(path, '');
+  }
+  return '';
+};
+
+const mktemp: Program = (words, { machine: { disk } }) => {
+  const folder = words.find(word => word.startsWith('--tmpdir='))?.slice('--tmpdir='.length) ?? '/tmp';
+  const number = String(disk.names(folder).length).padStart(8, '0');
+  const path = posix.join(folder, words.at(-1)?.replace('XXXXXXXX', number) ?? '');
+  if (words.includes('--directory')) disk.makeDirectory(path, 0o700);
+  else disk.writeText(path, '', 0o600);
+  return `${path}\n`;
+};
+
+const readlink: Program = words => {
+  const { flags, operands } = optionsOf(words, 'n f m');
+  // There are no links, and only `-f` and `-m` accept a path that is not one.
+  if (!flags.has('f') && !flags.has('m')) return failed(1);
+  return operands.map(path => `${posix.resolve('/root', path)}${flags.has('n') ? '' : '\n'}`).join('');
+};
+
+/** Simulates the calls of find with which the modules `file` and `copy` list or change everything below a folder. */
+async function findBelow(folder: string, expression: readonly string[], { machine, run }: Shell) {
+  const entries = [...machine.disk.below(folder)];
+  const typeOf = ({ kind }: Entry): string => (kind === 'directory' ? 'd' : 'f');
+  const text = expression.join(' ');
+  if (text.startsWith('-type l ')) return '';
+  if (text === '-printf %m %y %u %U %g %G\\n')
+    return lines(entries.map(([, one]) => `${one.mode.toString(8)} ${typeOf(one)} ${one.owner} 0 ${groupOf(one)} 0`));
+  if (text === '-printf %y %m\\0%P\\0%l\\0')
+    return entries.map(([name, one]) => `${typeOf(one)} ${one.mode.toString(8)}\0${name}\0\0`).join('');
+  if (!text.startsWith('! -type l -exec ')) return unknown('expression');
+  const command = expression.slice(expression.indexOf('-exec') + 1, expression.indexOf('{}'));
+  return await run([...command, ...pathsBelow(machine.disk, folder)]);
+}
 
 /** Lists the files in folders, with their sizes and times. */
 function findFiles(disk: Disk, folders: readonly string[]): string {
@@ -95,7 +166,9 @@ function findFiles(disk: Disk, folders: readonly string[]): string {
   return files.map(path => `${sizeOf(disk.get(path))} ${disk.get(path).modifiedAtMs / 1000} ${path}\0`).join('');
 }
 
-const find: Program = (words, { machine: { disk }, cluster }) => {
+const find: Program = (words, shell) => {
+  const { machine, cluster } = shell;
+  const { disk } = machine;
   const text = words.join(' ');
   const [, from, to] = /^-H (\S+) -mindepth 1 -maxdepth 1 -exec mv -t (\S+) -- \{\} \+$/.exec(text) ?? [];
   if (from && to) {
@@ -111,7 +184,10 @@ const find: Program = (words, { machine: { disk }, cluster }) => {
   if (text.includes('-type f -printf')) return findFiles(disk, words.slice(0, words.indexOf('-maxdepth')));
   const [, folder = '', start] = /^(\S+) -maxdepth 1 -type f -name (\S+)\[0-9\]\*$/.exec(text) ?? [];
   if (start) return lines(disk.names(folder).flatMap(name => (name.startsWith(start) ? [`${folder}/${name}`] : [])));
-  // No unit has drop-ins.
+  const depthAt = words.indexOf('-mindepth');
+  if (depthAt > 0) return findBelow(words[depthAt - 1] ?? '', words.slice(depthAt + 2), shell);
+  if (/^-H \S+ -type l /.test(text)) return '';
+  // The model's systemd notices new drop-ins by itself, so the search for them need not find any.
   return text.includes('-name *.conf') ? failed(1) : unknown('expression');
 };
 
@@ -150,18 +226,18 @@ export const filePrograms: Readonly<Record<string, Program>> = {
   mv,
   rsync,
   test,
-  touch: forEachPath('', (disk, path) => disk.writeText(path, '')),
+  touch,
+  cp,
+  install,
+  mktemp,
+  readlink,
   chown,
   df: forEachPath('output= block-size=', (disk, path) => disk.get(path) && `Avail\n${disk.freeMb}`),
   du: forEachPath('s k', (disk, path) => disk.find(path) && `20\t${path}`),
-  install: forEachPath('d m= o=', (disk, path, flags) =>
-    disk.makeDirectory(path, Number.parseInt(flags.get('m') ?? '755', 8), flags.get('o')),
-  ),
   mkdir: forEachPath('p m=', (disk, path, flags) =>
     disk.makeDirectory(path, Number.parseInt(flags.get('m') ?? '755', 8)),
   ),
-  readlink: forEachPath('m', (_, path) => posix.resolve(path)),
-  rm: forEachPath('r f', (disk, path) => disk.remove(path)),
+  rm: forEachPath('r f one-file-system', (disk, path) => disk.remove(path)),
   sha1sum: forEachPath('', (disk, path) => `${checksumOf(disk.get(path), 'sha1')}  ${path}`),
   sha256sum: forEachPath('', (disk, path) => `${checksumOf(disk.get(path))}  ${path}`),
   stat: forEachPath('L format=', (disk, path, flags) => formatStatus(flags.get('format') ?? '', disk, path)),

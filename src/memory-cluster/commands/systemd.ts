@@ -2,6 +2,7 @@
 // like a unit of type `simple`.
 import { votersOf } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
+import { whyBadSetting } from '../unit-start.ts';
 import { failed, lines, optionsOf, type Program, unknown } from './program.ts';
 
 const REBOOT_MS = 10_000;
@@ -30,14 +31,14 @@ function propertiesOf(machine: Machine, name: string): Readonly<Record<string, s
     MainPID: pid ?? 0,
     InvocationID: pid ?? '',
     NRestarts: name === machine.etcdUnit ? machine.restarts : 0,
-    NeedDaemonReload: 'no',
+    NeedDaemonReload: machine.needsReload(name) ? 'yes' : 'no',
     ActiveEnterTimestampMonotonic: machine.etcdStartedAtMs * 1000,
     InactiveExitTimestampMonotonic: machine.etcdStartedAtMs * 1000,
   };
   if (!unit) return { ...process, LoadState: 'not-found' };
   return {
     ...process,
-    LoadState: 'loaded',
+    LoadState: whyBadSetting(unit) === undefined ? 'loaded' : 'bad-setting',
     Type: unit.type,
     FragmentPath: unit.path,
     DropInPaths: unit.dropIns.join(' '),
@@ -48,9 +49,9 @@ function propertiesOf(machine: Machine, name: string): Readonly<Record<string, s
   };
 }
 
-export function showUnit(machine: Machine, unit: string, names: string): string {
+export function showUnit(machine: Machine, unit: string, names?: string): string {
   const properties = propertiesOf(machine, unit);
-  const shown = lines(names.split(',').map(name => `${name}=${properties[name] ?? ''}`));
+  const shown = lines((names?.split(',') ?? Object.keys(properties)).map(name => `${name}=${properties[name] ?? ''}`));
   return shown.replace('EnvironmentFiles=\n', '');
 }
 
@@ -58,9 +59,9 @@ export const systemctl: Program = async (words, { cluster, machine, wait }) => {
   const { flags, operands } = optionsOf(words, 'property= no-block now');
   const [verb, name = ''] = operands;
   const unit = name.includes('.') ? name : `${name}.service`;
-  if (verb === 'show') return showUnit(machine, unit, flags.get('property') ?? '');
+  if (verb === 'show') return showUnit(machine, unit, flags.get('property'));
   if (machine.login === 'unprivileged') return failed(1, `Failed to ${verb} ${unit}: Access denied`);
-  if (verb === 'daemon-reload') {
+  if (verb === 'daemon-reload' || verb === 'daemon-reexec') {
     machine.reloadUnits();
     return '';
   }
@@ -69,7 +70,13 @@ export const systemctl: Program = async (words, { cluster, machine, wait }) => {
     cluster.clock.after(REBOOT_MS, () => machine.powerOn());
     return '';
   }
-  if (!machine.unit(unit)) return failed(5, `Failed to ${verb} ${unit}: Unit ${unit} not found.`);
+  // systemctl reloads the units after it has changed their links.
+  if (verb === 'enable' || verb === 'disable') machine.reloadUnits();
+  const loaded = machine.unit(unit);
+  if (!loaded) return failed(5, `Failed to ${verb} ${unit}: Unit ${unit} not found.`);
+  const badSetting = verb === 'start' || verb === 'restart' ? whyBadSetting(loaded) : undefined;
+  if (badSetting !== undefined)
+    return failed(1, `Failed to ${verb} ${unit}: Unit ${unit} has a bad unit file setting. ${badSetting}`);
   switch (verb) {
     case 'enable':
       machine.enabledUnits.add(unit);
@@ -98,7 +105,9 @@ export const systemctl: Program = async (words, { cluster, machine, wait }) => {
   if (flags.has('no-block')) return '';
   const pid = machine.pids.get(unit);
   while (stateOf(machine, unit)[1] === 'start' && machine.pids.get(unit) === pid) await wait(1);
-  return stateOf(machine, unit)[0] === 'active' ? '' : failed(1, `Job for ${unit} failed.`);
+  if (stateOf(machine, unit)[0] === 'active') return '';
+  // A user cannot read the journal of a host in memory, so the message includes the cause.
+  return failed(1, `Job for ${unit} failed${machine.etcdFailure === undefined ? '.' : `: ${machine.etcdFailure}`}`);
 };
 
 /** Returns etcd's log: the reason why it exited or, if it is running, its current voters. */

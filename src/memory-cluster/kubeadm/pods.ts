@@ -44,6 +44,7 @@ export function readPodAsUnit(disk: Disk, name: string): Unit | undefined {
   return {
     path,
     dropIns: [],
+    directives: [],
     command,
     environment: [],
     environmentFiles: [],

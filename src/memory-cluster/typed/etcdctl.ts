@@ -20,6 +20,8 @@ const VALUE_OPTIONS = /^--(?:endpoints|cacert|cert|key|write-out|peer-urls|comma
  */
 const CHANGES = /^(?:put|del|compact|defrag|move-leader|member (?:remove|promote|update)|alarm disarm|snapshot save)\b/;
 
+const NEEDS_CONNECTION = /^(?:user|role|auth) /;
+
 /** Runs a user's etcdctl command. Returns undefined if the model cannot produce the requested output format. */
 export async function typedEtcdctl(
   typed: readonly string[],
@@ -37,6 +39,11 @@ export async function typedEtcdctl(
   const rest = words.filter(word => !/^--(?:cluster$|endpoints=|write-out=)/.test(word));
   let endpoints = optionValue('--endpoints') ?? environment.ETCDCTL_ENDPOINTS ?? 'http://127.0.0.1:2379';
   const askJson = (question: readonly string[]) => run([`--endpoints=${endpoints}`, '--write-out=json', ...question]);
+  if (NEEDS_CONNECTION.test(request)) {
+    // The model lacks most of these requests, but it knows whether they would reach a member.
+    const reaching = await askJson(['member', 'list']);
+    if (reaching.code !== 0) return reaching;
+  }
   if (words.includes('--cluster')) {
     if (!request.startsWith('endpoint ')) return undefined;
     const listing = await askJson(['member', 'list']);

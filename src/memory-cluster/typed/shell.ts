@@ -37,7 +37,7 @@ type TypedProgram = (words: readonly string[], terminal: Terminal) => Promise<Ex
 
 /** Programs that can go straight to the model, because it rejects any of their options that it does not support. */
 const STRICT = new Set(
-  `cat chmod chown cmsh curl etcd etcdutl getent kubeadm ls mkdir mv rm rsync sha1sum sha256sum stat test timeout touch true whoami
+  `cat chmod chown cmsh cp curl etcd etcdutl getent kubeadm ls mkdir mv rm rsync sha1sum sha256sum stat test timeout touch true whoami
   etcd-snapshot-etcd etcd-snapshot-kube-default`.split(/\s+/),
 );
 
@@ -140,14 +140,6 @@ const systemctl: TypedProgram = async (words, terminal) => {
   return { ...printed(state), code: state === 'active' ? 0 : 3 };
 };
 
-const cp: TypedProgram = (words, { machine: { disk } }) => {
-  const [from, to, more] = words.filter(word => !/^-(?:-|[aprR]+)$/.test(word));
-  if (from === undefined || to === undefined || more !== undefined || from.startsWith('-')) return undefined;
-  if (!disk.find(from)) return failed(1, `cp: cannot stat '${from}': No such file or directory`);
-  disk.copy(from, disk.find(to)?.kind === 'directory' ? posix.join(to, posix.basename(from)) : to);
-  return failed(0);
-};
-
 const sleep: TypedProgram = async ([seconds, more], { cluster, job }) => {
   if (!(Number(seconds) >= 0) || more !== undefined) return undefined;
   await cluster.clock.sleep(Number(seconds) * 1000, job.signal);
@@ -155,7 +147,6 @@ const sleep: TypedProgram = async ([seconds, more], { cluster, job }) => {
 };
 
 const programs: Readonly<Record<string, TypedProgram>> = {
-  cp,
   sleep,
   ssh,
   systemctl,
@@ -175,5 +166,6 @@ const programs: Readonly<Record<string, TypedProgram>> = {
   false: () => failed(1),
   hostname: (words, { machine }) => (words.length === 0 ? printed(machine.hostname) : undefined),
   reboot: (words, terminal) => (words.length === 0 ? inModel(terminal, ['systemctl', 'reboot']) : undefined),
+  useradd: onlyAs('useradd', /^(?:(?:-r|--system) )?[\w-]+$/),
   sudo: (words, terminal) => (words[0]?.startsWith('-') ? undefined : withAssignments(words, terminal)),
 };
