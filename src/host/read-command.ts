@@ -216,7 +216,7 @@ export function readCommand(argv: readonly string[], options: RunOptions = {}): 
   const program = path.slice(path.lastIndexOf('/') + 1);
   const rule = ruled[program];
   if (!(rule ? rule(argv, options) : readCommandLine([program, ...words]).looks))
-    throw new Error(`not known to only look: ${argv.join(' ')}`);
+    throw new Error(`this command may change something, so it cannot be used to read: ${argv.join(' ')}`);
   const asksServer = program === 'curl' || argv.some(word => word === 'etcdctl' || word.endsWith('/etcdctl'));
   return {
     ...options,

@@ -61,14 +61,18 @@ export function describeEnd(run: StageRun): string {
   const outcome = outcomeOf(run);
   if (outcome === 'done') return 'was done';
   const task = stoppedAt(run);
+  const risks = risksOf(run);
   const phrases: Readonly<Record<string, string>> = {
     failed: 'failed',
-    refused: `was refused (${listed(risksOf(run))})`,
+    refused: risks.length > 0 ? `was refused (${risks.join(', ')})` : 'was refused',
+    unreachable: 'could not reach a host',
+    locked: 'found the cluster locked',
+    interrupted: 'was interrupted',
     invalid: 'did not start, because the playbook or its inputs are invalid',
   };
   const place = run.events.findLast(event => event.type === 'run-ended')?.error?.place;
   const at = [task && ` at “${task}”`, place && ` (${place})`].filter(Boolean).join('');
-  return `${phrases[outcome] ?? `ended as ${outcome}`}${at}:\n${run.said.trim()}`;
+  return `${phrases[outcome] ?? 'ended with an internal error of quorate'}${at}:\n${run.said.trim()}`;
 }
 
 export function checkEnd(expect: Expectations, run: StageRun): readonly Problem[] {

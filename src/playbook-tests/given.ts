@@ -19,7 +19,7 @@ export const GIVEN_VALUES: Readonly<Record<string, (stage: Stage, host: string) 
 export async function prepareCluster(stage: Stage, { test, nodes }: TestCase): Promise<Inputs> {
   const { files = {}, services = [] } = test.given ?? {};
   for (const node of nodes) {
-    for (const [path, text] of Object.entries(files)) await stage.writeFile(node, path, text);
+    for (const [path, text] of Object.entries(files)) await putFile(stage, node, path, text);
     for (const service of services) await startService(stage, node, service);
   }
   for (const { name, fault, node } of faultsOf(test))
@@ -29,6 +29,15 @@ export async function prepareCluster(stage: Stage, { test, nodes }: TestCase): P
     await explained(`the input ${name} cannot be determined`, filledIn(stage, value)),
   ]);
   return Object.fromEntries(await Promise.all(inputs));
+}
+
+async function putFile(stage: Stage, node: string, path: string, text: string): Promise<void> {
+  if (path.endsWith('/')) {
+    await must(stage, node, 'mkdir', '-p', '--', path);
+    return;
+  }
+  await stage.writeFile(node, path, text);
+  if (text.startsWith('#!') || /\/s?bin\/[^/]+$/.test(path)) await must(stage, node, 'chmod', '0755', '--', path);
 }
 
 async function startService(stage: Stage, node: string, name: string): Promise<void> {

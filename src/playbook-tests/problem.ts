@@ -1,8 +1,19 @@
+import type { Answer } from './schema.ts';
+
+/** A command, module or lookup that the test has no answer for. */
+export interface Question {
+  readonly text: string;
+  /** An answer that would fit, with a neutral result. */
+  readonly example: Answer;
+}
+
 /** A reason why a trial has failed. */
 export interface Problem {
   readonly message: string;
   /** Advice for the test's author. It may have several lines, such as the YAML to add. */
   readonly hint?: string | undefined;
+  /** Set if the problem is a missing answer. */
+  readonly question?: Question | undefined;
 }
 
 /**

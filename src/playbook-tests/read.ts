@@ -7,6 +7,7 @@ import { type Node, startOf } from '../language/syntax/document.ts';
 import { Findings } from '../language/syntax/findings.ts';
 import { toJson } from '../language/syntax/to-json.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
+import { FLAG_VALUES, isFlag } from '../memory-cluster/flags.ts';
 import { namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
 import { faultsOf, isShipped, platformsOf, playbookOf, sizesOf } from './cases.ts';
@@ -58,6 +59,7 @@ export function readTests(source: Source, playbooks: KnownPlaybooks): Outcome<re
     checkHosts(test, report);
     checkInputs(test, report);
     checkOutcome(test, report);
+    checkExpectedState(test, report);
     for (const [i, answer] of (test.answers ?? []).entries()) checkAnswer(answer, ['answers', i], report);
   }
   return found.diagnostics.length > 0 ? { diagnostics: found.diagnostics } : { value: tests, diagnostics: [] };
@@ -105,13 +107,19 @@ function checkFaults(test: PlaybookTest, report: Report): void {
 function checkHosts(test: PlaybookTest, report: Report): void {
   const { given = {}, expect = {} } = test;
   const nodes = nodesUpTo(Math.min(...sizesOf(test)) + (given.spare ?? 0));
-  const check = (path: readonly string[], hosts: readonly string[] = []): void => {
+  const check = (
+    path: readonly (string | number)[],
+    hosts: readonly string[] = [],
+    others: readonly string[] = [],
+  ): void => {
     for (const [i, host] of hosts.entries()) {
-      if (nodes.includes(host)) continue;
+      if (nodes.includes(host) || others.includes(host)) continue;
       report([...path, i], `the cluster has no node ${host}`, `it has ${nodes.join(', ')}; \`given.spare\` adds more`);
     }
   };
   for (const key of ['voters', 'learners', 'healthy'] as const) check(['expect', key], expect[key]);
+  for (const [i, { hosts }] of (expect.files ?? []).entries())
+    check(['expect', 'files', i, 'hosts'], hosts, ['headnode']);
   for (const [group, hosts] of Object.entries(given.groups ?? {})) check(['given', 'groups', group], hosts);
   for (const path of Object.keys(given.files ?? {}))
     if (!path.startsWith('/')) report(['given', 'files', path], `the path ${path} is not absolute`);
@@ -137,6 +145,22 @@ function checkOutcome({ expect = {} }: PlaybookTest, report: Report): void {
   for (const key of ['task', 'message'] as const)
     if (outcome === 'done' && expect[key] !== undefined)
       report(['expect', key], `\`${key}\` describes an error, but the run is expected to be done`);
+}
+
+function checkExpectedState({ expect = {} }: PlaybookTest, report: Report): void {
+  for (const [i, { path: _path, hosts: _hosts, exists, ...details }] of (expect.files ?? []).entries()) {
+    const [detail] = Object.keys(details);
+    if (exists === false && detail !== undefined)
+      report(['expect', 'files', i, detail], `a file that must not exist has no \`${detail}\``);
+  }
+  for (const name of Object.keys(expect.settings ?? {}).filter(one => !isFlag(one))) {
+    const asFlag = name
+      .toLowerCase()
+      .replaceAll('_', '-')
+      .replace(/^(?:etcd)?-+/, '');
+    const hint = isFlag(asFlag) ? `write \`${asFlag}\`` : didYouMean(asFlag, FLAG_VALUES.keys());
+    report(['expect', 'settings', name], `etcd has no setting \`${name}\``, hint);
+  }
 }
 
 const KEYS_OF_ANSWERS = {

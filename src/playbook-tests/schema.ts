@@ -49,7 +49,9 @@ const given = object(
       }),
     ),
     groups: optional(byName(texts(), 'Further groups of the inventory, with their hosts.')),
-    files: optional(byName(text(), 'Files that all nodes have, by their absolute paths.')),
+    files: optional(
+      byName(text(), 'Files that all nodes have, by their absolute paths. A path that ends with `/` is a folder.'),
+    ),
     services: optional(
       list(Type.String({ pattern: '^[\\w@-]+$' }), 'Further services of systemd that run on all nodes.'),
     ),
@@ -72,7 +74,7 @@ const run = object(
 
 const answer = object({
   command: pattern('The command line to answer, on a host or in the lookups `pipe` and `lines`.'),
-  module: optional(text('The module to answer. None of its tasks runs.')),
+  module: optional(text('The module to answer. The tasks that the answer fits do not run.')),
   lookup: optional(text('The lookup to answer: `url`, or a plugin of Ansible.')),
   host: pattern('The answer counts only on this host.'),
   params: optional(byName(anything(), 'With `module`: the answer counts only for tasks with these parameters.')),
@@ -89,6 +91,19 @@ const answer = object({
   value: optional(anything('The value of the lookup.')),
   does: optional(text('A command line with the effect of the command or module, such as `systemctl restart etcd`.')),
 });
+
+const expectedFile = object({
+  path: Type.String({ pattern: '^/', description: 'The absolute path of the file or folder.' }),
+  hosts: optional(texts('The hosts to check; by default those of the first members. The head node is `headnode`.')),
+  exists: flag('False if there must be nothing at this path.'),
+  content: pattern('The whole content.'),
+  contains: pattern('A part of the content.'),
+  mode: optional(Type.String({ pattern: '^[0-7]{3,4}$', description: 'The permissions, such as `"0640"`.' })),
+  owner: optional(text('The name of the owner.')),
+  group: optional(text('The name of the group.')),
+});
+
+const plainValue = Type.Union([Type.String(), Type.Number(), Type.Boolean(), Type.Null()]);
 
 const expect = object(
   {
@@ -107,6 +122,16 @@ const expect = object(
     changes: optional(
       texts(
         'Tasks that change something, in their order, each as `NAME` or `NAME on HOST`, with `*` for any text. Others may come between them. An empty list means that nothing changes.',
+      ),
+    ),
+    files: optional(list(expectedFile, 'Files and folders afterwards.')),
+    keys: optional(
+      byName(plainValue, 'The values of keys in etcd afterwards. `null` means that there is no such key.'),
+    ),
+    settings: optional(
+      byName(
+        Type.Union([...plainValue.anyOf, byName(plainValue)]),
+        'The settings with which each serving member runs afterwards, by the names of their flags. `null` means that one is not set, and a map has a value for each host.',
       ),
     ),
     idempotent: flag('True if a second run must end in the same way and change nothing.'),
@@ -129,6 +154,9 @@ const test = object({
   run,
   answers: optional(list(answer, 'Answers for the commands, modules and lookups that the in-memory cluster lacks.')),
   expect: optional(expect),
+  accept: optional(
+    texts('The assumptions that `--strict` accepts, by the names that a test shows for them. `*` stands for any text.'),
+  ),
   repeat: optional(
     list(
       words(['kill', 'voter-failure']),
@@ -146,3 +174,4 @@ export const testFileSchema = Type.Array(test, {
 export type PlaybookTest = Static<typeof test>;
 export type Answer = Static<typeof answer>;
 export type Expectations = Static<typeof expect>;
+export type ExpectedFile = Static<typeof expectedFile>;

@@ -1,8 +1,11 @@
 // One trial of a test case. It is played in the same way in memory and on the practice cluster.
+import type { StampedEvent } from '../core/event.ts';
 import { serves } from '../stage/by-hand.ts';
 import type { Inputs, Stage, StageRun } from '../stage/stage.ts';
+import type { Assumption } from './assumptions.ts';
 import type { TestCase } from './cases.ts';
 import { checkChanges, checkEnd, checkMembers, checkSecondRun, describeEnd, outcomeOf } from './expectations.ts';
+import { checkState } from './expected-state.ts';
 import { prepareCluster } from './given.ts';
 import { type Problem, TestFailure } from './problem.ts';
 import type { Expectations } from './schema.ts';
@@ -39,6 +42,13 @@ export interface Trial {
   readonly timeline: readonly TimelineRow[];
   readonly inputs: Inputs;
   readonly hadClient: boolean;
+  /** The events of the first run. */
+  readonly events: readonly StampedEvent[];
+}
+
+/** A trial, with what it has taken on trust. */
+export interface JudgedTrial extends Trial {
+  readonly assumptions: readonly Assumption[];
 }
 
 export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase): Promise<Trial> {
@@ -63,7 +73,10 @@ export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase):
       problems.push(...(wrongEnd.length > 0 ? wrongEnd : checkChanges(expect, first)));
       if (expect.idempotent && problems.length === 0) problems.push(...checkSecondRun(first, await run()));
       await stage.settle();
-      if (wrongEnd.length === 0) problems.push(...(await checkMembers(expect, stage, nodes)));
+      if (wrongEnd.length === 0) {
+        problems.push(...(await checkMembers(expect, stage, nodes)), ...(await checkState(expect, stage, nodes)));
+        if (hadClient && outcomeOf(first) === 'done') problems.push(...(await checkNextWrite(stage, nodes)));
+      }
     } else {
       // After a voter has failed, the playbook is allowed to stop, as long as it does not make things worse.
       if (outcomeOf(first) === 'defect') problems.push({ message: `the run ${describeEnd(first)}` });
@@ -72,11 +85,17 @@ export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase):
     }
   } catch (error) {
     if (!(error instanceof TestFailure)) throw error;
-    return { problems: [error.problem], timeline: [], inputs, hadClient };
+    return { problems: [error.problem], timeline: [], inputs, hadClient, events: [] };
   }
   const observed = await watch.finish(runs);
   const harm = [...checkQuorum(expect, observed), ...checkWrites(expect, observed)];
-  return { problems: [...harm, ...problems], timeline: observed.timeline, inputs, hadClient };
+  return {
+    problems: [...harm, ...problems],
+    timeline: observed.timeline,
+    inputs,
+    hadClient,
+    events: runs[0]?.events ?? [],
+  };
 }
 
 /**
@@ -89,6 +108,17 @@ async function acceptsWrites(stage: Stage): Promise<boolean> {
     return !(await stage.etcdctl(node, ['alarm', 'list', '--write-out=json'])).stdout.includes('"alarms"');
   }
   return false;
+}
+
+/** Writes through each serving member, because each has its own quota, and only a write shows that it is exceeded. */
+async function checkNextWrite(stage: Stage, nodes: readonly string[]): Promise<readonly Problem[]> {
+  for (const node of nodes) {
+    if (!(await serves(stage, node))) continue;
+    const { stderr } = await stage.etcdctl(node, ['put', 'quorate-test-write', node]);
+    if (stderr.includes('database space exceeded'))
+      return [{ message: `clients can no longer write: the next write through ${node} raises the alarm NOSPACE` }];
+  }
+  return [];
 }
 
 function checkQuorum({ quorum = 'kept' }: Expectations, observed: Observations): readonly Problem[] {

@@ -113,6 +113,7 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
       const { argv, environment } = cluster.machine(node).etcdLaunch;
       return [...argv, ...[...environment].map(pair => pair.join('='))].join('\n');
     },
+    settingsOf: async node => cluster.machine(node).runningFlags,
     async startWriting() {
       isWriting = true;
       cluster.write();

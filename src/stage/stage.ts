@@ -76,6 +76,8 @@ export interface Stage {
   configured(): Promise<Configured>;
   /** Returns the arguments and environment of the etcd process on a node. */
   launchOf(node: string): Promise<string>;
+  /** Returns the settings of the etcd process on a node, by the names of their flags. */
+  settingsOf(node: string): Promise<ReadonlyMap<string, string>>;
   /**
    * Runs the key comparison suggested in the advice, and throws unless it reveals the corrupted value. It needs a
    * shell.

@@ -88,12 +88,12 @@ describe('does not only look', () => {
     // Without --disable the .curlrc of the host decides.
     'curl --silent https://10.141.0.1:2379/health',
   ])('%s', line => {
-    expect(() => readCommand(words(line))).toThrow('not known to only look');
+    expect(() => readCommand(words(line))).toThrow('cannot be used to read');
   });
 
   test('another script in place of the one that loads a module', () => {
     expect(() => readCommand(['bash', '-lc', `${MODULE_ENVIRONMENT}; reboot`, 'bash', 'etcd'])).toThrow(
-      'not known to only look',
+      'cannot be used to read',
     );
   });
 
@@ -107,10 +107,10 @@ describe('does not only look', () => {
     'get `reboot`',
     'getset a',
   ])('cmsh <<< %s', input => {
-    expect(() => readCommand(['cmsh', '-f', INPUT_FILE], { input })).toThrow('not known to only look');
+    expect(() => readCommand(['cmsh', '-f', INPUT_FILE], { input })).toThrow('cannot be used to read');
   });
 
   test('cmsh without a script', () => {
-    expect(() => readCommand(['cmsh', '-f', INPUT_FILE])).toThrow('not known to only look');
+    expect(() => readCommand(['cmsh', '-f', INPUT_FILE])).toThrow('cannot be used to read');
   });
 });

@@ -24,7 +24,7 @@ describe('answers', () => {
     ['shell: systemctl is-active etcd && date', 'command: date'],
     ['command: etcdctl member list -w table', 'command: etcdctl member list -w table'],
     ['user: { name: etcd }', 'module: user'],
-    ['tempfile: {}', 'module: tempfile'],
+    ['file: { path: /opt/etc, src: /etc, state: link }', 'module: file'],
     [`debug: { msg: "{{ lookup('pipe', 'git describe') }}" }`, 'command: git describe'],
     [`debug: { msg: "{{ lookup('community.general.dig', 'etcd') }}" }`, 'lookup: community.general.dig'],
   ])('the lines that are shown for %s make the test pass', async (task, line) => {

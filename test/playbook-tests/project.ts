@@ -1,4 +1,6 @@
 import { onTestFinished } from 'vitest';
+import { parse } from 'yaml';
+import type { Answer } from '../../src/playbook-tests/schema.ts';
 import { type Site, site } from '../support/cli.ts';
 
 /** Returns a folder with these files, which is removed after the test. */
@@ -19,4 +21,10 @@ export function projectWith(playbook: string, keys = '', files: Readonly<Record<
   const given = keys.includes('given:') ? '' : 'given: { platform: systemd }\n';
   const test = testFile(`${given}run: { playbook: site.yml }\n${keys}`);
   return project({ 'site.yml': playbook, 'site.test.yml': test, ...files });
+}
+
+/** Returns the answers that a failed test tells the user to add. */
+export function printedAnswers(output: string): readonly Answer[] {
+  const lines = /^ {8}answers:\n(?: {9,}.*\n)+/m.exec(output)?.[0];
+  return lines === undefined ? [] : parse(lines).answers;
 }

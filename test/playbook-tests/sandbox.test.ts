@@ -76,11 +76,11 @@ test.each([
   ['a program', 'command: HERE/files/tool.sh', 'tool.sh` on headnode'],
   ['a redirection', 'shell: echo > HERE/marker', 'marker` on headnode'],
   ['raw', 'raw: date > HERE/marker', 'marker` on headnode'],
-  ['script', 'script: tool.sh', 'a script on headnode'],
+  ['script', 'script: tool.sh', 'the module script for tool.sh on headnode'],
   ['async', '{ command: HERE/files/tool.sh, async: 10, poll: 1 }', 'tool.sh` on headnode'],
   ['ignore_errors', '{ command: HERE/files/tool.sh, ignore_errors: true }', 'tool.sh` on headnode'],
   ['rescue', '{ block: [command: HERE/files/tool.sh], rescue: [ping: {}] }', 'tool.sh` on headnode'],
-  ['validate', 'copy: { content: x, dest: /tmp/x, validate: "HERE/files/tool.sh %s" }', 'the module copy'],
+  ['validate', 'copy: { content: x, dest: /tmp/x, validate: "HERE/files/tool.sh %s" }', 'tool.sh %s` on headnode'],
   ['a module of Ansible', 'lineinfile: { path: HERE/victim, line: new }', 'the module lineinfile'],
   [
     'a module of a collection',

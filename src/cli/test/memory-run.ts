@@ -4,6 +4,7 @@ import type { ErrorReport, RunResult, StampedEvent } from '../../core/event.ts';
 import type { Inventory, InventoryHost } from '../../core/inventory.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Connection } from '../../core/transport.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 import type { MemoryCluster } from '../../memory-cluster/cluster.ts';
 import { type AtMoment, RunProcess } from '../../memory-cluster/process.ts';
 import { clusterMemoryOf } from '../../memory-cluster/status.ts';
@@ -20,6 +21,8 @@ export interface ProcessOptions {
   readonly repeated?: boolean | undefined;
   /** If absent, the run behaves as if it had no terminal and `--yes` were given. */
   readonly prompts?: Prompts;
+  /** Says whether an interrupted task that must run only once was completed, as `--assume-done` and `--repeat` do. */
+  readonly decide?: Prompts['decide'];
   readonly at?: AtMoment;
   /** For a resume: events to use in place of the journal that the earlier processes wrote. */
   readonly journal?: readonly StampedEvent[];
@@ -92,7 +95,7 @@ export function depsOf(running: RunProcess, begun: BegunRun, given: ProcessOptio
       plan,
       inventory,
       interrupts,
-      prompts: given.prompts ?? {},
+      prompts: given.prompts ?? withoutUndefined({ decide: given.decide }),
       eventSink: createEventSink(clock, running, [], journal.length),
       options: {
         forks: 10,

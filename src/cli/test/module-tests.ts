@@ -31,5 +31,12 @@ export async function runModuleTests(io: Io, found: FoundTests, out: Terminal, s
     problems.push({ message: problem.why, hint: problem.hint });
   }
   const failures = problems.length > 0 ? [{ problems, timeline: [] }] : [];
-  return { file: 'modules', title: 'custom modules', trials: 1, durationMs: io.clock.now() - startMs, failures };
+  return {
+    file: 'modules',
+    title: 'custom modules',
+    trials: 1,
+    durationMs: io.clock.now() - startMs,
+    failures,
+    assumptions: [],
+  };
 }

@@ -6,13 +6,20 @@ import { Cancelled } from '../../core/failure.ts';
 import { thisMachine } from '../../lab/machine.ts';
 import { mostNodes } from '../../lab/names.ts';
 import { LabProblem } from '../../lab/problem.ts';
+import { NODES } from '../../memory-cluster/cluster.ts';
 import { faultsOf, isShipped, type TestCase } from '../../playbook-tests/cases.ts';
+import { emptyPlays } from '../../playbook-tests/empty-plays.ts';
 import { labWatch } from '../../playbook-tests/lab-watch.ts';
-import { playTrial, type Trial } from '../../playbook-tests/trial.ts';
+import { Answers } from '../../playbook-tests/memory/answers.ts';
+import { TestFailure } from '../../playbook-tests/problem.ts';
+import { type JudgedTrial, playTrial } from '../../playbook-tests/trial.ts';
 import { type LabDriver, labDriver } from '../../stage/lab/driver.ts';
 import { LAB_PLATFORMS, labStage } from '../../stage/lab/lab-stage.ts';
 import type { Finished } from '../../stage/stage.ts';
 import type { Io } from '../io.ts';
+import { clusterFor } from './in-memory.ts';
+import { NotStarted, type Planned, plannerFor } from './planner.ts';
+import { sandboxed } from './sandbox.ts';
 
 const PROJECT = '/root/project';
 const LAB_SIZES = [1, 3, 5, 7];
@@ -28,14 +35,15 @@ export function whyNotOnLab({ test, platform, members, nodes }: TestCase): strin
 }
 
 /** Runs a test case on a temporary lab. Throws `LabProblem` if the lab cannot be created. */
-export async function playOnLab(io: Io, testCase: TestCase, stop: AbortSignal): Promise<Trial> {
+export async function playOnLab(io: Io, testCase: TestCase, stop: AbortSignal): Promise<JudgedTrial> {
   const { test, platform, members, nodes } = testCase;
+  const { planned, needsAnsible } = await readAhead(io, testCase);
   const machine = thisMachine({ packageRoot: io.packageRoot, environment: io.env, signal: stop, say: () => {} });
   const lab = labDriver(machine, `tests-${io.random(3)}`, words => labCommand(io, words));
   try {
     const size = ['--nodes', `${nodes.length}`, '--members', `${members}`];
     const etcd = test.given?.etcd === undefined ? [] : ['--etcd', test.given.etcd.slice(0, 3)];
-    const up = await lab.lab('up', '--platform', platform, ...size, ...etcd);
+    const up = await lab.lab('up', '--platform', platform, ...size, ...etcd, ...(needsAnsible ? ['--ansible'] : []));
     if (up.exitCode !== 0) throw new LabProblem('failed', `--lab needs a practice cluster:\n${up.stderr.trim()}`);
     const groups = Object.entries(test.given?.groups ?? {}).map(
       ([name, hosts]) => `\n[${name}]\n${hosts.join('\n')}\n`,
@@ -43,11 +51,27 @@ export async function playOnLab(io: Io, testCase: TestCase, stop: AbortSignal): 
     if (groups.length > 0) await lab.must('headnode', ['tee', '-a', '/etc/ansible/hosts'], groups.join(''));
     const playbook = await copyProject(io, lab, testCase.playbook);
     const stage = await labStage(inFolder(lab, playbook.folder));
-    return await playTrial(stage, labWatch(stage, nodes), { ...testCase, playbook: playbook.path });
+    const trial = await playTrial(stage, labWatch(stage, nodes), { ...testCase, playbook: playbook.path });
+    return { ...trial, assumptions: planned ? emptyPlays(planned, trial.events) : [] };
   } catch (error) {
     throw stop.aborted ? new Cancelled('the tests were interrupted') : error;
   } finally {
     await lab.lab('down');
+  }
+}
+
+/** Reads the user's playbook here, to learn what its lab needs. If that fails, the run on the lab reports why. */
+async function readAhead(io: Io, testCase: TestCase): Promise<{ planned?: Planned; needsAnsible: boolean }> {
+  const { playbook, test, members } = testCase;
+  if (isShipped(playbook)) return { needsAnsible: false };
+  const sandbox = sandboxed(io, new Answers(test.answers ?? []));
+  const cluster = await clusterFor({ ...testCase, members: Math.min(members, NODES.length) });
+  try {
+    const planned = await plannerFor(sandbox.io, testCase, [])(cluster, playbook, test.run.inputs ?? {});
+    return { planned, needsAnsible: sandbox.needsAnsible() };
+  } catch (error) {
+    if (!(error instanceof NotStarted || error instanceof TestFailure)) throw error;
+    return { needsAnsible: sandbox.needsAnsible() };
   }
 }
 

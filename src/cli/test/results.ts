@@ -1,6 +1,13 @@
 // The results of tests, as text and as JUnit.
 import { visibleLine, visibleText } from '../../core/visible.ts';
-import { failureElement, type JunitCase, junitDocument, skippedElement } from '../../lint/formats/junit-xml.ts';
+import {
+  failureElement,
+  type JunitCase,
+  junitDocument,
+  outputElement,
+  skippedElement,
+} from '../../lint/formats/junit-xml.ts';
+import { type Assumption, assumptionLines } from '../../playbook-tests/assumptions.ts';
 import type { Problem } from '../../playbook-tests/problem.ts';
 import type { TimelineRow } from '../../playbook-tests/trial.ts';
 
@@ -19,11 +26,14 @@ export interface TestResult {
   readonly trials: number;
   readonly durationMs: number;
   readonly failures: readonly FailedTrial[];
+  readonly assumptions: readonly Assumption[];
   /** The reason why the test was not run. */
   readonly skipped?: string | undefined;
 }
 
 const MOST_ROWS = 40;
+/** How many assumptions of one kind the text names. JUnit has them all. */
+const MOST_ASSUMPTIONS = 8;
 
 const indented = (text: string, by: string): string => text.replace(/^(?=.)/gm, by);
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -60,10 +70,12 @@ function failureText({ disturbance, problems, timeline, command }: FailedTrial):
   return parts.filter(Boolean).join('\n\n');
 }
 
-export function resultText({ title, trials, durationMs, failures, skipped }: TestResult): string {
+export function resultText({ title, trials, durationMs, failures, assumptions, skipped }: TestResult): string {
   if (skipped !== undefined) return `  - ${visibleLine(title)}: skipped, because ${skipped}\n`;
   const effort = [trials > 1 && counted(trials, 'trial'), seconds(durationMs)].filter(Boolean).join(', ');
   const head = `  ${failures.length > 0 ? '✘' : '✔'} ${visibleLine(title)}  ${effort}\n`;
+  const assumed = assumptionLines(assumptions, MOST_ASSUMPTIONS).map(line => `    ${visibleLine(line)}\n`);
+  if (failures.length === 0) return head + assumed.join('');
   return head + failures.map(failure => `${indented(failureText(failure), '    ')}\n\n`).join('');
 }
 
@@ -79,11 +91,12 @@ export function summaryText(results: readonly TestResult[]): string {
 }
 
 export function resultsAsJunit(results: readonly TestResult[]): string {
-  const cases = results.map(({ file, title, durationMs, failures, skipped }): JunitCase => {
+  const cases = results.map(({ file, title, durationMs, failures, assumptions, skipped }): JunitCase => {
     const common = { suite: file, name: title, seconds: durationMs / 1000 };
     if (skipped !== undefined) return { ...common, outcome: 'skipped', content: skippedElement(skipped) };
     const [message] = failures[0]?.problems[0]?.message.split('\n') ?? [];
-    if (message === undefined) return { ...common, outcome: 'passed', content: '' };
+    if (message === undefined)
+      return { ...common, outcome: 'passed', content: outputElement(assumptionLines(assumptions)) };
     const content = failureElement('test', message, failures.map(failureText).join('\n\n'));
     return { ...common, outcome: 'failure', content };
   });

@@ -1,8 +1,9 @@
 // Runs one case of a test with its repetitions, and reports the command that reproduces a failed trial.
 import { shellCommand } from '../../core/manual-steps.ts';
+import { type Assumption, checkStrictly, withoutRepeats } from '../../playbook-tests/assumptions.ts';
 import type { TestCase } from '../../playbook-tests/cases.ts';
 import type { Repetition } from '../../playbook-tests/memory/repetitions.ts';
-import type { Trial } from '../../playbook-tests/trial.ts';
+import type { JudgedTrial } from '../../playbook-tests/trial.ts';
 import type { Io } from '../io.ts';
 import { Misuse } from './find-tests.ts';
 import { MemoryTrials, whyNotInMemory } from './in-memory.ts';
@@ -10,6 +11,7 @@ import type { FailedTrial, TestResult } from './results.ts';
 
 export interface CaseOptions {
   readonly lab?: boolean | undefined;
+  readonly strict?: boolean | undefined;
   readonly modules?: readonly string[] | undefined;
   readonly vaultPasswordFile?: readonly string[] | undefined;
   /** Selects trials, as `PLATFORM`, `PLATFORM/MEMBERS` or `PLATFORM/MEMBERS/REPETITION`. */
@@ -35,16 +37,22 @@ export async function runCase(
   const startMs = io.clock.now();
   const title = `${test.name} (${platform}, ${members} ${members === 1 ? 'member' : 'members'})`;
   const failures: FailedTrial[] = [];
+  const assumed: Assumption[] = [];
   let trials = 0;
-  const record = ({ problems, timeline }: Trial, repetition?: Repetition): boolean => {
+  const record = ({ problems, timeline, assumptions }: JudgedTrial, repetition?: Repetition): boolean => {
     trials += 1;
+    // A run that a failing voter has stopped may end between a change of a unit and its daemon-reload.
+    if (repetition?.failingVoter === undefined) assumed.push(...assumptions);
     if (problems.length === 0) return true;
     const command = commandFor(file, testCase, options, repetition);
     failures.push({ disturbance: repetition?.description, problems, timeline, command });
     return false;
   };
   const result = (skipped?: string): TestResult => {
-    return { file, title, trials, durationMs: io.clock.now() - startMs, failures, skipped };
+    const assumptions = withoutRepeats(assumed);
+    const problems = options.strict && failures.length === 0 ? checkStrictly(assumptions, test.accept) : [];
+    if (problems.length > 0) failures.push({ problems, timeline: [] });
+    return { file, title, trials, durationMs: io.clock.now() - startMs, failures, assumptions, skipped };
   };
   if (options.lab) {
     const { playOnLab, whyNotOnLab } = await import('./on-lab.ts');
@@ -61,6 +69,7 @@ export async function runCase(
   const kinds = Map.groupBy(selected(undisturbed.repetitions, options), ({ failingVoter }) => !failingVoter);
   for (const repetitions of kinds.values())
     for (const repetition of repetitions) if (!record(await inMemory.play(repetition), repetition)) break;
+  assumed.push(...inMemory.answerAssumptions());
   return result();
 }
 

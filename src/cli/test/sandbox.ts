@@ -7,7 +7,7 @@ import type { Module } from '../../core/module.ts';
 import type { Machine } from '../../core/template.ts';
 import type { FindModule } from '../../language/analysis/modules/own-modules.ts';
 import type { Answers } from '../../playbook-tests/memory/answers.ts';
-import { answeredModule, COMMAND_MODULES, withTypedCommands } from '../../playbook-tests/memory/modules.ts';
+import { answeredModule, testedModule } from '../../playbook-tests/memory/modules.ts';
 import type { Io } from '../io.ts';
 import type { Reading } from '../io-parts.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';
@@ -25,11 +25,17 @@ export interface Sandboxed {
    * Begins a trial on a cluster with this clock. Each trial gets the same random numbers, so that it can be repeated.
    */
   reset(clock: Io['clock']): void;
+  /** True once a playbook that was read uses a module or plugin of Ansible. */
+  needsAnsible(): boolean;
 }
 
 export function sandboxed(outer: Io, answers: Answers): Sandboxed {
   const savedFiles = new Map<string, string>();
   let [draws, clock] = [0, outer.clock];
+  let needsAnsible = false;
+  const noteAnsible = (): void => {
+    needsAnsible = true;
+  };
   const random = (bytes: number): string => {
     draws += 1;
     return digest('sha256', `${draws}`)
@@ -57,9 +63,14 @@ export function sandboxed(outer: Io, answers: Answers): Sandboxed {
     plugin: call =>
       call.kind === 'lookup' ? answers.forLookup(call.name, call.positional.map(String).join(' ')) : real.plugin(call),
   });
-  const io: Io = { ...outer, random, sandbox: { machine, reading: real => readingIn(outer, real, answers) } };
+  const io: Io = {
+    ...outer,
+    random,
+    sandbox: { machine, reading: real => readingIn(outer, real, answers, noteAnsible) },
+  };
   return {
     io,
+    needsAnsible: () => needsAnsible,
     reset(ofCluster) {
       [draws, clock] = [0, ofCluster];
       savedFiles.clear();
@@ -76,11 +87,8 @@ function outputOf(command: string, answers: Answers): string {
   return output ?? answers.fail(`\`${command}\` in a lookup`, { command, stdout: '' });
 }
 
-function readingIn(io: Io, real: Reading, answers: Answers): Reading {
-  const adapted = (module: Module): Module => {
-    if (answers.hasModule(module.name)) return answeredModule(module);
-    return module.file !== undefined || COMMAND_MODULES.has(module.name) ? withTypedCommands(module) : module;
-  };
+function readingIn(io: Io, real: Reading, answers: Answers, noteAnsible: () => void): Reading {
+  const adapted = (module: Module): Module => testedModule(module, answers);
   const findCustom: FindModule = async (...question) => {
     const found = await real.findReplacement?.(...question);
     return found && !('why' in found) ? adapted(found) : found;
@@ -88,19 +96,25 @@ function readingIn(io: Io, real: Reading, answers: Answers): Reading {
   // As in lint, Ansible's modules are known by their names and parameters, and ansible-core is not started.
   const findOfAnsible = withAnsibleModules(io, async () => undefined);
   const findModule: FindModule = async (name, ...place) => {
+    if (name === 'ansible.builtin.setup') noteAnsible();
     if (name === 'ansible.builtin.setup' && !answers.hasModule(name))
       return { why: 'a test has only the facts of quorate', hint: 'add an answer with `module: setup` to the test' };
     const custom = await findCustom(name, ...place);
     if (custom) return custom;
     const found = await findOfAnsible(name, ...place);
-    return found && !('why' in found) ? answeredModule(found) : found;
+    if (!found || 'why' in found) return found;
+    noteAnsible();
+    return answeredModule(found);
   };
   return {
     ...real,
     modules: new Map([...real.modules].map(([name, module]) => [name, adapted(module)])),
     findModule,
     findReplacement: findCustom,
-    // Assume that every lookup exists, because asking Ansible would execute the plugin's file.
-    knowsPlugin: (plugin, file) => plugin.kind === 'lookup' || (real.knowsPlugin?.(plugin, file) ?? false),
+    knowsPlugin(plugin, file) {
+      noteAnsible();
+      // Assume that every lookup exists, because asking Ansible would execute the plugin's file.
+      return plugin.kind === 'lookup' || (real.knowsPlugin?.(plugin, file) ?? false);
+    },
   };
 }

@@ -52,7 +52,7 @@ export function explain(
     // If only one alternative has the value's type, prefer its error. Errors in nested values are also more helpful.
     const meant = at(schema, e.path)
       .flatMap(alternativesOf)
-      .filter(s => s.type === jsonKind(nodeAt(node, e.path)));
+      .filter(s => hasType(nodeAt(node, e.path), s.type));
     if (meant.length === 1 && known.some(o => samePath(o, e) && !isChoice(o) && o.keyword !== 'type')) {
       return !isChoice(e) && e.keyword !== 'type';
     }
@@ -172,6 +172,10 @@ function invalid(
     default:
       return { message: `${where} ${e.message}` };
   }
+}
+
+function hasType(node: Node, type: unknown): boolean {
+  return type === 'integer' ? node.kind === 'scalar' && Number.isInteger(node.value) : type === jsonKind(node);
 }
 
 function jsonKind(node: Node): string {

@@ -22,6 +22,9 @@ export const failureElement = (type: string, message: string, description: strin
 export const skippedElement = (reason: string): string =>
   `<skipped message=${quoted(reason)}>${escaped(reason)}</skipped>`;
 
+export const outputElement = (lines: readonly string[]): string =>
+  lines.length === 0 ? '' : `<system-out>${escaped(lines.join('\n'))}</system-out>`;
+
 const countOf = (cases: readonly JunitCase[], outcome: JunitCase['outcome']): number =>
   cases.filter(one => one.outcome === outcome).length;
 

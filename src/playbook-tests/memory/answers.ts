@@ -2,7 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
 import type { Json } from '../../core/value.ts';
-import { TestFailure } from '../problem.ts';
+import type { Assumption } from '../assumptions.ts';
+import { type Problem, type Question, TestFailure } from '../problem.ts';
 import type { Answer } from '../schema.ts';
 import { matches } from '../wildcards.ts';
 
@@ -17,21 +18,46 @@ export class Answers {
    * can swallow it.
    */
   missing: TestFailure | undefined;
-  readonly #answers: readonly Answer[];
+  /** A task of this trial that failed in a way that may only be due to the limits of the model. */
+  doubt: Question | undefined;
+  /** Answers that count after the test's own, while a trial is repeated to find further missing ones. */
+  provisional: readonly Answer[] = [];
+  readonly #own: readonly Answer[];
   readonly #uses = new Map<string, number>();
+  /** The answers that any trial has used. */
+  readonly #used = new Set<Answer>();
 
   constructor(answers: readonly Answer[]) {
-    this.#answers = answers;
+    this.#own = answers;
+  }
+
+  get #answers(): readonly Answer[] {
+    return [...this.#own, ...this.provisional];
   }
 
   /** Resets the usage counts and the recorded error for a new trial. */
   reset(): void {
     this.#uses.clear();
     this.missing = undefined;
+    this.doubt = undefined;
+  }
+
+  /** Lists the test's answers, each as used or unused by the trials so far. */
+  assumptions(): readonly Assumption[] {
+    return this.#own.map(answer => {
+      const { name, text } = describe(answer);
+      if (this.#used.has(answer)) return { kind: 'answered', name, text };
+      return { kind: 'unused', name, text: `the answer for ${text}${answer.host ? ` on ${answer.host}` : ''}` };
+    });
   }
 
   hasModule(name: string): boolean {
     return this.#answers.some(({ module }) => module !== undefined && shortName(module) === shortName(name));
+  }
+
+  /** True if an answer fits this task, even if it is used up. */
+  fitsTask(host: string, name: string, given: Params): boolean {
+    return this.#answers.some(answer => isForTask(answer, name, given) && isForHost(answer, host));
   }
 
   /** Finds the stubbed answer for a command. `forms` are the alternative spellings of that command. */
@@ -42,10 +68,7 @@ export class Answers {
   }
 
   forModule(host: string, name: string, given: Params): Answer {
-    const fits = ({ module, params = {} }: Answer): boolean =>
-      shortName(module ?? '') === shortName(name) &&
-      Object.entries(params).every(([key, wanted]) => isLike(wanted, given[key]));
-    const answer = this.#take(host, `the module ${name}`, fits);
+    const answer = this.#take(host, `the module ${name}`, one => isForTask(one, name, given));
     return answer ?? this.fail(`the module ${name} on ${host}`, { module: name, result: { changed: true } });
   }
 
@@ -53,33 +76,57 @@ export class Answers {
     const answer = this.#answers.find(
       ({ lookup = '', term = '*' }) => shortName(lookup) === shortName(name) && matches(term, given),
     );
-    if (answer) return answer.value ?? null;
-    return this.fail(`the lookup ${name}`, { lookup: name, term: given, value: '' });
+    if (!answer) return this.fail(`the lookup ${name}`, { lookup: name, term: given, value: '' });
+    this.#used.add(answer);
+    return answer.value ?? null;
   }
 
   /** Fails the trial because an answer is missing, and shows the YAML to add to the test. */
-  fail(question: string, example: Answer): never {
-    const lines = stringify({ answers: [example] }, { lineWidth: 0 }).trimEnd();
-    this.missing ??= new TestFailure({
-      message: `the test has no answer for ${question}`,
-      hint: `add these lines to the test, with the answer that a real host would give:\n${lines}`,
-    });
+  fail(text: string, example: Answer): never {
+    this.missing ??= new TestFailure(missingAnswers([{ text, example }]));
     throw this.missing;
   }
 
   #take(host: string, question: string, fits: (answer: Answer) => boolean): Answer | undefined {
-    const isHere = (wanted = '*'): boolean => matches(wanted === 'localhost' ? 'headnode' : wanted, host);
-    const fitting = [...this.#answers.entries()].filter(([, one]) => fits(one) && isHere(one.host));
+    const fitting = [...this.#answers.entries()].filter(([, one]) => fits(one) && isForHost(one, host));
     for (const [index, answer] of fitting) {
       const uses = this.#uses.get(`${index} ${host}`) ?? 0;
       if (uses === answer.times) continue;
       this.#uses.set(`${index} ${host}`, uses + 1);
+      this.#used.add(answer);
       return answer;
     }
     if (fitting.length === 0) return undefined;
     this.missing ??= new TestFailure({ message: `${question} ran on ${host} more often than \`times\` allows` });
     throw this.missing;
   }
+}
+
+/** Describes missing answers, with the lines to add to the test. */
+export function missingAnswers(questions: readonly [Question, ...Question[]]): Problem {
+  const [question] = questions;
+  const lines = stringify({ answers: questions.map(({ example }) => example) }, { lineWidth: 0 }).trimEnd();
+  const texts = questions.map(({ text }) => text);
+  const message =
+    texts.length === 1
+      ? `the test has no answer for ${question.text}`
+      : `the test has no answer for these:\n${texts.join('\n')}`;
+  return { message, hint: `add these lines to the test, with what a real host would answer:\n${lines}`, question };
+}
+
+function describe({ command, module, lookup = '' }: Answer): Pick<Assumption, 'name' | 'text'> {
+  if (command !== undefined) return { name: command, text: `\`${command.trim().replace(/\n.*/s, ' …')}\`` };
+  return module === undefined
+    ? { name: lookup, text: `the lookup ${lookup}` }
+    : { name: module, text: `the module ${module}` };
+}
+
+const isForHost = ({ host: wanted = '*' }: Answer, host: string): boolean =>
+  matches(wanted === 'localhost' ? 'headnode' : wanted, host);
+
+function isForTask({ module = '', params = {} }: Answer, name: string, given: Params): boolean {
+  const hasParams = Object.entries(params).every(([key, wanted]) => isLike(wanted, given[key]));
+  return shortName(module) === shortName(name) && hasParams;
 }
 
 function isLike(wanted: Json, given: Json | undefined): boolean {

@@ -1,5 +1,6 @@
 // Connects a playbook under test to its hosts. Every connection leads to an in-memory host, even the one to
 // `localhost`.
+import type { Where } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import { INPUT_FILE, type Out } from '../../core/host.ts';
 import type { InventoryHost } from '../../core/inventory.ts';
@@ -7,7 +8,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Connection, Job } from '../../core/transport.ts';
 import { GATHER_FACTS } from '../../host/scripts/gather-facts.ts';
 import type { MemoryCluster } from '../../memory-cluster/cluster.ts';
-import type { Exit } from '../../memory-cluster/commands/program.ts';
+import { type Exit, succeedsIf } from '../../memory-cluster/commands/program.ts';
 import { connect } from '../../memory-cluster/connection.ts';
 import type { Machine } from '../../memory-cluster/machine.ts';
 import { factsOf } from '../../memory-cluster/typed/facts.ts';
@@ -15,19 +16,29 @@ import { runTyped, scriptIn, type Terminal, UnknownCommand } from '../../memory-
 import { TestFailure } from '../problem.ts';
 import type { Answer } from '../schema.ts';
 import type { Answers } from './answers.ts';
-import { ANSWERED, COMMAND_MODULES, TYPED } from './modules.ts';
+import { ANSWERED, IS_ANSWERED, MADE_UP, TYPED } from './markers.ts';
 
 export class TestHosts {
-  /** The module of the task that is running, for messages. */
-  module = '';
   readonly #cluster: MemoryCluster;
   readonly #answers: Answers;
   /** The results of the jobs that were started, by host and ID. A job that has not ended has none. */
   readonly #records = new Map<string, Out | undefined>();
+  /** The executions whose change has reached its host since it was announced, by host and task. */
+  readonly #begun = new Set<string>();
 
   constructor(cluster: MemoryCluster, answers: Answers) {
     this.#cluster = cluster;
     this.#answers = answers;
+  }
+
+  /** Notes that a run has announced a change, of which no command has been sent yet. */
+  announce({ on, task }: Where): void {
+    this.#begun.delete(`${on} ${task}`);
+  }
+
+  /** Returns what a person who checks the host would find: whether an interrupted change was made. */
+  wasMade({ on, task }: Where): boolean {
+    return this.#begun.has(`${on} ${task}`);
   }
 
   async connect(host: InventoryHost): Promise<Connection> {
@@ -44,6 +55,8 @@ export class TestHosts {
       },
       execute: async job => {
         this.#records.set(keyOf(job.id), undefined);
+        const [task, ofChange] = job.id.split('.do-');
+        if (ofChange !== undefined) this.#begun.add(`${host.name} ${task}`);
         const out = await this.#execute(machine, connection, job);
         this.#records.set(keyOf(job.id), out);
         return out;
@@ -60,22 +73,19 @@ export class TestHosts {
   }
 
   async #execute(machine: Machine, connection: Connection, job: Job): Promise<Out> {
-    const [mark, ...words] = job.argv;
-    if (mark !== TYPED && mark !== ANSWERED && !job.argv.includes(GATHER_FACTS)) {
-      try {
-        return await connection.execute(job);
-      } catch (error) {
-        if (error instanceof Failure) throw error;
-        // A built-in module has sent a command that the model does not know.
-        return { ...(await this.#runTyped(this.#terminalOn(machine, job), job.argv, true)), durationMs: 0 };
-      }
+    const [mark = '', ...words] = job.argv;
+    const terminal = this.#terminalOn(machine, job);
+    if (![TYPED, ANSWERED, IS_ANSWERED].includes(mark) && !job.argv.includes(GATHER_FACTS)) {
+      const out = await inModel(connection, job);
+      return out ?? { ...(await runTyped(terminal, job.argv).catch(error => this.#lacks(error, job))), durationMs: 0 };
     }
     const startMs = this.#cluster.clock.now();
     // Run a no-op first, so that an unreachable or hung host does not answer.
     await connection.execute({ ...job, argv: ['true'] });
-    const terminal = this.#terminalOn(machine, job);
     let exit: Exit = { code: 0, stdout: factsOf(machine, startMs), stderr: '' };
-    if (mark === TYPED) exit = await this.#runTyped(terminal, words);
+    if (mark === TYPED) exit = await this.#runTyped(terminal, connection, words);
+    if (mark === IS_ANSWERED)
+      exit = succeedsIf(this.#answers.fitsTask(machine.name, words.join(), JSON.parse(job.input ?? '{}')));
     if (mark === ANSWERED) {
       const answer = this.#answers.forModule(machine.name, words.join(), JSON.parse(job.input ?? '{}'));
       await this.#applyEffect(terminal, answer);
@@ -98,19 +108,30 @@ export class TestHosts {
     };
   }
 
-  async #runTyped(terminal: Terminal, argv: readonly string[], isOfModule = false): Promise<Exit> {
+  async #runTyped(terminal: Terminal, connection: Connection, argv: readonly string[]): Promise<Exit> {
+    const { job } = terminal;
     try {
       return await runTyped(terminal, argv);
     } catch (error) {
       if (!(error instanceof UnknownCommand)) throw error;
-      const { module } = this;
-      if (isOfModule && module !== '' && !COMMAND_MODULES.has(module))
-        return this.#answers.fail(`the module ${module} on ${error.host}`, { module, result: { changed: true } });
-      if (error.argv.includes(INPUT_FILE))
-        return this.#answers.fail(`a script on ${error.host}`, { module, result: { rc: 0, stdout: '' } });
+      if (job.environment?.[MADE_UP] !== undefined)
+        return (await inModel(connection, { ...job, argv })) ?? this.#lacks(error, job);
       const [command = ''] = formsOf(error.argv);
       return this.#answers.fail(`\`${command}\` on ${error.host}`, { command, stdout: '' });
     }
+  }
+
+  /** Fails the trial for a command of quorate's own that the model lacks, and asks for an answer for its module. */
+  #lacks(error: unknown, { environment }: Job): never {
+    if (!(error instanceof UnknownCommand)) throw error;
+    const suggestion = environment?.[MADE_UP];
+    if (suggestion === undefined) {
+      const message = `the in-memory cluster lacks something that quorate needs on ${error.host}`;
+      throw new TestFailure({ message, hint: 'run this test with --lab' });
+    }
+    const example: Answer = JSON.parse(suggestion);
+    const subject = Object.values(example.params ?? {}).map(value => ` for ${value}`);
+    return this.#answers.fail(`the module ${example.module}${subject.join('')} on ${error.host}`, example);
   }
 
   async #applyEffect(terminal: Terminal, { does }: Answer): Promise<void> {
@@ -125,8 +146,20 @@ export class TestHosts {
   }
 }
 
+/** Runs a command as quorate sends it. Returns undefined if the model does not know it. */
+async function inModel(connection: Connection, job: Job): Promise<Out | undefined> {
+  try {
+    return await connection.execute(job);
+  } catch (error) {
+    if (error instanceof Failure) throw error;
+    return undefined;
+  }
+}
+
 /** Returns the ways in which an answer can name a command. Messages show the first. */
-function formsOf(argv: readonly string[]): readonly string[] {
+function formsOf(words: readonly string[]): readonly string[] {
+  // The author has written `%s` for the file that `validate` checks.
+  const argv = words.map(word => word.replaceAll(INPUT_FILE, '%s'));
   const script = scriptIn(argv);
   return [...(script === undefined ? [] : [script.trim()]), shellCommand(argv), argv.join(' ')];
 }

@@ -1,8 +1,10 @@
 // Implements the `Stage` test driver on a practice cluster.
 import type { PlatformName } from '../../core/cluster.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
 import type { FindingKind } from '../../diagnosis/finding.ts';
 import type { StatusReport } from '../../diagnosis/report.ts';
 import { type LabRecord, mustReadRecord } from '../../lab/record.ts';
+import { flagsOf } from '../../memory-cluster/settings.ts';
 import { until, untilServing } from '../by-hand.ts';
 import { type Ended, type Inputs, node as nodeNumber, type Stage } from '../stage.ts';
 import { addressOf } from './by-hand.ts';
@@ -87,8 +89,16 @@ export async function labStage(lab: LabDriver): Promise<LabStage> {
     async writeFile(host, path, text) {
       await lab.must(host, ['sh', '-c', 'mkdir -p "$(dirname "$1")" && cat > "$1"', 'sh', path], text);
     },
-    etcdctl: (node, words) => lab.exec(node, etcdctl(node, words.join(' '))),
+    etcdctl: (node, words) => lab.exec(node, etcdctl(node, shellCommand(words))),
     launchOf: node => sh(node, 'pid=$(pgrep -ox etcd) && cd /proc/$pid && cat cmdline environ; true'),
+    async settingsOf(node) {
+      const argv = (await stage.launchOf(node)).split('\0');
+      const variables = argv.flatMap(word => [...word.matchAll(/^(ETCD_\w+)=(.*)/gs)]);
+      const launch = { argv, environment: new Map(variables.map(([, name = '', value = '']) => [name, value])) };
+      const file = flagsOf(launch, { text: () => undefined }).get('config-file');
+      const text = file && (await lab.must(node, ['cat', file]));
+      return flagsOf(launch, { text: () => text });
+    },
     async compareData(advice) {
       const [compare = 'true'] = /diff -a <\(.*\)(?=\. Then)/.exec(advice) ?? [];
       const { stdout } = await lab.exec('headnode', ['bash', '--login', '-c', `module load etcd; ${compare}`]);

@@ -53,7 +53,7 @@ test('custom modules reach the cluster with etcdctl, and a probe cannot write', 
     expect: {},
   });
   expect(await readEtcd(host, ['get', 'a'])).toBe('a\n1\n');
-  await expect(readEtcd(host, ['put', 'a', '2'])).rejects.toThrow('not known to only look');
+  await expect(readEtcd(host, ['put', 'a', '2'])).rejects.toThrow('cannot be used to read');
   await expect(writeEtcd(host, ['put', 'a', '2'])).rejects.toThrow('etcdctl put on node001: no space');
 });
 

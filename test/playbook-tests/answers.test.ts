@@ -1,0 +1,86 @@
+// Right playbooks pass: with the answers that a failing test prints, or with none.
+import { describe, expect, test } from 'vitest';
+import { playOf, printedAnswers, projectWith, testFile } from './project.ts';
+
+const GIVEN = 'given: { platform: systemd, services: [agent], files: { /opt/a/tool: x, /etc/agent/: "" } }';
+
+describe('these need no answer', () => {
+  test.each([
+    ['node001', 'file: { path: /var/lib/etcd, state: directory, owner: etcd, group: etcd, recurse: true }'],
+    ['node001', 'file: { path: /opt/a, state: directory, owner: etcd, mode: "u=rwX,go=", recurse: true }'],
+    ['node001', 'file: { path: /opt/a, state: absent }'],
+    ['node001', 'copy: { content: x, dest: /etc/default/agent }'],
+    ['node001', 'copy: { content: x, dest: /etc/sudoers.d/agent, mode: "0440" }'],
+    ['node001', 'copy: { content: x, dest: /etc/agent/key, group: etcd }'],
+    ['node001', 'copy: { content: x, dest: "~/note" }'],
+    ['node001', 'copy: { content: y, dest: /opt/a/tool, backup: true }'],
+    ['node001', 'copy: { src: /opt/a/tool, dest: /usr/local/bin/tool, remote_src: true }'],
+    ['node001', 'copy: { src: /opt/a, dest: /srv/, remote_src: true }'],
+    ['localhost', 'copy: { content: x, dest: "{{ playbook_dir }}/report.md" }'],
+    ['localhost', 'slurp: { src: "{{ playbook_dir }}/site.yml" }'],
+  ])('on %s, %s', async (host, task) => {
+    const here = await projectWith(playOf(host, task), `${GIVEN}\nexpect: { idempotent: true }`);
+    expect((await here.quorate('test', '--strict')).said).toContain('1 passed');
+  });
+
+  test("a service, with Ansible's semantics", async () => {
+    const playbook = playOf('node001', 'service: { name: agent, state: restarted, enabled: true }', 'tempfile: {}');
+    const here = await projectWith(playbook, GIVEN, { 'quorate.yml': 'semantics: ansible\n' });
+    expect((await here.quorate('test')).said).toContain('1 passed');
+  });
+});
+
+test('a failing test lists all missing answers, in the terms of the playbook, and passes with them', async () => {
+  const playbook = playOf(
+    'node001,node002',
+    'package: { name: agent }',
+    'file: { path: /opt/tool, src: /opt/a/tool, state: link }',
+    'file: { path: /opt/b, state: directory }',
+    'copy: { content: x, dest: /opt/b/rule, validate: visudo -cf %s }',
+    'systemd_service: { name: agent, state: reloaded }',
+    '{ wait_for: { port: 9100, timeout: 30 }, register: waited }',
+    `command: "announce {{ waited.elapsed }} {{ lookup('pipe', 'git describe') }}"`,
+  );
+  const here = await projectWith(playbook, GIVEN);
+  const answers = printedAnswers((await here.quorate('test')).stdout);
+  expect(answers).toEqual([
+    { module: 'package', result: { changed: true } },
+    { module: 'file', params: { path: '/opt/tool' }, result: { changed: true } },
+    { command: 'visudo -cf %s', stdout: '' },
+    { module: 'systemd_service', params: { name: 'agent' }, result: { changed: true } },
+    { module: 'wait_for', params: { port: 9100 }, result: {} },
+    { command: 'git describe', stdout: '' },
+    { command: 'announce 0', stdout: '' },
+  ]);
+  const keys = `${GIVEN}\nrun: { playbook: site.yml }\nanswers: ${JSON.stringify(answers)}\nexpect: { files: [{ path: /opt/b/rule, hosts: [node002] }] }`;
+  await here.write('site.test.yml', testFile(keys));
+  expect((await here.quorate('test', '--strict')).said).toContain('1 passed');
+});
+
+test('an etcdctl that would reach no member fails, instead of asking for an answer', async () => {
+  const { stdout } = await (await projectWith(playOf('node001', 'command: etcdctl role list'))).quorate('test');
+  expect(stdout).toContain('context deadline exceeded');
+});
+
+describe('`repeat: [kill]` tries both outcomes of a task that must run only once', () => {
+  test.each([
+    [playOf('node003', 'reboot:', 'wait_for_member: { name: node003 }'), ''],
+    [
+      playOf('node001', 'uri: { url: "http://tickets/", method: POST }'),
+      'answers: [{ module: uri, times: 1, does: touch /tmp/sent }]\nexpect: { files: [{ path: /tmp/sent, hosts: [node001] }] }',
+    ],
+  ])('%s', async (playbook, keys) => {
+    const { said } = await (await projectWith(playbook, `${keys}\nrepeat: [kill]`)).quorate('test');
+    expect(said).toMatch(/ \d+ trials.*1 passed/s);
+  });
+});
+
+test('a task with endless retries ends the test', async () => {
+  const here = await projectWith(playOf('node001', '{ name: Try, command: "false", retries: 1000000, delay: 0 }'));
+  expect((await here.quorate('test')).stdout).toContain('the run does not get past “Try”');
+});
+
+test('too many members are reported with the limit', async () => {
+  const here = await projectWith(playOf('node001', 'ping:'), 'given: { members: 99 }');
+  expect((await here.quorate('test')).stderr).toContain('`given.members` must be 7 or less, not 99');
+});
