@@ -1,6 +1,6 @@
-# Gets new certificates for the members whose certificate is wrong, has expired or expires soon, and restarts etcd with them. The old files
-# are kept next to the new ones as *.old. If no new certificate is issued, they are put back. Where the key of the authority is at hand, it also
-# renews the certificates of etcdctl and of the API servers.
+# Gets new certificates for the members whose certificate is wrong, has expired or expires soon. The old files are kept next to the new ones,
+# and are put back if the member does not serve with the new ones. Where the key of the authority is at hand, it also renews the certificates
+# of etcdctl and of the API servers.
 #
 # One member after the other, the leader last; each must be healthy before the next is stopped. Without quorum, all are renewed at the same
 # time, because none can join the others before these have valid certificates too.
@@ -13,9 +13,7 @@
   params:
     node: { type: nodes, default: [], description: "The node of the member, or several; all members by default" }
     days:
-      description: >-
-        Days that the certificate must still be valid; one that is valid for longer is not replaced, nor is one whose whole lifetime is
-        less than four times as long
+      description: Days that the certificate must still be valid; proportionally fewer if its whole lifetime is less than 90 days
       type: integer
       minimum: 0
       default: 30
@@ -55,12 +53,17 @@
           etcd_site:
           register: site
           failed_when: false
-        - name: Renew the certificates of etcdctl and of the API servers
+        - name: Check the certificates of etcdctl and of the API servers
           etcd_client_certificates: { days: "{{ days }}", hosts: "{{ node }}", api_hosts: "{{ site.api_hosts | default([]) }}" }
+          check_mode: true
+          changed_when: false
           register: clients
         - name: Warn of certificates that cannot be renewed
-          debug: { msg: "{{ item }}, is not renewed, because its key or that of the authority is not at hand. Have a new one issued" }
+          debug: { msg: "{{ item }}, is not renewed, because quorate lacks its key or that of the authority, or cannot copy it. Have a new one issued" }
           loop: "{{ clients.left }}"
+        - include_tasks: steps/renew-client-certificates.yml
+          loop: "{{ clients.due }}"
+          loop_control: { loop_var: client, label: "{{ client.host }}" }
 
     - name: Take a snapshot
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
@@ -69,3 +72,16 @@
     - include_tasks: steps/renew-certificates.yml
       loop: "{{ plan.leader_last | batch(1) | list if plan.has_quorum else [plan.leader_last] }}"
       loop_control: { loop_var: nodes, label: "{{ nodes | join(', ') }}" }
+
+    - name: Verify
+      block:
+        - name: Check the certificates that {{ item }} presents
+          etcd_served_certificates: { days: "{{ days }}" }
+          delegate_to: "{{ item }}"
+          loop: "{{ plan.leader_last }}"
+        # The members are renewed even if a client cannot be, so only the real run fails here.
+        - name: Check that no client is left with an expiring certificate
+          assert:
+            that: clients.left_in_use == []
+            fail_msg: "the members' certificates are valid, but these are not renewed: {{ clients.left_in_use | join('; ') }}. Have new ones issued"
+          when: not check_mode

@@ -1,7 +1,8 @@
-# Replaces the certificate authority of an etcd cluster while it keeps serving. The first run has all members and known clients trust both
-# authorities, and then gives them new certificates. Clients that quorate cannot see need the same from you. Only a second run, with
-# drop_old, ends the trust in the old authority. With extend, the authority keeps its key and only lasts longer, which takes one run.
+# Replaces the certificate authority of an etcd cluster while it keeps serving, one host at a time. First all members and known clients trust
+# both authorities; with trust_only the run stops there, so that you can prepare the other clients. Then they get new certificates. Only a
+# later run, with drop_old, ends the trust in the old authority. With extend, the authority keeps its key and only lasts longer, in one run.
 #
+#   quorate run rotate-authority -e trust_only=true
 #   quorate run rotate-authority
 #   quorate run rotate-authority -e drop_old=true
 #   quorate run rotate-authority -e extend=true
@@ -9,6 +10,7 @@
   hosts: headnode
   expect_hosts: 1
   params:
+    trust_only: { type: boolean, default: false, description: "Stop when both authorities are trusted, before any certificate is replaced" }
     drop_old: { type: boolean, default: false, description: Confirms that every client has a certificate of the new authority and trusts it }
     extend: { type: boolean, default: false, description: Whether the authority keeps its key and only gets a later expiry date }
     authority:
@@ -16,7 +18,7 @@
       type: string
       enum: [both, peers, clients]
       default: both
-    days: { type: integer, minimum: 1, default: 3650, description: The lifetime of the authority in days }
+    days: { type: integer, minimum: 1, default: 3650, description: "The lifetime of the authority in days, counted from today" }
     settle_timeout: { type: number, minimum: 1, default: 180, description: Timeout in seconds for a member or an API server to be ready again }
   common_params: [etcd_cluster, api_hosts, backup_dir, keep, stable_for]
   vars:
@@ -24,6 +26,10 @@
   tasks:
     - name: Check the cluster
       block:
+        - name: Check that the inputs fit together
+          assert:
+            that: not (trust_only and (drop_old or extend))
+            fail_msg: trust_only stops before the certificates are replaced, so it cannot be combined with drop_old or extend
         - import_tasks: steps/read-site.yml
         - name: Check that quorate may issue the certificates
           assert:
@@ -31,13 +37,17 @@
             fail_msg: >-
               BCM owns this authority and issues the members' certificates itself, so it would undo the change at the next installation of a
               node. Ask the vendor's support for its procedure
-        - name: Read the members
-          etcd_preconditions: { of: rotate-authority, site: "{{ site }}" }
-          register: plan
-        - import_tasks: steps/check-health.yml
+        # No client can connect once the authority has expired, so this asks for no quorum.
+        - name: Find the members
+          etcd_preconditions: { of: renew-certificate }
+          register: found
         - name: Find who trusts the authority
           etcd_authority_plan:
-            { members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
+            members: "{{ found.member_nodes if found.has_quorum else found.leader_last }}"
+            api_hosts: "{{ site.api_hosts }}"
+            authority: "{{ authority }}"
+            extend: "{{ extend }}"
+            days: "{{ days }}"
           register: rotation
         - name: Check that clients could prepare for the end of the old authority
           assert:
@@ -50,48 +60,10 @@
           debug: { msg: "left out: {{ item }}" }
           loop: "{{ rotation.left_out }}"
 
-    - name: Trust the new authority
-      block:
-        - name: Take a snapshot
-          etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
-          when: drop_old or rotation.to_trust.members != []
-        - name: Create the new authority
-          etcd_authority:
-            { state: created, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}", days: "{{ days }}" }
-        - name: Add it to the trusted authorities
-          etcd_authority:
-            { state: trusted, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
-        - import_tasks: steps/load-authorities.yml
-          vars: { restarts: "{{ rotation.to_trust }}" }
+    - include_tasks: steps/extend-expired-authority.yml
+      vars: { members: "{{ found.leader_last }}", plan: "{{ found }}" }
+      when: rotation.expired and not found.has_quorum
 
-    - name: Issue new certificates
-      etcd_authority:
-        { state: issued, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
-
-    - name: Drop the old authority
-      when: drop_old
-      block:
-        - name: Remove it from the trusted authorities
-          etcd_authority:
-            { state: dropped, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
-        - import_tasks: steps/load-authorities.yml
-          vars: { restarts: "{{ rotation.to_drop }}" }
-
-    - name: Verify
-      block:
-        - name: Wait until all voters are healthy
-          etcd_health: { stable_for: 2, timeout: "{{ settle_timeout }}" }
-        - name: Finish the change
-          etcd_authority:
-            { state: finished, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
-          when: drop_old or extend
-        - name: Say what other clients need
-          debug: { msg: "give any other client the file {{ rotation.trust_file }} before {{ rotation.expires }}. Its certificate stays valid" }
-          when: extend
-        - name: Say how to finish
-          debug:
-            msg: >-
-              both authorities are trusted. Any other client now needs the file {{ rotation.trust_file }} to connect, and a certificate that is
-              signed with {{ rotation.key }}.next. Then, to drop the old authority
-            next: { playbook: rotate-authority, inputs: { drop_old: true, authority: "{{ same_authority }}" } }
-          when: not (drop_old or extend or check_mode)
+    - include_tasks: steps/rotate-authority.yml
+      vars: { members: "{{ found.member_nodes }}" }
+      when: found.has_quorum or not rotation.expired

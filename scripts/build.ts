@@ -1,6 +1,6 @@
 // Bundles the program into `dist`: one file for all commands (src/entry/load-bundle.ts says why), and the practice cluster's stand-ins.
 import { createHash } from 'node:crypto';
-import { copyFile, mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { execa } from 'execa';
@@ -123,6 +123,8 @@ await build({
 // Read at run time, from beside the code that sends it to hosts.
 await copyFile('src/host/transports/driver.sh', `${made}/driver.sh`);
 await copyFile('src/host/transports/clustershell/relay.sh', `${made}/relay.sh`);
+for (const name of (await readdir('src/host/scripts')).filter(file => file.endsWith('.sh')))
+  await copyFile(`src/host/scripts/${name}`, `${made}/${name}`);
 // The copies of schemas/ for editors, with keywords that strict validators refuse.
 await mkdir(`${made}/schemas`);
 for (const name of Object.keys(schemas).filter(isSchemaName))

@@ -26,7 +26,8 @@ beforeEach(() => {
   root = mkdtempSync('/tmp/quorate-test-bundle-');
   compiled = join(root, 'dist/compiled');
   mkdirSync(join(root, 'dist'));
-  for (const name of ['quorate.js', 'lint-worker.js', 'bundle.cjs', 'driver.sh', 'relay.sh'])
+  const scripts = readdirSync(built).filter(name => name.endsWith('.sh'));
+  for (const name of ['quorate.js', 'lint-worker.js', 'bundle.cjs', ...scripts])
     copyFileSync(join(built, name), join(root, 'dist', name));
   for (const name of ['package.json', 'playbooks', 'schemas']) symlinkSync(join(built, '..', name), join(root, name));
 });

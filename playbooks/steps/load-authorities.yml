@@ -1,13 +1,10 @@
-# etcd and the API servers read the trusted authorities only when they start. `restarts` is `to_trust` or `to_drop` of etcd_authority_plan.
-- name: Find the leader
-  etcd_preconditions: { of: rotate-authority, site: "{{ site }}" }
-  register: present
-
+# Restarts etcd and the API server on `holder`, because they read the trusted authorities only when they start. `restarts` is `to_trust` or
+# `to_drop` of etcd_authority_plan.
 - include_tasks: restart-member.yml
-  loop: "{{ present.leader_last | select('in', restarts.members) | list }}"
-  loop_control: { loop_var: node }
+  vars: { node: "{{ holder }}" }
+  when: holder in restarts.members and holder in members
 
 # An API server that uses only its own member has restarted with it.
 - include_tasks: restart-one-api-server.yml
-  loop: "{{ restarts.api_servers | reject('in', restarts.members if present.local_api_servers else []) | list }}"
-  loop_control: { loop_var: api_host }
+  vars: { api_host: "{{ holder }}" }
+  when: holder in restarts.api_servers and not (plan.local_api_servers and holder in restarts.members)

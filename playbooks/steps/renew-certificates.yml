@@ -10,6 +10,8 @@
     - include_tasks: platforms/{{ plan.steps }}/replace-certificates.yml
       when: replaced != []
     - include_tasks: platforms/{{ plan.steps }}/start-etcd.yml
+      # etcd reads its authorities only when it starts.
+      vars: { hanging: "{{ replaced | selectattr('outdated_authorities', '!=', []) | map(attribute='item') | list }}" }
     - name: Read the certificate of {{ item }}
       etcd_certificate: { address: "{{ hostvars[item].address }}", days: 0 }
       delegate_to: "{{ item }}"
@@ -25,3 +27,8 @@
     - name: Wait until {{ item }} is healthy
       wait_for_member: { name: "{{ item }}", stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}" }
       loop: "{{ nodes }}"
+    - name: Check that {{ item.item }} presents the new certificate
+      etcd_served_certificates:
+      delegate_to: "{{ item.item }}"
+      loop: "{{ replaced }}"
+      loop_control: { label: "{{ item.item }}" }

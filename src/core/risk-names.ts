@@ -123,6 +123,13 @@ export const risks = {
       'The overlay of the members has the highest priority, so no second overlay can change them one by one. Clients cannot write until they are back.',
     page: 'maintenance.md',
   },
+  'unknown-clients': {
+    summary:
+      'Clients that quorate does not know are connected, and the members would get certificates of a new authority.',
+    explanation:
+      'A client that trusts only the old authority would be locked out at its next connection. Run `rotate-authority` with `-e trust_only=true`, give those clients the new file of authorities, and then accept it.',
+    page: 'maintenance.md#a-new-authority',
+  },
   'cluster-changed': {
     summary: 'Somebody else changed the cluster during the run, or before its resume.',
     explanation:

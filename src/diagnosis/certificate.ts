@@ -8,6 +8,8 @@ const crypto = () => process.getBuiltinModule('node:crypto');
 export interface Certificate {
   readonly file?: string | undefined;
   readonly authorityFile?: string | undefined;
+  /** The SHA-256 fingerprint. */
+  readonly fingerprint?: string;
   readonly issuer: string;
   readonly subject?: string;
   /** What the certificate may be used for, such as `servers and clients`. */
@@ -44,6 +46,7 @@ export function readCertificate(own: string, authorities: string, publicKey: str
   const issuers = trusted.filter(one => [certificate, ...between].some(issued => isIssuedBy(issued, one)));
   const keyFits = fits(certificate, publicKey);
   return {
+    fingerprint: certificate.fingerprint256,
     issuer: nameOf(certificate.issuer),
     subject: nameOf(certificate.subject),
     uses: usesOf(certificate),
@@ -120,17 +123,30 @@ export function certificateFault(
     : `has no subject alternative names, so it is not valid for ${wrong}`;
 }
 
+/** True if a certificate with the alternative name `name` is valid for `host`. Case does not matter in host names. */
 function isFor(name: string, host: string): boolean {
-  return name === host || (name.startsWith('*.') && host.slice(host.indexOf('.')) === name.slice(1));
+  const [own, wanted] = [name.toLowerCase(), host.toLowerCase().replace(/\.$/, '')];
+  return own === wanted || (own.startsWith('*.') && wanted.slice(wanted.indexOf('.')) === own.slice(1));
 }
 
 const DAY_MS = 86_400_000;
+const SHORT_LIFETIME_MS = 90 * DAY_MS;
 
 /**
- * True if the certificate expires within `days` and its total lifetime is much longer, so that renewing it would help.
+ * True if a certificate expires within `days`, or has expired. For a lifetime below 90 days the period shrinks in
+ * proportion, so that 30 days become the last third of the lifetime. A certificate that has just been issued is never
+ * due, because a renewal keeps the lifetime and would gain nothing.
  */
-export const expiresWithin = ({ validFromMs, validToMs }: Certificate, days: number, nowMs: number): boolean =>
-  validToMs - nowMs < days * DAY_MS && validToMs - validFromMs > 4 * days * DAY_MS;
+export function expiresWithin(
+  { validFromMs, validToMs }: Pick<Certificate, 'validFromMs' | 'validToMs'>,
+  days: number,
+  nowMs: number,
+): boolean {
+  if (nowMs > validToMs) return true;
+  const lifetimeMs = validToMs - validFromMs;
+  const periodMs = days * DAY_MS * Math.min(1, lifetimeMs / SHORT_LIFETIME_MS);
+  return validToMs - nowMs < periodMs && nowMs - validFromMs > Math.min(DAY_MS, lifetimeMs / 4);
+}
 
 /** Describes the expiry, for example `expires in 12 days, on 2027-01-04`. */
 export const expiryText = ({ validToMs }: Certificate, nowMs: number): string => {

@@ -1,27 +1,31 @@
 import type { FileAccess } from './read-file.ts';
+import { loadScript } from './scripts/load.ts';
+
+export const INSTALL_FILES = loadScript('install-files');
+
+/** A file to create or replace. Without a mode and an owner, it keeps those that it has. */
+export interface Installation extends Partial<FileAccess> {
+  readonly path: string;
+  /** The file on the same host that has the new contents. By default they come from stdin. */
+  readonly from?: string;
+}
 
 /**
- * Atomically installs stdin as the file `$1`, with the mode `$2` and the owner `$3`. An existing file is kept as
- * `$1.~N~`. New directories are accessible to everyone, because etcd may run as another user.
+ * Returns the command that installs several files together. A replaced file keeps its ACL, its extended attributes and
+ * its links. Its old contents are kept as `FILE.~N~`, unless `backup` is `no-backup`.
  */
-const INSTALL_FILE = `set -e
-umask 022
-mkdir -p -- "\${1%/*}"
-part=$(mktemp -- "\${1%/*}/.\${1##*/}.XXXXXX")
-trap 'rm -f -- "$part"' EXIT
-cat > "$part"
-chown -- "$3" "$part"
-chmod -- "$2" "$part"
-[ ! -e "$1" ] || cp -p --force --backup=numbered -- "$1" "$1"
-sync "$part" 2>/dev/null || sync
-mv -fT -- "$part" "$1"`;
-
-export const installArgv = (path: string, { mode, owner }: FileAccess): readonly string[] => [
+export const installFilesArgv = (
+  files: readonly Installation[],
+  backup: 'backup' | 'no-backup' = 'backup',
+): readonly string[] => [
   'sh',
   '-c',
-  INSTALL_FILE,
+  INSTALL_FILES,
   'install',
-  path,
-  mode,
-  owner,
+  backup,
+  ...files.flatMap(({ path, from = '-', mode = '', owner = '' }) => [path, from, mode, owner]),
 ];
+
+/** Returns the command that installs stdin as one file. */
+export const installArgv = (path: string, access: Partial<FileAccess> = {}): readonly string[] =>
+  installFilesArgv([{ ...access, path }]);

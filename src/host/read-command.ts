@@ -21,6 +21,7 @@ import {
   READ_POD_LOG,
   READ_STATIC_POD,
 } from './scripts/static-pod.ts';
+import { LIST_BACKUPS, LIST_CONNECTIONS, READ_HANDSHAKE } from './scripts/tls.ts';
 import { staysPrivate, TRY_SETTINGS } from './scripts/try-settings.ts';
 import { WATCH_LOAD } from './scripts/watch-load.ts';
 import { readCommandLine } from './shell-analysis/read-command-line.ts';
@@ -91,6 +92,9 @@ wait`;
 
 /** Prints the certificates in the file `$1`, but not any private key that the file also contains. */
 export const CERTIFICATES_IN = `sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' -- "$1" | head -c 20000`;
+
+/** Succeeds if `$1` and `$2` lead to the same file. */
+export const SAME_FILE = 'test "$1" -ef "$2"';
 
 /** Succeeds if a path exists that matches the pattern `$1`. An empty IFS keeps a pattern with blanks in one piece. */
 export const PATTERN_MATCHES = 'IFS=; for path in $1; do [ -e "$path" ] && exit 0; done; exit 1';
@@ -182,7 +186,11 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [FOLLOW_PATHS, anyArguments],
   [INSPECT_START, anyArguments],
   [GATHER_FACTS, anyArguments],
+  [LIST_BACKUPS, anyArguments],
   [LIST_CERTIFICATES, anyArguments],
+  [LIST_CONNECTIONS, anyArguments],
+  [READ_HANDSHAKE, anyArguments],
+  [SAME_FILE, anyArguments],
   [LOOK_CLOSER, anyArguments],
   [OLD_DATA, anyArguments],
   [PATTERN_MATCHES, anyArguments],

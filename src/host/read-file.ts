@@ -1,5 +1,5 @@
 import type { Probe } from '../core/host.ts';
-import { readCommand } from './read-command.ts';
+import { readCommand, SAME_FILE } from './read-command.ts';
 import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
 
 export async function readText(probe: Probe, path: string): Promise<string | undefined> {
@@ -19,6 +19,11 @@ export async function readAccess(probe: Probe, path: string): Promise<FileAccess
   const out = await probe.read(readCommand(['stat', '-L', '--format=%a %U:%G', '--', path]));
   const [mode, owner] = out.stdout.trim().split(' ');
   return out.code === 0 && mode && owner ? { mode, owner } : undefined;
+}
+
+/** True if two paths are equal, or lead to the same file through links. */
+export async function isSameFile(probe: Probe, a: string, b: string): Promise<boolean> {
+  return a === b || (await probe.read(readCommand(['sh', '-c', SAME_FILE, 'same', a, b]))).code === 0;
 }
 
 /**

@@ -1,5 +1,5 @@
-// Real X.509 certificates for the in-memory cluster, because quorate parses and verifies them. All clusters share one
-// authority, and all members share one key.
+// Real X.509 certificates for the in-memory cluster, because quorate parses and verifies them. All clusters begin with
+// the same authority, and all members with the same key.
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { BEGIN_MS } from './clock.ts';
 
@@ -11,6 +11,8 @@ export interface CertificateRequest {
   readonly names: readonly string[];
   readonly fromMs: number;
   readonly toMs: number;
+  /** The common name of the authority; `ca` by default. */
+  readonly issuer?: string | undefined;
 }
 
 const OIDS = { commonName: '550403', alternativeNames: '551d11', ecdsaWithSha256: '2a8648ce3d040302' };
@@ -41,7 +43,7 @@ const [authorityKey, memberKey] = [newKey(), newKey()];
 
 function certificateFor(
   key: KeyObject,
-  { commonName, names, fromMs, toMs }: CertificateRequest,
+  { commonName, names, fromMs, toMs, issuer = 'ca' }: CertificateRequest,
   signer = authorityKey,
 ): string {
   const algorithm = sequence(oid('ecdsaWithSha256'));
@@ -50,10 +52,10 @@ function certificateFor(
     element(0xa0, integer(2)),
     integer(1),
     algorithm,
-    distinguishedName('ca'),
+    distinguishedName(issuer),
     sequence(time(fromMs), time(toMs)),
     distinguishedName(commonName),
-    createPublicKey(key).export({ type: 'spki', format: 'der' }),
+    (key.type === 'public' ? key : createPublicKey(key)).export({ type: 'spki', format: 'der' }),
     element(0xa3, sequence(extension)),
   );
   const signature = element(0x03, Buffer.from([0]), sign('sha256', signed, signer));
@@ -63,15 +65,22 @@ function certificateFor(
   return `-----BEGIN CERTIFICATE-----\n${body}-----END CERTIFICATE-----\n`;
 }
 
-/** Issues a member certificate. `signer` is a CA's private key in PEM, and defaults to the shared CA's. */
-export const issueCertificate = (request: CertificateRequest, signer?: string): string =>
-  certificateFor(memberKey, request, signer === undefined ? authorityKey : createPrivateKey(signer));
+/**
+ * Issues a certificate for `key`, by default the members' shared one. `signer` is a CA's private key, by default the
+ * shared CA's. Both are in PEM format.
+ */
+export const issueCertificate = (request: CertificateRequest, signer?: string, key?: string): string =>
+  certificateFor(
+    key === undefined ? memberKey : createPublicKey(key),
+    request,
+    signer === undefined ? authorityKey : createPrivateKey(signer),
+  );
 
 export const newPrivateKey = (): string => pemOf(newKey());
 
 /** Returns a self-signed CA certificate. */
 export const issueAuthority = (privateKey: string, request: CertificateRequest): string =>
-  certificateFor(createPrivateKey(privateKey), request, createPrivateKey(privateKey));
+  issueCertificate({ ...request, issuer: request.commonName }, privateKey, privateKey);
 
 const LIFETIME = { fromMs: BEGIN_MS - 365 * DAY_MS, toMs: BEGIN_MS + 3650 * DAY_MS };
 

@@ -1,8 +1,11 @@
 import type { Module } from '../core/module.ts';
 import { apiServerMembers } from './bcm/api_server_members.ts';
 import { etcdAuthority } from './certificates/etcd_authority.ts';
+import { etcdAuthorityCheck } from './certificates/etcd_authority_check.ts';
 import { etcdAuthorityPlan } from './certificates/etcd_authority_plan.ts';
 import { etcdClientCertificates } from './certificates/etcd_client_certificates.ts';
+import { etcdRevertCertificates } from './certificates/etcd_revert_certificates.ts';
+import { etcdServedCertificates } from './certificates/etcd_served_certificates.ts';
 import { cmshDevice } from './cmsh/cmsh_device.ts';
 import { cmshOverlay } from './cmsh/cmsh_overlay.ts';
 import { command } from './commands/command.ts';
@@ -73,6 +76,7 @@ import { waitFor } from './hosts/wait_for.ts';
 import { waitForConnection } from './hosts/wait_for_connection.ts';
 import { etcdPod } from './kubeadm/etcd_pod.ts';
 import { etcdStopPods } from './kubeadm/etcd_stop_pods.ts';
+import { kubeadmCertificates } from './kubeadm/kubeadm_certificates.ts';
 import { kubeadmEtcdOptions } from './kubeadm/kubeadm_etcd_options.ts';
 import { kubeadmJoin } from './kubeadm/kubeadm_join.ts';
 import { kubeadmPreflight } from './kubeadm/kubeadm_preflight.ts';
@@ -102,7 +106,10 @@ export const modules: readonly Module[] = [
   debug,
   directory,
   etcdAuthority,
+  etcdAuthorityCheck,
   etcdAuthorityPlan,
+  etcdRevertCertificates,
+  etcdServedCertificates,
   etcdCertificate,
   etcdClientCertificates,
   etcdCompact,
@@ -149,6 +156,7 @@ export const modules: readonly Module[] = [
   groupBy,
   includeVars,
   kubeadmEtcdOptions,
+  kubeadmCertificates,
   kubeadmJoin,
   kubeadmPreflight,
   pause,

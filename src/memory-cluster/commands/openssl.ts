@@ -1,28 +1,40 @@
-// Simulates openssl, and the scripts with which quorate issues certificates and installs files.
-import { certificatesIn } from '../../platforms/pki/authority.ts';
-import { DAY_MS, issueAuthority, issueCertificate, MEMBER_KEY, newPrivateKey, publicKeyOf } from '../certificates.ts';
+// Simulates openssl, and the scripts with which quorate issues certificates, installs files and examines connections.
+import type { X509Certificate } from 'node:crypto';
+import { posix } from 'node:path';
+import { INSTALL_FILES } from '../../host/install-file.ts';
+import { SAME_FILE } from '../../host/read-command.ts';
+import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
+import {
+  LIST_BACKUPS,
+  LIST_CONNECTIONS,
+  READ_HANDSHAKE,
+  REQUEST_CERTIFICATE,
+  SIGN_CERTIFICATE,
+} from '../../host/scripts/tls.ts';
+import { certificatesIn, isKeyOf } from '../../platforms/pki/authority.ts';
+import { DAY_MS, issueAuthority, issueCertificate, newPrivateKey, publicKeyOf } from '../certificates.ts';
 import type { Disk } from '../disk.ts';
-import { failed, type Program, unknown } from './program.ts';
+import type { Machine } from '../machine.ts';
+import { clientsOf } from '../other-clients.ts';
+import { serverAt } from './network.ts';
+import { failed, lines, type Program, succeedsIf, unknown } from './program.ts';
 
-export const openssl: Program = (words, { machine, cluster }) => {
+const commonNameOf = (subject = ''): string => /CN=([^/\n]*)/.exec(subject)?.[1] ?? '';
+
+export const openssl: Program = (words, { machine, cluster, input }) => {
   const path = words.at(-1) ?? '';
-  if (words.at(-2) === '-signkey')
-    return authorityFor(machine.disk.text(path) ?? '', cluster.clock.now(), words.at(-3));
+  if (words.at(-2) === '-signkey') {
+    const fromMs = cluster.clock.now();
+    const period = { fromMs, toMs: fromMs + Number(words.at(-3)) * DAY_MS };
+    const commonName = commonNameOf(certificatesIn(input)[0]?.subject);
+    return issueAuthority(machine.disk.text(path) ?? '', { commonName, names: ['ca'], ...period });
+  }
   if (words[0] !== 'pkey') unknown('command');
   const key = machine.mayRead(path) ? publicKeyOf(machine.disk.text(path)) : undefined;
   return key ?? failed(1, `Could not read key from ${path}`);
 };
 
-const authorityFor = (key: string, fromMs: number, days = ''): string =>
-  issueAuthority(key, { commonName: 'ca', names: ['ca'], fromMs, toMs: fromMs + Number(days) * DAY_MS });
-
-export const newAuthority: Program = ([path = '', , days], { machine, cluster }) => {
-  const key = newPrivateKey();
-  machine.disk.writeText(path, key, 0o600);
-  return authorityFor(key, cluster.clock.now(), days);
-};
-
-export const listCertificates: Program = (paths, { machine: { disk } }) => {
+const listCertificates: Program = (paths, { machine: { disk } }) => {
   const inFolder = (folder: string) =>
     disk.names(folder).flatMap(name => (/\.(pem|crt)$/.test(name) ? [`${folder}/${name}`] : []));
   const files = paths.flatMap(path => (disk.find(path)?.kind === 'directory' ? inFolder(path) : [path]));
@@ -34,48 +46,96 @@ export const listCertificates: Program = (paths, { machine: { disk } }) => {
   return shown.join('');
 };
 
-/** Simulates creating a key and a certificate request. The printed request is just the subject. */
-export const requestCertificate: Program = ([key = '', ...words], { machine }) => {
-  machine.disk.writeText(`${key}.new`, MEMBER_KEY, 0o600);
-  return words.at(-1) ?? '';
+/** The printed request is the subject, followed by the public key. */
+const requestCertificate: Program = ([file = '', subject, source = ''], { machine: { disk } }) => {
+  const key = disk.text(source) ?? newPrivateKey();
+  disk.writeText(file, key, 0o600);
+  return `${subject}\n${publicKeyOf(key)}`;
 };
 
-export const signCertificate: Program = (
-  [key = '', authority = '', extensions = '', days],
-  { machine, cluster, input },
-) => {
-  const signer = machine.disk.text(key);
-  if (publicKeyOf(signer) !== certificatesIn(authority)[0]?.publicKey.export({ type: 'spki', format: 'pem' }))
-    return failed(1, 'CA certificate and CA private key do not match');
-  const fromMs = cluster.clock.now();
-  return issueCertificate(
-    {
-      commonName: /CN=([^/]*)/.exec(input)?.[1] ?? '',
-      names: [...extensions.matchAll(/(?:IP|DNS):([^,]+)/g)].map(([, name = '']) => name),
-      fromMs,
-      toMs: fromMs + Number(days) * DAY_MS,
-    },
-    signer,
-  );
+const timeOf = (text: string): number => Date.parse(text.replace(/(....)(..)(..)(..)(..)(..)Z/, '$1-$2-$3T$4:$5:$6Z'));
+
+const signCertificate: Program = ([key = '', authority = '', extensions = '', start = '', end = ''], shell) => {
+  const { machine, input } = shell;
+  const signer = machine.disk.text(key) ?? '';
+  const names = [...extensions.matchAll(/^(?:IP|DNS)\.\d+=(.+)$/gm)].map(([, name = '']) => name);
+  const request = { commonName: commonNameOf(input), names, fromMs: timeOf(start), toMs: timeOf(end) };
+  if (authority === '') return issueAuthority(signer, { ...request, names: ['ca'] });
+  const [issuer] = certificatesIn(authority);
+  if (!isKeyOf(issuer, publicKeyOf(signer) ?? '')) return failed(1, 'CA certificate and CA private key do not match');
+  const publicKey = input.slice(input.indexOf('\n') + 1);
+  return issueCertificate({ ...request, issuer: commonNameOf(issuer?.subject) }, signer, publicKey);
 };
 
-export const putCertificateInPlace: Program = ([cert = '', key = '', owner = '', mode = ''], { machine, input }) => {
-  const { disk } = machine;
-  replaceFile(disk, key, disk.text(`${key}.new`) ?? '', mode, owner);
-  replaceFile(disk, cert, input, '644', owner);
-  disk.remove(`${key}.new`);
+const installFiles: Program = ([backup, ...words], { machine: { disk }, input }) => {
+  for (let at = 0; at < words.length; at += 4) {
+    const [path = '', source = '', mode = '', owner = ''] = words.slice(at);
+    const from = source === '-' ? undefined : disk.get(source);
+    const text = from ? (disk.text(source) ?? '') : input;
+    const old = disk.find(path);
+    if (old && backup === 'backup') disk.copy(path, `${path}.~${backupsOf(disk, path).length + 1}~`);
+    disk.writeText(path, text, 0o600);
+    const { modifiedAtMs } = disk.get(path);
+    const kept = { ...(old ?? from ?? disk.get(path)), kind: 'text', text, modifiedAtMs } as const;
+    disk.set(path, {
+      ...kept,
+      mode: mode ? Number.parseInt(mode, 8) : kept.mode,
+      owner: owner.split(':')[0] || kept.owner,
+    });
+  }
   return '';
 };
 
-export const installFile: Program = ([path = '', mode = '', owner = ''], { machine, input }) => {
-  replaceFile(machine.disk, path, input, mode, owner);
-  return '';
-};
-
-/** Replaces a file, and keeps the old one as a numbered backup. */
-function replaceFile(disk: Disk, path: string, text: string, mode: string, owner: string): void {
-  let number = 1;
-  while (disk.find(`${path}.~${number}~`)) number += 1;
-  if (disk.find(path)) disk.copy(path, `${path}.~${number}~`);
-  disk.writeText(path, text, Number.parseInt(mode, 8), owner.split(':')[0]);
+/** Returns the numbered backups of a file, the newest first. */
+function backupsOf(disk: Disk, path: string): readonly string[] {
+  const folder = posix.dirname(path);
+  const names = disk.find(folder) ? disk.names(folder) : [];
+  const count = names.filter(name => name.startsWith(`${posix.basename(path)}.~`)).length;
+  return Array.from({ length: count }, (_, index) => `${path}.~${count - index}~`);
 }
+
+const listBackups: Program = ([path = ''], { machine: { disk } }) =>
+  lines([...backupsOf(disk, path), `${path}.old`].filter(backup => disk.find(backup)));
+
+/** etcd reads its authorities only at its start, so this returns the version of the file from that time. */
+function loadedAuthorities({ disk, etcdStartedAtMs }: Machine, path: string): readonly X509Certificate[] {
+  const versions = [path, ...backupsOf(disk, path)];
+  const loaded = versions.find(version => (disk.find(version)?.modifiedAtMs ?? 0) <= etcdStartedAtMs);
+  return certificatesIn(disk.text(loaded ?? path) ?? '');
+}
+
+const readHandshake: Program = ([address], shell) => {
+  const url = `https://${address}`;
+  const server = serverAt(url, shell);
+  if (!server) return '';
+  const machine = shell.cluster.machine(server.host.name);
+  const isForPeers = server.settings.peerUrls.some(one => new URL(one).port === new URL(url).port);
+  const pathOf = (flag: string): string => machine.etcdFlags.get(isForPeers ? `peer-${flag}` : flag) ?? '';
+  const [certificate] = certificatesIn(machine.disk.text(pathOf('cert-file')) ?? '');
+  if (!isKeyOf(certificate, publicKeyOf(machine.disk.text(pathOf('key-file'))) ?? '')) return '';
+  const names = loadedAuthorities(machine, pathOf('trusted-ca-file')).map(({ subject }) => subject);
+  return `${certificate}Acceptable client certificate CA names\n${lines(names)}`;
+};
+
+const listConnections: Program = ([port], { cluster, machine }) => {
+  const ends = clientsOf(cluster).flatMap(({ host, member, program }, index) => {
+    const [source, target] = [`${host.address}:${40_000 + index}`, `${member.address}:${port}`];
+    return [
+      ...(machine === member ? [`${target} ${source} 1 etcd`] : []),
+      ...(machine === host ? [`${source} ${target} 2 ${program}`] : []),
+    ];
+  });
+  return lines(ends);
+};
+
+export const certificateScripts: readonly (readonly [text: string, Program])[] = [
+  [INSTALL_FILES, installFiles],
+  [LIST_BACKUPS, listBackups],
+  [LIST_CERTIFICATES, listCertificates],
+  [LIST_CONNECTIONS, listConnections],
+  [READ_HANDSHAKE, readHandshake],
+  [REQUEST_CERTIFICATE, requestCertificate],
+  // The model has no links.
+  [SAME_FILE, ([a, b]) => succeedsIf(a === b)],
+  [SIGN_CERTIFICATE, signCertificate],
+];

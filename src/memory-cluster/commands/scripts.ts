@@ -17,7 +17,6 @@ import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
 import { API_SERVER_ERROR, FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
 import { FOLLOW_PATHS } from '../../host/scripts/follow-paths.ts';
 import { INSPECT_START } from '../../host/scripts/inspect-start.ts';
-import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
 import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
@@ -28,22 +27,13 @@ import { TRY_SETTINGS } from '../../host/scripts/try-settings.ts';
 import { WATCH_LOAD } from '../../host/scripts/watch-load.ts';
 import { MODULE_DIRECTORY } from '../../lab/standin/cmdaemon/environment-module.ts';
 import { PUT_IN_PLACE } from '../../modules/etcd/restore/restore-target.ts';
-import { REQUEST_WITH_SAME_KEY } from '../../platforms/pki/authority.ts';
-import { NEW_AUTHORITY } from '../../platforms/pki/rotation.ts';
 import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
 import { changedSinceStart, trySettings } from './etcd.ts';
 import { examineNode, inspectStart, readMemberData, readSettings } from './examine.ts';
 import { followPaths } from './network.ts';
-import {
-  installFile,
-  listCertificates,
-  newAuthority,
-  putCertificateInPlace,
-  requestCertificate,
-  signCertificate,
-} from './openssl.ts';
+import { certificateScripts } from './openssl.ts';
 import { failed, type Program, succeedsIf, unknown } from './program.ts';
 import { readSchedule } from './schedule.ts';
 import { showUnit } from './systemd.ts';
@@ -189,17 +179,11 @@ const scripts: readonly (readonly [text: string, Program])[] = [
       `rw-\n8 4096 0 0\n${sum && checksumOf(machine.disk.get(path), sum.replace('sum', ''))}\n\n\n`,
   ],
   [TEST_RESTORE, testRestore],
-  [LIST_CERTIFICATES, listCertificates],
-  [NEW_AUTHORITY, newAuthority],
+  ...certificateScripts,
   [TRY_SETTINGS, trySettings],
   [CHANGED_SINCE_START, changedSinceStart],
   [PUT_IN_PLACE, putRestoredInPlace],
   ['mv -T -- "$1.partial" "$1"', replaceCopy],
-  ['mv -fT -- "$part" "$1"', installFile],
-  ['rm -f -- "$1.new" && umask 077', requestCertificate],
-  [REQUEST_WITH_SAME_KEY, requestCertificate],
-  ['openssl x509 -req', signCertificate],
-  ['mv -fT --backup=numbered -- "$2.new" "$2"', putCertificateInPlace],
   ...copyInParts,
   ['rsync "$@" >"$said"', ([, ...words], { run }) => run(['rsync', ...words])],
 ];

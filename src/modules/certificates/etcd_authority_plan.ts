@@ -1,8 +1,11 @@
+import type { X509Certificate } from 'node:crypto';
 import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { dayOf } from '../../diagnosis/certificate.ts';
+import { findUnknownClients } from '../../platforms/pki/connected-clients.ts';
 import { includes, isIssuedBy, listCertificates } from '../../platforms/pki/holders.ts';
 import {
   isExtension,
@@ -12,8 +15,11 @@ import {
   type Rotation,
   readRotation,
   restartsFor,
+  trustingNext,
   trustingOld,
 } from '../../platforms/pki/rotation.ts';
+import { PAIR, pairOf } from './pair.ts';
+import { checkCopyable } from './reissue.ts';
 import { rotationParams } from './rotation-params.ts';
 
 const texts = (description: string) => Type.Array(Type.String(), { description });
@@ -28,7 +34,15 @@ export const etcdAuthorityPlan = observe({
     'Reads the files that the members, the API servers and etcdctl name, and the certificates that lie beside that of the authority. Fails if the key of',
     'the authority is not found, as `etcd_issue_certificates` looks for it, or if the authority is not one of its own for this etcd.',
   ].join('\n'),
-  params: Type.Object(rotationParams, { additionalProperties: false }),
+  params: Type.Object(
+    {
+      ...rotationParams,
+      days: Type.Optional(
+        Type.Integer({ minimum: 1, description: 'With `extend`, fail if this lifetime would shorten the authority.' }),
+      ),
+    },
+    { additionalProperties: false },
+  ),
   returns: Type.Object({
     begun: Type.Boolean({ description: 'Whether a new authority has been created, and the change is not finished.' }),
     expires: Type.String({ description: 'The day on which the old authority expires.' }),
@@ -37,6 +51,18 @@ export const etcdAuthorityPlan = observe({
     }),
     key: Type.String({ description: 'The key of the authority, as `HOST:PATH`.' }),
     clients: texts('The known clients, for people.'),
+    unknown_clients: texts(
+      'The addresses of other clients that are connected now, if new certificates of the members would lock them out.',
+    ),
+    locks_out: Type.Boolean({
+      description: 'Whether a member is still to get a certificate that clients with only the old authority reject.',
+    }),
+    expired: Type.Boolean({ description: 'Whether the old authority has expired.' }),
+    hosts: texts('All hosts that have the authority, its key or one of its certificates.'),
+    lacking: texts('The hosts that do not trust the new authority yet.'),
+    to_issue: Type.Record(Type.String(), Type.Array(PAIR), {
+      description: 'The certificates that are still to be replaced, by host.',
+    }),
     left_out: texts('The certificates and hosts that cannot be renewed, with the reason.'),
     to_trust: restarts('The processes that must restart to trust the new authority.'),
     to_drop: restarts('The processes that must restart to stop trusting the old one.'),
@@ -47,8 +73,9 @@ export const etcdAuthorityPlan = observe({
       yaml: ['- etcd_authority_plan:', '    members: [node001, node002, node003]', '  register: rotation'].join('\n'),
     },
   ],
-  async observe(probe, { members, api_hosts, authority, extend }) {
-    const rotation = await readRotation(probe, members, api_hosts, authority);
+  async observe(probe, given) {
+    const { members, authority, extend, days } = given;
+    const rotation = await readRotation(probe, given);
     const command = (extend: boolean): string =>
       commandFor(probe, {
         playbook: 'rotate-authority',
@@ -59,6 +86,7 @@ export const etcdAuthorityPlan = observe({
       throw new Failure('task-failed', `an earlier run has begun to ${extend ? 'replace' : 'extend'} the authority`, {
         hint: `finish that first: ${command(!extend)}`,
       });
+    if (extend && !next && days !== undefined) refuseShortening(old, days, probe.clock.now());
     if (!extend) await refuseSharedAuthority(rotation, command(true));
     const keyless = extend ? [] : issuedByOld(rotation).filter(file => !isRenewable(file));
     const needed = keyless.find(({ user }) => user !== undefined);
@@ -66,6 +94,12 @@ export const etcdAuthorityPlan = observe({
       throw new Failure('task-failed', `${needed.path} on ${needed.probe.name} has no key in a file of its own`, {
         hint: `give ${needed.user} separate files for its certificate and its key`,
       });
+    const toIssue = extend ? [] : issuedByOld(rotation).filter(isRenewable);
+    for (const file of toIssue) checkCopyable(file.probe.name, file.path, file.certificates[0]);
+    const locksOut = authority !== 'peers' && toIssue.some(({ user }) => user === 'etcd');
+    const hostsOf = (files: readonly { probe: Probe }[]): string[] => [...new Set(files.map(file => file.probe.name))];
+    const hosts = hostsOf([...trustingOld(rotation), ...trustingNext(rotation), ...toIssue, ...rotation.keys]);
+    const pairsOn = (host: string) => toIssue.filter(file => file.probe.name === host).map(pairOf);
     const [toTrust, toDrop] = await Promise.all([
       restartsFor(rotation, lackingNext(rotation)),
       restartsFor(rotation, trustingOld(rotation)),
@@ -76,6 +110,12 @@ export const etcdAuthorityPlan = observe({
       trust_file: trustFile,
       key: `${home.probe.name}:${home.key}`,
       clients: clientsOf(rotation),
+      unknown_clients: locksOut ? await findUnknownClients(rotation.holders, members) : [],
+      locks_out: locksOut,
+      expired: Date.parse(old.validTo) < probe.clock.now(),
+      hosts,
+      lacking: hostsOf(lackingNext(rotation)),
+      to_issue: Object.fromEntries([...new Set([...hosts, ...members])].map(host => [host, pairsOn(host)])),
       left_out: [
         ...keyless.map(({ path, probe: { name } }) => `${path} on ${name}, whose key is not beside it`),
         ...[...unread].map(([host, why]) => `${host}, which cannot be read: ${why}`),
@@ -85,6 +125,19 @@ export const etcdAuthorityPlan = observe({
     };
   },
 });
+
+const DAY_MS = 86_400_000;
+
+/** The lifetime of an extended authority counts from today. */
+function refuseShortening(old: X509Certificate, days: number, nowMs: number): void {
+  const endMs = Date.parse(old.validTo);
+  if (nowMs + days * DAY_MS >= endMs) return;
+  throw new Failure(
+    'task-failed',
+    `the authority is valid until ${dayOf(endMs)}, so a lifetime of ${days} days from today would shorten it`,
+    { hint: `to extend it, set days to more than ${Math.ceil((endMs - nowMs) / DAY_MS)}` },
+  );
+}
 
 function clientsOf({ holders, old, next }: Rotation): string[] {
   return holders.flatMap(({ probe, files }) =>

@@ -6,7 +6,9 @@ import { dayOf, expiresWithin, readCertificate } from '../../diagnosis/certifica
 import { otherHost } from '../../etcd/client/client.ts';
 import { type Authority, findAuthority } from '../../platforms/pki/authority.ts';
 import { type CertificateFile, findHolders, isIssuedBy } from '../../platforms/pki/holders.ts';
+import { whyNotCopyable } from '../../platforms/pki/request.ts';
 import { isRenewable } from '../../platforms/pki/rotation.ts';
+import { PAIR, pairOf } from './pair.ts';
 import { reissue } from './reissue.ts';
 import { rotationParams } from './rotation-params.ts';
 
@@ -23,12 +25,17 @@ const returns = Type.Object({
   left: Type.Array(Type.String(), {
     description: 'The certificates that are due and cannot be renewed here, for people.',
   }),
+  left_in_use: Type.Array(Type.String(), { description: 'Those of them that etcdctl or an API server uses.' }),
+  due: Type.Array(Type.Object({ host: Type.String(), pairs: Type.Array(PAIR) }), {
+    description: 'In check mode, the certificates that would be renewed, by host.',
+  }),
 });
 
 interface Renewal {
   readonly host: string;
   readonly file: CertificateFile & { readonly key: string };
   readonly authority: Authority;
+  readonly what: string;
 }
 
 export const etcdClientCertificates = converge<typeof params, typeof returns, readonly Renewal[]>({
@@ -36,7 +43,7 @@ export const etcdClientCertificates = converge<typeof params, typeof returns, re
   summary: 'Renews the certificates with which etcdctl and the API servers log in to etcd.',
   description: [
     'Finds the certificates that these programs name, and those with `admin` or `client` in their name that lie beside the certificate of the authority.',
-    'A new one has the subject, names, uses and lifetime of the old one, which is kept as `FILE.~N~`. The key of the authority is looked for as',
+    'A new one has the subject, names, uses, type of key and lifetime of the old one, which is kept as `FILE.~N~`. The key of the authority is looked for as',
     '`etcd_issue_certificates` does; without it, the certificates are only listed in `left`. The clients use a new certificate at their next connection.',
   ].join('\n'),
   params,
@@ -45,27 +52,31 @@ export const etcdClientCertificates = converge<typeof params, typeof returns, re
   guarded: false,
   async observe(probe, { days, hosts, api_hosts }) {
     const { holders } = await findHolders(probe, api_hosts);
-    const [path = ''] = holders.flatMap(({ memberTrust }) => memberTrust);
-    const trusted = holders
-      .flatMap(({ files }) => files.filter(({ user }) => user === 'etcd'))
-      .flatMap(file => file.certificates);
+    const trustFiles = holders.flatMap(({ files }) => files.filter(({ user }) => user === 'etcd'));
     const nowMs = probe.clock.now();
-    const due = holders
+    const clients = holders
       .filter(({ probe: { name } }) => hosts.length === 0 || hosts.includes(name))
-      .flatMap(({ probe: { name }, files }) => files.filter(isOfClient).map(file => ({ host: name, file })))
-      .flatMap(({ host, file }) => {
-        const own = readCertificate(String(file.certificates[0]), '', '');
-        const isDue =
-          own &&
-          trusted.some(one => isIssuedBy(file, one)) &&
-          (own.validToMs < nowMs || expiresWithin(own, days, nowMs));
-        return isDue ? [{ host, file, what: `${file.path} on ${host}, valid until ${dayOf(own.validToMs)}` }] : [];
-      });
-    const authority = due.length > 0 ? await findAuthority(probe, path, trusted.join('')) : undefined;
-    const state = due.flatMap(({ file, ...rest }) =>
-      authority && isRenewable(file) ? [{ ...rest, file, authority }] : [],
-    );
-    const result = { left: due.filter(({ file }) => !authority || !isRenewable(file)).map(({ what }) => what) };
+      .flatMap(({ probe: { name }, files }) => files.filter(isOfClient).map(file => ({ host: name, file })));
+    const state: Renewal[] = [];
+    const left: { readonly file: CertificateFile; readonly what: string }[] = [];
+    for (const { host, file } of clients) {
+      const [old] = file.certificates;
+      const own = readCertificate(String(old), '', '');
+      const trust = trustFiles.find(({ certificates }) => certificates.some(one => isIssuedBy(file, one)));
+      if (!old || !own || !trust || !expiresWithin(own, days, nowMs)) continue;
+      const what = `${file.path} on ${host}, valid until ${dayOf(own.validToMs)}`;
+      const authority = await findAuthority(probe, trust.path, trust.certificates.join(''), old);
+      if (authority && isRenewable(file) && !whyNotCopyable(old)) state.push({ host, file, what, authority });
+      else left.push({ file, what });
+    }
+    const result = {
+      left: left.map(({ what }) => what),
+      left_in_use: left.filter(({ file }) => file.user !== undefined).map(({ what }) => what),
+      due: [...Map.groupBy(state, ({ host }) => host)].map(([host, renewals]) => ({
+        host,
+        pairs: renewals.map(({ file }) => pairOf(file)),
+      })),
+    };
     if (state.length === 0) return { kind: 'same', state, result };
     return { kind: 'differs', state, changes: state.map(({ what }) => ({ what, after: 'renewed' })), foreseen: result };
   },

@@ -1,17 +1,19 @@
+import type { X509Certificate } from 'node:crypto';
+import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
-import { type FileAccess, readAccess } from '../../host/read-file.ts';
+import { installFilesArgv } from '../../host/install-file.ts';
+import { type FileAccess, isSameFile } from '../../host/read-file.ts';
+import { type Authority, certificatesIn, readPublicKey } from '../../platforms/pki/authority.ts';
+import { type CertificateFile, type KeyPair, readPairsInUse } from '../../platforms/pki/holders.ts';
 import {
-  type Authority,
   type CertificateRequest,
-  putInPlaceArgv,
-  readPublicKey,
+  lostProperty,
   requestArgv,
   requestLike,
-  sameKeyRequestArgv,
   signArgv,
-} from '../../platforms/pki/authority.ts';
-import { type CertificateFile, type KeyPair, listCertificates, readPairsInUse } from '../../platforms/pki/holders.ts';
+  whyNotCopyable,
+} from '../../platforms/pki/request.ts';
 import { runChecked } from '../run-checked.ts';
 
 const USAGES: ReadonlyMap<string, string> = new Map([
@@ -19,44 +21,62 @@ const USAGES: ReadonlyMap<string, string> = new Map([
   ['1.3.6.1.5.5.7.3.2', 'clientAuth'],
 ]);
 
-/** Replaces a certificate on `host` by one with the same subject, names, uses and lifetime. */
+const notRenewed = (host: string, path: string, why: string): Failure =>
+  new Failure('task-failed', `${path} on ${host} is not renewed, because ${why}`, {
+    hint: 'have it issued with the tool that made it',
+  });
+
+/** Throws Failure `task-failed` if it is known in advance that a new certificate would differ from the old one. */
+export function checkCopyable(host: string, path: string, old: X509Certificate | undefined): void {
+  const why = old && whyNotCopyable(old);
+  if (why) throw notRenewed(host, path, why);
+}
+
+/** Replaces a certificate on `host` by one with the same subject, names, uses, type of key and lifetime. */
 export async function reissue(
   host: Host,
   { path, key, certificates: [old] }: CertificateFile & { readonly key: string },
   authority: Authority,
 ): Promise<void> {
-  const like = requestLike(old, { name: host.name, hosts: [], rename: text => text });
-  const request = { ...like, usages: old?.keyUsage?.map(usage => USAGES.get(usage) ?? usage) };
-  const keyAccess = (await readAccess(host, key)) ?? { mode: '600', owner: 'root:' };
-  await issue(host, { cert: path, key, request, authority, keyAccess }, await readPairsInUse(host));
+  const request = { ...requestLike(old), usages: old?.keyUsage?.map(usage => USAGES.get(usage) ?? usage) };
+  await issue(host, { cert: path, key, request, authority, old }, await readPairsInUse(host));
 }
 
-interface CertificateOrder extends KeyPair {
+export interface CertificateOrder extends KeyPair {
   readonly request: CertificateRequest;
   readonly authority: Authority;
-  readonly keyAccess: FileAccess;
+  /** The certificate whose properties the new one must keep. */
+  readonly old?: X509Certificate | undefined;
+  /** The mode and owner for a file that does not exist yet. */
+  readonly certAccess?: FileAccess | undefined;
+  readonly keyAccess?: FileAccess | undefined;
 }
 
 /** Issues and installs a certificate. It gets a new key, unless another pair in `inUse` needs the old one. */
 export async function issue(host: Host, order: CertificateOrder, inUse: readonly KeyPair[]): Promise<void> {
-  const { cert, key, request, authority, keyAccess } = order;
-  const keepsKey = await isKeyShared(host, order, inUse);
-  const input = await runChecked(host, keepsKey ? sameKeyRequestArgv(key, request) : requestArgv(key, request));
-  const certificate = await runChecked(otherHost(host, authority.host), signArgv(authority, request), { input });
-  await runChecked(host, putInPlaceArgv(cert, key, keyAccess), { input: certificate });
+  const { cert, key, request, authority, old, certAccess, keyAccess } = order;
+  const newKey = `${key}.new`;
+  const copyOf = (await isKeyShared(host, order, inUse)) ? key : '';
+  const signing = signArgv(authority, request, host.clock.now());
+  const csr = await runChecked(host, requestArgv(newKey, request, copyOf));
+  const input = await runChecked(otherHost(host, authority.host), signing, { input: csr });
+  const [renewed] = certificatesIn(input);
+  if (!renewed) throw notRenewed(host.name, cert, `openssl on ${authority.host} printed no certificate`);
+  const lost = old && lostProperty(old, renewed);
+  if (lost) throw notRenewed(host.name, cert, `the new certificate would not keep its ${lost}`);
+
+  const ofKey = { ...keyAccess, path: key, from: newKey };
+  if (await isSameFile(host, cert, key)) {
+    await runChecked(host, ['tee', '-a', '--', newKey], { input });
+    await runChecked(host, installFilesArgv([ofKey]));
+  } else await runChecked(host, installFilesArgv([ofKey, { ...certAccess, path: cert }]), { input });
+  await runChecked(host, ['rm', '-f', '--', newKey]);
 }
 
+/** True if another certificate file depends on the same key file, possibly through a link. */
 async function isKeyShared(host: Host, own: KeyPair, inUse: readonly KeyPair[]): Promise<boolean> {
-  const others = inUse.filter(({ cert }) => cert !== own.cert);
-  const publicKey = others.length > 0 ? await readPublicKey(host, own.key) : '';
-  if (publicKey === '') return false;
-  const certificateOf = async ({ cert }: KeyPair): Promise<string> =>
-    (await listCertificates(host, [cert]))[0]?.certificates.join('') ?? '';
-  for (const other of others) {
-    if (other.key === own.key) return true;
-    // The same key under another path may be a link. If the certificate is the same too, the whole pair is a copy.
-    const hasSameKey = (await readPublicKey(host, other.key)) === publicKey;
-    if (hasSameKey && (await certificateOf(other)) !== (await certificateOf(own))) return true;
-  }
+  for (const { cert, key } of inUse)
+    if ((await isSameFile(host, key, own.key)) && !(await isSameFile(host, cert, own.cert)))
+      return (await readPublicKey(host, own.key)) !== '';
   return false;
 }

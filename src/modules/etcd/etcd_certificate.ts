@@ -8,7 +8,9 @@ import { hostsOf } from '../../diagnosis/checks/certificates.ts';
 import { type Examined, examineNode } from '../../diagnosis/examine.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
+import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { PAIR } from '../certificates/pair.ts';
 
 const params = Type.Object(
   {
@@ -40,16 +42,22 @@ const returns = Type.Object({
   }),
   key: Type.String({ description: 'The path of its key.' }),
   files: Type.Array(Type.String(), { description: 'The certificates that are not valid, and their keys.' }),
+  pairs: Type.Array(PAIR, { description: 'All certificates of the member, for `etcd_revert_certificates`.' }),
+  outdated_authorities: Type.Array(Type.String(), {
+    description: 'The files of authorities with which the member would reject the other members.',
+  }),
 });
+
+const OUTDATED = 'is checked against an authority that the other members have left';
 
 export const etcdCertificate = observe<typeof params, typeof returns>({
   name: 'etcd_certificate',
   foresees: false,
   summary: 'Checks whether the certificate of an etcd member is valid.',
   description: [
-    'Runs on the node of the member, and checks its certificates for clients and for peers. A certificate is valid if it can be read, matches its key, is signed by the CA that the member itself trusts, has',
-    'not expired, and is issued for the address of the member. `quorate status` uses the same checks. A certificate whose total lifetime is less than four times `days`',
-    'counts as valid until it expires, because a new one would not last longer.',
+    'Runs on the node of the member, and checks its certificates for clients and for peers. A certificate is valid if it can be read, matches its key, is signed by the CA that the member',
+    'and the other members trust, has not expired, and is issued for the address of the member. `quorate status` uses the same checks. For a',
+    'certificate whose lifetime is less than 90 days, `days` shrinks in proportion. One that was issued within the last day counts as new.',
   ].join('\n'),
   params,
   returns,
@@ -70,6 +78,7 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
     if (!examined) throw new Failure('task-failed', `${probe.name} does not report how etcd is started`);
     const { certificate, peerCertificate } = examined.report;
     const { nextStart } = await readSettings(probe);
+    const outdated = nextStart ? [...(await findOutdatedAuthorities(probe, nextStart)).keys()] : [];
     const candidates = [
       { own: certificate, paths: nextStart?.serverCertificate },
       { own: peerCertificate, paths: nextStart?.peerCertificate },
@@ -77,7 +86,10 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
     const results = candidates.flatMap(({ own, paths }) => {
       const { cert: file, key } = paths ?? {};
       if (own === undefined || file === undefined || key === undefined) return [];
-      return [{ ...judge(probe, own, examined, given), certificate: file, key }];
+      const { problem, expires } = judge(probe, own, examined, given);
+      const isOutdated = own !== null && outdated.includes(paths?.authority ?? '');
+      const pair = { certificate: file, key, fingerprint: own?.fingerprint ?? '' };
+      return [{ pair, expires, problem: isOutdated ? OUTDATED : problem }];
     });
     const wrong = results.filter(({ problem }) => problem !== '');
     const [shown] = wrong.length > 0 ? wrong : results.toSorted((a, b) => compareTexts(a.expires, b.expires));
@@ -85,8 +97,17 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
       throw new Failure('task-failed', `etcd on ${probe.name} is started without a certificate`, {
         hint: `to see its unit: ssh ${probe.name} ${platformOf(probe.cluster).etcd.commands.settings}`,
       });
-    const files = [...new Set(wrong.flatMap(one => [one.certificate, one.key]))];
-    return { ...shown, good: wrong.length === 0, files };
+    const files = [...new Set(wrong.flatMap(one => [one.pair.certificate, one.pair.key]))];
+    return {
+      good: wrong.length === 0,
+      problem: shown.problem,
+      expires: shown.expires,
+      certificate: shown.pair.certificate,
+      key: shown.pair.key,
+      files,
+      pairs: results.map(({ pair }) => pair),
+      outdated_authorities: outdated,
+    };
   },
 });
 

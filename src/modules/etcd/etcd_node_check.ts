@@ -1,8 +1,9 @@
+import type { X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import { commandFor, nameToRepeat } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
+import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
@@ -14,6 +15,8 @@ import { freeMegabytes } from '../../host/disk-usage.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOG_SIGNS, type LogSign } from '../../host/scripts/log-patterns.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
+import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
+import type { Platform } from '../../platforms/platform.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { PATH } from '../paths.ts';
 import { serviceNamed } from '../services.ts';
@@ -59,7 +62,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
   summary: 'Checks whether a node can run an etcd member, before anything is changed.',
   description: [
     'Fails if there is not enough disk space, or if other members would not accept the certificate of etcd on the node: because it is from another CA,',
-    'has expired, or is for another address. If there is no certificate yet, BCM issues one. On BCM it also fails if the package cm-etcd is not installed.',
+    'has expired, or is for another address. A missing certificate is no fault, because one is issued when the member is added. On BCM it also fails if the package cm-etcd is not installed.',
     '',
     '`startable` tells whether the member is only stopped, or whether its data is lost or damaged, according to the last lines of its journal.',
   ].join('\n'),
@@ -84,7 +87,8 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
         },
       );
     const { unit, nextStart } = await readSettings(probe, given.unit);
-    await platformOf(clusterNamed(probe, given.etcd_cluster)).checkInstallation?.(probe, nextStart?.program);
+    const platform = platformOf(clusterNamed(probe, given.etcd_cluster));
+    await platform.checkInstallation?.(probe, nextStart?.program);
     const peerHost = new URL(given.peer_url).hostname.replace(/^\[|\]$/g, '');
     const certificates = nextStart
       ? [
@@ -92,14 +96,17 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
           { files: nextStart.serverCertificate, hosts: [] },
         ]
       : [];
+    // On the other platforms, the host gets the present authorities when its member is added.
+    const outdated =
+      nextStart && platform.reissuesCertificates ? await findOutdatedAuthorities(probe, nextStart) : undefined;
     for (const { files, hosts } of certificates) {
-      const fault = await certificateProblem(probe, files, hosts);
+      const fault = await certificateProblem(probe, files, hosts, outdated?.get(files.authority ?? ''));
       if (fault === undefined) continue;
       const renewed = unit.state !== 'inactive' && !fault.foreign;
       const site = { etcd_cluster: nameToRepeat(clusterNamed(probe, given.etcd_cluster)) };
       const renew = commandFor(probe, { playbook: 'renew-certificate', inputs: { node: probe.name }, site });
       throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
-        hint: renewed ? renew : moveAside(probe.name, files.cert ?? ''),
+        hint: renewed ? renew : howToReplace(platform, probe.name, files.cert ?? '', peerHost),
       });
     }
     const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');
@@ -108,9 +115,13 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
   },
 });
 
-/** Returns a hint to move a certificate aside. BCM issues a new one if it is missing when etcd is started. */
-function moveAside(node: string, path: string): string {
-  return `move it aside, so that BCM issues a new one: ${shellCommand(['ssh', node, 'mv', '--backup=numbered', path, `${path}.old`])}`;
+/** Explains how a node that runs no member gets a new certificate instead of the one at `path`. */
+function howToReplace({ advice, reissuesCertificates }: Platform, name: string, path: string, address: string): string {
+  const create = advice.createCertificate?.(path, address);
+  if (create) return `create a new one: ${onNode({ name }, create)}`;
+  const moveAside = shellCommand(['ssh', name, 'mv', '--backup=numbered', path, `${path}.old`]);
+  if (advice.createCertificate) return `have a new one issued, and put it at ${path} on ${name}`;
+  return `move it aside, so that ${reissuesCertificates ? 'BCM' : 'quorate'} issues a new one: ${moveAside}`;
 }
 
 /**
@@ -121,6 +132,7 @@ async function certificateProblem(
   probe: Probe,
   { cert, authority }: CertificateFiles,
   hosts: readonly string[],
+  present: readonly X509Certificate[] | undefined,
 ): Promise<{ readonly why: string; readonly foreign?: true } | undefined> {
   const textOf = async (path: string | undefined) => {
     const bytes = path === undefined ? undefined : await probe.readFile(path);
@@ -130,7 +142,7 @@ async function certificateProblem(
   if (pem === undefined) return undefined;
   if (authority !== undefined && authorities === undefined)
     return { why: `is from another etcd cluster: ${authority} does not exist`, foreign: true };
-  const certificate = readCertificate(pem, authorities ?? '', '');
+  const certificate = readCertificate(pem, present?.join('') ?? authorities ?? '', '');
   const why = certificate ? certificateFault(certificate, hosts, probe.clock.now()) : 'cannot be read';
   return why === undefined ? undefined : { why };
 }

@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
@@ -10,16 +11,16 @@ import { type FileAccess, readAccess, readText } from '../../host/read-file.ts';
 import {
   type Authority,
   authorityPlaces,
-  type CertificateRequest,
   certificatesIn,
   findAuthority,
   readPublicKey,
-  requestLike,
 } from '../../platforms/pki/authority.ts';
+import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
+import { isAddress, requestLike } from '../../platforms/pki/request.ts';
 import { hostOfUrl, rename, renamingOf, urlHosts } from '../../platforms/systemd/renaming.ts';
 import { findTemplate, type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, userOf } from '../../platforms/systemd/unit-files.ts';
-import { issue } from '../certificates/reissue.ts';
+import { type CertificateOrder, checkCopyable, issue } from '../certificates/reissue.ts';
 import { runChecked } from '../run-checked.ts';
 import { type SetupCommand, userSteps } from './unit-user.ts';
 
@@ -51,17 +52,23 @@ interface Pair {
 }
 
 /** A certificate and key pair that is missing or would be rejected. */
-interface Faulty extends Pair {
+interface Faulty extends Pair, Omit<CertificateOrder, 'authority'> {
   readonly fault: string;
   readonly trusted: string;
-  readonly request: CertificateRequest;
-  readonly keyAccess: FileAccess;
+  /** The certificate after which the new one is modelled. */
+  readonly pattern: X509Certificate | undefined;
+}
+
+/** New contents for a file of authorities. */
+interface Authorities {
+  readonly text: string;
+  readonly isMissing: boolean;
 }
 
 interface State {
   readonly pairs: readonly Pair[];
-  /** The CA certificates that the host lacks, keyed by path. */
-  readonly trusted: ReadonlyMap<string, string>;
+  /** The files of authorities that are missing or out of date, keyed by path. */
+  readonly trusted: ReadonlyMap<string, Authorities>;
   readonly issues: readonly (Faulty & { readonly authority: Authority })[];
   readonly owner: string;
   /** The commands that must run before the unit's user can own the keys. */
@@ -75,7 +82,8 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
     'Runs on the host of the member, with the paths in its settings, or in those that `etcd_unit` would give it. The new key is made there, and the',
     'request is signed where the key of the authority is; neither key moves. Subject, further names, lifetime and kind of key follow the old',
     "certificate, or another member's. Replaced files are kept as `FILE.~N~`. etcd uses a new certificate without a restart.",
-    'A key that two certificates of the member share is kept.',
+    'A key that two certificates of the member share is kept. A host that has missed a change of the authority gets the present',
+    'authorities of the members; a running etcd reads them at its next start.',
     '',
     'The key of the authority `ca.pem` is looked for as `ca-key.pem` and `ca.key` beside it, on this machine and on the hosts of the cluster. The',
     'inventory variables `etcd_ca_host` and `etcd_ca_key` name another place. Without the key, the task fails and names the files to provide.',
@@ -93,16 +101,20 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
   async observe(probe, { days }) {
     const planned = await planUnit(probe);
     const pairs = pairsOf(settingsOf(planned.unit));
-    const trusted = await missingAuthorities(planned);
+    const trusted = await neededAuthorities(planned);
     const faulty = (await Promise.all(pairs.map(pair => examine(planned, pair, { trusted, days })))).flat();
     const issues = await withAuthorities(probe, faulty);
     const steps = issues.length > 0 ? await userSteps(probe, userOf(planned.unit)) : [];
     const changes: readonly Change[] = [
       ...steps.map(({ change }) => change),
-      ...[...trusted.keys()].map(path => ({ what: path, before: 'absent', after: 'copied from another member' })),
+      ...[...trusted].map(([path, { isMissing }]) => ({
+        what: path,
+        before: isMissing ? 'absent' : 'other authorities than the members have',
+        after: 'copied from another member',
+      })),
       ...issues.map(({ cert, fault, request, authority }) => ({
         what: `${cert} ${fault}`,
-        after: `issued for ${request.names.join(', ')} with ${authority.key} on ${authority.host}`,
+        after: `issued for ${request.names.map(({ value }) => value).join(', ')} with ${authority.key} on ${authority.host}`,
       })),
     ];
     const state = { pairs, trusted, issues, steps, owner: planned.unit.files[0]?.owner ?? 'root' };
@@ -114,7 +126,8 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
   risks: noRisks,
   async apply(host, _given, { pairs, trusted, issues, steps, owner }) {
     for (const { command } of steps) await runChecked(host, command);
-    for (const [path, input] of trusted) await runChecked(host, installArgv(path, { mode: '644', owner }), { input });
+    for (const [path, { text, isMissing }] of trusted)
+      await runChecked(host, installArgv(path, isMissing ? { mode: '644', owner } : {}), { input: text });
     for (const order of issues) await issue(host, order, pairs);
     return undefined;
   },
@@ -138,11 +151,13 @@ function pairsOf(settings: EtcdSettings): readonly Pair[] {
   );
 }
 
-async function missingAuthorities({ host: { probe }, unit }: PlannedUnit): Promise<ReadonlyMap<string, string>> {
-  const missing = new Map<string, string>();
+async function neededAuthorities({ host: { probe }, unit }: PlannedUnit): Promise<State['trusted']> {
+  const needed = new Map<string, Authorities>();
+  for (const [path, certificates] of await findOutdatedAuthorities(probe, settingsOf(unit)))
+    needed.set(path, { text: certificates.join(''), isMissing: false });
   for (const use of ['peerCertificate', 'serverCertificate'] as const) {
     const path = settingsOf(unit)[use].authority;
-    if (path === undefined || missing.has(path) || (await readAccess(probe, path))) continue;
+    if (path === undefined || needed.has(path) || (await readAccess(probe, path))) continue;
     const template = await findTemplate(probe);
     const original = template?.member?.[use].authority;
     const certificates = certificatesIn((template && original && (await readText(template.probe, original))) || '');
@@ -150,19 +165,20 @@ async function missingAuthorities({ host: { probe }, unit }: PlannedUnit): Promi
       throw new Failure('task-failed', `${probe.name} has no ${path}, and no other member that answers has it`, {
         hint: 'put the certificate of the authority there',
       });
-    missing.set(path, certificates.join(''));
+    needed.set(path, { text: certificates.join(''), isMissing: true });
   }
-  return missing;
+  return needed;
 }
 
 async function examine(
   planned: PlannedUnit,
   pair: Pair,
-  { trusted: missing, days }: { readonly trusted: ReadonlyMap<string, string>; readonly days: number },
+  { trusted: needed, days }: { readonly trusted: State['trusted']; readonly days: number },
 ): Promise<readonly Faulty[]> {
   const { probe } = planned.host;
   const { cert, key, authorityFile, hosts } = pair;
-  const trusted = (authorityFile && (missing.get(authorityFile) ?? (await readText(probe, authorityFile)))) || '';
+  const trustedSoFar = (authorityFile && (await readText(probe, authorityFile))) || '';
+  const trusted = needed.get(authorityFile ?? '')?.text ?? trustedSoFar;
   const [pem, publicKey, access] = await Promise.all([
     readText(probe, cert),
     readPublicKey(probe, key),
@@ -180,13 +196,29 @@ async function examine(
   };
   const fault = faultOf();
   if (fault === undefined) return [];
-  const isTrusted = present !== undefined && present.wanted === undefined;
-  const pattern = isTrusted ? { pem, access, rename: (text: string) => text } : await patternOf(planned, pair.use);
+  const isOwn = [trusted, trustedSoFar].some(text => readCertificate(pem ?? '', text, '')?.authorityValidToMs);
+  const [old] = isOwn || trusted === '' ? certificatesIn(pem ?? '') : [];
+  checkCopyable(probe.name, cert, old);
+  const model = old && access ? undefined : await patternOf(planned, pair.use);
+  const pattern = old ?? certificatesIn(model?.pem ?? '')[0];
   const settings = settingsOf(planned.unit);
-  const member = { name: settings.name, hosts: urlHosts(settings), rename: pattern.rename };
-  const user = userOf(planned.unit);
-  const keyAccess = access ?? pattern.access ?? { mode: '600', owner: `${user ?? 'root'}:` };
-  return [{ ...pair, fault, trusted, keyAccess, request: requestLike(certificatesIn(pattern.pem ?? '')[0], member) }];
+  const request = old
+    ? requestLike(old, {
+        hosts: hosts.filter(host => !(isAddress(host) ? old.checkIP(host) : old.checkHost(host, { subject: 'never' }))),
+      })
+    : requestLike(pattern, { name: settings.name, hosts: urlHosts(settings), rename: model?.rename });
+  const keyAccess = access ? undefined : accessOfNewKey(model?.access, userOf(planned.unit) ?? 'root');
+  const certAccess = pem === undefined ? { mode: '644', owner: (access ?? keyAccess)?.owner ?? 'root:' } : undefined;
+  return [{ ...pair, fault, trusted, pattern, old, request, keyAccess, certAccess }];
+}
+
+/**
+ * Returns the mode and owner of another member's key, if these alone let etcd read it. Otherwise that member relies on
+ * an ACL, and the new key is given to etcd's user.
+ */
+function accessOfNewKey(pattern: FileAccess | undefined, user: string): FileAccess {
+  const needsAcl = user !== 'root' && pattern?.owner === 'root:root' && !/[4-7]$/.test(pattern.mode);
+  return pattern && !needsAcl ? pattern : { mode: '600', owner: `${user}:` };
 }
 
 /** Returns another member's certificate as a template, with a function that adapts its names to this member. */
@@ -206,7 +238,7 @@ async function patternOf({ host }: PlannedUnit, use: Use) {
 async function withAuthorities(probe: Probe, faulty: readonly Faulty[]): Promise<State['issues']> {
   const issues = await Promise.all(
     faulty.map(async one => {
-      const authority = one.authorityFile && (await findAuthority(probe, one.authorityFile, one.trusted));
+      const authority = one.authorityFile && (await findAuthority(probe, one.authorityFile, one.trusted, one.pattern));
       return authority ? [{ ...one, authority }] : [];
     }),
   );

@@ -3,6 +3,7 @@ import { parseDocument, Scalar } from 'yaml';
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import type { Change } from '../../core/module.ts';
+import { installFilesArgv } from '../../host/install-file.ts';
 import { RESTART_WAITING_KUBELET } from '../../host/scripts/static-pod.ts';
 import { MANIFEST_STYLE } from './manifest.ts';
 
@@ -29,7 +30,9 @@ export async function writeMarkedManifest(host: Host, stopped: string, text: str
   // An annotation must be a string, and without quotes YAML 1.1 would read a time.
   const time = Object.assign(new Scalar(new Date(host.clock.now()).toISOString()), { type: Scalar.QUOTE_DOUBLE });
   document.setIn(['metadata', 'annotations', START_ANNOTATION], time);
-  await host.writeFile(stopped, new TextEncoder().encode(document.toString(MANIFEST_STYLE)), 0o600);
+  const input = document.toString(MANIFEST_STYLE);
+  const { code, stderr } = await host.run(installFilesArgv([{ path: stopped }], 'no-backup'), { input });
+  if (code !== 0) throw new Failure('command-failed', `${host.name}: cannot write ${stopped}: ${stderr.trim()}`);
 }
 
 /**

@@ -5,7 +5,7 @@ import { posix } from 'node:path';
 import type { Probe } from '../../core/host.ts';
 import { describeFailure, openClient, otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
-import { type CertificateFiles, effectiveSettings } from '../../etcd/model/settings.ts';
+import { type CertificateFiles, type EtcdSettings, effectiveSettings } from '../../etcd/model/settings.ts';
 import { bootOf } from '../../host/boot.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
@@ -27,6 +27,8 @@ export type Side = 'peers' | 'clients';
 export interface Holder {
   readonly probe: Probe;
   readonly files: readonly CertificateFile[];
+  /** The settings of the host's etcd, if it has one. */
+  readonly settings: EtcdSettings | undefined;
   /** The CA files that the host's etcd trusts. Empty if the host has no etcd. */
   readonly memberTrust: readonly string[];
   /** The TLS files that the host's etcd uses for peer and client connections. */
@@ -97,7 +99,8 @@ async function readUses(probe: Probe, isOfCluster: boolean) {
     { user: 'the API server', authority, cert, key },
     { user: 'etcdctl', authority: client?.tls.cacert, cert: client?.tls.cert, key: client?.tls.key },
   ];
-  return { probe, uses, sides, apiServer, memberTrust: [...new Set(ofMember.flatMap(one => one.authority ?? []))] };
+  const memberTrust = [...new Set(ofMember.flatMap(one => one.authority ?? []))];
+  return { probe, uses, settings, sides, apiServer, memberTrust };
 }
 
 /** The paths of a certificate and its private key. */
@@ -157,5 +160,5 @@ export function isIssuedBy({ certificates: [own] }: CertificateFile, authority: 
   return own !== undefined && !own.ca && !own.publicKey.equals(authority.publicKey) && own.verify(authority.publicKey);
 }
 
-export const includes = ({ certificates }: CertificateFile, wanted: X509Certificate): boolean =>
+export const includes = ({ certificates }: Pick<CertificateFile, 'certificates'>, wanted: X509Certificate): boolean =>
   certificates.some(({ fingerprint256 }) => fingerprint256 === wanted.fingerprint256);

@@ -4,7 +4,15 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { hasChangedSinceStart } from '../../host/read-file.ts';
 import { platformOf } from '../registry.ts';
-import { authorityPlaces, certificatesIn, readPublicKey } from './authority.ts';
+import {
+  authorityPlaces,
+  certificatesIn,
+  isKeyOf,
+  keysBeside,
+  nextKeyOf,
+  readPublicKey,
+  recordOf,
+} from './authority.ts';
 import {
   type CertificateFile,
   findHolders,
@@ -15,30 +23,30 @@ import {
   type Side,
 } from './holders.ts';
 
-/**
- * During a rotation, two files are kept next to the CA key: `.next` holds the new key, and `.rotation` holds the new CA
- * certificate followed by the old one.
- */
-export const nextKeyOf = (key: string): string => `${key}.next`;
-export const recordOf = (key: string): string => `${key}.rotation`;
-
 export interface KeyPlace {
   readonly probe: Probe;
   readonly key: string;
   /** True once the key file contains the new CA's key. */
   readonly isNext: boolean;
+  /** True if the new CA's key lies beside the key file. */
+  readonly hasNextKey: boolean;
+  /** True if the record of the rotation lies beside the key file. */
+  readonly hasRecord: boolean;
 }
 
 export interface Rotation {
   readonly holders: readonly Holder[];
   readonly unread: ReadonlyMap<string, string>;
+  /** True if a member or the host of an API server could not be read. */
+  readonly isIncomplete: boolean;
   /** The first member's trusted CA file, as `HOST:PATH`. */
   readonly trustFile: string;
   readonly old: X509Certificate;
   /** The new CA certificate. Undefined until it is created. */
   readonly next: X509Certificate | undefined;
-  /** The host and key path at which the new CA is created and kept. */
+  /** The place of the key with which the new CA is created, or at which it signs. */
   readonly home: KeyPlace;
+  /** All places that have the CA's key. */
   readonly keys: readonly KeyPlace[];
 }
 
@@ -48,16 +56,22 @@ export interface Placed extends CertificateFile {
 
 const refusal = (message: string, hint: string): Failure => new Failure('task-failed', message, { hint });
 
+export interface RotationScope {
+  readonly members: readonly string[];
+  readonly api_hosts: readonly string[];
+  readonly authority: Side | 'both';
+  /** True while a change is taken back, which must work even if a host has died. */
+  readonly take_back?: boolean;
+}
+
 /** Reads the state of the CA rotation. Throws Failure `task-failed` if quorate cannot rotate this cluster's CA. */
 export async function readRotation(
   probe: Probe,
-  members: readonly string[],
-  apiHosts: readonly string[],
-  side: Side | 'both',
+  { members, api_hosts: apiHosts, authority: side, take_back }: RotationScope,
 ): Promise<Rotation> {
   const { holders, unread } = await findHolders(probe, apiHosts);
   const missing = [...members, ...apiHosts].find(host => unread.has(host));
-  if (missing !== undefined)
+  if (missing !== undefined && !take_back)
     throw refusal(`${missing} cannot be read, and would be locked out: ${unread.get(missing)}`, 'bring it back first');
   const ofMembers = holders.filter(holder => members.includes(holder.probe.name));
   const filesOf = ({ sides }: Holder) => (side === 'both' ? [...sides.peers, ...sides.clients] : sides[side]);
@@ -71,15 +85,30 @@ export async function readRotation(
   const trusted = used.flatMap(({ certificates }) => certificates);
 
   const { hosts, keys } = authorityPlaces(probe, path);
-  const isSearched = ({ probe: { name } }: Holder): boolean =>
-    probe.setting('etcd_ca_host') === undefined || hosts.includes(name);
-  const places = holders.filter(isSearched).flatMap(holder => keys.map(key => readPlace(holder.probe, key)));
+  // Copies of the key are replaced wherever they are, but it is used where the inventory says.
+  const rank = ({ probe: { name } }: Holder): number => Number(!hosts.includes(name));
+  const paths = [...new Set([...keys, ...keysBeside(path)])];
+  const places = holders
+    .toSorted((a, b) => rank(a) - rank(b))
+    .flatMap(holder => paths.map(key => readPlace(holder.probe, key)));
   const found = (await Promise.all(places)).filter(place => place !== undefined);
-  const begun = found.find(({ record }) => record.length === 2);
-  const [next, recorded] = begun?.record ?? [];
-  const old = recorded ?? trusted.find(one => found.some(place => place.fits(one)));
-  const own = found.filter(place => place.fits(old) || place.fits(next));
-  const home = begun ?? own[0];
+  const isTrusted = (one: X509Certificate): boolean => used.some(file => includes(file, one));
+  // A host that was away may still have the record of a rotation that ended long ago.
+  const [next, recorded] = found.find(({ record }) => record.length === 2 && record.some(isTrusted))?.record ?? [];
+  const issuers = trusted.filter(one => used.some(file => isIssuedBy(file, one)));
+  const old = recorded ?? (issuers.length > 0 ? issuers : trusted).find(one => found.some(place => place.fits(one)));
+  const own = found
+    .filter(place => place.fits(old) || place.fits(next))
+    .map(
+      (place): KeyPlace => ({
+        probe: place.probe,
+        key: place.key,
+        isNext: place.fits(next),
+        hasNextKey: isKeyOf(next, place.nextKey),
+        hasRecord: next !== undefined && place.record[0]?.fingerprint256 === next.fingerprint256,
+      }),
+    );
+  const home = next ? own.find(({ isNext, hasNextKey }) => isNext || hasNextKey) : own[0];
   if (!old || !home)
     throw refusal(
       `the key of the authority is not in ${keys.join(' or ')} on ${hosts.join(', ')}`,
@@ -97,24 +126,28 @@ export async function readRotation(
         ? 'if peers and clients have separate authorities, change one at a time: add -e authority=peers or -e authority=clients'
         : `quorate changes only an authority that has issued all certificates for ${side}`,
     );
-  const placeOf = (place: typeof home): KeyPlace => ({ probe: place.probe, key: place.key, isNext: place.fits(next) });
   const trustFile = `${first.probe.name}:${path}`;
-  return { holders, unread, trustFile, old, next, home: placeOf(home), keys: own.map(placeOf) };
+  return { holders, unread, isIncomplete: missing !== undefined, trustFile, old, next, home, keys: own };
 }
 
 async function readPlace(probe: Probe, key: string) {
-  const publicKey = (await readPublicKey(probe, key)).trim();
+  const publicKey = await readPublicKey(probe, key);
   if (publicKey === '') return undefined;
-  const [record] = await listCertificates(probe, [recordOf(key)]);
-  const fits = (certificate: X509Certificate | undefined): boolean =>
-    certificate?.publicKey.export({ type: 'spki', format: 'pem' }).toString().trim() === publicKey;
-  return { probe, key, fits, record: record?.certificates ?? [] };
+  const [[record], nextKey] = await Promise.all([
+    listCertificates(probe, [recordOf(key)]),
+    readPublicKey(probe, nextKeyOf(key)),
+  ]);
+  const fits = (certificate: X509Certificate | undefined): boolean => isKeyOf(certificate, publicKey);
+  return { probe, key, fits, nextKey, record: record?.certificates ?? [] };
 }
+
+/** Returns the file at a place that has the key of the new CA. */
+export const newKeyAt = ({ key, isNext }: KeyPlace): string => (isNext ? key : nextKeyOf(key));
 
 /** True if the new CA certificate reuses the old key, so that all other certificates stay valid. */
 export const isExtension = ({ old, next }: Rotation): boolean => next?.publicKey.equals(old.publicKey) === true;
 
-const placed = ({ holders }: Rotation): readonly Placed[] =>
+const placed = ({ holders }: Pick<Rotation, 'holders'>): readonly Placed[] =>
   holders.flatMap(({ probe, files }) => files.map(file => ({ ...file, probe })));
 
 export const trustingOld = (rotation: Rotation): readonly Placed[] =>
@@ -125,6 +158,12 @@ export const lackingNext = (rotation: Rotation): readonly Placed[] =>
 
 export const issuedByOld = (rotation: Rotation): readonly Placed[] =>
   placed(rotation).filter(file => isIssuedBy(file, rotation.old));
+
+export const issuedByNext = ({ next, ...rest }: Rotation): readonly Placed[] =>
+  placed(rest).filter(file => next !== undefined && isIssuedBy(file, next));
+
+export const trustingNext = ({ next, ...rest }: Rotation): readonly Placed[] =>
+  placed(rest).filter(file => next !== undefined && includes(file, next));
 
 export const isRenewable = <File extends CertificateFile>(file: File): file is File & { readonly key: string } =>
   file.key !== undefined && file.key !== file.path;
@@ -167,19 +206,3 @@ export const withoutCertificate = (text: string, unwanted: X509Certificate): str
   text.replace(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----\r?\n?/g, block =>
     certificatesIn(block)[0]?.fingerprint256 === unwanted.fingerprint256 ? '' : block,
   );
-
-/**
- * Creates the CA key `$1` and prints its certificate, with the subject `$2` and a lifetime of `$3` days. The other
- * arguments select the key type.
- */
-export const NEW_AUTHORITY = `set -e
-umask 077
-key=$1 subject=$2 days=$3
-shift 3
-work=$(mktemp -d)
-trap 'rm -rf -- "$work"' EXIT
-printf '%s\\n' '[req]' distinguished_name=name x509_extensions=authority '[name]' '[authority]' basicConstraints=critical,CA:TRUE \\
-  keyUsage=critical,digitalSignature,keyCertSign,cRLSign subjectKeyIdentifier=hash > "$work/config"
-rm -f -- "$key"
-openssl req -x509 -sha256 -nodes -utf8 -config "$work/config" "$@" -keyout "$key" -subj "$subject" -days "$days"
-sync "$key" 2>/dev/null || sync`;

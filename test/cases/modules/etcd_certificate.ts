@@ -57,6 +57,13 @@ export const cases: readonly ModuleCase[] = [
     nowMs: in2030,
     expect: { failure: { code: 'task-failed', message: /^the clock of node002 is wrong, or that of this machine/ } },
   },
+  {
+    name: 'for a host name in other case',
+    params: { address: 'NODE002' },
+    hosts: node(good),
+    nowMs: in2030,
+    expect: { result: { good: true } },
+  },
   isBad('for another address', 'is for 10.141.0.2, 127.0.0.1, node002, not for 10.141.0.3', {
     hosts: node({ ...good, settings: [...settings, 'initial-advertise-peer-urls=https://10.141.0.3:2380'] }),
   }),

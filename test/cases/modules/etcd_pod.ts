@@ -1,3 +1,4 @@
+import { installFilesArgv } from '../../../src/host/install-file.ts';
 import {
   ETCD_MANIFEST,
   RESTART_WAITING_KUBELET,
@@ -26,6 +27,9 @@ const node = (first: string, ...later: string[]) => ({
     },
   },
 });
+
+const marked = manifest().replace('spec:', '  annotations:\n    quorate/started-at: "2026-01-01T00:00:00.000Z"\nspec:');
+const WRITE_MARKED = `${installFilesArgv([{ path: STOPPED_ETCD_MANIFEST }], 'no-backup').join(' ')} <<< ${marked}`;
 
 export const cases: readonly ModuleCase[] = [
   {
@@ -66,20 +70,16 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'a start shows the annotation that it writes',
     params: { state: 'started' },
-    hosts: node(stopped, stopped, stopped, running),
+    hosts: {
+      node001: { answers: { ...node(stopped, stopped, stopped, running).node001.answers, [WRITE_MARKED]: '' } },
+    },
     expect: {
       changes: [
         { what: 'etcd', before: 'stopped', after: 'started' },
         { what: `${ETCD_MANIFEST}: annotation quorate/started-at`, after: 'the time of this start' },
       ],
       risks: [{ kind: 'start', hosts: ['node001'] }],
-      writes: {
-        [`node001: ${STOPPED_ETCD_MANIFEST}`]: manifest().replace(
-          'spec:',
-          '  annotations:\n    quorate/started-at: "2026-01-01T00:00:00.000Z"\nspec:',
-        ),
-      },
-      runs: [`node001: ${WAKE}`, `node001: ${MOVE_BACK}`],
+      runs: [WRITE_MARKED, WAKE, MOVE_BACK].map(command => `node001: ${command}`),
     },
   },
   {

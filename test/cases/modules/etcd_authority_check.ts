@@ -1,0 +1,12 @@
+// The stages are checked on the in-memory cluster, in test/playbooks/maintenance/rotate-authority.test.ts.
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { WITHOUT_TLS } from '../../support/without-tls.ts';
+
+export const cases: readonly ModuleCase[] = [
+  {
+    name: 'a cluster without TLS',
+    params: { state: 'trusted', members: ['node001'] },
+    ...WITHOUT_TLS,
+    expect: { failure: { code: 'task-failed', message: /trusts no certificate authority/ } },
+  },
+];

@@ -1,0 +1,7 @@
+// Members with TLS are checked on the in-memory cluster, in test/playbooks/maintenance/renew-certificate.test.ts.
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { WITHOUT_TLS } from '../../support/without-tls.ts';
+
+export const cases: readonly ModuleCase[] = [
+  { name: 'a member without TLS presents none', params: {}, ...WITHOUT_TLS, expect: { result: { expires: '' } } },
+];
