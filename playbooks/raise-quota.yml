@@ -34,6 +34,8 @@
         nodes: "{{ plan.leader_last | reject('in', plan.unhealthy_nodes if site.traits.writes_settings else []) | list }}"
         may_restart_all: true
 
+    - meta: clear_undo
+
     - name: Verify
       block:
         - name: Clear the NOSPACE alarm

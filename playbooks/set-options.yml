@@ -1,5 +1,6 @@
 # Changes flags of etcd on all members, so that the change lasts. A scratch etcd checks the names and values first. Then one member after
-# the other restarts with them, the leader last. If one does not come back, all get their old options again. Null removes a flag.
+# the other restarts with them, the leader last. If the run fails or is refused, all get their old options again. Null removes a flag.
+# A member that is down comes first if the options may repair it.
 #
 #   quorate run set-options -e '{options: {snapshot-count: 10000, log-level: null}}'
 - name: Set options of an etcd cluster
@@ -20,16 +21,20 @@
         - name: Read the members
           etcd_preconditions: { of: set-options, site: "{{ site }}" }
           register: plan
+        - name: Check whether the options may repair {{ item }}
+          etcd_options_check: { options: "{{ options }}", role_options: "{{ site.options if site.traits.writes_settings else omit }}" }
+          delegate_to: "{{ item }}"
+          loop: "{{ plan.unhealthy_nodes }}"
+          ignore_unreachable: true
+          register: down
         - name: Check that all voters are healthy
           etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ stable_for + 10 }}" }
+          when: down.results == [] or not down.results | map(attribute='may_repair', default=false) | min
 
     - import_tasks: steps/set-options.yml
       vars:
-        nodes: "{{ plan.leader_last }}"
+        nodes: "{{ plan.unhealthy_nodes + plan.leader_last | reject('in', plan.unhealthy_nodes) | list }}"
         may_restart_all: "{{ 'restart-all' in allowed_risks }}"
-
-    - include_tasks: platforms/{{ site.steps }}/store-options.yml
-      when: site.traits.stores_options
 
     - name: Verify
       block:
@@ -38,3 +43,6 @@
         - name: Report alarms
           debug: { msg: "{{ plan.alarm_advice }}" }
           when: plan.alarms != []
+
+    - include_tasks: platforms/{{ site.steps }}/store-options.yml
+      when: site.traits.stores_options

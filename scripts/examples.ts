@@ -86,7 +86,7 @@ const kinds = ['block', 'meta', 'include_tasks', 'import_tasks'];
 function usesOfStep(otherwise: 'task' | 'handler', step: Yaml): readonly string[] {
   const kind = kinds.find(key => key in step) ?? otherwise;
   const control = step.loop_control;
-  const parts = ['block', 'rescue', 'always'].flatMap(key => mapsIn(step[key]));
+  const parts = ['block', 'rescue', 'always', 'undo'].flatMap(key => mapsIn(step[key]));
   const role = step.include_role ?? step.import_role;
   return [
     ...keysOf(kind, step),

@@ -21,21 +21,9 @@
   etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
   when: checked.results | selectattr('differs') | list != []
 
-- vars:
-    changes: "{{ checked.results | selectattr('differs') | list }}"
-  block:
-    - include_tasks: set-member-options.yml
-      loop: "{{ changes }}"
-      loop_control: { loop_var: change, label: "{{ change.item }}" }
-  rescue:
-    - include_tasks: undo-member-options.yml
-      loop: "{{ changes[:begun_changes] | reverse | list }}"
-      loop_control: { loop_var: change, label: "{{ change.item }}" }
-    - name: Report why the options were not set
-      fail:
-        msg: >-
-          all members have their old options again, because the change failed on {{ changes[begun_changes - 1].item }}:
-          {{ ansible_failed_result.msg }}
+- include_tasks: set-member-options.yml
+  loop: "{{ checked.results | selectattr('differs') | list }}"
+  loop_control: { loop_var: change, label: "{{ change.item }}" }
 
 - include_tasks: platforms/{{ site.steps }}/finish-options.yml
   when: site.traits.writes_settings

@@ -1,5 +1,5 @@
 import { Argument, Command, CommanderError, Option } from '@commander-js/extra-typings';
-import { loginOptions, playbookOptions, resumeOptions, runOptions } from '../core/run-options.ts';
+import { loginOptions, playbookOptions, resumeOptions, runOptions, undoOptions } from '../core/run-options.ts';
 import { exit, type Io } from './io.ts';
 import { packageVersion } from './package.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
@@ -89,6 +89,14 @@ export function createProgram(argv: readonly string[], io: Io) {
     .action(async (name, options) => {
       const { resumeCommand } = await import('./commands/resume.ts');
       code = await resumeCommand(io, name, options);
+    });
+
+  withOptions(top.command('undo'), undoOptions)
+    .description('take back the changes of a run that was killed or interrupted')
+    .argument('<run>', RUN)
+    .action(async (name, options) => {
+      const { undoCommand } = await import('./commands/undo.ts');
+      code = await undoCommand(io, name, options);
     });
 
   const runs = top

@@ -88,6 +88,11 @@ export const namesCluster = ({ module, group, endpoints }: ClusterAccess): boole
 export const isSameRoute = (a: ClusterAccess, b: ClusterAccess): boolean =>
   a.module === b.module && a.group === b.group;
 
+/** Returns a cluster key that is independent of the environment module's version and of the host used to read it. */
+export function clusterKey({ endpoints, group, module = '' }: ClusterAccess): string {
+  return endpoints?.join() ?? group ?? module.split('/').slice(0, 2).join('/');
+}
+
 /** Fills in the access settings of `cluster`, unless the given settings already identify a cluster. */
 export const accessTo = (cluster: EtcdCluster, given: ClusterAccess): ClusterAccess =>
   namesCluster(given) ? given : { ...cluster.access, ...given };

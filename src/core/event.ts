@@ -12,6 +12,9 @@ export type HostTotals = Static<typeof parts.hostTotals>;
 export type ManualTask = Static<typeof parts.manualTask>;
 export type LeftFile = Static<typeof parts.leftFile>;
 export type WatchedVoter = Static<typeof parts.watchedVoter>;
+export type UndoableBlock = Static<typeof parts.undoableBlock>;
+export type UndoSummary = Static<typeof parts.undoSummary>;
+export type UnprovenMember = Static<typeof parts.unprovenMember>;
 export type RunResult = Static<typeof parts.runResult>;
 
 type EventType = keyof typeof events;
@@ -35,6 +38,11 @@ export interface View {
 /** Identifies an execution of a task: two events are about the same one if their keys are equal. */
 export function executionKey({ task, host, within, item }: Where): string {
   return JSON.stringify([task, host, within, item ?? null]);
+}
+
+/** Identifies an execution of a block. */
+export function blockKey({ step, host, within }: UndoableBlock): string {
+  return JSON.stringify([step, host, within]);
 }
 
 /** The default case of a switch over a union: it does not compile if a case is missing. */

@@ -1,8 +1,9 @@
 import type { ClusterAccess } from './cluster.ts';
 import type { Change } from './events/change.ts';
 import type { membershipView, plannedChange, quorumStatus, Risk, RiskOf, refusal, verdict } from './events/risks.ts';
-import type { Probe } from './host.ts';
+import type { Host, Probe } from './host.ts';
 import type { Static } from './schema.ts';
+import type { Check, ExaminationScope } from './survey/checks.ts';
 import type { Evidence } from './survey/evidence.ts';
 
 export type { ClusterAccess, Evidence, Risk };
@@ -10,6 +11,7 @@ export type { ClusterAccess, Evidence, Risk };
 // These types are defined and documented in `events/risks.ts`.
 export type MembershipRisk = RiskOf<'membership'>;
 export type ServiceRisk = RiskOf<'service'>;
+export type FileRisk = RiskOf<'file'>;
 export type OpaqueRisk = RiskOf<'opaque'>;
 export type LeadershipRisk = RiskOf<'leadership'>;
 export type QuorumStatus = Static<typeof quorumStatus>;
@@ -32,6 +34,15 @@ export interface OwnChange {
 
 /** The `risks` function for changes that affect no etcd member. */
 export const noRisks = (): readonly Risk[] => [];
+
+/** The risk of changing files that the host's etcd may or may not read. */
+export const fileRisk = (host: string, paths: readonly string[]): FileRisk => ({ kind: 'file', host, paths });
+
+/** The risk of changing files that etcd or one of its clients is known to read. */
+export const etcdFileRisk = (host: string, paths: readonly string[]): FileRisk => ({
+  ...fileRisk(host, paths),
+  isRead: true,
+});
 
 /** The verdict on a change that is refused for these risks. */
 export function refusedVerdict(
@@ -62,6 +73,10 @@ export interface GuardContext {
   readonly leavingHosts?: ReadonlySet<string>;
   /** True if the change is known to reboot its host. */
   readonly isReboot?: boolean;
+  /** True if the change takes an earlier one back. */
+  readonly isUndo?: boolean;
+  /** True if the run has just seen the member on this host connect anew with each of its peers. */
+  hasProvenConnections?(host: string): boolean;
   /**
    * In check mode: true if an earlier change on this host was skipped, so that its files may not be what a real run
    * finds.
@@ -103,6 +118,10 @@ export interface Guard {
    * Assigns a risk to the cluster of each host that it affects. Returns an empty list if it affects no member's data.
    */
   locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>;
+  /** Measures a cluster without changing a key. Returns undefined if it has no quorum or cannot be read. */
+  examine(host: Host, access: ClusterAccess, scope: ExaminationScope): Promise<readonly Check[] | undefined>;
+  /** Lists the files and folders that a host's etcd reads. Returns undefined if they cannot be determined. */
+  filesOfEtcd(probe: Probe): Promise<readonly string[] | undefined>;
   /** Describes any other etcd clusters that are serving on the hosts of the cluster that `access` reaches. */
   rivalClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]>;
   /**

@@ -284,6 +284,13 @@ export interface Block extends StepBase {
   readonly body: readonly Step[];
   readonly rescue: readonly Step[];
   readonly always: readonly Step[];
+  /** The steps that take the block's changes back if the run fails or is refused. */
+  readonly undo: readonly Step[];
+}
+
+/** The steps of all sections of a block, in written order. */
+export function sectionsOf<S>(block: Readonly<Record<'body' | 'rescue' | 'always' | 'undo', readonly S[]>>): S[] {
+  return [...block.body, ...block.rescue, ...block.always, ...block.undo];
 }
 
 /** A tasks file or a role. It is read and checked with the playbook; its tasks run when the step is reached. */
@@ -364,12 +371,12 @@ export interface End extends StepBase {
 }
 
 /**
- * Clears the gathered facts, the host failures (so that later plays use those hosts again), or the inventory (which is
- * then reloaded).
+ * Clears the gathered facts, the host failures (so that later plays use those hosts again), the inventory (which is
+ * then reloaded), or the `undo` sections of the blocks so far.
  */
 export interface Clear extends StepBase {
   readonly kind: 'clear';
-  readonly what: 'facts' | 'failures' | 'inventory';
+  readonly what: 'facts' | 'failures' | 'inventory' | 'undo';
 }
 
 /** The hosts of all plays, without duplicates. */
@@ -382,7 +389,7 @@ export function changesInventory(steps: readonly Step[]): boolean {
   return steps.some(step => {
     if (step.kind === 'clear') return step.what === 'inventory';
     if (step.kind === 'task') return step.module.kind === 'control' && step.module.addsHosts === true;
-    if (step.kind === 'block') return changesInventory([...step.body, ...step.rescue, ...step.always]);
+    if (step.kind === 'block') return changesInventory(sectionsOf(step));
     return step.kind === 'include' && changesInventory(step.body);
   });
 }
@@ -400,9 +407,7 @@ export function* tasksOf(steps: readonly Step[]): Generator<Task> {
         yield step;
         break;
       case 'block':
-        yield* tasksOf(step.body);
-        yield* tasksOf(step.rescue);
-        yield* tasksOf(step.always);
+        yield* tasksOf(sectionsOf(step));
         break;
       case 'include':
         yield* tasksOf(step.body);
@@ -423,7 +428,7 @@ export function* stepsOf(
   for (const step of steps) {
     const isConditional = isAroundConditional || step.when.length > 0;
     yield { step, isConditional };
-    if (step.kind === 'block') yield* stepsOf([...step.body, ...step.rescue, ...step.always], isConditional);
+    if (step.kind === 'block') yield* stepsOf(sectionsOf(step), isConditional);
     if (step.kind === 'include') yield* stepsOf(step.body, isConditional);
   }
 }

@@ -1,4 +1,12 @@
-import { type ErrorReport, executionKey, type RunEvent, type Status, type WatchedVoter, type Where } from './event.ts';
+import {
+  type ErrorReport,
+  executionKey,
+  type RunEvent,
+  type Status,
+  type UndoableBlock,
+  type WatchedVoter,
+  type Where,
+} from './event.ts';
 import type { Change } from './events/change.ts';
 import type { Evidence } from './survey/evidence.ts';
 import type { JobRecord } from './transport.ts';
@@ -55,6 +63,10 @@ export interface RecordedRun {
   /** The `--allow` that the run began with, unless a resume has found the cluster changed since. */
   readonly allowed?: readonly string[];
   readonly watchedVoters?: readonly WatchedVoter[] | undefined;
+  /** The blocks whose changes are in effect and can be taken back. */
+  readonly undoable?: readonly UndoableBlock[];
+  /** True if this process takes the run back instead of continuing it. */
+  readonly undoes?: boolean;
   /** Head nodes that were active when the run worked on them, and no longer are. */
   readonly otherHeads?: readonly string[] | undefined;
 }

@@ -96,8 +96,14 @@ export const risks = {
   'cannot-start': {
     summary: 'A healthy voter would be stopped or restarted, and would not come back.',
     explanation:
-      'The refusal names the file or setting that would keep it from starting. Repair that first; an earlier task of the playbook may do so.',
+      'The refusal names the file or setting that would keep it from starting, or the connection that it could not make again. Repair that first; an earlier task of the playbook may do so.',
     page: 'safety.md#stopping-a-member',
+  },
+  'member-harmed': {
+    summary: 'Since the last change, a member no longer serves, takes writes or accepts new connections.',
+    explanation:
+      'The same change would harm the next member too. Repair the member that the refusal names. If several tasks work only together, make them host by host with `serial: 1`.',
+    page: 'safety.md#each-member-is-proven',
   },
   'version-change': {
     summary: 'The next start would make a change of version that `update-etcd` refuses.',

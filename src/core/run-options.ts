@@ -348,6 +348,17 @@ export const resumeOptions = {
   json: runOptions.json,
 } as const satisfies RunOptionTable;
 
+/** The options of `quorate undo`, which never asks about an interrupted task. */
+export const undoOptions = {
+  extraVars: resumeOptions.extraVars,
+  diff: resumeOptions.diff,
+  verbose: resumeOptions.verbose,
+  yes: resumeOptions.yes,
+  allow: resumeOptions.allow,
+  acceptChanges: resumeOptions.acceptChanges,
+  json: resumeOptions.json,
+} as const satisfies RunOptionTable;
+
 /** The flags of ansible-playbook that quorate does not have, and what to do instead. */
 export const refusedFlags: Readonly<Record<string, string>> = {
   '-k, --ask-pass': 'log in with a key or a ticket: --private-key FILE',

@@ -102,7 +102,7 @@ export const KINDS = {
   'pages-held': warning('end the transfer of a snapshot from NODES'),
   'quota-exceeded': error('make room in the databases'),
   'alarm-raised': error('clear the alarm'),
-  'run-unfinished': warning('resume the run'),
+  'run-unfinished': warning('resume the run, or take it back'),
   'awaits-restore': error('restore the member on NODES', { effect: 'stops' }),
   'etcd-crashes': error('remove the cause of the failure on NODES', { effect: 'stops' }),
   'api-server-fails': error('remove what keeps the API server on NODES from working', { isSymptom }),

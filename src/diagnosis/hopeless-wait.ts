@@ -3,6 +3,7 @@
 import type { Code } from '../core/codes.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
+import { followRoutes } from '../etcd/client/paths/follow.ts';
 import { attempt } from '../etcd/client/reads.ts';
 import { readNextStart } from '../etcd/client/restart/next-start.ts';
 import { valueIfRead } from '../etcd/model/answer.ts';
@@ -12,7 +13,6 @@ import { platformOf } from '../platforms/registry.ts';
 import { isRepairedSince } from './checks/obstacles.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
 import { examineNode } from './examine.ts';
-import { followRoutes } from './paths/follow.ts';
 
 const EXAMINE_EVERY_MS = 10_000;
 /** BCM starts a new member several times before it has written all its files. */

@@ -1,9 +1,9 @@
+import { isBroken } from '../etcd/client/paths/follow.ts';
 import { allFollowOneLeader, votersOf } from '../etcd/model/cluster.ts';
 import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
 import { type ClusterEvidence, labelOf, nodeOfMember } from './checks/check.ts';
 import { whoIsLockedOut } from './checks/network/clients.ts';
 import { isHalfRestored } from './checks/other-clusters.ts';
-import { isBroken } from './paths/follow.ts';
 import type { PlacedCluster, PlacedMember } from './situation.ts';
 
 /**

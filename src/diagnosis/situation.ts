@@ -1,6 +1,7 @@
 import type { NextInputs } from '../core/commands/next-command.ts';
 import type { LockHolder } from '../core/lock.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
+import type { Path } from '../etcd/client/paths/follow.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
 import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
@@ -14,7 +15,6 @@ import type { KeyCounts } from './evidence/key-counts.ts';
 import type { Surroundings } from './evidence/surroundings.ts';
 import type { Workload } from './evidence/workload.ts';
 import type { NodeReport } from './node-report.ts';
-import type { Path } from './paths/follow.ts';
 import type { ScheduleFound } from './snapshot-schedule.ts';
 
 /** The reason why ssh cannot log in to a node, and how to fix it. */
@@ -63,6 +63,8 @@ export interface UnfinishedRun {
   readonly playbook: string;
   /** The nodes named in the run's inputs. Half-finished changes on them are attributed to this run. */
   readonly nodes: readonly string[];
+  /** True if `quorate undo` can take its changes back. */
+  readonly canUndo?: true;
 }
 
 /** A member that `backup-member` stopped, with the directory of its backup copy if that is not the default. */

@@ -88,7 +88,7 @@ function noqaIn(source: Source): readonly Noqa[] {
   });
 }
 
-const LISTS_OF_TASKS = ['tasks', 'pre_tasks', 'post_tasks', 'handlers', 'roles', 'block', 'rescue', 'always'];
+const LISTS_OF_TASKS = ['tasks', 'pre_tasks', 'post_tasks', 'handlers', 'roles', 'block', 'rescue', 'always', 'undo'];
 
 function tasksIn(list: Node): readonly Node[] {
   return (list.kind === 'list' ? list.items : []).flatMap(item => {

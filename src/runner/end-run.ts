@@ -1,16 +1,10 @@
-import type { ManualTask, RunResult } from '../core/event.ts';
+import type { ManualTask, RunResult, UndoSummary } from '../core/event.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
-import type { Fault } from './fault.ts';
 import { measureLeftFiles } from './left-files.ts';
 import type { RunOutcome } from './run-deps.ts';
 import type { RunState } from './run-state.ts';
-import {
-  canBeCausedByMachine,
-  type RunSummary,
-  summarizeResult,
-  withoutQuorum,
-  withTrouble,
-} from './summarize-result.ts';
+import { canBeCausedByMachine, type RunSummary, withoutQuorum, withTrouble } from './summarize-result.ts';
+import { summarizeUndo } from './undo/take-back.ts';
 
 /**
  * Emits the last event, with the result, what remains to be done, and the next commands. `pass` determines the result:
@@ -18,11 +12,11 @@ import {
  */
 export async function endRun(
   runState: RunState,
-  { pass, fault, startMs }: { readonly pass: RunState; readonly fault: Fault | undefined; readonly startMs: number },
+  { pass, summary, startMs }: { readonly pass: RunState; readonly summary: RunSummary; readonly startMs: number },
 ): Promise<RunOutcome> {
   const { deps } = runState;
-  const summary = summarizeResult(pass, fault ?? runState.halted(false));
   const { outcome, error, next } = await addLikelyCause(summary, runState);
+  const undo = summarizeUndo(outcome, runState);
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
   const { left: waiting } = pass.notifiedHandlers;
@@ -31,15 +25,21 @@ export async function endRun(
     outcome,
     durationMs,
     totals: pass.totals.get(),
-    next,
-    ...withoutUndefined({ details: deps.resume === undefined ? undefined : deps.suggestions.details, error }),
-    ...remainingAfter(outcome, pass),
+    next: undo && outcome !== 'interrupted' ? nextAfterUndo(undo, { outcome, next }, runState) : next,
+    ...withoutUndefined({ details: deps.resume === undefined ? undefined : deps.suggestions.details, error, undo }),
+    ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, pass)),
     ...withoutUndefined({
       left: leftFiles.length === 0 ? undefined : leftFiles,
       waiting: waiting.length === 0 || pass.check ? undefined : waiting,
     }),
   });
   return { outcome };
+}
+
+/** A run that has been taken back is not resumed, because it would fail in the same way. */
+function nextAfterUndo({ command }: UndoSummary, { outcome, next }: RunSummary, { deps }: RunState): readonly string[] {
+  if (outcome === 'done' || outcome === 'defect' || outcome === 'locked') return next;
+  return command === undefined ? [deps.suggestions.status] : [deps.suggestions.status, command];
 }
 
 async function addLikelyCause(summary: RunSummary, { deps, history }: RunState): Promise<RunSummary> {

@@ -64,6 +64,8 @@ export interface ConnectionOptions {
   readonly isPeer?: true;
   /** The context of the current task. It is absent for commands that run outside of any task. */
   readonly ofTask?: TaskContext;
+  /** Called before each command or write that may change a host. */
+  beforeChange?(host: string): Promise<void>;
   progress(progress: Progress): void;
   holdsSecret?(text: string): boolean;
 }
@@ -123,16 +125,19 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
   const changed = (): void => forgetSharedReads(connections.clusterCache);
   return {
     ...probeOf(name, connectionOptions),
-    run: async (argv: readonly string[], { stop, ...options }: RunOptions = {}) =>
-      await execute(name, connectionOptions, {
+    run: async (argv: readonly string[], { stop, ...options }: RunOptions = {}) => {
+      await connectionOptions.beforeChange?.(name);
+      return await execute(name, connectionOptions, {
         ...folderOn(name, connectionOptions),
         ...withVariables(options, connectionOptions),
         argv,
         id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
         signal: stop ? AbortSignal.any([signal, stop]) : signal,
         onOutput: options.showsOutput ? (text: string) => connectionOptions.progress({ text }) : undefined,
-      }).finally(changed),
+      }).finally(changed);
+    },
     writeFile: async (path, bytes, mode) => {
+      await connectionOptions.beforeChange?.(name);
       const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
       await connection.writeFile(path, bytes, mode, signal).finally(changed);
     },

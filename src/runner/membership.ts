@@ -1,11 +1,11 @@
-import { type ClusterHosts, type EtcdCluster, isSameRoute } from '../core/cluster.ts';
+import { type ClusterHosts, clusterKey, type EtcdCluster, isSameRoute } from '../core/cluster.ts';
 import { Failure } from '../core/failure.ts';
 import type { ClusterAccess, MembershipView, Risk } from '../core/guard.ts';
-import type { Probe } from '../core/host.ts';
+import type { Host, Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { type HostLocator, hostOfMember } from '../core/survey/placement.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
-import { probeOf, withoutGateways } from './host.ts';
+import { type ConnectionOptions, hostOf, probeOf, withoutGateways } from './host.ts';
 import type { RunContext } from './run-context.ts';
 import type { RunDeps } from './run-deps.ts';
 
@@ -39,8 +39,22 @@ export function clusterAt(access: ClusterAccess, site: ClusterSource): ClusterHo
   return { access, hosts: access.via ?? (named ?? ownCluster(site)).hosts };
 }
 
+/** Like `clusterAt`, but with the inventory's own access settings, which stay valid when members move. */
+export function clusterToProve(access: ClusterAccess, site: ClusterSource): ClusterHosts {
+  return clustersOf(site).find(cluster => clusterKey(cluster.access) === clusterKey(access)) ?? clusterAt(access, site);
+}
+
 /** A probe for reading a cluster outside of any task. With `assumed` risks, it is in check mode. */
-export function probeForRun(host: string, { deps, connections }: RunContext, assumed?: readonly Risk[]): Probe {
+export function probeForRun(host: string, runState: RunContext, assumed?: readonly Risk[]): Probe {
+  return probeOf(host, optionsForRun(runState, assumed));
+}
+
+/** A host for examining a cluster outside of any task, which includes a request that raft must commit. */
+export function hostForRun(host: string, runState: RunContext): Host {
+  return hostOf(host, optionsForRun(runState));
+}
+
+function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Risk[]): ConnectionOptions {
   const connectionOptions = {
     connections,
     login: connections.defaultLogin,
@@ -52,7 +66,7 @@ export function probeForRun(host: string, { deps, connections }: RunContext, ass
     assumed: assumed ?? [],
     progress: () => {},
   };
-  return probeOf(host, withoutGateways(connectionOptions));
+  return withoutGateways(connectionOptions);
 }
 
 /**

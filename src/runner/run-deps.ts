@@ -123,6 +123,8 @@ export interface RunDeps {
   ): readonly { readonly what: string; readonly command: string }[];
   /** The command that resumes this run; absent if there is no journal. */
   readonly resume?: string | undefined;
+  /** The command that takes this run back; absent if there is no journal. */
+  readonly undoCommand?: string | undefined;
   /** The recorded part of the run; absent in its first process. */
   readonly recordedRun?: RecordedRun | undefined;
   /**

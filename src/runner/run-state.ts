@@ -20,6 +20,7 @@ import { maskWhere } from './masking/mask-event.ts';
 import { secretsOfRole } from './masking/role-secrets.ts';
 import { hostOfViewMember } from './membership.ts';
 import { Semaphore } from './parallel.ts';
+import { ProofLog } from './proof/proof-log.ts';
 import { type Decision, ResumeState } from './resume/resume-state.ts';
 import type { RunContext } from './run-context.ts';
 import type { RunDeps } from './run-deps.ts';
@@ -33,6 +34,7 @@ import { withoutDetails, withoutDiff } from './tasks/no-log.ts';
 import { ReadAhead } from './tasks/read-ahead-state.ts';
 import type { ExecutionResult } from './tasks/result.ts';
 import { Totals } from './totals.ts';
+import { UndoLog } from './undo/undo-log.ts';
 
 const DEFAULT_FORKS = 50;
 
@@ -116,6 +118,8 @@ export class RunState implements RunContext {
   /** Variables that public roles have added to a play, by play. */
   readonly #exposed = new Map<string, RoleExports>();
   readonly commandWatch: CommandWatch;
+  readonly proofs: ProofLog;
+  readonly undo: UndoLog;
   /** IDs of tasks with `no_log`. */
   readonly noLogTasks = new Set<string>();
   /** IDs of tasks with `diff: false`. */
@@ -123,6 +127,7 @@ export class RunState implements RunContext {
   readonly #recorder: DryRunRecorder | undefined;
   readonly #emit: (event: RunEvent) => void;
   #halted: Fault | undefined;
+  #hasAnnouncedStop = false;
 
   constructor(
     deps: RunDeps,
@@ -152,6 +157,11 @@ export class RunState implements RunContext {
     });
     for (const event of pass.check ? [] : (deps.recordedRun?.history ?? [])) this.history.add(event);
     this.commandWatch = new CommandWatch(this, pass.check ? [] : deps.recordedRun?.watchedVoters);
+    this.proofs = new ProofLog(pass.check ? [] : deps.recordedRun?.history);
+    this.undo = new UndoLog(pass.check ? undefined : deps.recordedRun, {
+      emit: event => this.emit(event),
+      mask: block => ({ ...block, within: deps.mask(block.within) }),
+    });
     this.locks = new Locks(deps, pass.connections);
     this.resumeState = new ResumeState(deps.recordedRun, where => maskWhere(where, deps.mask));
   }
@@ -166,6 +176,7 @@ export class RunState implements RunContext {
 
   /** Emits an event. Throws only if the journal cannot record a `changing` event; other failures halt the run. */
   emit(event: RunEvent): void {
+    if (this.undo.isReplaying) return;
     if (!this.check) this.history.add(event);
     const withoutSecrets = 'where' in event && this.noLogTasks.has(event.where.task) ? withoutDetails(event) : event;
     const visible =
@@ -186,6 +197,7 @@ export class RunState implements RunContext {
    * `journal-failed`.
    */
   async recordChange(event: Extract<RunEvent, { type: 'changing' }>): Promise<void> {
+    this.undo.arm(event.where.host);
     this.emit(event);
     await this.deps.persisted?.();
   }
@@ -297,20 +309,29 @@ export class RunState implements RunContext {
    */
   halted(cleaning: boolean): Fault | undefined {
     if (this.deps.abort.aborted) this.halt(faultOf(new Cancelled('interrupted at once by the user')));
-    else if (this.deps.stop.aborted) this.halt(faultOf(new Cancelled('interrupted by the user')));
+    else if (this.deps.stop.aborted) this.#stop();
     const fault = this.#halted;
     if (!fault || !cleaning) return fault;
     const final = this.deps.abort.aborted || fault.kind === 'defect' || fault.failure.code === 'journal-failed';
     return final ? fault : undefined;
   }
 
+  /** Halts the run after the first Ctrl-C, unless a block with `undo` has to be finished first. */
+  #stop(): void {
+    const block = this.undo.inProgress;
+    if (!block) this.halt(faultOf(new Cancelled('interrupted by the user')));
+    if (!block || this.#hasAnnouncedStop) return;
+    this.#hasAnnouncedStop = true;
+    this.emit({ type: 'warning', message: `the run stops after “${block.name}”; a second signal ends it at once` });
+  }
+
   /**
    * Returns the signal that cancels a wait. The second Ctrl-C always cancels it, and the first does so except in
-   * `always` sections.
+   * `always` sections and in blocks that have to be finished.
    */
   waitSignal(cleaning: boolean): AbortSignal {
     const { abort, stop } = this.deps;
-    return cleaning ? abort : AbortSignal.any([abort, stop]);
+    return cleaning || this.undo.inProgress ? abort : AbortSignal.any([abort, stop]);
   }
 
   /** The variables of a host from `include_vars`. */

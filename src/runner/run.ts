@@ -7,17 +7,21 @@ import { needsConfirmation } from './dry-run/dry-run.ts';
 import { planChanges, showPlannedChanges } from './dry-run/plan-changes.ts';
 import { endRun } from './end-run.ts';
 import { type Fault, faultOf } from './fault.ts';
-import { judgeResult, predictLoss } from './fault-tolerance.ts';
+import { predictLoss } from './fault-tolerance.ts';
 import { loginOfRun } from './login.ts';
 import { secretsOfPlan } from './masking/role-secrets.ts';
 import { probeForRun } from './membership.ts';
 import { refuseRivalClusters } from './other-clusters.ts';
+import { checkFinalState } from './proof/final-check.ts';
+import { proveBeforeStopping } from './proof/prove-members.ts';
 import { findDifferences } from './resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './resume/resume.ts';
 import type { RunDeps, RunOutcome } from './run-deps.ts';
 import { RunState } from './run-state.ts';
 import { showMembership } from './show-membership.ts';
 import { runPlays } from './steps/run-plays.ts';
+import { summarizeResult } from './summarize-result.ts';
+import { takeBackAfter, undoRecordedRun } from './undo/take-back.ts';
 
 /**
  * Runs a plan, or only checks it with `check`. Everything that happens is emitted as an event. Failures on hosts do not
@@ -30,30 +34,47 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   let fault: Fault | undefined;
   try {
     Object.assign(runState.connections, await deps.detectPlatform?.(probeForRun('localhost', runState)));
-    await settleInterruptedChanges(runState);
-    const wasSeen = runState.history.clusters.length > 0;
-    const before = await showMembership(plan, runState, 'before');
-    const differences = await findDifferences(plan, runState, wasSeen);
-    const unchanged = await planChanges(plan, runState, { before, differences });
-    if (unchanged) pass = unchanged;
-    else {
-      await runPlays(plan, runState);
-      await finishJobs(runState);
-      await runState.commandWatch.compare();
-      await checkResult(plan, runState, before);
-    }
-    await refuseRivalClusters(runState, pass);
+    if (deps.recordedRun?.undoes) await undoRun(plan, runState);
+    else pass = await runPasses(plan, runState);
   } catch (error) {
     fault = faultOf(error);
   }
   // Wait for background jobs before closing the connections, even after a failure.
   await runState.jobs.finish();
   try {
-    return await endRun(runState, { pass, fault, startMs });
+    // The result is settled first, so that a fault of the undo does not hide the cause.
+    const summary = summarizeResult(pass, fault ?? runState.halted(false));
+    if (!deps.recordedRun?.undoes) await takeBackAfter(summary.outcome, runState.undo.entered, runState);
+    if (summary.outcome === 'interrupted') await proveBeforeStopping(runState);
+    return await endRun(runState, { pass, summary, startMs });
   } finally {
     await runState.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));
     await runState.connections.close(pass.resumeState.unsettledHosts);
   }
+}
+
+/** Plans the changes, makes them and checks the result. Returns the pass that did the work, which may be the dry run. */
+async function runPasses(plan: Plan, runState: RunState): Promise<RunState> {
+  await settleInterruptedChanges(runState);
+  const wasSeen = runState.history.clusters.length > 0;
+  const before = await showMembership(plan, runState, 'before');
+  const differences = await findDifferences(plan, runState, wasSeen);
+  const unchanged = await planChanges(plan, runState, { before, differences });
+  if (!unchanged) {
+    await runPlays(plan, runState);
+    await finishJobs(runState);
+    await runState.commandWatch.compare();
+    await checkResult(plan, runState, before);
+  }
+  await refuseRivalClusters(runState, unchanged ?? runState);
+  return unchanged ?? runState;
+}
+
+/** Takes back what the earlier processes of the run have changed. */
+async function undoRun(plan: Plan, runState: RunState): Promise<void> {
+  await showMembership(plan, runState, 'before');
+  await undoRecordedRun(plan, runState, runPlays);
+  await showMembership(plan, runState, 'after');
 }
 
 /** Masks the secrets of the plan from now on, and emits the first event. */
@@ -85,7 +106,7 @@ async function checkResult(plan: Plan, runState: RunState, before: MembershipVie
     showPlannedChanges(plan, runState.plannedChanges, runState);
     await predictLoss(plan, runState, before);
   } else if (!runState.deps.abort.aborted) {
-    const after = await showMembership(plan, runState, 'after');
-    await judgeResult(plan, runState, runState.history.at(runState.deps.clusters[0].access)?.first ?? before, after);
+    await showMembership(plan, runState, 'after');
+    await checkFinalState(plan, runState);
   }
 }

@@ -2,8 +2,8 @@
 import type { PlatformName } from '../../src/core/cluster.ts';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
 import type { NodeReport } from '../../src/diagnosis/node-report.ts';
-import { type Path, parseAttempt } from '../../src/diagnosis/paths/follow.ts';
 import type { ApiServerReport, NodeState, Situation } from '../../src/diagnosis/situation.ts';
+import { type Path, parseAttempt } from '../../src/etcd/client/paths/follow.ts';
 import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
 import { findStartObstacles } from '../../src/etcd/model/restart/obstacles.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';

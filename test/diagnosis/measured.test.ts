@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
 import type { PlatformName } from '../../src/core/cluster.ts';
-import { parseAttempt } from '../../src/diagnosis/paths/follow.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { parseAttempt } from '../../src/etcd/client/paths/follow.ts';
 import { complaintIn } from '../../src/etcd/client/try-settings.ts';
 import { describeListenClash } from '../../src/etcd/model/restart/listen-clash.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';

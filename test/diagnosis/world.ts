@@ -2,7 +2,6 @@
 
 import type { Backups } from '../../src/diagnosis/backups/choose.ts';
 import type { NodeReport } from '../../src/diagnosis/node-report.ts';
-import type { Path } from '../../src/diagnosis/paths/follow.ts';
 import { type StatusReport, statusReport } from '../../src/diagnosis/report.ts';
 import type {
   MemberMetrics,
@@ -13,6 +12,7 @@ import type {
   StoppedForBackup,
   UnfinishedRun,
 } from '../../src/diagnosis/situation.ts';
+import type { Path } from '../../src/etcd/client/paths/follow.ts';
 import { initialIds } from '../../src/etcd/model/initial-ids.ts';
 import { quorumOf } from '../../src/etcd/model/quorum-status.ts';
 import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';

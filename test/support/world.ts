@@ -78,7 +78,7 @@ export function task(module: Module, more: TaskMore = {}): Task {
   };
 }
 export function block(body: readonly Step[], more: Partial<Omit<Block, 'kind' | 'body'>> = {}): Block {
-  return { ...base(), kind: 'block', rescue: [], always: [], ...more, body, id: id(more.id) };
+  return { ...base(), kind: 'block', rescue: [], always: [], undo: [], ...more, body, id: id(more.id) };
 }
 export function include(body: readonly Step[], more: Partial<Omit<Include, 'kind' | 'body'>> = {}): Include {
   return { ...base(), kind: 'include', mode: 'include', file: 'more.yml', ...more, body, id: id(more.id) };
@@ -211,6 +211,8 @@ export function guardOf(
     membership: async () => view?.(),
     drift: () => [],
     locate: async risk => [risk],
+    examine: async () => [],
+    filesOfEtcd: async () => [],
     rivalClusters: async () => [],
     clustersFoundedSince: async () => [],
   };

@@ -14,10 +14,10 @@
       register: overlays
     - name: Check that no other change of options is unfinished
       assert:
-        that: trial.nodes == [] or trial.roles[0].options | sort == role_options | sort
+        that: trial.nodes == [] or role_options == site.options or trial.roles[0].options | sort == role_options | sort
         fail_msg: >-
           an earlier change is unfinished: {{ trial.nodes | join(', ') }} got the options {{ trial.roles | map(attribute='options') | flatten | join(' ') }}
-          from the overlay {{ trial.name }}. First finish it, with quorate resume or with the same options
+          from the overlay {{ trial.name }}. First finish it with quorate resume, or take it back with quorate undo
     - name: Check that the members can restart in turn
       assert:
         that: overlays.overlays[0].priority | default(0) < 1000 or plan.voters == 1 or may_restart_all or role_options == site.options

@@ -1,4 +1,7 @@
 # All members run with `role_options`. These go into the role of the usual overlays, and the members leave the trial overlay in turn.
+# The old options could then come back only by a restart of all members at once, so a failure is resumed instead.
+- meta: clear_undo
+
 - name: Keep the options in the role
   vars: { role_options: "{{ checked.results[0].role_options }}" }
   block:

@@ -1,7 +1,7 @@
 # Applies the options of `change`, a result of etcd_options_check, to etcd on `node`; `undoes` restores the former options. BCM restarts all
 # nodes of an overlay at once if its role changes, so the members get the options one at a time from a trial overlay with a higher priority.
 - name: Read the priority of the overlay
-  cmsh_overlay: { overlays: [{ name: "{{ site.overlay }}" }] }
+  cmsh_overlay: { overlays: [{ name: "{{ site.overlay }}" }, { name: "{{ site.overlay }}-new-options" }] }
   register: usual
 
 - name: Read the process ID of etcd on {{ node }}
@@ -12,10 +12,11 @@
 
 # The role has the options already, and etcd was not restarted with them.
 - import_tasks: restart-etcd.yml
-  when: change.role_options == site.options
+  when: change.role_options == site.options and node not in usual.overlays[1].nodes
 
-- when: change.role_options != site.options
+- when: change.role_options != site.options or node in usual.overlays[1].nodes
   vars:
+    returns: "{{ undoes is defined or change.role_options == site.options }}"
     priority: "{{ usual.overlays[0].priority | default(0) + 1 }}"
     in_turn: "{{ plan.voters > 1 and priority <= 1000 }}"
   block:
@@ -30,10 +31,10 @@
             categories: []
             nodes_present: ["{{ node }}"]
             roles: [{ name: Etcd::Host, options: "{{ change.role_options }}" }]
-      when: in_turn and undoes is not defined
+      when: in_turn and not returns
       register: tried
     - import_tasks: leave-trial-overlay.yml
-      when: in_turn and undoes is defined
+      when: in_turn and returns
     - name: Set the options in the role
       cmsh_overlay:
         overlays:

@@ -78,6 +78,7 @@ async function argumentOf(io: Io, command: CommandUnknownOpts, given: readonly s
     case 'plan playbook':
       return { ...named(await shippedNames(io)), files: true };
     case 'resume run':
+    case 'undo run':
     case 'report run':
     case 'show run': {
       const { listRecordedRuns: pastRuns } = await import('../history/recorded-runs.ts');

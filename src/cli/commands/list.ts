@@ -1,6 +1,6 @@
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { keywordOf, type Step, type Task, tasksOf } from '../../core/plan.ts';
+import { keywordOf, type Step, sectionsOf, type Task, tasksOf } from '../../core/plan.ts';
 import type { RunCommandOptions } from '../../core/run-options.ts';
 import type { Scope } from '../../core/template.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
@@ -148,7 +148,7 @@ function* linesOf(steps: readonly Step[], params: Scope, depth: number, role?: s
         break;
       }
       case 'block':
-        yield* linesOf([...step.body, ...step.rescue, ...step.always], params, depth, role);
+        yield* linesOf(sectionsOf(step), params, depth, role);
         break;
       case 'include': {
         const { mode, file, name, loop, tags, body } = step;

@@ -8,7 +8,9 @@ import { createEventSink } from '../../runner/event-sink.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import type { About } from '../../runner/journal/format.ts';
 import { withoutOutput, withoutUnregisteredOutput } from '../../runner/journal/long-output.ts';
+import type { JournalContents } from '../../runner/journal/read.ts';
 import { type HeadNodes, recordedRunOf } from '../../runner/journal/recorded-run.ts';
+import { wasUndoneOnRequest } from '../../runner/journal/undo-state.ts';
 import { continueJournal } from '../../runner/journal/write.ts';
 import { run } from '../../runner/run.ts';
 import { ask } from '../ask.ts';
@@ -47,6 +49,34 @@ export async function resumeCommand(
   const state = trustedStateDirectory(process);
   const chosen = name ?? (await chosenRun(process, state, options));
   if (typeof chosen === 'number') return chosen;
+  return await continueRun(process, chosen, options, { command: 'resume', refusal: refuseCompleted });
+}
+
+/** What a new process does with a recorded run. */
+interface Continuation {
+  readonly command: 'resume' | 'undo';
+  /** Returns an exit code if the run, whose lock is held, must not be continued. */
+  refusal(io: Io, recorded: JournalContents & { readonly run: string }): Promise<number | undefined>;
+}
+
+async function refuseCompleted(
+  io: Io,
+  { run: id, events }: JournalContents & { readonly run: string },
+): Promise<number | undefined> {
+  const last = events.at(-1);
+  if (last?.type !== 'run-ended' || last.outcome !== 'done') return undefined;
+  const state = wasUndoneOnRequest(last) ? 'was taken back' : 'is complete';
+  return refuse(io, `the run ${id} ${state}: there is nothing to resume`, `quorate runs show ${id} shows what it did`);
+}
+
+/** Runs another process of a recorded run, with the plan that the run began with. */
+export async function continueRun(
+  process: Io,
+  chosen: string,
+  options: ResumeCommandOptions,
+  { command, refusal }: Continuation,
+): Promise<number> {
+  const state = trustedStateDirectory(process);
   const before = await journalOf(process, state, chosen, withoutOutput);
   if (!before) {
     await tellIfPassive(process);
@@ -63,8 +93,8 @@ export async function resumeCommand(
   const { plan, inventory } = loaded;
   const { stop, abort } = io.catchInterrupts();
   if (!(await confirmChangedFiles(io, about, loaded, options.acceptChanges === true, stop))) {
-    const command = commandLine(io, ['resume', id], { ...options, acceptChanges: true }, resumeOptions);
-    io.err.write(`  → to resume with the current version: ${command}\n`);
+    const line = commandLine(io, [command, id], { ...options, acceptChanges: true }, resumeOptions);
+    io.err.write(`  → to ${command} with the current version: ${line}\n`);
     return exit.refused;
   }
 
@@ -75,14 +105,8 @@ export async function resumeCommand(
     const recorded = await journalOf(io, state, id, withoutUnregisteredOutput(plan));
     if (!recorded) return exit.invalid;
     const { events } = recorded;
-    const last = events.at(-1);
-    if (last?.type === 'run-ended' && last.outcome === 'done') {
-      return refuse(
-        io,
-        `the run ${id} is complete: there is nothing to resume`,
-        `quorate runs show ${id} shows what it did`,
-      );
-    }
+    const refused = await refusal(io, recorded);
+    if (refused !== undefined) return refused;
     const shown = await chooseView(io, options, loaded);
     const journal = await withStateDirectory(state, async () => continueJournal(state, id));
     const eventSink = createEventSink(io.clock, journal, [shown.view], events.length);
@@ -100,7 +124,8 @@ export async function resumeCommand(
       },
       suggestions: await suggestionsFor(io, id, about, about.options),
       resume: commandLine(io, ['resume', id], options, resumeOptions),
-      recordedRun: recordedRunOf(events, headNodes(inventory, about), about.options.allow),
+      undoCommand: commandLine(io, ['undo', id]),
+      recordedRun: recordedRunOf(events, headNodes(inventory, about), about.options.allow, command),
     });
     const there = asBegunIn(io, about);
     const asThere = { machine: machineOf(there), readInventory: inventoryReader(there, plan, about.options) };
@@ -130,7 +155,7 @@ async function chosenRun(io: Io, state: string, options: ResumeCommandOptions): 
   return refuse(io, `${several}without a terminal, resume needs the name of the run`, hint);
 }
 
-function refuse(io: Io, why: string, hint: string): number {
+export function refuse(io: Io, why: string, hint: string): number {
   io.err.write(`quorate: ${why} [not-resumable]\n  → ${hint}\n`);
   return exit.usage;
 }

@@ -77,6 +77,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
         earlierRuns(state),
       ),
       resume: journal && commandLine(io, ['resume', id]),
+      undoCommand: journal && commandLine(io, ['undo', id]),
     });
     const { outcome } = await run(plan, deps).finally(() => eventSink.close());
     return exitCode(outcome);

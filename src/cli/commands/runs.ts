@@ -81,6 +81,7 @@ export function toForget(
 ): readonly RecordedRunSummary[] {
   const kept = keep ?? (olderThan === undefined ? KEEP : 0);
   const old = ({ lastAtMs }: RecordedRunSummary) => olderThan === undefined || nowMs - lastAtMs > olderThan * DAY_MS;
-  const may = ({ outcome }: RecordedRunSummary) => outcome !== 'running' && (outcome === 'done' || unfinished === true);
+  const may = ({ outcome }: RecordedRunSummary) =>
+    outcome !== 'running' && (outcome === 'done' || outcome === 'undone' || unfinished === true);
   return runs.slice(kept).filter(run => may(run) && old(run));
 }

@@ -3,16 +3,21 @@ import { join, resolve } from 'node:path';
 import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import type { EarlierRuns } from '../../runner/history/earlier-run.ts';
+import { findCompletingRun } from '../../runner/history/repeated-run.ts';
 import { type Header, JOURNAL_FILE } from '../../runner/journal/format.ts';
 import { withShortOutput } from '../../runner/journal/long-output.ts';
 import { type Abridge, headerIn, type JournalContents, readJournal } from '../../runner/journal/read.ts';
+import { endsUndone, wasUndoneOnRequest } from '../../runner/journal/undo-state.ts';
 import type { Io } from '../io.ts';
 import { printFailure } from '../print-diagnostics.ts';
 import { whyDistrusted } from '../trust.ts';
 import { isLocked } from './state.ts';
 
-/** `unfinished`: the run was killed. `unreadable`: its journal is damaged or has another format. */
-export type RunStatus = RunResult | 'running' | 'unfinished' | 'unreadable';
+/**
+ * `unfinished`: the run was killed. `undone`: `quorate undo` has taken it back. `unreadable`: its journal is damaged or
+ * has another format.
+ */
+export type RunStatus = RunResult | 'running' | 'unfinished' | 'undone' | 'unreadable';
 
 /** A recorded run in the list of runs. */
 export interface RecordedRunSummary {
@@ -93,14 +98,22 @@ export async function journalOf(
 
 /**
  * Lists the runs that did not succeed, newest first, followed by the active runs, whose lock identifies their process.
+ * Runs that were taken back, or that a later run has completed, are left out.
  */
 export async function unfinishedRuns(state: string): Promise<readonly RecordedRunSummary[]> {
   const runs = await listRecordedRuns(state);
-  return [...runs.filter(isResumable), ...runs.filter(({ outcome }) => outcome === 'running')];
+  const open: RecordedRunSummary[] = [];
+  for (const summary of runs.filter(isResumable)) {
+    const journal = await readableJournal(state, summary.run);
+    const isOver =
+      journal && (endsUndone(journal.events.at(-1)) || (await findCompletingRun(journal, earlierRuns(state))));
+    if (!isOver) open.push(summary);
+  }
+  return [...open, ...runs.filter(({ outcome }) => outcome === 'running')];
 }
 
 function isResumable({ outcome }: RecordedRunSummary): boolean {
-  return outcome !== 'done' && outcome !== 'running' && outcome !== 'unreadable';
+  return outcome !== 'done' && outcome !== 'undone' && outcome !== 'running' && outcome !== 'unreadable';
 }
 
 /**
@@ -152,7 +165,8 @@ async function pastRun(state: string, run: string): Promise<RecordedRunSummary |
     const { playbook, user, host } = header.about;
     const ended = last === undefined ? undefined : eventIn(last);
     const recordedOutcome = ended?.type === 'run-ended' ? ended.outcome : 'unfinished';
-    const outcome = (await isLocked(folder)) ? 'running' : recordedOutcome;
+    const endedAs = wasUndoneOnRequest(ended) ? 'undone' : recordedOutcome;
+    const outcome = (await isLocked(folder)) ? 'running' : endedAs;
     const begunAtMs = eventIn(head[1] ?? '')?.atMs ?? birthtimeMs;
     return { run, outcome, playbook, user, host, begunAtMs, lastAtMs: ended?.atMs ?? mtimeMs };
   } finally {

@@ -35,7 +35,15 @@ import { localPath, readLocalFile } from './local-file.ts';
 import { machineOf } from './machine.ts';
 import { isShippedFile } from './playbook.ts';
 
-type Shared = 'inventory' | 'options' | 'prompts' | 'suggestions' | 'resume' | 'recordedRun' | 'repeated';
+type Shared =
+  | 'inventory'
+  | 'options'
+  | 'prompts'
+  | 'suggestions'
+  | 'resume'
+  | 'undoCommand'
+  | 'recordedRun'
+  | 'repeated';
 
 /** The parts that differ between the commands that run a plan. */
 export interface RunParts extends Pick<RunDeps, Shared> {
@@ -71,7 +79,11 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
     clusters,
     platform: platformOf(clusters[0]),
-    detectPlatform: clusters[0].isPlatformAssumed && isAboutEtcd(plan) ? detectPlatform : undefined,
+    detectPlatform:
+      clusters[0].isPlatformAssumed &&
+      (isAboutEtcd(plan) || changesHosts(plan, shared.inventory.groups.get(clusters[0].group)))
+        ? detectPlatform
+        : undefined,
     learnAddresses,
     readDataPaths,
     memory: clusterMemory(io, { cluster: clusters[0], inventory: shared.options.inventory }),
@@ -116,6 +128,14 @@ function isAboutEtcd(plan: Plan): boolean {
   const modules = plan.plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
   return (
     needsConfirmation(plan) || modules.some(({ name }) => /etcd|^api_server|^wait_for_(member|learner)$/.test(name))
+  );
+}
+
+/** True if a play may change one of these hosts. */
+function changesHosts({ plays }: Plan, hosts: readonly string[] = []): boolean {
+  const onHosts = plays.filter(play => play.hosts.some(host => hosts.includes(host)));
+  return onHosts.some(play =>
+    tasksOfPlay(play).some(({ module }) => module.kind === 'act' || module.kind === 'converge'),
   );
 }
 

@@ -43,7 +43,7 @@ export class HostFolding {
       else this.#held.set(key, [event]);
       return;
     }
-    if (event.type !== 'progress' && event.type !== 'watching' && event.type !== 'seen') this.#flush();
+    if (!['progress', 'watching', 'seen', 'examined'].includes(event.type)) this.#flush();
     this.#emit(event);
   }
 

@@ -6,7 +6,7 @@ import { memberNames, quorumLine } from './membership.ts';
 import { outputOf } from './output.ts';
 import { PhaseFilter } from './phase-filter.ts';
 import { renderPlannedChanges } from './planned-changes.ts';
-import { decisionText, recheckText, resumedLines } from './resume.ts';
+import { decisionText, recheckText, resumedLines, undoText } from './resume.ts';
 import { RunProgress } from './run-progress.ts';
 import { SignOfLife } from './sign-of-life.ts';
 import { renderSummary } from './summary.ts';
@@ -141,7 +141,10 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
         return line(event, 'cluster', recheckText(event));
       case 'seen':
       case 'watching':
+      case 'examined':
         return '';
+      case 'undo':
+        return event.stage === 'started' ? line(event, 'undo', undoText(event)) : '';
       case 'settling':
         return line(
           event,

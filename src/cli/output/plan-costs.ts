@@ -39,6 +39,7 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
     case 'compaction':
       return `the values of keys before revision ${risk.revision} can no longer be read`;
     case 'configuration':
+    case 'file':
     case 'leadership':
     case 'start':
       return undefined;
@@ -63,6 +64,7 @@ export function expectedInterruption({ kind, risk, before, after }: Verdict): st
     case 'opaque':
     case 'compaction':
     case 'configuration':
+    case 'file':
     case 'leadership':
     case 'start':
       return undefined;

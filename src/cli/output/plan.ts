@@ -109,6 +109,8 @@ export function planView(): View & { report(): PlanReport } {
         case 'cluster-changed':
         case 'rechecked':
         case 'watching':
+        case 'examined':
+        case 'undo':
         case 'settling':
           break;
         default:

@@ -4,7 +4,8 @@ import { countOf, oneLine, titleOf, titleWithItem } from './text/format.ts';
 import { MOST_LINES } from './text/host-ranges.ts';
 
 /** Summarizes the run that is resumed: completed, interrupted and failed tasks. */
-export function resumedLines({ done, underWay, failed }: RunEvent & { readonly type: 'resumed' }): string[] {
+export function resumedLines({ done, underWay, failed, undoes }: RunEvent & { readonly type: 'resumed' }): string[] {
+  if (undoes) return ['its changes are taken back, the latest first'];
   const open = foldHosts(underWay).map(where => `interrupted, outcome unknown: ${titleOf(where)}`);
   const again = foldHosts(failed).map(where => `not completed, will run again: ${titleOf(where)}`);
   return [`${countOf(done, 'task')} completed, will not run again`, ...open, ...again];
@@ -34,4 +35,9 @@ export function recheckText(event: Extract<RunEvent, { type: 'cluster-changed' |
   return event.holds
     ? 'the checks of the run were repeated, and passed'
     : 'going on, because of --allow cluster-changed';
+}
+
+/** Announces that a block's changes are being taken back. */
+export function undoText({ block }: RunEvent & { readonly type: 'undo' }): string {
+  return `taking back: ${oneLine(block.name)}`;
 }

@@ -69,6 +69,8 @@ export class RunProgress {
       case 'cluster-changed':
       case 'rechecked':
       case 'watching':
+      case 'examined':
+      case 'undo':
       case 'settling':
       case 'run-ended':
         return;

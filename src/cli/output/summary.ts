@@ -10,7 +10,7 @@ import { fittedTable, labelledRows } from './text/columns.ts';
 import { formatDuration, statusWord } from './text/format.ts';
 import { MOST_LINES } from './text/host-ranges.ts';
 import { type Paint, type Style, unpainted } from './text/paint.ts';
-import { renderUnfinished } from './unfinished-run.ts';
+import { renderUnfinished, undoLines } from './unfinished-run.ts';
 
 const columnStyle: Readonly<Record<keyof HostTotals, Style>> = {
   ok: 'green',
@@ -34,7 +34,7 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Partia
     ...(isDone
       ? [
           labelledRows([...members(story, paint, isBrief), ...leftFileRows(end.left)], columns),
-          [lastLine(story, end, paint)],
+          [...undoLines(end, paint), lastLine(story, end, paint)],
         ]
       : renderUnfinished(story, end, { paint, columns, isBrief })),
   ];

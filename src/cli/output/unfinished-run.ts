@@ -37,7 +37,7 @@ export function renderUnfinished(
     ...more(story, end),
   ];
   return [
-    [headline(story, end, paint), ...cause(story, end, paint, isBrief)],
+    [headline(story, end, paint), ...cause(story, end, paint, isBrief), ...undoLines(end, paint)],
     next(end, paint),
     labelledRows(
       details.map(([label, text]) => [paint('dim', label), text]),
@@ -89,6 +89,23 @@ function cause({ failures }: RunProgress, { error }: RunEnded, paint: Paint, isB
 /** True if a task's failure caused the run's error, which may append a likely reason to the task's message. */
 function isOf(failure: ErrorReport, cause: ErrorReport): boolean {
   return cause.message.startsWith(failure.message);
+}
+
+/** Says which changes were taken back, and which are still in effect. */
+export function undoLines({ undo, error, outcome }: RunEnded, paint: Paint): string[] {
+  if (!undo) return [];
+  const lines = undo.done.length > 0 ? [`taken back: ${undo.done.map(oneLine).join('; ')}`] : [];
+  if (undo.left.length > 0) lines.push(paint('yellow', `still in effect: ${undo.left.map(oneLine).join('; ')}`));
+  if (undo.error && !(error && isOf(undo.error, error))) {
+    const { message, hint } = errorLines(undo.error);
+    lines.push(
+      ...message.map((line, i) => `  ${i === 0 ? 'the undo failed: ' : ''}${line}`),
+      ...(hint ? [`  → ${hint}`] : []),
+    );
+  }
+  if (outcome === 'interrupted' && undo.command)
+    lines.push(`  to take that back instead of resuming: ${oneLine(undo.command)}`);
+  return lines;
 }
 
 function next({ next: commands }: RunEnded, paint: Paint): string[] {

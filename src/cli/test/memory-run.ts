@@ -24,6 +24,8 @@ export interface ProcessOptions {
   /** Says whether an interrupted task that must run only once was completed, as `--assume-done` and `--repeat` do. */
   readonly decide?: Prompts['decide'];
   readonly at?: AtMoment;
+  /** True for `quorate undo`. */
+  readonly undoes?: boolean;
   /** For a resume: events to use in place of the journal that the earlier processes wrote. */
   readonly journal?: readonly StampedEvent[];
 }
@@ -105,6 +107,7 @@ export function depsOf(running: RunProcess, begun: BegunRun, given: ProcessOptio
       },
       suggestions: { again: 'quorate run', status: 'quorate status', details: `quorate runs show ${id}` },
       resume: `quorate resume ${id}`,
+      undoCommand: `quorate undo ${id}`,
       repeated: given.repeated === true,
     },
   );
@@ -116,5 +119,7 @@ export function depsOf(running: RunProcess, begun: BegunRun, given: ProcessOptio
     ownTrouble: async () => undefined,
     memory: clusterMemoryOf(cluster),
   };
-  return isResumed ? { ...deps, recordedRun: recordedRunOf(journal, undefined, allow) } : deps;
+  return isResumed
+    ? { ...deps, recordedRun: recordedRunOf(journal, undefined, allow, given.undoes ? 'undo' : 'resume') }
+    : deps;
 }

@@ -15,6 +15,9 @@ import {
   phase,
   runResult,
   status,
+  undoableBlock,
+  undoSummary,
+  unprovenMember,
   watchedVoter,
   where,
 } from './parts.ts';
@@ -52,6 +55,7 @@ export const events = {
     done: integer('The number of completed tasks, on all hosts together.'),
     underWay: list(where, 'Changes that were interrupted; their outcome is unknown.'),
     failed: list(where, 'Tasks that failed and are run again.'),
+    undoes: mark('This process takes the run back instead of continuing it.'),
   },
   /** Reports the progress of the dry run that precedes a membership change. */
   'dry-run': { at: optional(text('The task that it has reached, with its items. The first event has none.')) },
@@ -133,6 +137,23 @@ export const events = {
   watching: {
     voters: list(watchedVoter, 'The voters that commands of unknown effect have stopped, or may have stopped.'),
   },
+  /**
+   * Records what a later examination of a cluster is compared with. Each such event replaces the previous one about the
+   * same cluster.
+   */
+  examined: {
+    access,
+    passed: texts('The checks that the cluster has passed, and must pass again after a change.'),
+    unproven: list(unprovenMember, 'The members that were touched since the last examination.'),
+  },
+  /** Records the state of a block's `undo` section. The tasks between `started` and the next stage belong to it. */
+  undo: {
+    block: undoableBlock,
+    stage: words(
+      ['armed', 'started', 'done', 'failed', 'cleared'],
+      '`armed`: the block is about to make its first change. `cleared`: its changes are final.',
+    ),
+  },
   /** The change was made, or its answer was lost, and the task now waits for its effect. */
   settling: { where, limitMs: ms('The maximum time to wait for the effect') },
   ended: {
@@ -183,6 +204,7 @@ export const events = {
     totals: byName(hostTotals),
     error: optional(errorReport),
     next: texts('The commands to type next.'),
+    undo: optional(undoSummary),
     details: optional(text('The command that shows all details. Absent in check mode, which has no journal.')),
     remaining: optional(list(manualTask, 'The planned changes that remain, if the run stopped after its first task.')),
     left: optional(list(leftFile, 'Files that the run left on disks: snapshots, and data that were moved aside.')),

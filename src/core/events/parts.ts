@@ -4,7 +4,20 @@ import type { Login } from '../inventory.ts';
 import type { ManualStep } from '../manual-steps.ts';
 import { Type } from '../schema.ts';
 import type { Change } from './change.ts';
-import { anything, byName, integer, list, object, objectFor, optional, own, text, texts, words } from './shapes.ts';
+import {
+  anything,
+  byName,
+  integer,
+  list,
+  mark,
+  object,
+  objectFor,
+  optional,
+  own,
+  text,
+  texts,
+  words,
+} from './shapes.ts';
 
 const login = objectFor<Omit<Login, 'isDirect'>>(
   {
@@ -107,3 +120,23 @@ export const watchedVoter = object({
   id: own(),
   on: text('Commands may still run on this host, because one of them may start the voter again.'),
 });
+
+export const undoableBlock = object(
+  {
+    step: own('The position of the block in the playbook.'),
+    name: text(),
+    host: text(),
+    within: texts('The items of the enclosing includes, outermost first.'),
+  },
+  'One execution of a block that has an `undo` section.',
+);
+
+export const undoSummary = object({
+  done: texts('The blocks that were taken back.'),
+  left: texts('The blocks whose changes are still in effect, and can be taken back.'),
+  isRequested: mark('The process was `quorate undo`.'),
+  error: optional(errorReport),
+  command: optional(text('The command that takes back the blocks that are left.')),
+});
+
+export const unprovenMember = object({ on: text(), cause: text('The name of the last task that touched it.') });

@@ -65,9 +65,16 @@ const risks = {
       text('For a wipe on one host: the path that looks like the data of a member. It may be a mere copy.'),
     ),
     keepsProcess: mark('For a restart: the process only stops answering for a while, as in a defragmentation.'),
+    changesSettings: mark('For a restart: the same change gives etcd other settings.'),
     roleOptions,
     together: Type.Boolean({ description: 'True if the members stop at the same moment.' }),
     access,
+  },
+  /** Files change on a host. If its etcd reads one of them, the member is proven before the next one is touched. */
+  file: {
+    host: text(),
+    paths: texts(),
+    isRead: mark('etcd or one of its clients is known to read the files, so the settings need not be searched.'),
   },
   /** A command whose effect is unknown. The membership is compared before and after it. */
   opaque: { command: text() },

@@ -3,6 +3,7 @@
 import { shellCommand } from '../../core/manual-steps.ts';
 import { manualSteps } from '../commands.ts';
 import type { Finding } from '../finding.ts';
+import type { UnfinishedRun } from '../situation.ts';
 import type { Check, ClusterEvidence } from './check.ts';
 
 export const checkRuns: Check = evidence => {
@@ -34,10 +35,19 @@ export const checkRuns: Check = evidence => {
     findings.push({
       kind: 'run-unfinished',
       text: `the run ${unfinishedRun.run} of ${unfinishedRun.playbook} made changes and was not completed`,
-      command: shellCommand(['quorate', 'resume', unfinishedRun.run]),
+      ...adviceOnRun(unfinishedRun, evidence),
     });
   return { findings, proof: 'no run is under way or unfinished' };
 };
+
+/** If a voter is down, the run's own change is the likely cause, so taking it back comes first. */
+function adviceOnRun({ run, canUndo }: UnfinishedRun, { cluster }: ClusterEvidence): Pick<Finding, 'command' | 'hint'> {
+  const [resume, undo] = ['resume', 'undo'].map(command => shellCommand(['quorate', command, run]));
+  if (!canUndo) return { command: resume };
+  const isHealthy = cluster.linearizable && cluster.members.every(({ health }) => health === 'healthy');
+  if (isHealthy) return { command: resume, hint: `To take its changes back instead: ${undo}` };
+  return { command: undo, hint: `To continue it instead: ${resume}` };
+}
 
 /** The certificates of members are not among those of the clients, although etcdctl may use them. */
 function certificatesOfEtcdctl({ clientCertificates = [], nodes }: ClusterEvidence): readonly string[] {

@@ -3,6 +3,7 @@
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
+import type { Path } from '../../etcd/client/paths/follow.ts';
 import { attempt } from '../../etcd/client/reads.ts';
 import { readNextStart } from '../../etcd/client/restart/next-start.ts';
 import { readInstalledVersion, versionObstacles } from '../../etcd/client/restart/version-change.ts';
@@ -14,7 +15,6 @@ import { readBytes, readerOn } from '../../host/read-bytes.ts';
 import { authorityPlaces, recordOf } from '../../platforms/pki/authority.ts';
 import { listCertificates } from '../../platforms/pki/holders.ts';
 import type { NodeReport } from '../node-report.ts';
-import type { Path } from '../paths/follow.ts';
 import { readApiServerPaths, readMemberPaths } from '../paths/read-paths.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 import type { PlacedApiServer } from './clients.ts';

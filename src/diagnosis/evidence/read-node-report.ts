@@ -4,7 +4,12 @@ import type { EtcdSettings } from '../../core/platform/settings.ts';
 import { parseFields, parseMemberData, startSettings } from '../../etcd/client/survey/member-data.ts';
 import { forcingSettings } from '../../etcd/model/new-cluster.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
-import { type CertificateFiles, effectiveSettings, type HostSettings } from '../../etcd/model/settings.ts';
+import {
+  type CertificateFiles,
+  certificateForPeers,
+  effectiveSettings,
+  type HostSettings,
+} from '../../etcd/model/settings.ts';
 import { foundsClusterAlone } from '../../etcd/model/survey/next-start.ts';
 import { type DataOwner, ownerOfWal } from '../../etcd/model/wal.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
@@ -120,7 +125,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       complete && foundsClusterAlone(complete)
         ? (complete.values.get('initial-cluster')?.file ?? file ?? 'its settings')
         : undefined,
-    peerFiles: peerFilesIn(effectiveSettings(host)),
+    peerFiles: certificateForPeers(effectiveSettings(host)),
     hostName: sections.get('host-name'),
     addresses: (sections.get('addresses') ?? '').split(' '),
     hardwareAddresses: sections.get('hardware-addresses')?.match(/\S+/g) ?? [],
@@ -188,11 +193,6 @@ function certificatesOf(sections: Sections, host: HostSettings): Pick<NodeReport
     certificate: sections.has('server-certificate') ? read('server', server) : undefined,
     peerCertificate: isSeparate ? read('peer', peer) : undefined,
   };
-}
-
-function peerFilesIn(settings: EtcdSettings | undefined): CertificateFiles | undefined {
-  if (settings?.peerClientCertificate.cert === undefined) return settings?.peerCertificate;
-  return { ...settings.peerClientCertificate, authority: settings.peerCertificate.authority };
 }
 
 function traitsOf(sections: Sections, host: HostSettings): ReadonlyMap<string, string> {

@@ -7,6 +7,7 @@ import { orNothing } from '../../core/limits/or-nothing.ts';
 import { within } from '../../core/limits/within.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
+import type { Path } from '../../etcd/client/paths/follow.ts';
 import { compareIdentity } from '../../etcd/client/survey/identity.ts';
 import type { ClusterView } from '../../etcd/client/survey/observe.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
@@ -22,7 +23,6 @@ import { isExamined } from '../checks/check.ts';
 import { whoIsLockedOut } from '../checks/network/clients.ts';
 import { presumedCluster } from '../checks/presumed.ts';
 import { nodesOf } from '../finding.ts';
-import type { Path } from '../paths/follow.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
 import { combineSchedules, readSchedule } from '../snapshot-schedule.ts';
 import {

@@ -1,10 +1,10 @@
 // Explains a failed network connection: the first layer that fails, and the host that is at fault.
 
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
+import { isUndelivered, LOOKUP_TIMEOUT, type Path, type PathEnd } from '../../etcd/client/paths/follow.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import type { ClusterEvidence, ExaminedNode } from '../checks/check.ts';
 import { etcdCommands, runCommand } from '../commands.ts';
-import { isUndelivered, LOOKUP_TIMEOUT, type Path, type PathEnd } from './follow.ts';
 import { listensAt } from './listeners.ts';
 export interface PathFault {
   readonly path: Path;

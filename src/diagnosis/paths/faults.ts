@@ -1,5 +1,6 @@
 // Selects the broken network paths that no other finding explains, and finds the host that they have in common.
 
+import { isBroken, isUndelivered, type Path } from '../../etcd/client/paths/follow.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import { certificateObstacles } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, labelOf, unexamined } from '../checks/check.ts';
@@ -11,7 +12,6 @@ import { quotesFrom } from '../checks/member/quotes.ts';
 import { wrongPeerUrl } from '../checks/peer-url.ts';
 import type { PlacedMember } from '../situation.ts';
 import { explainPath, type PathFault } from './explain.ts';
-import { isBroken, isUndelivered, type Path } from './follow.ts';
 
 /** A process younger than this may not have opened its ports yet. */
 const OPENING_MS = 5000;

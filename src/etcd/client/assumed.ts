@@ -73,6 +73,7 @@ function membersAfter(
       return withHealth('healthy', startable(risk.hosts));
     case 'leadership':
     case 'compaction':
+    case 'file':
     case 'opaque':
       return members;
   }

@@ -153,6 +153,14 @@ export async function runChange(
   }
 }
 
+/**
+ * Tests that a member accepts writes, by deleting a key that never exists. Raft commits that like any write, but no key
+ * changes, and neither does the revision.
+ */
+export async function writeThrough(host: Host, client: Client, { clientUrls }: Member): Promise<Outcome> {
+  return await runChange(host, client, ['del', 'quorate/written-through'], clientUrls);
+}
+
 /** Lists the members after a change whose outcome is unknown. It retries while the cluster elects a leader. */
 export async function membersAfter(host: Host, access: ClusterAccess): Promise<readonly Member[]> {
   const shouldRetry = (error: Error): boolean => error instanceof Failure && error.code === 'no-quorum';

@@ -4,19 +4,13 @@ import type { Host } from '../../core/host.ts';
 import { lastObjection } from '../../host/retry.ts';
 import type { Cluster, Member } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
-import { leaderEndpoints, membersAfter, runChange } from './change.ts';
+import { leaderEndpoints, membersAfter, runChange, writeThrough } from './change.ts';
 import type { Client } from './client.ts';
 import { nodeOf } from './find-member.ts';
 import { PROMOTE_MAX_LAG, readProgress, whyNotInSync } from './progress.ts';
 import { isVoterByLog } from './raft-log.ts';
 import { readCluster } from './read-cluster.ts';
 import { listMembers } from './reads.ts';
-
-/**
- * Deleting this key tests that a member accepts writes. Raft commits it like any write, and a killed run leaves no key
- * behind.
- */
-const WRITTEN_THROUGH = 'quorate/written-through';
 
 /**
  * Promotes a learner through the leader, right after checking that it is alive and in sync, and waits until it works as
@@ -77,7 +71,7 @@ async function whyNoVoter(host: Host, access: ClusterAccess, { id }: Member): Pr
   const voter = voters.find(v => v.id === id);
   if (!voter) return [...denials, 'it does not answer as a voter'].join(', ');
   if (denials.length > 0) return denials.join(', ');
-  const written = await runChange(host, client, ['del', WRITTEN_THROUGH], voter.clientUrls);
+  const written = await writeThrough(host, client, voter);
   if (written.kind !== 'done') return `nothing can be written through it: ${written.why}`;
   const isVoter = await isVoterByLog(host, nodeOf(host, voter) ?? voter.name, id);
   return isVoter === false ? 'its own log still lists it as a learner' : undefined;

@@ -16,31 +16,39 @@ import { type Answer, valueIfRead } from '../model/answer.ts';
 import { type Cluster, type ObservedMember, votersOf } from '../model/cluster.ts';
 import type { StartObstacle } from '../model/restart/obstacles.ts';
 import type { AssessedChange } from './explain-verdict.ts';
+import { connectionRefusals } from './reconnects.ts';
 export type StartContext = Pick<GuardContext, 'probe' | 'hasSkippedChanges' | 'restoredClusters'>;
 
 /** Returns refusals for the healthy members that a change would stop or restart and that could not start again. */
 export async function comeBackRefusals(
   risk: ServiceRisk,
   { cluster, step, assessment }: AssessedChange,
-  { probe, hasSkippedChanges, isReboot, leavingHosts }: GuardContext,
+  context: GuardContext,
 ): Promise<readonly Refusal[]> {
+  const { probe, hasSkippedChanges, isReboot, leavingHosts } = context;
   if (risk.keepsProcess || (step.kind !== 'stop' && step.kind !== 'restart')) return [];
   // A stop that loses the quorum already has its own refusal. A restore makes such a stop in order to replace the
   // members.
   if (step.kind === 'stop' && assessment.after.spareVoters < 0) return [];
-  const affected = votersOf(cluster.members).filter(({ id, health }) => step.ids.includes(id) && health === 'healthy');
+  const healthy = votersOf(cluster.members).filter(({ health }) => health === 'healthy');
+  const affected = healthy.filter(({ id }) => step.ids.includes(id));
   const refusals = affected.map(async member => {
     const host = nodeOf(probe, member);
     if (host === undefined) return [];
     if (step.kind === 'stop' && leavingHosts?.has(host)) return [];
-    const found = await attempt(() => obstaclesOf(otherHost(probe, host), member, cluster));
+    const peers = healthy.flatMap(peer => (peer === member ? [] : (nodeOf(probe, peer) ?? [])));
+    const [found, cutOff] = await Promise.all([
+      attempt(() => obstaclesOf(otherHost(probe, host), member, cluster)),
+      connectionRefusals(risk, { host, peers }, context),
+    ]);
     // A change that the dry run skipped might fix the problem, so leave the decision to the real run. The host is still
     // read, because `plan --simulate` reuses the dry run's answers.
     if (hasSkippedChanges?.(host)) return [];
     const isRewritten = risk.roleOptions?.[host] !== undefined;
     const lasting = (valueIfRead(found) ?? []).filter(({ kind }) => !isRewritten || kind !== 'settings');
     const atBoot = isReboot ? valueIfRead(await attempt(() => bootObstacles(otherHost(probe, host)))) : undefined;
-    return refusalsFor(host, [...lasting, ...(atBoot ?? [])]);
+    const cannotStart = refusalsFor(host, [...lasting, ...(atBoot ?? [])]);
+    return cannotStart.length > 0 ? cannotStart : cutOff;
   });
   return (await Promise.all(refusals)).flat();
 }

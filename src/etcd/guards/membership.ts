@@ -23,6 +23,8 @@ import { assessChange } from '../model/quorum-impact.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
 import { comeBackRefusals } from './comes-back.ts';
 import { drift } from './drift.ts';
+import { filesOfEtcd } from './etcd-files.ts';
+import { examine } from './examine.ts';
 import { explainReason } from './explain-verdict.ts';
 import { mayRunEtcd } from './hosts.ts';
 import { locate } from './locate.ts';
@@ -40,7 +42,7 @@ import { connectedLongEnough } from './wait-for-members.ts';
  * what it cannot check.
  */
 export function membershipGuard(): Guard {
-  return { judge, membership, drift, locate, rivalClusters, clustersFoundedSince };
+  return { judge, membership, drift, locate, examine, filesOfEtcd, rivalClusters, clustersFoundedSince };
 }
 
 async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
@@ -54,6 +56,8 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       return await withStartRefusals(safe('starting a member puts nothing at risk'), context);
     case 'compaction':
       return safe(`the old values of keys before revision ${risk.revision} are deleted`);
+    case 'file':
+      return safe(`it changes ${risk.paths.join(', ')} on ${risk.host}`);
     case 'opaque':
       return safe('its effect is unknown, so the members are compared before and after it');
     case 'membership':

@@ -37,6 +37,19 @@ export const whyFixed = (name: string): Omit<(typeof FIXED)[number], 'names'> | 
 export const isAboutTls = (name: string): boolean =>
   /^(peer-.*|client-.*|(cert|key|trusted-ca)-file|auto-tls)$/.test(name);
 
+/** The other flags that a configuration file has under another name, or not at all, in some version of etcd. */
+const RENAMED_IN_FILE = [
+  'socket-reuse-port',
+  'socket-reuse-address',
+  'raft-read-timeout',
+  'raft-write-timeout',
+  'experimental-snapshot-catchup-entries',
+  'experimental-peer-skip-client-san-verification',
+];
+
+/** True if etcd would ignore the flag's name as a key of a configuration file. */
+export const hasOtherNameInFile = (name: string): boolean => isAboutTls(name) || RENAMED_IN_FILE.includes(name);
+
 /**
  * Converts a flag's value to the type that it needs in a configuration file. etcd rejects a string there if it expects
  * a number, a boolean or a list, and vice versa.

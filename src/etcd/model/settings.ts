@@ -124,6 +124,12 @@ export function certificateForClients(settings: EtcdSettings): CertificateFiles 
   return { cert, key, authority: server.authority ?? peer.authority };
 }
 
+/** Returns the files with which a member connects to its peers. */
+export function certificateForPeers(settings: EtcdSettings | undefined): CertificateFiles | undefined {
+  if (settings?.peerClientCertificate.cert === undefined) return settings?.peerCertificate;
+  return { ...settings.peerClientCertificate, authority: settings.peerCertificate.authority };
+}
+
 type Entry = readonly [name: string, setting: Setting];
 
 /** Converts the `ETCD_*` environment variables to settings. Empty variables are skipped, as etcd does. */

@@ -99,6 +99,7 @@ function analyzeBlock(context: Context, block: BlockSyntax, id: string): Block {
       }),
     );
     const always = analyzeSteps(inside, block.always, `${id}.a`);
+    const undo = analysis.order.aside(() => analyzeSteps(inside, block.undo, `${id}.u`));
     if (!isRescue(block.rescue)) restore();
     return {
       kind: 'block',
@@ -111,6 +112,7 @@ function analyzeBlock(context: Context, block: BlockSyntax, id: string): Block {
       body,
       rescue,
       always,
+      undo,
     };
   });
 }
@@ -152,6 +154,8 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
       return { kind: 'end', of: 'role', ...base };
     case 'clear_facts':
       return { kind: 'clear', what: 'facts', ...base };
+    case 'clear_undo':
+      return { kind: 'clear', what: 'undo', ...base };
     case 'clear_host_errors':
       return { kind: 'clear', what: 'failures', ...base };
     case 'flush_handlers':

@@ -20,6 +20,8 @@ export function withApply(
     const tags = tagsOf(context, own);
     const inherited = inherit(context, apply.values);
     const body = inside({ ...context, tags, inherited, moduleDefaults: moduleDefaultsIn(context, module_defaults) });
-    return [{ kind: 'block', id: `${id}.p`, span: apply.map.span, when, vars, tags, body, rescue: [], always: [] }];
+    return [
+      { kind: 'block', id: `${id}.p`, span: apply.map.span, when, vars, tags, body, rescue: [], always: [], undo: [] },
+    ];
   });
 }

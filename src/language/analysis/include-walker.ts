@@ -85,7 +85,7 @@ export class IncludeWalker {
     for (const step of steps) {
       this.#visitor.step?.(step);
       if (step.kind === 'block') {
-        for (const part of [step.body, step.rescue, step.always]) this.steps(part, position);
+        for (const part of [step.body, step.rescue, step.always, step.undo]) this.steps(part, position);
       } else if (step.kind === 'tasks') {
         const file = step.file && literalText(step.file);
         if (file !== undefined) {

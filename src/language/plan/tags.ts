@@ -1,5 +1,6 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Step } from '../../core/plan.ts';
+import { sectionsOf } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 
@@ -61,7 +62,7 @@ function isSelected(tags: readonly string[], { tags: wanted, skip }: Selection):
 function* tagsIn(steps: readonly Step[]): Generator<string> {
   for (const step of steps) {
     yield* step.tags;
-    if (step.kind === 'block') yield* tagsIn([...step.body, ...step.rescue, ...step.always]);
+    if (step.kind === 'block') yield* tagsIn(sectionsOf(step));
     if (step.kind === 'include') yield* tagsIn(step.body);
   }
 }
@@ -70,7 +71,7 @@ function* tagsIn(steps: readonly Step[]): Generator<string> {
 export function emptyIncludes(steps: readonly Step[], selection: Selection): readonly Diagnostic[] {
   const { tags } = selection;
   return steps.flatMap((step): readonly Diagnostic[] => {
-    if (step.kind === 'block') return emptyIncludes([...step.body, ...step.rescue, ...step.always], selection);
+    if (step.kind === 'block') return emptyIncludes(sectionsOf(step), selection);
     if (step.kind !== 'include' || step.late) return [];
     const own = tags.find(tag => step.tags.includes(tag));
     const isEmpty = own !== undefined && step.mode === 'include' && isSelected(step.tags, selection);

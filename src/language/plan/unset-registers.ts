@@ -1,5 +1,12 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
-import { inheritedSettings, type LoginTemplates, ownSettings, type Step, tasksOf } from '../../core/plan.ts';
+import {
+  inheritedSettings,
+  type LoginTemplates,
+  ownSettings,
+  type Step,
+  sectionsOf,
+  tasksOf,
+} from '../../core/plan.ts';
 import type { NameUse, Template } from '../../core/template.ts';
 
 /**
@@ -32,7 +39,7 @@ function* usesIn(steps: readonly Step[]): Generator<NameUse> {
   for (const step of steps) {
     yield* usesOf([step.name, ...step.when, ...step.vars.values()]);
     if ('loop' in step && step.loop) yield* usesOf([step.loop.list, step.loop.label, step.loop.pause]);
-    if (step.kind === 'block') yield* usesIn([...step.body, ...step.rescue, ...step.always]);
+    if (step.kind === 'block') yield* usesIn(sectionsOf(step));
     if (step.kind === 'include')
       yield* step.procedure ? usesOf([...step.procedure.params.given.values()]) : usesIn(step.body);
     if (step.kind !== 'task') continue;

@@ -259,6 +259,7 @@ export const metaActions = [
   'clear_facts',
   'clear_host_errors',
   'end_role',
+  'clear_undo',
 ] as const;
 
 export const metaKeywords = {
@@ -270,7 +271,7 @@ export const metaKeywords = {
   meta: {
     shape: 'meta',
     about:
-      '`flush_handlers`, `end_host`, `end_batch`, `end_play`, `end_role`, `clear_facts`, `clear_host_errors`, `noop`.',
+      '`flush_handlers`, `end_host`, `end_batch`, `end_play`, `end_role`, `clear_facts`, `clear_host_errors`, `clear_undo`, `noop`.',
   },
 } as const satisfies Keywords;
 
@@ -287,6 +288,10 @@ export const blockKeywords = {
   block: { shape: 'steps', about: 'Tasks that belong together.' },
   rescue: { shape: 'steps', about: 'Tasks that run if the block fails.' },
   always: { shape: 'steps', about: 'Tasks that run after the block, whether or not it failed.' },
+  undo: {
+    shape: 'steps',
+    about: "Tasks that take the block's changes back if the run fails or is refused, then or later.",
+  },
 } as const satisfies Keywords;
 
 /** The keywords that an include accepts and passes on to the included tasks. */

@@ -98,11 +98,18 @@ function lateName(parser: Parser, { key, keySpan }: Entry): TypedTemplate {
 function parseBlock(parser: Parser, map: MapNode): BlockSyntax {
   checkKeywords(parser, map, blockKeywords, 'a block');
   const block = parseKeywords(parser, map, blockKeywords);
-  const steps = (keyword: 'block' | 'rescue' | 'always'): readonly StepSyntax[] => {
+  const steps = (keyword: 'block' | 'rescue' | 'always' | 'undo'): readonly StepSyntax[] => {
     const node = block.values[keyword];
     return node ? parseSteps(parser, node, `\`${keyword}\``) : [];
   };
-  return { kind: 'block', ...block, body: steps('block'), rescue: steps('rescue'), always: steps('always') };
+  return {
+    kind: 'block',
+    ...block,
+    body: steps('block'),
+    rescue: steps('rescue'),
+    always: steps('always'),
+    undo: steps('undo'),
+  };
 }
 
 function parseMeta(parser: Parser, map: MapNode, action: Entry): MetaSyntax {

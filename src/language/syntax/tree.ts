@@ -57,6 +57,7 @@ export interface BlockSyntax extends Keyworded<typeof blockKeywords> {
   readonly body: readonly StepSyntax[];
   readonly rescue: readonly StepSyntax[];
   readonly always: readonly StepSyntax[];
+  readonly undo: readonly StepSyntax[];
 }
 
 export interface MetaSyntax extends Keyworded<typeof metaKeywords> {

@@ -86,7 +86,7 @@ const owners: readonly (readonly [string, Keywords])[] = [
 /** Returns a hint about where a misplaced keyword belongs. */
 function ownerOf(key: string, what: string): string | undefined {
   if (what.startsWith('`include_') && Object.hasOwn(applyKeywords, key)) return 'write it in its `apply`';
-  if (['rescue', 'always'].includes(key)) return `\`${key}\` stands beside a \`block\``;
+  if (['rescue', 'always', 'undo'].includes(key)) return `\`${key}\` stands beside a \`block\``;
   const found = owners.filter(([, keywords]) => Object.hasOwn(keywords, key)).map(([owner]) => owner);
   return found.length > 0 ? `it is a keyword of ${found.join(' and of ')}` : undefined;
 }

@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
+import { fileRisk } from '../../core/guard.ts';
 import type { Host, LocalFile, Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change, Observation } from '../../core/module.ts';
@@ -139,7 +140,15 @@ export async function observeDirectory(
 
 /** All the files belong to one task, so the risk of wiping a member is reported only once. */
 export function risksOfCopy({ parts }: CopyState): readonly Risk[] {
-  return parts.flatMap(({ file, found }) => risksOfWriting(file, found)).slice(0, 1);
+  const changed = parts.filter(({ differs }) => differs);
+  const wipe = changed.flatMap(({ file, found }) => risksOfWriting(file, found)).find(({ kind }) => kind === 'service');
+  if (wipe) return [wipe];
+  return changed.slice(0, 1).map(({ found }) =>
+    fileRisk(
+      found.host,
+      changed.map(part => part.found.path),
+    ),
+  );
 }
 
 /** The owner, group and mode of the directories that a task creates. */

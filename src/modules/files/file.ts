@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
+import { fileRisk } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change, ModuleFinding } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
@@ -111,7 +112,7 @@ export const file = converge<typeof params, typeof returns, PathState>({
     return { kind: 'same', state: found, result: resultOf(given, found) };
   },
   risks(given, found): readonly Risk[] {
-    if (given.state !== 'absent' || !found.holdsMember) return [];
+    if (given.state !== 'absent' || !found.holdsMember) return [fileRisk(found.host, [given.path])];
     const access = givenAccess(given);
     return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
   },

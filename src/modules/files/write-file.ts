@@ -3,7 +3,7 @@
 import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
-import type { Risk } from '../../core/guard.ts';
+import { fileRisk, type Risk } from '../../core/guard.ts';
 import { type Host, INPUT_FILE, PRIVATE_KEY, type Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change, Observation } from '../../core/module.ts';
@@ -150,7 +150,7 @@ export function risksOfWriting(
   { environment_module }: Pick<FileToWrite, 'environment_module'>,
   { host, path, same }: FileState,
 ): readonly Risk[] {
-  if (same || !(touchesDataDirectory(path) || /\/member\/(wal|snap)\//.test(path))) return [];
+  if (same || !(touchesDataDirectory(path) || /\/member\/(wal|snap)\//.test(path))) return [fileRisk(host, [path])];
   return [
     {
       kind: 'service',

@@ -26,6 +26,10 @@ import {
 /** Extra time for units that reach their state shortly after systemctl has finished waiting for its job. */
 const SETTLE_MS = 10_000;
 
+/** The units that load firewall rules or configure the network. What they do to a member depends on their files. */
+const NETWORK_UNIT =
+  /^(nftables|ip6?tables|netfilter-persistent|firewalld|ufw|shorewall6?|network(ing)?|NetworkManager|systemd-networkd)(\.service)?$/;
+
 export const systemdService = converge<typeof params, typeof returns, Unit>({
   name: 'systemd_service',
   summary: 'Starts, stops, restarts, enables or disables a systemd unit.',
@@ -39,6 +43,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     'Before a unit that runs etcd is stopped or restarted, the guards check the quorum; before it is started or restarted, that it would not found a new',
     'cluster. This applies to the unit `etcd` and to units whose program',
     'has that name. If such a unit has failed, its count of failed starts is reset before a start.',
+    "On a member's host, a unit of the firewall or the network counts as a command of unknown effect.",
     'The task fails if the unit does not exist. BCM restarts the units that it manages: to remove etcd from a node permanently, use',
     '`cmsh_overlay`. To wait until a unit runs steadily, use `systemd_check`.',
   ].join('\n'),
@@ -75,6 +80,9 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     const effect = effectOf(given, unit);
     if (unit.etcd && isStopped(unit) && verbFor(unit, given) !== undefined)
       return [{ kind: 'start', hosts: [unit.host] }];
+    const verb = verbFor(unit, given);
+    if (verb !== undefined && NETWORK_UNIT.test(given.name ?? ''))
+      return [{ kind: 'opaque', command: `systemctl ${verb} ${given.name}` }];
     if (!unit.etcd || effect === undefined) return [];
     const access = givenAccess(given);
     return [{ kind: 'service', effect, hosts: [unit.host], together: false, access }];

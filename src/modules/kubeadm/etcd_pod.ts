@@ -86,9 +86,17 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
     if (state.starts || pod.running) checkKubelet(probe, pod);
     return { kind: 'differs', state, changes };
   },
-  risks(_given, { host, pid, stops, starts, isJoining }) {
-    if (stops && (pid > 0 || !starts))
-      return [{ kind: 'service', effect: starts ? 'restart' : 'stop', hosts: [host], together: false, access: {} }];
+  risks({ options }, { host, pid, stops, starts, isJoining }) {
+    if (stops && (pid > 0 || !starts)) {
+      const risk = {
+        kind: 'service',
+        effect: starts ? 'restart' : 'stop',
+        hosts: [host],
+        together: false,
+        access: {},
+      } as const;
+      return [Object.keys(options).length > 0 ? { ...risk, changesSettings: true } : risk];
+    }
     // The start is recorded even without a host, so that a dry run does not wait for its effects.
     return starts ? [{ kind: 'start', hosts: isJoining ? [] : [host] }] : [];
   },

@@ -7,7 +7,7 @@ import { inspectStart } from '../../etcd/client/restart/next-start.ts';
 import { DEFAULT_QUOTA, inMib } from '../../etcd/client/space.ts';
 import { checkOptions } from '../../etcd/client/try-settings.ts';
 import { valueIfRead } from '../../etcd/model/answer.ts';
-import { isAboutTls, type Options, whyFixed, withFlags } from '../../etcd/model/options.ts';
+import { hasOtherNameInFile, type Options, whyFixed, withFlags } from '../../etcd/model/options.ts';
 import { findStartObstacles } from '../../etcd/model/restart/obstacles.ts';
 import { type EtcdSettings, type HostSettings, variableOf } from '../../etcd/model/settings.ts';
 import { hasChangedSinceStart } from '../../host/read-file.ts';
@@ -37,6 +37,10 @@ const flags = (description: string) => Type.Array(Type.String(), { description }
 
 const returns = Type.Object({
   differs: Type.Boolean({ description: 'Whether the member must be changed or restarted to have the options.' }),
+  may_repair: Type.Boolean({
+    description:
+      'Whether the options change the settings of an etcd that was not stopped on purpose, and so may repair it.',
+  }),
   previous: Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]), {
     description: 'The options that would undo the change.',
   }),
@@ -98,6 +102,8 @@ export const etcdOptionsCheck = observe<typeof params, typeof returns>({
     const changesRole = role !== undefined && roleOptions.join() !== role.join();
     return {
       differs: changesRole || absent.length > 0 || !(await hasOptions(probe, host, settings, options)),
+      may_repair:
+        host.unit.state !== 'inactive' && names.some(name => written(name) !== (options[name]?.toString() ?? null)),
       previous: Object.fromEntries(names.map(name => [name, written(name)])),
       present,
       absent,
@@ -107,6 +113,9 @@ export const etcdOptionsCheck = observe<typeof params, typeof returns>({
   },
 });
 
+/** etcd adds the size of a request to that of its database before it compares them with the quota. */
+const LARGEST_WRITE = 1.5 * 2 ** 20;
+
 function refuseHarmful(probe: Probe, { values }: EtcdSettings, { options, db_size }: Static<typeof params>): void {
   const file = values.get('config-file')?.value;
   for (const name of Object.keys(options)) {
@@ -115,17 +124,17 @@ function refuseHarmful(probe: Probe, { values }: EtcdSettings, { options, db_siz
       throw new Failure('invalid-value', `--${name} cannot be set for a whole cluster, because it ${fixed.reason}`, {
         hint: fixed.instead,
       });
-    if (file !== undefined && isAboutTls(name))
-      throw new Failure('invalid-value', `--${name} has another name and place in ${file} on ${probe.name}`, {
+    if (file !== undefined && hasOtherNameInFile(name))
+      throw new Failure('invalid-value', `--${name} has another name, or none, in ${file} on ${probe.name}`, {
         hint: 'edit that file on each member, then: quorate run rolling-restart',
       });
   }
   const given = options['quota-backend-bytes'];
   const quota = Number(given) || DEFAULT_QUOTA;
-  if (given === undefined || quota < 0 || quota > db_size) return;
+  if (given === undefined || quota < 0 || quota > db_size + LARGEST_WRITE) return;
   throw new Failure(
     'invalid-value',
-    `a quota of ${quota} bytes is not above the largest database (${inMib(db_size)}), so etcd would stop accepting writes`,
+    `a quota of ${quota} bytes leaves no room for a write beside the largest database (${inMib(db_size)}), so etcd would stop accepting writes`,
     { hint: 'give a larger one, or first free space: quorate run defragment' },
   );
 }
@@ -145,8 +154,7 @@ function refuseShadowing(probe: Probe, { values, flags }: EtcdSettings, options:
 }
 
 /**
- * Checks the URLs that the scratch etcd does not get. The guard would refuse the restart only after they are written,
- * and a refusal ends the run before anything is undone.
+ * Checks the URLs that the scratch etcd does not get. The guard would refuse the restart only after they are written.
  */
 async function checkListenUrls(
   probe: Probe,

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
+import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
@@ -49,6 +50,7 @@ interface State {
   readonly writes: readonly UnitFile[];
   readonly after: readonly Command[];
   readonly starts: boolean;
+  readonly isRunning: boolean;
 }
 
 type Command = readonly string[];
@@ -106,6 +108,7 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
       writes: writes.map(({ file }) => file),
       after: [...commandsOf(directories), ['systemctl', 'daemon-reload'], ...commandsOf(start)],
       starts: start.length > 0,
+      isRunning: planned.host.etcd.running !== undefined && !isAssumedStopped(probe, probe.name),
     };
     const result = { name: settings.name, files: unit.files.map(({ path }) => path) };
     return changes.length === 0
@@ -115,7 +118,14 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
   // The guard reads the files on the host, so it cannot judge the start while they are still unwritten. Files written
   // for `joins` or `members` never create a new cluster. The start is still recorded, without a host, so that a dry run
   // does not wait for its effects.
-  risks({ joins, members }, { host, starts, writes }) {
+  risks({ joins, members }, { host, starts, writes, isRunning }) {
+    if (isRunning && !starts && writes.length > 0)
+      return [
+        etcdFileRisk(
+          host,
+          writes.map(({ path }) => path),
+        ),
+      ];
     const isUnwritten = writes.length > 0 && (joins || members.length > 0);
     return starts ? [{ kind: 'start', hosts: isUnwritten ? [] : [host] }] : [];
   },

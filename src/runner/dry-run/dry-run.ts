@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ActModule } from '../../core/module.ts';
-import { hostsOf, type Plan, type Step, type Task, tasksOfPlay } from '../../core/plan.ts';
+import { hostsOf, type Plan, type Step, sectionsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
 import type { Fault } from '../fault.ts';
@@ -18,7 +18,7 @@ export function needsConfirmation(plan: Plan): boolean {
 function readsLateSteps(steps: readonly Step[]): boolean {
   return steps.some(step => {
     if (step.kind === 'include') return step.late !== undefined || readsLateSteps(step.body);
-    return step.kind === 'block' && readsLateSteps([...step.body, ...step.rescue, ...step.always]);
+    return step.kind === 'block' && readsLateSteps(sectionsOf(step));
   });
 }
 

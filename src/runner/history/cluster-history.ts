@@ -1,3 +1,4 @@
+import { clusterKey } from '../../core/cluster.ts';
 import { executionKey, type RunEvent } from '../../core/event.ts';
 import {
   type ClusterAccess,
@@ -47,7 +48,7 @@ export class ClusterHistory {
 
   /** Returns a cluster's expected state, or undefined if the run has not read it. */
   at(access: ClusterAccess): ExpectedCluster | undefined {
-    return this.#clusters.get(keyOf(access));
+    return this.#clusters.get(clusterKey(access));
   }
 
   /**
@@ -60,7 +61,7 @@ export class ClusterHistory {
 
   /** Returns this process's last attempt to read the cluster, if any. Reads by earlier processes are not included. */
   lastReading(access: ClusterAccess): Reading | undefined {
-    return this.#readings.get(keyOf(access));
+    return this.#readings.get(clusterKey(access));
   }
 
   /** Returns the last known members. Check mode adds nothing to the history, so there the last read is used. */
@@ -69,7 +70,7 @@ export class ClusterHistory {
   }
 
   noteReading(access: ClusterAccess, reading: Reading): void {
-    this.#readings.set(keyOf(access), reading);
+    this.#readings.set(clusterKey(access), reading);
   }
 
   /** The changes to any cluster that the run did not cause. */
@@ -137,7 +138,7 @@ export class ClusterHistory {
   #see(access: ClusterAccess, view: MembershipView | undefined, isOwnDoing?: boolean): void {
     const known = this.#find(access, view);
     known?.see(view, isOwnDoing);
-    this.#clusters.set(keyOf(access), known ?? new ExpectedCluster(access, view, this.#comparison));
+    this.#clusters.set(clusterKey(access), known ?? new ExpectedCluster(access, view, this.#comparison));
   }
 
   #addVerdict({ where, verdict }: Extract<RunEvent, { type: 'judged' }>): void {
@@ -170,9 +171,4 @@ export class ClusterHistory {
     )
       this.#changes.push({ module: where.module, on: where.on, changes, risks, starts });
   }
-}
-
-/** Returns a cluster key that is independent of the environment module's version and of the host used to read it. */
-function keyOf({ endpoints, group, module = '' }: ClusterAccess): string {
-  return endpoints?.join() ?? group ?? module.split('/').slice(0, 2).join('/');
 }

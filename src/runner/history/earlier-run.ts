@@ -4,7 +4,7 @@ import type { JournalContents } from '../journal/read.ts';
 /** A recorded run with a readable journal. The outcome `unfinished` means that the run was killed. */
 export interface EarlierRun extends JournalContents {
   readonly run: string;
-  readonly outcome: RunResult | 'running' | 'unfinished';
+  readonly outcome: RunResult | 'running' | 'unfinished' | 'undone';
 }
 
 /** The earlier runs, newest first. A journal can be large, so each is read only on demand. */

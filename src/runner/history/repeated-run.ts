@@ -5,8 +5,9 @@ import type { Plan } from '../../core/plan.ts';
 import type { Json } from '../../core/value.ts';
 import { needsConfirmation } from '../dry-run/dry-run.ts';
 import type { JournalContents } from '../journal/read.ts';
+import { wasUndoneOnRequest } from '../journal/undo-state.ts';
 import type { Mask } from '../masking/mask.ts';
-import type { EarlierRuns } from './earlier-run.ts';
+import type { EarlierRun, EarlierRuns } from './earlier-run.ts';
 
 /** A run that is about to start. */
 interface NewRun {
@@ -39,6 +40,33 @@ export async function isRepeated({ plan, cwd, isShipped, mask }: NewRun, runs: E
     if (isSame || risks.includes('membership')) return isSame;
   }
   return false;
+}
+
+/** Returns a later run that has successfully done the same work as `recorded`, which is then no longer unfinished. */
+export async function findCompletingRun(
+  recorded: JournalContents,
+  runs: EarlierRuns | readonly EarlierRun[],
+): Promise<string | undefined> {
+  const begun = recorded.events.find(event => event.type === 'run-started');
+  const lastAtMs = recorded.events.at(-1)?.atMs ?? 0;
+  const jobOf = ({ about: { playbook, cwd, options } }: JournalContents['header']) => [
+    /[/.]/.test(playbook) ? resolve(cwd, playbook) : playbook,
+    options.inventory === undefined ? undefined : resolve(cwd, String(options.inventory)),
+    options.limit,
+    options.tags,
+    options.skipTags,
+  ];
+  for await (const { run, header, events } of runs) {
+    const [start, end] = [events.find(event => event.type === 'run-started'), events.at(-1)];
+    if (!begun || !start || run === recorded.header.run) continue;
+    if (start.atMs < begun.atMs) break;
+    const hasSucceeded = end?.type === 'run-ended' && end.outcome === 'done' && !wasUndoneOnRequest(end);
+    const isSame =
+      isDeepStrictEqual(jobOf(header), jobOf(recorded.header)) &&
+      isSameJob(begun.inputs, recorded.header.about.inputs, start.inputs);
+    if (hasSucceeded && isSame && end.atMs > lastAtMs) return run;
+  }
+  return undefined;
 }
 
 /**

@@ -1,12 +1,14 @@
 import { executionKey, type StampedEvent } from '../../core/event.ts';
 import type { Guard, MembershipRisk, MembershipView } from '../../core/guard.ts';
-import { type EarlierRuns, nodesOf } from './earlier-run.ts';
+import { endsUndone, undoableBlocks } from '../journal/undo-state.ts';
+import { type EarlierRun, type EarlierRuns, nodesOf } from './earlier-run.ts';
+import { findCompletingRun } from './repeated-run.ts';
 
 /** The number of earlier runs to search for one that changed members. */
 const RECENT = 10;
 
 /**
- * Returns the latest run that changed or stopped etcd members, if it is unfinished and a resume can complete it. That
+ * Returns the latest run that changed etcd members, if it is unfinished and can be resumed or taken back. That
  * requires that nobody has changed the members since (`now`, if they can be read) and that no resume has failed without
  * any progress.
  */
@@ -14,15 +16,20 @@ export async function unfinishedRun(
   runs: EarlierRuns,
   now: MembershipView | undefined,
   drift: Guard['drift'],
-): Promise<{ readonly run: string; readonly playbook: string; readonly nodes: readonly string[] } | undefined> {
-  let searched = 0;
+): Promise<
+  | { readonly run: string; readonly playbook: string; readonly nodes: readonly string[]; readonly canUndo?: true }
+  | undefined
+> {
+  const later: EarlierRun[] = [];
   for await (const earlier of runs) {
     const { run, outcome, header, events } = earlier;
-    if (outcome !== 'running' && changedMembers(events)) {
-      if (outcome === 'done' || wasResumedInVain(events) || isOutdated(events, now, drift)) return undefined;
-      return { run, playbook: header.about.playbook, nodes: nodesOf(earlier) };
+    const canUndo = undoableBlocks(events).length > 0;
+    if (outcome !== 'running' && (canUndo || changedMembers(events))) {
+      const isOver = outcome === 'done' || endsUndone(events.at(-1)) || (await findCompletingRun(earlier, later));
+      if (isOver || (!canUndo && wasResumedInVain(events)) || isOutdated(events, now, drift)) return undefined;
+      return { run, playbook: header.about.playbook, nodes: nodesOf(earlier), ...(canUndo && { canUndo }) };
     }
-    if (++searched === RECENT) break;
+    if (later.push(earlier) === RECENT) break;
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 import { mapWithForm } from '../../core/ansible/forms.ts';
-import { executionKey, type StampedEvent, type Where } from '../../core/event.ts';
+import { executionKey, type StampedEvent, type UndoableBlock, type Where } from '../../core/event.ts';
 import {
   gathersFacts,
   type InterruptedChange,
@@ -9,6 +9,7 @@ import {
   stillValid,
 } from '../../core/recorded-run.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
+import { undoableBlocks } from './undo-state.ts';
 
 /** After these errors, it is unknown whether the change was made. */
 const inconclusive: ReadonlySet<string> = new Set(['interrupted', 'answer-lost', 'timed-out', 'not-settled']);
@@ -28,9 +29,11 @@ export function recordedRunOf(
   events: readonly StampedEvent[],
   heads?: HeadNodes,
   allow: readonly string[] = [],
+  purpose: 'resume' | 'undo' = 'resume',
 ): RecordedRun {
-  const results = new RecordedResults();
-  for (const event of events) results.add(heads ? onActiveHead(event, heads) : event);
+  const results = new RecordedResults(purpose);
+  const onActive = heads ? events.map(event => onActiveHead(event, heads)) : events;
+  for (const event of onActive) results.add(event);
   const begun = events.find(({ type }) => type === 'run-started');
   const watching = events.findLast(event => event.type === 'watching');
   return {
@@ -40,6 +43,8 @@ export function recordedRunOf(
     history: events.filter(({ type }) => type !== 'ended' && type !== 'progress'),
     allowed: events.some(({ type }) => type === 'cluster-changed') ? [] : allow,
     watchedVoters: watching?.voters,
+    undoable: undoableBlocks(onActive),
+    undoes: purpose === 'undo',
     otherHeads: heads?.others,
   };
 }
@@ -49,6 +54,8 @@ export function recordedRunOf(
  * did the work (`on`) stays the same.
  */
 function onActiveHead(event: StampedEvent, { active, others }: HeadNodes): StampedEvent {
+  if (event.type === 'undo' && others.includes(event.block.host))
+    return { ...event, block: { ...event.block, host: active } };
   if (!('where' in event) || !others.includes(event.where.host)) return event;
   return { ...event, where: { ...event.where, host: active } };
 }
@@ -67,6 +74,13 @@ class RecordedResults {
   readonly #started = new Set<string>();
   /** Executions whose recorded result was not sufficient, so that they end a second time. */
   readonly #repeated = new Set<string>();
+  readonly #purpose: 'resume' | 'undo';
+  /** True among the events of an `undo` section, whose tasks always run anew. */
+  #isInUndo = false;
+
+  constructor(purpose: 'resume' | 'undo') {
+    this.#purpose = purpose;
+  }
 
   get ended(): readonly RecordedResult[] {
     return [...this.#current, ...this.#earlier];
@@ -77,6 +91,10 @@ class RecordedResults {
   }
 
   add(event: StampedEvent): void {
+    if (event.type === 'undo' || event.type === 'resumed')
+      this.#isInUndo = 'stage' in event && event.stage === 'started';
+    if (event.type === 'undo' && event.stage === 'started' && this.#purpose === 'resume') this.#forgetFrom(event.block);
+    if (this.#isInUndo) return;
     switch (event.type) {
       case 'resumed':
         this.#earlier = [...this.#current, ...this.#earlier];
@@ -126,6 +144,18 @@ class RecordedResults {
     }
     const why = withoutUndefined({ error, notMade });
     this.#current.push({ where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why });
+  }
+
+  /** Discards the results of a block that is taken back, and all later ones of its host, so that a resume repeats them. */
+  #forgetFrom({ step, host, within }: UndoableBlock): void {
+    const isInside = (where: Where): boolean =>
+      where.host === host && where.task.startsWith(`${step}.`) && within.every((item, i) => where.within[i] === item);
+    const all = this.ended;
+    const first = all.findIndex(({ where }) => isInside(where));
+    const gone = new Set(first < 0 ? [] : all.slice(first).filter(({ where }) => where.host === host));
+    this.#current = this.#current.filter(result => !gone.has(result));
+    this.#earlier = this.#earlier.filter(result => !gone.has(result));
+    for (const [key, { where }] of this.#interrupted) if (isInside(where)) this.#interrupted.delete(key);
   }
 
   /** Discards the job record of a command that quorate stopped, since it may be half done whatever its exit status. */

@@ -2,7 +2,16 @@ import { connectionVarNames } from '../../core/ansible/connection-vars.ts';
 import { secretArguments } from '../../core/commands/secret-arguments.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { type Include, type Plan, type Play, type RoleScope, type Step, stepsOf, type Task } from '../../core/plan.ts';
+import {
+  type Include,
+  type Plan,
+  type Play,
+  type RoleScope,
+  type Step,
+  sectionsOf,
+  stepsOf,
+  type Task,
+} from '../../core/plan.ts';
 import { isMap, type Json, Unknown, unknownIn } from '../../core/value.ts';
 import { Names, valuesLayer, varsLayer } from '../scope.ts';
 import { iterationsOf } from '../steps/loop.ts';
@@ -62,7 +71,7 @@ function mayHaveSecrets({ tasks, handlers }: Play): boolean {
       if (step.kind === 'task')
         return step.module.secretsIn !== undefined || step.roles?.some(role => role.argumentSpecs);
       if (step.kind === 'include') return step.role?.argumentSpecs !== undefined || inSteps(step.body);
-      return step.kind === 'block' && inSteps([...step.body, ...step.rescue, ...step.always]);
+      return step.kind === 'block' && inSteps(sectionsOf(step));
     });
   return inSteps([...tasks, ...handlers]);
 }
@@ -86,7 +95,7 @@ function secretsIn(steps: readonly Step[], names: Names): readonly Json[] {
     switch (step.kind) {
       case 'block': {
         const inner = names.with(...varsLayer('block', step.vars));
-        return secretsIn([...step.body, ...step.rescue, ...step.always], inner);
+        return secretsIn(sectionsOf(step), inner);
       }
       case 'include':
         return knownIterations(step, names).flatMap(iteration => {

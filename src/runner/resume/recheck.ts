@@ -67,6 +67,7 @@ export async function recheck(
   if (differences.length === 0) return;
   const objection = objectionOf(newRun, remaining, runState);
   if (objection && !runState.allowed.includes(CLUSTER_CHANGED)) throw refusal(differences, objection, runState);
+  runState.proofs.forget();
   runState.emit({ type: 'rechecked', holds: objection === undefined, ...(data && { revision: data.revision }) });
 }
 

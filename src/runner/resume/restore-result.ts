@@ -28,7 +28,9 @@ export function restoreResult(execution: Execution, live: boolean): ExecutionRes
   const { resumeState } = runState;
   const record = resumeState.takeResult(where, live);
   if (!record) return undefined;
-  if (isInsufficient(record, task, runState)) {
+  // An undo needs the values of that time, so a result that lacks some cannot be read again.
+  if (runState.undo.isReplaying && record.withheld && task.register !== undefined) return undefined;
+  if (!runState.undo.isReplaying && isInsufficient(record, task, runState)) {
     if (!record.notMade) resumeState.reopen(where, record);
     runState.taskRecalled(record, where, true);
     return undefined;

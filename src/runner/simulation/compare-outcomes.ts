@@ -92,6 +92,8 @@ function riskText(risk: Risk): string {
       return `start etcd on ${risk.hosts.join(', ')}`;
     case 'compaction':
       return `compact up to revision ${risk.revision}`;
+    case 'file':
+      return `change ${risk.paths.join(', ')} on ${risk.host}`;
     case 'opaque':
       return risk.command;
   }

@@ -13,6 +13,8 @@ import { runStep, runSteps } from './run-steps.ts';
 export async function runPlays(plan: Plan, runState: RunState): Promise<void> {
   for (const planned of plan.plays) {
     if (planned.beginsPlaybook && runState.failedHosts.size > 0) return;
+    if (planned.beginsPlaybook && !runState.halted(false) && !runState.undo.isReplaying)
+      runState.undo.clear(runState.undo.entered);
     const play = await begunPlay(planned, runState);
     if (!play) continue;
     // As in Ansible, hosts that have failed keep their places in the batches.

@@ -1,7 +1,8 @@
 import type { Procedure } from '../../core/plan.ts';
 import { type Json, OMIT, Unknown, unknownIn } from '../../core/value.ts';
-import type { Faults } from '../fault.ts';
+import { type Faults, worstOf } from '../fault.ts';
 import { type Names, valuesLayer, varsLayer } from '../scope.ts';
+import { takeBackAfter } from '../undo/take-back.ts';
 import { jsonOf } from '../values.ts';
 import type { HostContext, StepContext } from './host-context.ts';
 
@@ -38,8 +39,17 @@ export async function runApart(
   const results = contexts.map(({ host }) => stepContext.runState.hostVarsOf(host));
   const ofCaller = results.map(live => ({ live, saved: new Map(live) }));
   for (const live of results) live.clear();
+  const { runState } = stepContext;
+  const enteredBefore = runState.undo.entered.length;
   try {
-    return await run({ ...stepContext, play, conditions: [] });
+    const faults = await run({ ...stepContext, play, conditions: [] });
+    const undoables = runState.undo.entered.slice(enteredBefore);
+    const fault = worstOf([...faults.values()]);
+    if (runState.undo.isReplaying) return faults;
+    // A procedure is all or nothing by itself, whatever its caller does about the failure.
+    if (fault) await takeBackAfter(fault.kind, undoables, runState);
+    else runState.undo.clear(undoables);
+    return faults;
   } finally {
     for (const { live, saved } of ofCaller) {
       live.clear();

@@ -4,6 +4,7 @@ import { Unknown } from '../../core/value.ts';
 import { type Fault, type Faults, faultOf, isCatchable } from '../fault.ts';
 import { valuesLayer, varsLayer } from '../scope.ts';
 import { runTask } from '../tasks/run-task.ts';
+import { runUndoable } from '../undo/undoable-block.ts';
 import { allHold } from '../values.ts';
 import { countFailures } from './count-failures.ts';
 import type { HostContext, StepContext } from './host-context.ts';
@@ -117,7 +118,7 @@ function runEnd(step: End, contexts: readonly HostContext[], stepContext: StepCo
   return faults;
 }
 
-/** Clears facts, clears host failures or refreshes the inventory, if the step's conditions hold. */
+/** Clears facts, host failures or `undo` sections, or refreshes the inventory, if the step's conditions hold. */
 async function runClear(step: Clear, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const { batch, runState } = stepContext;
   const { what } = step;
@@ -128,6 +129,7 @@ async function runClear(step: Clear, contexts: readonly HostContext[], stepConte
     try {
       if (isDue(step, context, stepContext) !== true) continue;
       if (what === 'facts') runState.clearFacts(host);
+      else if (what === 'undo') runState.undo.clear(runState.undo.entered.filter(({ block }) => block.host === host));
       else if (what === 'inventory') await runState.refreshInventory();
       else {
         runState.failedHosts.clear();
@@ -144,9 +146,13 @@ async function runBlock(block: Block, contexts: readonly HostContext[], stepCont
   const inner = contexts.map(context => ({ ...context, names: context.names.with(...varsLayer('block', block.vars)) }));
   const phase = block.name && phaseOf(block, stepName(block, '', inner[0]?.names), stepContext);
   const inside = { ...stepContext, ...phase, conditions: [...stepContext.conditions, ...block.when] };
-  const rescues = block.rescue.length > 0;
+  if (block.undo.length === 0) return await runSections(block, inner, inside);
+  return await runUndoable({ block, contexts: inner, stepContext, runSteps }, () => runSections(block, inner, inside));
+}
 
-  const faults = await runSteps(block.body, inner, { ...inside, rescued: rescues || stepContext.rescued });
+async function runSections(block: Block, inner: readonly HostContext[], inside: StepContext): Promise<Faults> {
+  const rescues = block.rescue.length > 0;
+  const faults = await runSteps(block.body, inner, { ...inside, rescued: rescues || inside.rescued });
   if (rescues) {
     const rescued = inner.flatMap(context => {
       const fault = faults.get(context.host);

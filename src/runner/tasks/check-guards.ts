@@ -15,10 +15,14 @@ import { describeChange, isAllowed, plannedChange } from '../dry-run/planned-cha
 import { faultOf } from '../fault.ts';
 import { hostOf, probeOf, withoutGateways, withoutTaskOptions } from '../host.ts';
 import type { LockClient } from '../locks.ts';
-import { reportMembers, reportView } from '../membership.ts';
+import { clusterOn, reportMembers, reportView } from '../membership.ts';
+import { examineBeforeChange } from '../proof/prove-members.ts';
+import { concernsEtcd, hasProvenConnections } from '../proof/touches.ts';
 import type { RunState } from '../run-state.ts';
 import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../steps/rolling-restart.ts';
+import { isPermittedUndo } from '../undo/waived-risks.ts';
 import type { AttemptContext } from './attempt-context.ts';
+import { isReadOnly } from './mode.ts';
 import { refusalFailure } from './refusal.ts';
 
 /** True if a guard must check the change: such changes are made one at a time. */
@@ -26,10 +30,18 @@ export function needsGuard(risks: readonly Risk[]): boolean {
   return risks.some(affectsCluster);
 }
 
-/** Returns the host on which to make a change. Changes that affect the cluster bypass gateways. */
-export function hostForChange(risks: readonly Risk[], { where, connectionOptions }: AttemptContext): Host {
-  const isOfCluster = risks.some(({ kind }) => kind !== 'opaque');
-  return hostOf(where.on, isOfCluster ? withoutGateways(connectionOptions) : connectionOptions);
+/**
+ * Returns the host on which to make a change. Changes that affect the cluster bypass gateways. A cluster is examined
+ * before the first change on any of its hosts, whichever host the module reaches.
+ */
+export function hostForChange(risks: readonly Risk[], attempt: AttemptContext): Host {
+  const { runState, task, params, where, connectionOptions } = attempt;
+  const beforeChange = async (host: string): Promise<void> => {
+    const cluster = runState.check || isReadOnly(task, params) ? undefined : clusterOn(host, runState);
+    if (cluster) await examineBeforeChange(cluster, runState);
+  };
+  const options = { ...connectionOptions, beforeChange };
+  return hostOf(where.on, risks.some(({ kind }) => kind !== 'opaque') ? withoutGateways(options) : options);
 }
 
 function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk {
@@ -72,19 +84,26 @@ export async function checkGuards(risks: readonly Risk[], attempt: AttemptContex
  */
 async function isPermitted(verdicts: readonly Verdict[], { runState, where, task }: AttemptContext): Promise<boolean> {
   const refused = verdicts.filter(({ kind }) => kind === 'refused');
-  const forbidden = refused.find(verdict => !isAllowed(verdict, runState.allowed));
+  const forbidden = refused.find(
+    verdict => !isAllowed(verdict, runState.allowed) && !isPermittedUndo(verdict, runState),
+  );
   if (forbidden) throw refusalFailure(forbidden, task.allow, runState.allowed);
+  // The confirmation of a change covers taking it back, and nobody may be left to answer a prompt.
+  if (runState.undo.isTakingBack) return true;
   for (const verdict of verdicts) if (await confirmVerdict(plannedChange(where, verdict), runState)) return false;
   for (const verdict of refused)
     runState.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
   return true;
 }
 
-/** The risks of a change, each directed at the cluster of the host that it affects. */
-export async function locateRisks(
-  risks: readonly Risk[],
-  { runState, where, connectionOptions }: AttemptContext,
-): Promise<readonly Risk[]> {
+/**
+ * The risks of a change, each directed at the cluster of the host that it affects. Files that don't concern etcd are no
+ * risk.
+ */
+export async function locateRisks(declared: readonly Risk[], attempt: AttemptContext): Promise<readonly Risk[]> {
+  const { runState, where, connectionOptions } = attempt;
+  const risks: Risk[] = [];
+  for (const risk of declared) if (risk.kind !== 'file' || (await concernsEtcd(risk, attempt))) risks.push(risk);
   if (!needsGuard(risks)) return risks;
   const probe = probeOf(where.on, withoutTaskOptions(connectionOptions));
   const located = risks.map(risk => runState.deps.guard.locate(risk, probe));
@@ -111,8 +130,8 @@ export async function predictVerdicts(risks: readonly Risk[], attempt: AttemptCo
     runState.emit({ type: 'judged', where, verdict: transfer.verdict });
   }
   await assessRisks(risks, attempt);
-  // Leadership moves and compactions need no guard, but the user must see them when confirming the planned changes.
-  for (const risk of risks.filter(({ kind }) => kind === 'leadership' || kind === 'compaction')) {
+  // These changes need no guard, but the user must see them among the planned changes.
+  for (const risk of risks.filter(({ kind }) => kind === 'leadership' || kind === 'compaction' || kind === 'file')) {
     const context = { probe: attempt.probe, evidence: [], nowMs: runState.deps.clock.now() };
     runState.plannedChanges.push(plannedChange(where, (await runState.deps.guard.judge(risk, context)).verdict));
   }
@@ -139,6 +158,8 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
       evidence,
       isReboot,
       nowMs: clock.now(),
+      isUndo: runState.undo.isTakingBack,
+      hasProvenConnections: (host: string) => hasProvenConnections(host, runState),
       hasSkippedChanges,
       restoredClusters,
       leavingHosts,

@@ -24,7 +24,7 @@ export function modeOf({ task, names, runState }: Execution, params: Params): Mo
  * True if the task is read-only according to its module or, if the module cannot determine that, according to
  * `changed_when: false`.
  */
-function isReadOnly(task: Task, params: Params): boolean {
+export function isReadOnly(task: Task, params: Params): boolean {
   const changes = (task.module.kind === 'act' && task.module.changes?.(params)) || 'yes';
   return changes === 'no' || (changes === 'unknown' && saysNoChange(task));
 }

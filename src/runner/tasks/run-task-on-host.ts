@@ -9,7 +9,14 @@ import { type Names, valuesLayer } from '../scope.ts';
 import { firstFailing, textOf } from '../values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive } from './execution.ts';
-import { commonFields, type Done, type ExecutionResult, type ModuleOutcome, withReachability } from './result.ts';
+import {
+  commonFields,
+  type Done,
+  type ExecutionResult,
+  type ModuleOutcome,
+  skippedRegister,
+  withReachability,
+} from './result.ts';
 import { isDetached, startDetached } from './run-detached.ts';
 import { runWithRetries } from './run-with-retries.ts';
 import { type Target, targetOn } from './target.ts';
@@ -24,6 +31,11 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
     recordLeftFiles(execution, restored);
     recordIntentions(execution, restored);
     return restored;
+  }
+  if (execution.runState.undo.isReplaying) {
+    // The journal ends here for this host.
+    execution.batch.endHosts([execution.where.host]);
+    return { status: 'skipped', changes: [], register: skippedRegister() };
   }
   const startMs = execution.runState.deps.clock.now();
   let result: ExecutionResult;

@@ -8,11 +8,13 @@ import { CLUSTER_CHANGED, describeDifferences } from '../dry-run/confirm.ts';
 import { describeChange, isAllowed, plannedChange } from '../dry-run/planned-changes.ts';
 import { faultOf } from '../fault.ts';
 import { probeOf, withoutTaskOptions } from '../host.ts';
-import { clusterOn, memberOn, readMembership } from '../membership.ts';
+import { clusterOn, clusterToProve, memberOn, readMembership } from '../membership.ts';
 import type { Turn } from '../parallel.ts';
+import { examineBeforeChange } from '../proof/prove-members.ts';
+import { proveEarlierMembers, recordTouch, type Touch, touchesOf } from '../proof/touches.ts';
 import { waitForMembers } from '../steps/rolling-restart.ts';
 import type { AttemptContext } from './attempt-context.ts';
-import { needsGuard } from './check-guards.ts';
+import { checkGuards, needsGuard } from './check-guards.ts';
 import { refusalFailure, UNKNOWN_EFFECT } from './refusal.ts';
 
 /**
@@ -27,8 +29,7 @@ export async function turnIfRisky(risks: readonly Risk[], attempt: AttemptContex
     await runState.commandWatch.compare(needsGuard(risks) ? undefined : where.on);
     const halted = runState.halted(cleaning);
     if (halted) throw new Cancelled(`not started, because the run is being stopped: ${halted.failure.message}`);
-    const cluster = endangeredCluster(risks, attempt);
-    if (cluster) await guardCommand(risks, cluster, attempt);
+    await awaitEarlierMembers(risks, attempt);
     return turn;
   } catch (error) {
     runState.halt(faultOf(error));
@@ -39,7 +40,30 @@ export async function turnIfRisky(risks: readonly Risk[], attempt: AttemptContex
 
 /** True if the change could harm a cluster. */
 export function isRisky(risks: readonly Risk[], attempt: AttemptContext): boolean {
-  return needsGuard(risks) || endangeredCluster(risks, attempt) !== undefined;
+  return needsGuard(risks) || touchesIn(risks, attempt).length > 0;
+}
+
+const touchesIn = (risks: readonly Risk[], attempt: AttemptContext): readonly Touch[] =>
+  touchesOf(risks, endangeredCluster(risks, attempt), attempt);
+
+/** Holds a change back until the members that were touched before it are proven. Throws `Refused` if they are not. */
+async function awaitEarlierMembers(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
+  const isGuarded = needsGuard(risks);
+  const endangered = endangeredCluster(risks, attempt);
+  if (endangered) await guardCommand(risks, endangered, attempt);
+  for (const touch of touchesIn(risks, attempt)) {
+    if (!isGuarded && !endangered) await attempt.runState.commandWatch.recentView(touch.cluster);
+    await proveEarlierMembers(touch, isGuarded, attempt);
+  }
+}
+
+/** Checks a change with the guards, and records the members that it is about to touch. Throws like `checkGuards`. */
+export async function permitChange(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
+  const { runState } = attempt;
+  for (const risk of risks)
+    if (risk.kind === 'membership') await examineBeforeChange(clusterToProve(risk.access, runState), runState);
+  await checkGuards(risks, attempt);
+  for (const touch of touchesIn(risks, attempt)) await recordTouch(touch, attempt);
 }
 
 /**

@@ -4,7 +4,7 @@ import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../..
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { flagsOf } from '../../../src/memory-cluster/settings.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { said, watch } from './watch.ts';
+import { said, undoOf, watch } from './watch.ts';
 
 const three = (site: Partial<ClusterOptions> = {}) => memoryCluster({ voters: 3, ...site });
 
@@ -44,7 +44,8 @@ describe.each(SITES)('on $platform, $settings', site => {
       start(unit);
     };
     const run = await runOn(cluster, 'set-options', { options: { 'max-wals': 9 } });
-    expect(said(run)).toContain('all members have their old options again, because the change failed on node003');
+    expect(said(run)).toContain('node003');
+    expect(undoOf(run)).toEqual({ done: ['Set the options on node003', 'Set the options on node002'], left: [] });
     expect(valuesOf(cluster, 'max-wals')).toEqual([undefined, undefined, undefined]);
     expect([cluster.healthyVoters.length, overlaysOf(cluster)]).toEqual([3, before]);
   });

@@ -35,3 +35,6 @@ export function watch(cluster: MemoryCluster): Watched {
 
 /** Returns the error of a run with its hint; empty after a success. */
 export const said = ({ error }: MemoryRun): string => [error?.message, error?.hint].filter(Boolean).join(' | ');
+
+/** Returns what a run has taken back, and what it has left in effect. */
+export const undoOf = ({ events }: MemoryRun) => events.findLast(event => event.type === 'run-ended')?.undo;

@@ -94,7 +94,7 @@ test('of a later task is not run either while a voter is away, but where that is
   expect((await runSteps(tasks(refused), world(refused))).outcome).toBe('refused');
   expect(refused.log).toEqual(HOSTS);
   const accepted = cluster();
-  expect((await runSteps(tasks(accepted), world(accepted, ['lost-quorum']))).outcome).toBe('done');
+  expect((await runSteps(tasks(accepted), world(accepted, ['lost-quorum', 'voters-down']))).outcome).toBe('done');
 });
 
 test('of which the playbook says that it only looks, or on other hosts, is run on all at once', async () => {
@@ -108,19 +108,27 @@ test('of which the playbook says that it only looks, or on other hosts, is run o
 test('on the same host is run all the same: it may be what starts the member again', async () => {
   const seen = cluster();
   const alone = { ...world(seen), hosts: ['node001'] };
-  expect((await runSteps([task(seen.command(['node001'])), task(seen.command([]))], alone)).outcome).toBe('done');
+  const starts = acts(async () => ({ started: seen.away.delete('node001') }), {
+    risks: () => [{ kind: 'opaque', command: 'start.sh' }],
+  });
+  expect((await runSteps([task(seen.command(['node001'])), task(starts)], alone)).outcome).toBe('done');
 });
 
 /** Commands, each on one host; a `!` marks the one that stops the member on node001. */
 test.each<[string, string, number]>([
-  ['node001 node001 node001 node001', 'done', 2],
+  ['node001 node001 node001 node001', 'done', 3],
   ['head head head head', 'done', 2],
-  ['node001 node002 node003', 'done', 4],
-  ['node001! node001 node001', 'done', 2],
-  ['node001! head node001', 'done', 3],
+  ['node001 node002 node003', 'done', 5],
 ])('%s: %s, and the members are read %d times', async (commands, outcome, reads) => {
   expect(await runSeries(commands)).toEqual({ outcome, reads, ran: commands.split(' ').length });
 });
+
+test.each(['node001! node001 node001', 'node001! head node001', 'head! head head'])(
+  '%s: all commands run, and the run fails because the member stays down',
+  async commands => {
+    expect(await runSeries(commands)).toMatchObject({ outcome: 'failed', ran: 3 });
+  },
+);
 
 test.each(['node001! node001 node002', 'node001 node001! head node002', 'head! head node002', 'node002 head! node002'])(
   '%s: the last command is refused',

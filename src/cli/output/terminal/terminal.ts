@@ -3,7 +3,7 @@ import type { Clock } from '../../../core/host.ts';
 import { type Detail, shownInputs } from '../detail.ts';
 import { renderMembers } from '../membership.ts';
 import { renderPlannedChanges } from '../planned-changes.ts';
-import { decisionText, recheckText, resumedLines } from '../resume.ts';
+import { decisionText, recheckText, resumedLines, undoText } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
 import { renderSummary } from '../summary.ts';
 import { changeLine, countOf, formatDuration, isQuestion, oneLine } from '../text/format.ts';
@@ -114,6 +114,10 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         break;
       case 'seen':
       case 'watching':
+      case 'examined':
+        break;
+      case 'undo':
+        if (event.stage === 'started') screen.say(`${paint('yellow', undoText(event))}\n`);
         break;
       case 'settling': {
         const text = `waiting for the change to take effect, at most ${formatDuration(event.limitMs)}`;

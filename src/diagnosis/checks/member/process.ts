@@ -2,12 +2,12 @@
 
 import { posix } from 'node:path';
 import { onNode } from '../../../core/manual-steps.ts';
+import { isBroken } from '../../../etcd/client/paths/follow.ts';
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
 import { RESERVED_FILES } from '../../../etcd/model/restart/obstacles.ts';
 import { etcdCommands, type SiteInputs } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { explainPath, type PathFault } from '../../paths/explain.ts';
-import { isBroken } from '../../paths/follow.ts';
 import { listensAt } from '../../paths/listeners.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { certificateObstacles } from '../certificates.ts';

@@ -1,13 +1,13 @@
 // Finds the faults of a single API server that lie in its own settings, its pod or the objects that it reads.
 
 import { shellCommand } from '../../../core/manual-steps.ts';
+import { isBroken } from '../../../etcd/client/paths/follow.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
 import { learnersOf, votersOf } from '../../../etcd/model/cluster.ts';
 import { DENIED, UNDECODABLE, UNIT } from '../../../host/scripts/find-api-server.ts';
 import { REFUSES_POD } from '../../../host/scripts/kubelet-refusal.ts';
 import { afterRefusal, onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
-import { isBroken } from '../../paths/follow.ts';
 import type { ApiServerReport } from '../../situation.ts';
 import { type ClusterEvidence, examinedMembers } from '../check.ts';
 import { cutOffApiServers } from '../network/clients.ts';

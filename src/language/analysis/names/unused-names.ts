@@ -1,4 +1,5 @@
 import type { Step } from '../../../core/plan.ts';
+import { sectionsOf } from '../../../core/plan.ts';
 import type { Source } from '../../../core/source.ts';
 import { EVERY_NAME, type Template } from '../../../core/template.ts';
 import type { Analysis } from '../analysis.ts';
@@ -44,7 +45,7 @@ function varsIn({ vars, tasks, handlers }: CheckedPlay): readonly (readonly [str
   const inside = (steps: readonly Step[]): readonly (readonly [string, Template])[] =>
     steps.flatMap(step => {
       if (step.kind === 'include') return [...(step.role ? [] : step.vars), ...inside(step.body)];
-      const nested = step.kind === 'block' ? [...step.body, ...step.rescue, ...step.always] : [];
+      const nested = step.kind === 'block' ? sectionsOf(step) : [];
       return [...step.vars, ...inside(nested)];
     });
   return [...vars, ...inside(tasks), ...inside(handlers)];

@@ -13,11 +13,18 @@ import { recoverJob, reserveJob } from '../../resume/recorded-job.ts';
 import { resultMap } from '../../values.ts';
 import { changesInDiff } from '../ansible-diff.ts';
 import { type AttemptContext, describeResult, type Retry } from '../attempt-context.ts';
-import { checkGuards, hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
+import { hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { addFacts } from '../facts.ts';
 import { manualStepContext, recordedCommands, withTaskUser } from '../manual-steps.ts';
 import type { Done, ModuleOutcome } from '../result.ts';
-import { isRisky, predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
+import {
+  isRisky,
+  permitChange,
+  predictCommand,
+  turnIfRisky,
+  unjudgedEffects,
+  watchCommand,
+} from '../unknown-effects.ts';
 import { warnOfResult } from './result-warning.ts';
 
 /** Runs an action whose effect is not visible as a state, unless the module can tell that it was already done. */
@@ -200,7 +207,7 @@ async function beginAction(
   attempt: AttemptContext,
 ): Promise<{ readonly changes: readonly Change[]; readonly host: Host }> {
   const { runState, where, params } = attempt;
-  await checkGuards(risks, attempt);
+  await permitChange(risks, attempt);
   const changes = describeAction(module, risks, attempt);
   const isOnce = mustRunOnce(module, risks, attempt);
   // Risky commands get no job record: their exit status cannot show whether a member was harmed, so the user must check

@@ -7,10 +7,10 @@ import { AGAIN, pollEagerly } from '../../../host/retry.ts';
 import { faultOf } from '../../fault.ts';
 import { jsonOf, resultMap } from '../../values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
-import { checkGuards, hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
+import { hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { manualStepContext, recordedCommands } from '../manual-steps.ts';
 import { type Done, type ModuleOutcome, unknownRegister } from '../result.ts';
-import { predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
+import { permitChange, predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
 import { warnOfResult } from './result-warning.ts';
 
 const SETTLE_POLL_MS = 1000;
@@ -117,7 +117,7 @@ async function beginChange(
   attempt: AttemptContext,
 ): Promise<void> {
   const { runState, where, params } = attempt;
-  await checkGuards(risks, attempt);
+  await permitChange(risks, attempt);
   const recorded = module.remembersState?.(params) ? { state: jsonOf(resultMap(state)) } : {};
   const commands = recordedCommands(module, risks, () => module.byHand?.(params, manualStepContext(attempt), state));
   const details = { ...commands, ...unjudgedEffects(risks, attempt), ...recorded };

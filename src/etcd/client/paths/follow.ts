@@ -1,10 +1,10 @@
 // Tries the connections that members and clients make, from their own hosts and with their own certificates.
 
-import type { Probe } from '../../core/host.ts';
-import { orNothing } from '../../core/limits/or-nothing.ts';
-import type { CertificateFiles } from '../../core/platform/settings.ts';
-import { readCommand } from '../../host/read-command.ts';
-import { FOLLOW_PATHS } from '../../host/scripts/follow-paths.ts';
+import type { Probe } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
+import type { CertificateFiles } from '../../../core/platform/settings.ts';
+import { readCommand } from '../../../host/read-command.ts';
+import { FOLLOW_PATHS } from '../../../host/scripts/follow-paths.ts';
 /**
  * The first stage at which a connection fails, as seen from the source host. `unknown` means that it could not be
  * tested, and `own-files` that the caller's certificate, key or authority cannot be loaded.

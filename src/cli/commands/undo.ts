@@ -1,0 +1,55 @@
+import { Cancelled } from '../../core/failure.ts';
+import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
+import { findCompletingRun } from '../../runner/history/repeated-run.ts';
+import type { JournalContents } from '../../runner/journal/read.ts';
+import { undoableBlocks } from '../../runner/journal/undo-state.ts';
+import { askYesNo } from '../ask-yes-no.ts';
+import { commandLine } from '../command-line.ts';
+import { earlierRuns } from '../history/recorded-runs.ts';
+import { trustedStateDirectory } from '../history/state.ts';
+import { exit, type Io } from '../io.ts';
+import { oneLine } from '../output/text/format.ts';
+import { continueRun, refuse } from './resume.ts';
+
+/** Implements `quorate undo RUN`: runs the `undo` sections of the blocks whose changes the run has left in effect. */
+export async function undoCommand(process: Io, name: string, options: ResumeCommandOptions): Promise<number> {
+  return await continueRun(process, name, options, {
+    command: 'undo',
+    refusal: (io, recorded) => refuseUnlessConfirmed(io, recorded, options),
+  });
+}
+
+async function refuseUnlessConfirmed(
+  io: Io,
+  recorded: JournalContents & { readonly run: string },
+  options: ResumeCommandOptions,
+): Promise<number | undefined> {
+  const { run, events } = recorded;
+  const blocks = undoableBlocks(events).toReversed();
+  if (blocks.length === 0)
+    return refuse(
+      io,
+      `the run ${run} has no changes that can be taken back`,
+      `quorate runs show ${run} shows what it did`,
+    );
+  const later = await findCompletingRun(recorded, earlierRuns(trustedStateDirectory(io)));
+  if (later !== undefined)
+    return refuse(
+      io,
+      `the later run ${later} has completed the work of ${run}`,
+      'make the opposite change with a new run',
+    );
+  if (options.yes) return undefined;
+  const list = blocks.map(({ name }) => `  ${oneLine(name)}\n`).join('');
+  const answer = await askYesNo(
+    io,
+    `These changes of the run ${run} are in effect:\n${list}Take them back? Members may restart, one at a time.`,
+  );
+  if (answer === false) throw new Cancelled('the undo was not confirmed');
+  if (answer === true) return undefined;
+  const command = commandLine(io, ['undo', run], { ...options, yes: true }, undoOptions);
+  io.err.write(
+    `quorate: there is no terminal to confirm the undo [not-confirmed]\n${list}  → to take these changes back: ${command}\n`,
+  );
+  return exit.refused;
+}

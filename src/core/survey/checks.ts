@@ -1,0 +1,27 @@
+// The measurements by which a run proves that its changes have not harmed a cluster.
+
+/** One measurement of a cluster. */
+export interface Check {
+  /**
+   * - `serves`: a member is healthy.
+   * - `client`, `peer`: a member accepts a new connection.
+   * - `write`: a member commits a request, and has room for more data.
+   * - `alarm`: an alarm is not raised.
+   */
+  readonly kind: 'serves' | 'client' | 'peer' | 'write' | 'alarm';
+  /** The member's host; for a connection, its source and then its target; for an alarm, its name. */
+  readonly subjects: readonly string[];
+  readonly result: 'passed' | 'failed' | 'untested';
+  /** A clause that says why the check has failed or could not be made. Empty if it has passed. */
+  readonly why: string;
+}
+
+/** Identifies a check across examinations. */
+export const checkKey = ({ kind, subjects }: Check): string => [kind, ...subjects].join(' ');
+
+/** Chooses the costly checks of an examination. The members' health and the alarms are always checked. */
+export interface ExaminationScope {
+  readonly connections: boolean;
+  /** The hosts of the members through which a write is tried; all voters if absent. */
+  readonly writesThrough?: readonly string[] | undefined;
+}
