@@ -21,7 +21,7 @@ export function applyAssumedChanges(cluster: Cluster, probe: Pick<Probe, 'assume
   const started = (members: readonly ObservedMember[]) => (check ? members.map(startedLearner) : members);
   const members = assumed.reduce(
     (seen, risk, index) =>
-      started(membersAfter(seen, risk, { cluster, locator: probe, before: assumed.slice(0, index) })),
+      started(membersAfter(seen, risk, { cluster, locator: probe, check, before: assumed.slice(0, index) })),
     started(cluster.members),
   );
   // If the assumed changes lose the quorum, reads are no longer linearizable.
@@ -49,6 +49,7 @@ const isAddedUnstarted = (m: ObservedMember): boolean => m.name === '' && m.id.s
 interface AssumedPast {
   readonly cluster: Cluster;
   readonly locator: HostLocator;
+  readonly check: boolean;
   /** The changes that were assumed earlier. */
   readonly before: readonly Risk[];
 }
@@ -56,7 +57,7 @@ interface AssumedPast {
 function membersAfter(
   members: readonly ObservedMember[],
   risk: Risk,
-  { cluster, locator, before }: AssumedPast,
+  { cluster, locator, before, check }: AssumedPast,
 ): readonly ObservedMember[] {
   const withHealth = (health: Health, hosts: readonly string[]): readonly ObservedMember[] =>
     members.map(member => (hosts.includes(nodeOf(locator, member) ?? '') ? { ...member, health } : member));
@@ -66,7 +67,9 @@ function membersAfter(
     case 'membership':
       return membershipAfter(members, risk, cluster);
     case 'service':
-      return risk.effect === 'restart' ? members : withHealth('unhealthy', risk.hosts);
+      if (risk.effect !== 'restart') return withHealth('unhealthy', risk.hosts);
+      // A restart may be the repair of a member that is down. The real run checks that it was.
+      return check && !risk.keepsProcess && !risk.together ? withHealth('healthy', startable(risk.hosts)) : members;
     case 'configuration':
       return withHealth('healthy', startable(risk.starts ?? []));
     case 'start':
