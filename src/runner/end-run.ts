@@ -25,7 +25,7 @@ export async function endRun(
     outcome,
     durationMs,
     totals: pass.totals.get(),
-    next: undo && outcome !== 'interrupted' ? nextAfterUndo(undo, { outcome, next }, runState) : next,
+    next: undo ? nextAfterUndo(undo, { outcome, next }, runState) : next,
     ...withoutUndefined({ details: deps.resume === undefined ? undefined : deps.suggestions.details, error, undo }),
     ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, pass)),
     ...withoutUndefined({
@@ -37,8 +37,13 @@ export async function endRun(
 }
 
 /** A run that has been taken back is not resumed, because it would fail in the same way. */
-function nextAfterUndo({ command }: UndoSummary, { outcome, next }: RunSummary, { deps }: RunState): readonly string[] {
+function nextAfterUndo(
+  { done, command }: UndoSummary,
+  { outcome, next }: RunSummary,
+  { deps }: RunState,
+): readonly string[] {
   if (outcome === 'done' || outcome === 'defect' || outcome === 'locked') return next;
+  if (outcome === 'interrupted') return done.length > 0 ? [deps.suggestions.status, ...next] : next;
   return command === undefined ? [deps.suggestions.status] : [deps.suggestions.status, command];
 }
 

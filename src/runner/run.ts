@@ -1,3 +1,4 @@
+import type { RunResult } from '../core/event.ts';
 import type { MembershipView } from '../core/guard.ts';
 import { hostsOf, type Plan, tasksOfPlay } from '../core/plan.ts';
 import type { Json } from '../core/value.ts';
@@ -44,8 +45,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   try {
     // The result is settled first, so that a fault of the undo does not hide the cause.
     const summary = summarizeResult(pass, fault ?? runState.halted(false));
-    if (!deps.recordedRun?.undoes) await takeBackAfter(summary.outcome, runState.undo.entered, runState);
-    if (summary.outcome === 'interrupted') await proveBeforeStopping(runState);
+    if (!deps.recordedRun?.undoes) await windDown(plan, summary.outcome, runState);
     return await endRun(runState, { pass, summary, startMs });
   } finally {
     await runState.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));
@@ -68,6 +68,14 @@ async function runPasses(plan: Plan, runState: RunState): Promise<RunState> {
   }
   await refuseRivalClusters(runState, unchanged ?? runState);
   return unchanged ?? runState;
+}
+
+/** Takes back what a run with this outcome must not leave behind, and proves the member that a signal has interrupted. */
+async function windDown(plan: Plan, outcome: RunResult, runState: RunState): Promise<void> {
+  const { entered } = runState.undo;
+  await takeBackAfter(outcome, entered, runState);
+  if (outcome === 'interrupted') await proveBeforeStopping(runState);
+  if (entered.some(({ wasTried }) => wasTried) && !runState.halted(true)) await showMembership(plan, runState, 'after');
 }
 
 /** Takes back what the earlier processes of the run have changed. */

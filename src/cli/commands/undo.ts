@@ -47,7 +47,7 @@ async function refuseUnlessConfirmed(
   );
   if (answer === false) throw new Cancelled('the undo was not confirmed');
   if (answer === true) return undefined;
-  const command = commandLine(io, ['undo', run], { ...options, yes: true }, undoOptions);
+  const command = commandLine(io, ['undo', run, '--yes'], options, undoOptions);
   io.err.write(
     `quorate: there is no terminal to confirm the undo [not-confirmed]\n${list}  → to take these changes back: ${command}\n`,
   );

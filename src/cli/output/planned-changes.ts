@@ -20,11 +20,12 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
   const rows: string[][] = [head.map(title => paint('dim', title))];
   const below = new Map<number, string[]>();
   if (now) rows.push(['', 'now', ...host(''), ...numbers(now), '']);
-  let after = now;
+  let lasting = now;
   for (const [i, step] of steps.entries()) {
-    const { kind } = step.verdict;
-    // A safe change whose verdict has no quorum status keeps the status of the previous row.
-    after = step.verdict.after ?? (kind === 'safe' ? after : undefined);
+    const { kind, risk, before } = step.verdict;
+    // A safe change whose verdict has no quorum status shows what the earlier ones have left. A restart leaves nothing.
+    const after = step.verdict.after ?? (kind === 'safe' ? lasting : undefined);
+    lasting = risk.kind === 'service' && risk.effect === 'restart' ? before : after;
     const [title = '', ...rest] = wrap(titleWithItem(step.name, step.within), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);

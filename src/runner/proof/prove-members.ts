@@ -135,7 +135,7 @@ function refuseUnlessAllowed(
     runState.emit({ type: 'warning', message: `${message}. The run goes on because of --allow ${MEMBER_HARMED}` });
     return;
   }
-  const hint = `repair ${harmed} before any other member is changed. If several tasks work only together, such as for a certificate and its key, give the play \`serial: 1\``;
+  const hint = `repair ${harmed} before any other member is changed. For more: quorate doc ${MEMBER_HARMED}`;
   throw new Refused(`${message} (${MEMBER_HARMED})`, hint, [], [runState.deps.suggestions.status]);
 }
 

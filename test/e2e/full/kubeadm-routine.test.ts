@@ -166,8 +166,8 @@ mv expired $name.crt; done`;
     const before = await onAll(`grep -e ' --' ${MANIFEST}`);
     await whileCreating(lab, NODES, async () => {
       // sshd has this port, which only the restart shows.
-      const { said } = await runPlaybook(lab, options('listen-metrics-urls: "http://127.0.0.1:22"'));
-      expect(said).toContain('all members have their old options again');
+      const { events } = await runPlaybook(lab, options('listen-metrics-urls: "http://127.0.0.1:22"'));
+      expect(events.at(-1)).toMatchObject({ outcome: 'failed', undo: { done: [expect.any(String)], left: [] } });
     });
     expect(await onAll(`grep -e ' --' ${MANIFEST}`)).toEqual(before);
   });

@@ -66,7 +66,10 @@ describe.runIf(hasKubernetes() || process.env.CI === 'true')('with Kubernetes', 
         expect(clash.said).toContain('need the same port');
         // sshd has this port, which only the restart shows.
         const failed = await runPlaybook(lab, options('listen-metrics-urls: "http://127.0.0.1:22"'));
-        expect(failed.said).toContain('all members have their old options again');
+        expect(failed.events.at(-1)).toMatchObject({
+          outcome: 'failed',
+          undo: { done: [expect.any(String)], left: [] },
+        });
         await mustRun(lab, 'rolling-restart', ...QUICK, '-e', 'reboot=true');
       });
       expect(await lab.must('node001', ['cat', '/etc/etcd.env'])).toBe(before);

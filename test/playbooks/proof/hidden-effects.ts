@@ -5,7 +5,14 @@ import { followPaths } from '../../../src/memory-cluster/commands/network.ts';
 import type { Program } from '../../../src/memory-cluster/commands/program.ts';
 import type { Machine } from '../../../src/memory-cluster/machine.ts';
 
-export const EFFECTS = ['harmless', 'blocks-peers', 'blocks-clients', 'blocks-outgoing', 'stops', 'tiny-quota'] as const;
+export const EFFECTS = [
+  'harmless',
+  'blocks-peers',
+  'blocks-clients',
+  'blocks-outgoing',
+  'stops',
+  'tiny-quota',
+] as const;
 export type Effect = (typeof EFFECTS)[number];
 
 /** The script. Its argument is an effect, or `revert`. */
@@ -26,7 +33,8 @@ export interface HiddenEffects {
 /** The firewall rules block only new connections, so the members go on serving over those that are open. */
 export function withHiddenEffects(cluster: MemoryCluster): HiddenEffects {
   const quotas = new Map<string, number>();
-  const setQuota = ({ server }: Machine, quotaBytes: number) => server && Object.assign(server.settings, { quotaBytes });
+  const setQuota = ({ server }: Machine, quotaBytes: number) =>
+    server && Object.assign(server.settings, { quotaBytes });
   const effects: HiddenEffects = {
     inForce: new Map(),
     ranOn: [],

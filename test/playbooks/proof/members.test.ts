@@ -37,17 +37,23 @@ describe.each(MACHINES)('on %s', platform => {
   test.each(HARMFUL)('a command that %s fails the run even if it is the last change', async effect => {
     const { cluster } = await site();
     const run = await runOn(cluster, `- hosts: node002\n  tasks: [{ command: ${TUNE} ${effect} }]\n`);
-    expect([run.outcome, run.error?.code]).toEqual(['failed', effect === 'stops' ? 'fault-tolerance-lost' : 'cluster-harmed']);
+    expect([run.outcome, run.error?.code]).toEqual([
+      'failed',
+      effect === 'stops' ? 'fault-tolerance-lost' : 'cluster-harmed',
+    ]);
   });
 
-  test.each(['blocks-peers', 'blocks-outgoing'] as const)('no voter is restarted while an old rule %s', async effect => {
-    const { cluster, effects } = await site();
-    effects.apply('node002', effect);
-    const watched = watch(cluster);
-    const run = await runOn(cluster, 'rolling-restart', {}, watched);
-    expect([run.outcome, watched.starts]).toEqual(['refused', []]);
-    expect(said(run)).toContain('(cannot-start');
-  });
+  test.each(['blocks-peers', 'blocks-outgoing'] as const)(
+    'no voter is restarted while an old rule %s',
+    async effect => {
+      const { cluster, effects } = await site();
+      effects.apply('node002', effect);
+      const watched = watch(cluster);
+      const run = await runOn(cluster, 'rolling-restart', {}, watched);
+      expect([run.outcome, watched.starts]).toEqual(['refused', []]);
+      expect(said(run)).toContain('(cannot-start');
+    },
+  );
 
   test('a member that cannot connect anew can still be removed', async () => {
     const { cluster, effects } = await site();
@@ -104,7 +110,10 @@ describe('with any platform', () => {
     const { cluster, effects } = await site();
     effects.hasCurl = false;
     const run = await runOn(cluster, tunePlaybook('harmless'));
-    expect([run.outcome, warningsOf(run)]).toEqual(['done', [expect.stringContaining('cannot be tested (curl: not found)')]]);
+    expect([run.outcome, warningsOf(run)]).toEqual([
+      'done',
+      [expect.stringContaining('cannot be tested (curl: not found)')],
+    ]);
     expect((await runOn(cluster, tunePlaybook('tiny-quota'))).outcome).toBe('refused');
   });
 
@@ -123,7 +132,9 @@ describe('with any platform', () => {
   test('other files are written to all members at once, without a test of connections', async () => {
     const { cluster, effects } = await site();
     const run = await runOn(cluster, copyTo('/etc/motd'));
-    const order = run.events.flatMap(event => ('where' in event && ['changing', 'ended'].includes(event.type) ? event.type : []));
+    const order = run.events.flatMap(event =>
+      'where' in event && ['changing', 'ended'].includes(event.type) ? event.type : [],
+    );
     expect([run.outcome, effects.probes]).toEqual(['done', 0]);
     expect(order).toEqual(['changing', 'changing', 'changing', 'ended', 'ended', 'ended']);
   });

@@ -32,14 +32,25 @@ interface Job {
   isDoneOn(node: string, scene: Scene): boolean;
 }
 
-const hasFlag = (flag: string) => (node: string, { cluster }: Scene) => {
-  const { etcdLaunch, disk } = cluster.machine(node);
-  return flagsOf(etcdLaunch, disk).has(flag);
-};
+const hasFlag =
+  (flag: string) =>
+  (node: string, { cluster }: Scene) => {
+    const { etcdLaunch, disk } = cluster.machine(node);
+    return flagsOf(etcdLaunch, disk).has(flag);
+  };
 
 const SHIPPED: readonly Job[] = [
-  { playbook: 'set-options', inputs: { options: { 'max-wals': 9 } }, isAllOrNothing: true, isDoneOn: hasFlag('max-wals') },
-  { playbook: 'raise-quota', isAllOrNothing: true, isDoneOn: (node, { cluster }) => cluster.machine(node).server?.settings.quotaBytes === 2 ** 33 },
+  {
+    playbook: 'set-options',
+    inputs: { options: { 'max-wals': 9 } },
+    isAllOrNothing: true,
+    isDoneOn: hasFlag('max-wals'),
+  },
+  {
+    playbook: 'raise-quota',
+    isAllOrNothing: true,
+    isDoneOn: (node, { cluster }) => cluster.machine(node).server?.settings.quotaBytes === 2 ** 33,
+  },
   { playbook: 'rolling-restart', isDoneOn: (node, { starts }) => starts.includes(node) },
   {
     playbook: 'defragment',
@@ -100,7 +111,8 @@ function disturb({ disturbance, step, victim }: Case, cluster: MemoryCluster): A
 
 /** The members that are down or under a harmful effect, except one that the test has cut off. */
 function harmedIn({ cluster, effects }: Scene): readonly string[] {
-  const isHarmed = (node: string) => !cluster.machine(node).server || (effects.inForce.get(node) ?? 'harmless') !== 'harmless';
+  const isHarmed = (node: string) =>
+    !cluster.machine(node).server || (effects.inForce.get(node) ?? 'harmless') !== 'harmless';
   return MEMBERS.filter(node => isHarmed(node) && !cluster.machine(node).isCut);
 }
 
@@ -141,11 +153,13 @@ async function judge(drawn: Case): Promise<void> {
   await healMembers(stage, scene);
   expect(harmedIn(scene), `harmed members in the end: ${said(last)}`).toEqual([]);
   const isLeftOpen = last.outcome === 'interrupted';
-  if (job.isAllOrNothing && !isLeftOpen) expect([[], MEMBERS], `members that are alike: ${said(last)}`).toContainEqual(doneOn());
+  if (job.isAllOrNothing && !isLeftOpen)
+    expect([[], MEMBERS], `members that are alike: ${said(last)}`).toContainEqual(doneOn());
 }
 
 async function healMembers(stage: ReturnType<typeof stageOn>, { cluster }: Scene): Promise<void> {
-  if (cluster.healthyVoters.length < MEMBERS.length) await heal(stage).catch(error => expect(cluster.healthyVoters, String(error)).toHaveLength(3));
+  if (cluster.healthyVoters.length < MEMBERS.length)
+    await heal(stage).catch(error => expect(cluster.healthyVoters, String(error)).toHaveLength(3));
 }
 
 const cases = fc.record({
@@ -156,7 +170,9 @@ const cases = fc.record({
   victim: fc.constantFrom(...MEMBERS),
 });
 
-test('exit code 0 means that the goal holds, any other run harms at most one member, and the advice leads to health', { timeout: 1_200_000 }, async () => {
+test('exit code 0 means that the goal holds, any other run harms at most one member, and the advice leads to health', {
+  timeout: 1_200_000,
+}, async () => {
   const seed = Number(process.env.QUORATE_SEED ?? 71);
   await fc.assert(fc.asyncProperty(cases, judge), { seed, numRuns: full ? 600 : 80, endOnFailure: true });
 });

@@ -15,7 +15,8 @@ const runningWith = ({ nodes }: MemoryCluster, flag = 'max-wals') =>
   nodes.filter(({ server, etcdLaunch, disk }) => server && flagsOf(etcdLaunch, disk).has(flag)).map(({ name }) => name);
 
 /** The nodes whose next start would have the option. */
-const configuredWith = ({ nodes }: MemoryCluster) => nodes.filter(({ etcdFlags }) => etcdFlags.has('max-wals')).map(({ name }) => name);
+const configuredWith = ({ nodes }: MemoryCluster) =>
+  nodes.filter(({ etcdFlags }) => etcdFlags.has('max-wals')).map(({ name }) => name);
 
 /** Makes etcd on a node fail whenever it starts with the option. */
 function rejectOption(cluster: MemoryCluster, node: string, flag = 'max-wals'): void {
@@ -29,7 +30,8 @@ function rejectOption(cluster: MemoryCluster, node: string, flag = 'max-wals'): 
 
 const onceConfigured =
   (cluster: MemoryCluster, node: string, action: 'stop' | 'kill'): AtMoment =>
-  () => (configuredWith(cluster).includes(node) ? action : undefined);
+  () =>
+    configuredWith(cluster).includes(node) ? action : undefined;
 
 const nextOf = ({ events }: MemoryRun) => events.findLast(event => event.type === 'run-ended')?.next ?? [];
 
@@ -76,7 +78,11 @@ describe.each(MACHINES)('set-options on %s', platform => {
   test('finishes the member in progress after a signal, and can be resumed', async () => {
     const cluster = await site();
     const run = await runOn(cluster, 'set-options', OPTIONS, { at: onceConfigured(cluster, 'node003', 'stop') });
-    expect([run.outcome, runningWith(cluster), cluster.healthyVoters.length]).toEqual(['interrupted', ['node002', 'node003'], 3]);
+    expect([run.outcome, runningWith(cluster), cluster.healthyVoters.length]).toEqual([
+      'interrupted',
+      ['node002', 'node003'],
+      3,
+    ]);
     const watched = watch(cluster);
     expect([said(await run.resume(watched)), watched.starts]).toEqual(['', ['node001']]);
   });
@@ -181,7 +187,11 @@ describe('under systemd', () => {
     const cluster = await site();
     const effects = withHiddenEffects(cluster);
     const run = await runOn(cluster, tunePlaybook('blocks-peers', true));
-    expect([run.outcome, undoOf(run), effects.inForce.size]).toEqual(['refused', { done: ['Tune node001'], left: [] }, 0]);
+    expect([run.outcome, undoOf(run), effects.inForce.size]).toEqual([
+      'refused',
+      { done: ['Tune node001'], left: [] },
+      0,
+    ]);
   });
 
   test('the journal notes a block before its first change, and never one that changes nothing', async () => {
