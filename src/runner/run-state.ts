@@ -1,6 +1,6 @@
 import { isLoginVariable } from '../core/ansible/connection-vars.ts';
 import { executionKey, type LeftFile, type ManualTask, type RunEvent, type Status, type Where } from '../core/event.ts';
-import { Executions, RECENT } from '../core/executions.ts';
+import { Executions, RECENT } from '../core/events/executions.ts';
 import { Cancelled } from '../core/failure.ts';
 import type { Evidence, PlannedChange, Risk } from '../core/guard.ts';
 import type { ManualStep } from '../core/manual-steps.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Executions } from '../../src/core/executions.ts';
+import { Executions } from '../../src/core/events/executions.ts';
 import { where } from '../support/run-events.ts';
 
 test('with a limit, all executions are counted and the last ones kept', () => {

@@ -1,6 +1,6 @@
 import type { Code } from '../../core/codes.ts';
 import { type ErrorReport, type StampedEvent, unreachable, type Where } from '../../core/event.ts';
-import { Executions, RECENT } from '../../core/executions.ts';
+import { Executions, RECENT } from '../../core/events/executions.ts';
 import type { MembershipView } from '../../core/guard.ts';
 
 export type RunEnded = StampedEvent & { readonly type: 'run-ended' };

@@ -1,4 +1,4 @@
-import { executionKey, type Where } from './event.ts';
+import { executionKey, type Where } from '../event.ts';
 
 /** How many executions to keep if only their count and the latest ones matter. A long run must not keep them all. */
 export const RECENT = 10_000;
