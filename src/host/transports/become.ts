@@ -79,7 +79,7 @@ const known: readonly Known[] = [
   {
     sign: /sudo: (not found|command not found)|sudo: No such file/i,
     why: host => `there is no sudo on ${host}`,
-    hint: user => `install it, or log in as ${user}`,
+    hint: user => `install it; a playbook that logs in as ${user} can also do without \`become\``,
   },
 ];
 

@@ -1,6 +1,8 @@
 import { Failure } from '../../core/failure.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import type { Play } from '../../core/plan.ts';
-import { hostOfViewMember, readMembership } from '../membership.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { hostOfViewMember, ownCluster, probeForRun, readMembership } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
 
 /**
@@ -11,8 +13,12 @@ import type { RunState } from '../run-state.ts';
 export async function readMemberHosts({ id, name }: Play, runState: RunState): Promise<readonly string[]> {
   const hint = `to see why: ${runState.deps.suggestions.status}`;
   const view = await readMembership(runState, runState.check ? runState.assumed : undefined);
-  if (!view)
-    throw new Failure('no-quorum', `the play ${name} needs the members of etcd, which cannot be read`, { hint });
+  if (!view) {
+    const message = `the play ${name} needs the members of etcd, which cannot be read`;
+    const refusal = await becomeRefusal(runState);
+    if (refusal) throw new Failure(refusal.code, `${message}: ${refusal.message}`, { hint: refusal.hint });
+    throw new Failure('no-quorum', message, { hint });
+  }
   const placed = view.members.map(member => {
     const host = hostOfViewMember(runState.connections, member);
     if (host !== undefined) return { host, leader: member.leader };
@@ -25,4 +31,18 @@ export async function readMemberHosts({ id, name }: Play, runState: RunState): P
   );
   const present = [...others.toSorted(), ...leader];
   return [...new Set([...begun.filter(host => present.includes(host)), ...present])];
+}
+
+/** Returns the failure of `become` on a host of the cluster, if that is what keeps the run from reading it. */
+async function becomeRefusal(runState: RunState): Promise<Failure | undefined> {
+  const logins = ownCluster(runState).hosts.map(async host => {
+    try {
+      await probeForRun(host, runState).read(readCommand(['true']));
+      return [];
+    } catch (error) {
+      rethrowUnlessFailure(error);
+      return error.code === 'become-failed' ? [error] : [];
+    }
+  });
+  return (await Promise.all(logins)).flat()[0];
 }
