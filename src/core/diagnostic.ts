@@ -45,6 +45,8 @@ export interface Absent {
   readonly name: string;
   /** Set for a file that users often supply themselves, as opposed to tasks and templates. */
   readonly content?: 'variables' | 'data';
+  /** Set for a variable if the files show why it is missing. Lint then warns, unless hosts or `-e` evidently supply it. */
+  readonly isEvident?: true;
 }
 
 /**

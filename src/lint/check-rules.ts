@@ -16,6 +16,7 @@ export function checkRules(
   sequences: TaskSequences,
   inventory: Inventory | undefined,
   isWhole = true,
+  isForAnsible: () => boolean = () => false,
 ): readonly Diagnostic[] {
   const inProcedures = isWhole ? checkProcedures(sequences) : [];
   const reported = new Set(
@@ -26,7 +27,10 @@ export function checkRules(
       ({ occurrence }) => !occurrence.isCalled && !(rule.afterOthers && reported.has(occurrence.task)),
     );
     for (const { occurrence } of found) reported.add(occurrence.task);
-    return found.map(finding => diagnosticOf(rule, finding));
+    return found.map(finding => {
+      const { hint, hintForAnsible } = finding;
+      return diagnosticOf(rule, { ...finding, hint: hintForAnsible && isForAnsible() ? hintForAnsible : hint });
+    });
   });
   return [...inProcedures.map(({ diagnostic }) => diagnostic), ...ofRules];
 }

@@ -24,6 +24,7 @@ import { isGalaxyRequirements, isInventory, isMapOfVars, isOfMolecule } from './
 import type { LintOptions } from './options.ts';
 import { planText } from './plan-text.ts';
 import type { Standing } from './severity/doubts.ts';
+import { withEvidence } from './severity/evident.ts';
 import { judge } from './severity/judge.ts';
 import { trackFiles } from './track-files.ts';
 
@@ -201,7 +202,8 @@ function playbookFindings(path: string, options: LintOptions): Awaitable<readonl
       const plan = limited(() => planText(value.plays));
       planned(path, plan);
     }
-    return judge(withUnfollowed(analyzed, path, options), path, 'playbook', options);
+    const diagnostics = withEvidence(analyzed.diagnostics, value?.plays ?? []);
+    return judge(withUnfollowed({ ...analyzed, diagnostics }, path, options), path, 'playbook', options);
   });
 }
 

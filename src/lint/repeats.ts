@@ -2,9 +2,7 @@ import type { Code } from '../core/codes.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { NAME_INVENTORY } from '../language/hints/foreign-names.ts';
 import { EXPECTED_FILE } from './severity/doubts.ts';
-
-/** The number of same-cause warnings at which they are collapsed into one. */
-const MANY = 3;
+import { isNearMiss } from './severity/slips.ts';
 
 /**
  * For each code, extracts the cause by which repeated warnings are grouped. Warnings of other codes are reported
@@ -29,6 +27,10 @@ const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>>
   'unknown-keyword': ({ message }) => message,
   'unknown-attribute': ({ message }) => message,
   'file-not-found': causeOfMissing,
+  'unknown-module': causeOfMissing,
+  'unknown-filter': causeOfMissing,
+  'unknown-test': causeOfMissing,
+  'unset-register': ({ message }) => message,
 };
 
 /**
@@ -40,8 +42,11 @@ function causeOfUndefined({ absent, hint, message }: Diagnostic): string {
   return isFromOutside ? 'outside' : message;
 }
 
-function causeOfMissing({ absent, hint, message }: Diagnostic): string {
+/** Roles, modules and plugins that resemble no known one probably all come from a dependency that is not installed. */
+function causeOfMissing(finding: Diagnostic): string {
+  const { absent, plugin, hint, message } = finding;
   if (absent?.kind === 'role') return 'role';
+  if ((absent?.kind === 'module' || plugin) && !isNearMiss(finding)) return plugin ? 'plugin' : 'module';
   return hint === EXPECTED_FILE ? hint : message;
 }
 
@@ -54,13 +59,13 @@ function causeOf(finding: Diagnostic): string | undefined {
 }
 
 /**
- * Collapses many warnings with one cause, such as a style issue or a missing inventory, into the first one, which then
+ * Collapses the warnings with one cause, such as a style issue or a missing inventory, into the first one, which then
  * states how many follow.
  */
 export function withoutRepeats(findings: readonly Diagnostic[]): readonly Diagnostic[] {
   const shown = new Map<Diagnostic, readonly Diagnostic[]>();
   for (const [cause, alike] of Map.groupBy(findings, causeOf)) {
-    if (cause === undefined || alike.length < MANY) continue;
+    if (cause === undefined || alike.length === 1) continue;
     const first = alike.reduce((one, other) => (isAbove(other, one) ? other : one));
     const others = alike.filter(one => one !== first);
     for (const other of others) shown.set(other, []);
@@ -73,9 +78,12 @@ const isAbove = ({ span: a }: Diagnostic, { span: b }: Diagnostic): boolean =>
   a !== undefined && a.source.name === b?.source.name && a.start < b.start;
 
 function hintOf({ code, message, hint }: Diagnostic, others: readonly Diagnostic[]): string {
-  const places = `${others.length} more places`;
+  const places = `${others.length} more ${others.length === 1 ? 'place' : 'places'}`;
   if (code === 'boolean-string') return `${hint}, here and in ${places}: quorate lint --fix`;
-  const nameOf = (one: Diagnostic) => (one.absent ? `\`${one.absent.name}\`` : (/^`[\w -]+`/.exec(one.message) ?? []));
+  const nameOf = ({ absent, plugin, message: text }: Diagnostic) => {
+    const missing = absent ?? plugin;
+    return missing ? `\`${missing.name}\`` : (/^`[\w -]+`/.exec(text) ?? []);
+  };
   const names = [...new Set(others.filter(one => one.message !== message).flatMap(nameOf))];
   const listed = [...names.slice(0, MOST_NAMES), ...(names.length > MOST_NAMES ? ['…'] : [])].join(', ');
   const repeated = names.length > 0 ? `the same in ${places}, also for ${listed}` : `the same in ${places}`;

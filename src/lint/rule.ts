@@ -28,6 +28,8 @@ export interface RuleFinding {
   readonly occurrence: TaskOccurrence;
   readonly message: string;
   readonly hint: string;
+  /** The hint in a project for Ansible, if `hint` names a module that only quorate has. */
+  readonly hintForAnsible?: string;
   /** The finding's severity, which defaults to the rule's. */
   readonly severity?: Diagnostic['severity'];
   /** The location to report, which defaults to the first line of the task. */

@@ -52,6 +52,9 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
   const definedByLength = once(() => Map.groupBy(defined(), name => name.length));
   const repeated = once(() => repeatedWordsIn(textsOf(YAML, TEMPLATE, SCRIPT_OR_DOCUMENT)));
   const ofHosts = once(() => matchesIn(textsOf(INVENTORY), /(?<!\w)(\w{1,99}):/g));
+  const assigned = once(() =>
+    matchesIn(textsOf(INVENTORY, SCRIPT_OR_DOCUMENT, /\/\.?[\w-]*ci\.ya?ml$/), /(?<![\w.])(\w{1,99}) ?=(?!=)/g),
+  );
   const registered = once(() => matchesIn(textsOf(YAML), REGISTRATION));
   const ignored = new Map<string, boolean>();
   const isIgnored = (name: string, from: string): boolean => {
@@ -82,6 +85,7 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
     ),
     implements: name => pluginFiles().has(name) || pluginWords().has(name),
     defines: variable => defined().has(variable) || ofHosts().has(variable),
+    supplies: variable => ofHosts().has(variable) || assigned().has(variable),
     definesSimilar: variable => {
       const candidates = [-1, 0, 1].flatMap(more => definedByLength().get(variable.length + more) ?? []);
       return surelyMeant(variable, candidates) !== undefined;

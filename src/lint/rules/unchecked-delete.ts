@@ -29,6 +29,7 @@ function* findings({ occurrences, isComplete }: TaskSequence): Generator<RuleFin
         occurrence,
         message: `rsync deletes everything in its destination that is not in ${withExpressions(source)}, and no task has checked that this source is complete`,
         hint: 'use `rsync_dir`, which refuses an empty or wrong source',
+        hintForAnsible: 'check first that the source exists and is not empty',
       };
     }
   }

@@ -20,6 +20,7 @@ export const unguardedStop: Rule = {
         occurrence,
         message: `\`${withExpressions(text)}\` stops etcd ${withExpressions(where)}, not on the host of its task`,
         hint: 'use `systemd_service` with `delegate_to`, or take the node out of its overlay with `cmsh_overlay`',
+        hintForAnsible: 'stop one member at a time, with `systemd` and `delegate_to`',
       };
     }
   },

@@ -19,6 +19,7 @@ export const voterAdded: Rule = {
           severity: mayNeverRun(occurrence) ? 'warning' : 'error',
           message: `${describeMember(member)} is added as a voter, which counts for the quorum before it has started`,
           hint: 'add it as a learner: `etcdctl_member` with `state: learner`, then `wait_for_learner`, then `state: voter`',
+          hintForAnsible: 'add it with `--learner`, wait until it has caught up, and then run `etcdctl member promote`',
         };
       }
     }

@@ -7,6 +7,9 @@ import { type Standing, withDoubts } from './doubts.ts';
 import { isIntended } from './noise.ts';
 import { requireProof } from './proofs.ts';
 import { withSeverity } from './severity.ts';
+import { isNearMiss } from './slips.ts';
+
+const INSTALL_MODULE = 'install the role or collection that has it, or check its spelling';
 
 /** Decides the severity of what the analysis found, and adds the findings of the rules. */
 export function judge(
@@ -27,8 +30,14 @@ export function judge(
       hasUnfollowed: unfollowed.length > 0,
       isStrict: strict ?? isStrict,
     });
-    const ofRules = sequences ? checkRules(sequences(), inventory, !doubted.some(distortsTasks)) : [];
-    const rated = (finding: Diagnostic): Diagnostic => withSeverity(finding, strict, isStrict);
+    // A playbook with params is written for quorate, wherever it lies.
+    const isForAnsible = (): boolean => !isStrict && project?.isForAnsible() === true;
+    const ofRules = sequences ? checkRules(sequences(), inventory, !doubted.some(distortsTasks), isForAnsible) : [];
+    const advised = (finding: Diagnostic): Diagnostic =>
+      finding.absent?.kind === 'module' && !isNearMiss(finding) && isForAnsible()
+        ? { ...finding, hint: INSTALL_MODULE }
+        : finding;
+    const rated = (finding: Diagnostic): Diagnostic => withSeverity(advised(finding), strict, isStrict);
     if ((strict ?? isStrict) || !project) return [...doubted.map(rated), ...ofRules];
     const marked = (finding: Diagnostic): Diagnostic =>
       isIntended(finding, project, standing) ? { ...finding, isMinor: true } : finding;

@@ -21,7 +21,8 @@ const evidenceFor: Partial<Record<Code, Evidence>> = {
   'boolean-string': never,
   'unmasked-secret': never,
   'empty-playbook': ({ doubt }) => doubt !== undefined,
-  'command-for-module': ({ hint = '' }) => /^use (?:etcd|cmsh)/.test(hint),
+  // Ansible does not have quorate's modules.
+  'command-for-module': never,
   // These findings depend on values that lint can only guess.
   'undefined-name': isUnlikelyInput,
   'unknown-attribute': finding => finding.doubt === undefined || isNearMiss(finding),
@@ -71,7 +72,7 @@ const SECRET = /(?:^|_)(?:vault|pass|passwd|password|secret|token|key)(?:_|$)/i;
  */
 function isUnlikelyInput(finding: Diagnostic, project: Project): boolean {
   const { absent, hint } = finding;
-  if (absent === undefined || absent.name === 'item' || isMistypedVariable(finding)) return true;
+  if (absent === undefined || absent.name === 'item' || absent.isEvident || isMistypedVariable(finding)) return true;
   // If the user has named an inventory, every name that it lacks is of interest.
   if (hint === undefined) return true;
   if (hint === NAME_INVENTORY && project.definesSimilar(absent.name)) return true;
@@ -98,5 +99,6 @@ function isProvidedByCaller({ absent }: Diagnostic, project: Project, standing: 
  */
 export function isAnswered({ code, absent }: Diagnostic, project: Project): boolean {
   if (absent?.kind !== 'variable' || absent.name === 'item') return false;
+  if (absent.isEvident) return project.supplies(absent.name) || project.registers(absent.name);
   return project.defines(absent.name) || (code === 'undefined-name' && project.registers(absent.name));
 }

@@ -19,6 +19,8 @@ export interface Project {
   implements(name: string): boolean;
   /** True if an inventory, a file of variables, a command line or an example gives the variable a value. */
   defines(variable: string): boolean;
+  /** True if an inventory, `group_vars`, `host_vars` or a command line gives the variable a value. */
+  supplies(variable: string): boolean;
   /** True if the name is probably a misspelling of a variable that the project defines. */
   definesSimilar(variable: string): boolean;
   /** True if the word occurs more than once in the project. */

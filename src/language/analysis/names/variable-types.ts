@@ -39,6 +39,11 @@ export class VariableTypes {
     return this.underway.has(named);
   }
 
+  /** True if the value of this variable uses the other variable whose value is being checked. */
+  isUnderwayOutside(named: Named): boolean {
+    return [...this.underway].slice(0, -1).includes(named);
+  }
+
   isChecked(named: Named): boolean {
     return this.workedOut.has(named);
   }
