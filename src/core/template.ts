@@ -81,6 +81,8 @@ export interface FoundFile {
   readonly kind: 'file' | 'directory' | 'other' | undefined;
   readonly isLink: boolean;
   readonly isMount: boolean;
+  /** The permissions in octal, after following links. */
+  readonly mode?: string | undefined;
   /** The path with all links resolved. */
   readonly realPath: string;
 }

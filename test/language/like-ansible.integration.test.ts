@@ -28,11 +28,12 @@ const quorate = (playbook: string, semantics = '') =>
     XDG_STATE_HOME: folder,
   });
 
-const alike = ['values.yml', 'role/site.yml'];
+const alike = ['values.yml', 'role/site.yml', 'parameters.yml', 'handlers.yml'];
 const differing = [
   ['backslashes.yml', 'a backslash in a string'],
   ['order.yml', 'the list of the hosts'],
   ['keys.yml', 'a number'],
+  ['attempts.yml', '`attempts` of a task'],
 ] as const;
 const all = [...alike, ...differing.map(([playbook]) => playbook)];
 

@@ -100,6 +100,7 @@ function look(path: string): FoundFile | undefined {
   return {
     path,
     kind: target && kind,
+    mode: target && (target.mode & 0o7777).toString(8).padStart(4, '0'),
     isLink: own.isSymbolicLink(),
     isMount: own.isDirectory() && (own.dev !== parent?.dev || own.ino === parent.ino),
     realPath: target ? realpathSync(path) : path,

@@ -77,6 +77,12 @@ export const meanings = {
     quorate: 'is not set through links by `recurse`, and is 0600 for a new one with a secret or a private source',
     ansible: 'is set through links unless `follow` is false, and is 0644 for a new one',
   },
+  attempts: {
+    subject: '`attempts` of a task whose retries have run out',
+    quorate: 'counts all attempts',
+    ansible: 'counts only the retries',
+    signs: [/\.attempts\b/],
+  },
   managed: {
     subject: '`ansible_managed`',
     quorate: 'reads "Managed by quorate: …" unless ansible.cfg sets it',

@@ -256,7 +256,8 @@ function analyzeRoleHandlers(
     (inside, scope) => () => names.inRole(scope, inside),
     () => analyzeHandlers(context, steps, prefix),
   );
-  return analyze().map(handler => ({ ...handler, roles: scopes }));
+  const handed = new Map([...(rolesOfPlay.handed.get(dir) ?? [])].map(name => [name, anything]));
+  return names.within('handed', handed, analyze).map(handler => ({ ...handler, roles: scopes }));
 }
 
 function hostsOf(context: Context, { map, values, sections }: PlaySyntax): Pick<CheckedPlay, 'hosts'> {

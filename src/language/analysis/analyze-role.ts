@@ -184,6 +184,8 @@ function enterRole(context: Context, entrance: RoleEntrance): readonly Include[]
   };
   if (!isDynamic || !rolesOfPlay.entered.has(dir)) rolesOfPlay.entered.set(dir, inside);
   if (isDynamic) context.handlers.enter(dir);
+  const handed = isDynamic ? names.ofSteps() : (rolesOfPlay.handed.get(context.roleDirs.at(-1) ?? '') ?? []);
+  rolesOfPlay.handed.set(dir, new Set([...(rolesOfPlay.handed.get(dir) ?? []), ...handed]));
   const meta = role.meta?.tree;
   const body = names.inRole(scope, () =>
     names.within('handed', new Map(), () => {

@@ -68,6 +68,8 @@ export interface RolesOfPlay {
   readonly exposed: Set<Node>;
   /** Maps each role's folder to the context of its last use, in which its handlers are analyzed. */
   readonly entered: Map<string, Context>;
+  /** Maps each role's folder to the names that the includes around its uses define. Its handlers see them too. */
+  readonly handed: Map<string, ReadonlySet<string>>;
 }
 
 /** Creates a top-level context, which inherits nothing. */
@@ -82,7 +84,7 @@ export function outermostContext(
     moduleDefaults: new Map(),
     roleDirs: [],
     scopes: [],
-    rolesOfPlay: { vars: new Map(), defaults: new Map(), exposed: new Set(), entered: new Map() },
+    rolesOfPlay: { vars: new Map(), defaults: new Map(), exposed: new Set(), entered: new Map(), handed: new Map() },
   };
 }
 

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { withDoubt } from '../../core/diagnostic.ts';
+import { Failure } from '../../core/failure.ts';
 import { whyUnreadable } from '../../core/limits/unreadable.ts';
 import type { Module } from '../../core/module.ts';
 import type { Span } from '../../core/source.ts';
@@ -87,6 +88,29 @@ export function analyzeRendered(analysis: Analysis, rendering: Rendering, names:
   }
   const [only] = templates.values();
   return only && files.length === 1 ? only : chosenTemplate(name, templates);
+}
+
+/** Returns the task's `mode`, in which `preserve` stands for the mode of the template file. */
+export function withPreservedMode(
+  { machine }: Analysis,
+  mode: TypedTemplate,
+  { name, folders }: Pick<Rendering, 'name' | 'folders'>,
+): TypedTemplate {
+  if (mode.literal && mode.render({ get: () => undefined }) !== 'preserve') return mode;
+  return createTemplate({
+    span: mode.span,
+    render: scope => {
+      const wanted = mode.render(scope);
+      if (wanted !== 'preserve') return wanted;
+      const file = name.render(scope);
+      if (file instanceof Unknown) return file;
+      const found = pathsOf(String(file), foldersBeside(folders, 'templates')).map(path => machine?.look(path));
+      const preserved = found.find(one => one?.kind === 'file')?.mode;
+      if (preserved !== undefined) return preserved;
+      throw new Failure('file-not-found', `the mode of the template ${file} cannot be read`, { span: mode.span });
+    },
+    check: types => mode.check(types),
+  });
 }
 
 /** Returns a template that compiles and renders a file whose name is known only when the task runs. */

@@ -1,5 +1,6 @@
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { FILE_MODE } from './file-params.ts';
 import {
   type FileState,
   type FileToWrite,
@@ -22,6 +23,14 @@ const params = Type.Object(
       description: 'The template on this machine, next to the playbook or in its `templates/`.',
     }),
     ...writeParams,
+    mode: Type.Optional(
+      Type.String({
+        ...FILE_MODE,
+        pattern: `${FILE_MODE.pattern}|^preserve$`,
+        description:
+          'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`.',
+      }),
+    ),
     trim_blocks: Type.Boolean({ default: true, description: 'Remove the newline after a statement.' }),
     lstrip_blocks: Type.Boolean({
       default: false,

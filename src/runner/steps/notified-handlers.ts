@@ -1,4 +1,5 @@
 import type { Handler } from '../../core/plan.ts';
+import { type RoleInclude, RoleIncludes } from './role-includes.ts';
 
 /** A handler that was notified and has not run yet. */
 export interface PendingHandler {
@@ -8,7 +9,9 @@ export interface PendingHandler {
 
 /** The notified handlers, by host. */
 export class NotifiedHandlers {
-  readonly #hosts = new Map<Handler, Set<string>>();
+  readonly includes = new RoleIncludes();
+  /** For each host, the includes for which the handler is to run. Undefined stands for a use without an include. */
+  readonly #hosts = new Map<Handler, Map<string, readonly (RoleInclude | undefined)[]>>();
   readonly #names = new Map<Handler, string>();
   /** Hosts where the notification came from this process, not from an earlier one. */
   readonly #anew = new Map<Handler, Set<string>>();
@@ -19,9 +22,17 @@ export class NotifiedHandlers {
    */
   notify(handler: Handler, host: string, name: string, live: boolean): void {
     if (live) this.#anew.set(handler, (this.#anew.get(handler) ?? new Set()).add(host));
-    const hosts = this.#hosts.get(handler) ?? new Set<string>();
-    this.#hosts.set(handler, hosts.add(host));
+    const earlier = this.runsOf(handler, host);
+    const include = this.includes.of(handler, host);
+    const isAnother = earlier.length === 0 || (include?.passesVars === true && !earlier.includes(include));
+    const hosts = this.#hosts.get(handler) ?? new Map();
+    this.#hosts.set(handler, hosts.set(host, isAnother ? [...earlier, include] : earlier));
     this.#names.set(handler, name);
+  }
+
+  /** A handler runs once, and once more for each further `include_role` with `vars` that has notified it. */
+  runsOf(handler: Handler, host: string): readonly (RoleInclude | undefined)[] {
+    return this.#hosts.get(handler)?.get(host) ?? [];
   }
 
   has(handler: Handler, host: string): boolean {
@@ -41,6 +52,6 @@ export class NotifiedHandlers {
   get left(): readonly PendingHandler[] {
     return [...this.#hosts]
       .filter(([, hosts]) => hosts.size > 0)
-      .map(([handler, hosts]) => ({ handler: this.#names.get(handler) ?? '', hosts: [...hosts] }));
+      .map(([handler, hosts]) => ({ handler: this.#names.get(handler) ?? '', hosts: [...hosts.keys()] }));
   }
 }

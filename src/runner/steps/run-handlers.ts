@@ -1,11 +1,12 @@
-import type { Handler, Task } from '../../core/plan.ts';
+import type { Handler, Include, Task } from '../../core/plan.ts';
 import type { Scope } from '../../core/template.ts';
 import { isList, isMap, Unknown } from '../../core/value.ts';
 import type { Faults } from '../fault.ts';
 import type { ExecutionResult } from '../tasks/result.ts';
 import { textOf } from '../values.ts';
 import { countFailures } from './count-failures.ts';
-import { type HostContext, hostContexts, type RunStep, type StepContext } from './host-context.ts';
+import { type HostContext, hostContexts, type RunStep, type RunSteps, type StepContext } from './host-context.ts';
+import type { RoleInclude } from './role-includes.ts';
 import { stepName } from './step-name.ts';
 
 /**
@@ -47,23 +48,29 @@ function isTrueOrUnknown(value: unknown): boolean {
   return value === true || value instanceof Unknown;
 }
 
-/** Host contexts for a handler; one that belongs to a role sees the role's variables. */
-function handlerContexts(
+/** Wraps the function that runs the steps of an include, so that the handlers of an included role get its variables. */
+export function notingRole(include: Include, { runState, within }: StepContext, enter: RunSteps): RunSteps {
+  return (steps, contexts, inside) => {
+    for (const { host, names } of contexts) runState.notifiedHandlers.includes.enter(include, within, host, names);
+    return enter(steps, contexts, inside);
+  };
+}
+
+/** Adds the variables of a handler's roles to a host's, beginning with those of the include that has brought it. */
+function inRolesOf(
   { roles = [] }: Handler,
-  hosts: readonly string[],
-  stepContext: StepContext,
-): readonly HostContext[] {
-  const { runState } = stepContext;
-  const contexts = hostContexts(stepContext, hosts);
-  return contexts.map(context => ({
-    ...context,
-    names: roles.reduce((names, role) => runState.enterRole(role, names), context.names),
-  }));
+  context: HostContext,
+  include: RoleInclude | undefined,
+  { runState }: StepContext,
+): HostContext {
+  const inner = roles.slice(roles.findLastIndex(({ name }) => name === include?.role) + 1);
+  const names = inner.reduce((outer, role) => runState.enterRole(role, outer), include?.names ?? context.names);
+  return { ...context, names };
 }
 
 /**
- * Runs the notified handlers on these hosts, in the order in which the play lists them. They see the play's variables,
- * not those in scope at the flush. Interrupted handlers remain notified, for a resume.
+ * Runs the notified handlers on these hosts, in the order in which the play lists them. They see the variables of the
+ * play and of their roles, not those in scope at the flush. Interrupted handlers remain notified, for a resume.
  */
 export async function runHandlers(hosts: readonly string[], stepContext: StepContext, run: RunStep): Promise<Faults> {
   const { play, runState } = stepContext;
@@ -73,15 +80,22 @@ export async function runHandlers(hosts: readonly string[], stepContext: StepCon
     if (pending.length === 0) continue;
     const done = new Set(pending.filter(host => runState.notifiedHandlers.isRecalled(handler, host)));
     const handlerStepContext = { ...stepContext, within: [], conditions: [], ...(play.forceHandlers ? { done } : {}) };
-    const handlerHosts = handlerContexts(handler, pending, stepContext);
+    const runs = new Map(pending.map(host => [host, runState.notifiedHandlers.runsOf(handler, host)]));
     // A handler that is notified again, even by itself, runs at the next flush.
     for (const host of pending) runState.notifiedHandlers.done(handler, host);
-    for (const [host, fault] of await run(handler, handlerHosts, handlerStepContext)) faults.set(host, fault);
-    countFailures(faults, handler, stepContext);
-    // A failed handler stays notified for a resume, unless its failure is rescued.
-    for (const { host, names } of handlerHosts) {
-      if (!faults.has(host) || stepContext.rescued) continue;
-      runState.notifiedHandlers.notify(handler, host, handlerName(handler, names), !done.has(host));
+    for (let round = 0; ; round += 1) {
+      const due = pending.filter(host => !faults.has(host) && round < (runs.get(host)?.length ?? 0));
+      if (due.length === 0) break;
+      const handlerHosts = hostContexts(stepContext, due).map(context =>
+        inRolesOf(handler, context, runs.get(context.host)?.[round], stepContext),
+      );
+      for (const [host, fault] of await run(handler, handlerHosts, handlerStepContext)) faults.set(host, fault);
+      countFailures(faults, handler, stepContext);
+      // A failed handler stays notified for a resume, unless its failure is rescued.
+      for (const { host, names } of handlerHosts) {
+        if (!faults.has(host) || stepContext.rescued) continue;
+        runState.notifiedHandlers.notify(handler, host, handlerName(handler, names), !done.has(host));
+      }
     }
   }
   return faults;

@@ -9,7 +9,7 @@ import { allHold } from '../values.ts';
 import { countFailures } from './count-failures.ts';
 import type { HostContext, StepContext } from './host-context.ts';
 import { phaseOf } from './phase.ts';
-import { runHandlers } from './run-handlers.ts';
+import { notingRole, runHandlers } from './run-handlers.ts';
 import { runImport, runInclude } from './run-include.ts';
 import { stepName } from './step-name.ts';
 
@@ -53,7 +53,8 @@ export function runStep(
     case 'block':
       return runBlock(step, contexts, stepContext);
     case 'include':
-      return (step.mode === 'import' ? runImport : runInclude)(step, contexts, stepContext, runSteps);
+      if (step.mode === 'import') return runImport(step, contexts, stepContext, runSteps);
+      return runInclude(step, contexts, stepContext, notingRole(step, stepContext, runSteps));
     case 'flush':
       return runFlush(step, contexts, stepContext);
     case 'end':

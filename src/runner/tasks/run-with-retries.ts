@@ -47,14 +47,19 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
       runState.emit({ type: 'retry', where, attempt, attempts, waitMs, because: error.message }),
   };
   let count: { readonly attempts?: number } = {};
+  // Once the retries have run out, Ansible reports their number instead of that of the attempts.
+  const exhausted = execution.play.semantics === 'ansible' && attempts > 1 ? { attempts: attempts - 1 } : undefined;
   try {
-    return await retry(waiter, options, attempt => {
+    const outcome = await retry(waiter, options, attempt => {
       current = attempt;
       if (isCounted) count = { attempts: attempt };
       return runAttempt(execution, once, count);
     });
+    if (outcome.kind !== 'done' || !outcome.isExhausted || current < attempts) return outcome;
+    return { ...outcome, result: { ...outcome.result, ...exhausted } };
   } catch (error) {
-    throw withFields(error, count);
+    const hasRunOut = current === attempts && error instanceof Error && mayRepeat(error);
+    throw withFields(error, (hasRunOut && exhausted) || count);
   }
 }
 

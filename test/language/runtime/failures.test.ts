@@ -36,7 +36,6 @@ const compileErrors: readonly Row[] = [
   ['{{ «“»a” }}', 'expression-syntax', '`“` has no meaning here', 'quote text with \' or "'],
   ['{{ a «b» }}', 'expression-syntax', 'an operator is missing before `b`'],
   ['{{ a «defined» }}', 'expression-syntax', '`defined` is a test', 'write `is defined`'],
-  ['{{ a«,» b }}', 'expression-syntax', 'there is more than one value', 'put a list in brackets: [a, b]'],
   ['{{ a «)» }}', 'expression-syntax', '`)` is not expected here'],
   ['{{ «and» a }}', 'expression-syntax', 'a value is missing before `and`'],
   ['{{ a is defined «is» string }}', 'expression-syntax', 'tests cannot follow each other', 'join them with `and`'],

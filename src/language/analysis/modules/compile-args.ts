@@ -33,7 +33,7 @@ const UNDEFINED = 'x-quorate-undefined';
 const WRITTEN_TO = 'x-quorate-written-to';
 
 /** Schema key that marks a parameter as an expression without braces, or a list of such expressions. */
-const BARE = 'x-quorate-expression';
+export const BARE = 'x-quorate-expression';
 
 interface Built {
   readonly template: TypedTemplate;

@@ -1,6 +1,8 @@
+import { Failure } from '../../../core/failure.ts';
 import type { Module } from '../../../core/module.ts';
 import { parameterName } from '../../../core/parameters/convert.ts';
 import type { Span } from '../../../core/source.ts';
+import { isMap, Unknown } from '../../../core/value.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
 import { describe, holdsExpression, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
 import { parseFreeForm, parsePairs } from '../../syntax/free-form.ts';
@@ -12,8 +14,8 @@ import { anyMap, describe as describeType, type Type, typeOfValue } from '../../
 import type { Analysis } from '../analysis.ts';
 import { handledExpressions } from '../handled-failures.ts';
 import type { Names } from '../names/names.ts';
-import { analyzeRendered } from '../rendered-template.ts';
-import { type CompiledArgs, compileArgs, type Hole } from './compile-args.ts';
+import { analyzeRendered, withPreservedMode } from '../rendered-template.ts';
+import { BARE, type CompiledArgs, compileArgs, type Hole } from './compile-args.ts';
 import { withDefaults } from './module-defaults.ts';
 import { doubtOfCall, doubtOfParameter, isFineInAnsible, mayBeNewerParameter } from './parameter-doubts.ts';
 
@@ -53,10 +55,7 @@ export function analyzeArgs(analysis: Analysis, call: ModuleCall, names: Names):
   const known = isPlain ? compiledCalls.get(node) : undefined;
   if (known?.module === module) return checkArgs(analysis, call, known, names);
   const own = asMap(analysis, module, key, node);
-  if (more && holdsExpression(more)) {
-    analysis.unusable(more, '`args`', 'a map of parameters', true);
-    return { template: invalidTemplate(node.span), parts: new Map() };
-  }
+  if (more && holdsExpression(more)) return withComputedArgs(analysis, { ...call, more }, own, names);
   const added = more && parseMap(analysis, more, '`args`', 'a map of parameters');
   const [inTask, inArgs, byDefault] = [own, added, defaults].map(one => one && withParameterNames(module, one));
   const map = inTask && withDefaults(withDefaults(inTask, inArgs), byDefault);
@@ -66,6 +65,72 @@ export function analyzeArgs(analysis: Analysis, call: ModuleCall, names: Names):
   const args = compileArgs(analysis, module, key, map);
   if (isPlain) compiledCalls.set(node, args);
   return checkArgs(analysis, call, args, names);
+}
+
+/** Compiles a call whose `args` are an expression. As in Ansible, the task's own parameters take precedence. */
+function withComputedArgs(
+  analysis: Analysis,
+  call: ModuleCall & { readonly more: Node },
+  own: MapNode | undefined,
+  names: Names,
+): ModuleArgs {
+  const { module, key, node, more, defaults } = call;
+  const map = own && withParameterNames(module, own);
+  const needed = neededBeforeRun(module).filter(name => !map?.entries.some(one => one.key === name));
+  const source = module.rendered?.from;
+  if (
+    !map ||
+    namesFacts(module) ||
+    (module.kind === 'control' && module.readsVars) ||
+    (source && needed.includes(source))
+  ) {
+    analysis.unusable(more, '`args`', 'a map of parameters', true);
+    return { template: invalidTemplate(node.span), parts: new Map() };
+  }
+  const computed = parseTemplate(analysis, more);
+  const type = names.check(computed);
+  if (!isConvertible(type, anyMap))
+    analysis.error('type-mismatch', more.span, `\`args\` must be a map; this is ${describeType(type)}`, {
+      doubt: analysis.doubtOfTask,
+    });
+  const checked = (written: MapNode): CompiledArgs => asPartial(compileArgs(analysis, module, key, written));
+  const written = checkArgs(analysis, call, checked(map), names);
+  const byDefault = defaults && checked(withParameterNames(module, defaults)).template;
+  const all = listTemplate([computed, written.template, ...(byDefault ? [byDefault] : [])], node.span);
+  const template = createTemplate({
+    span: node.span,
+    render: scope => {
+      const given = computed.render(scope);
+      if (given instanceof Unknown) return given;
+      if (!isMap(given)) throw new Failure('type-mismatch', '`args` must be a map of parameters', { span: more.span });
+      const added = Object.entries(given).map(([name, value]) => [parameterName(module, name), value] as const);
+      const [early] = added.find(([name]) => needed.includes(name)) ?? [];
+      if (early !== undefined)
+        throw new Failure('unsupported', `\`${early}\` of ${module.name} cannot come from an expression in \`args\``, {
+          span: more.span,
+          hint: 'write it below the name of the module',
+        });
+      const maps = [byDefault?.render(scope) ?? {}, Object.fromEntries(added), written.template.render(scope)];
+      return maps.find(one => !isMap(one)) ?? Object.assign({}, ...maps);
+    },
+    check: types => ({ ...all.check(types), type: anyMap }),
+  });
+  return { template, parts: written.parts };
+}
+
+/** Drops the findings about missing parameters, which an expression may supply. */
+function asPartial(args: CompiledArgs): CompiledArgs {
+  return {
+    ...args,
+    violations: args.violations.filter(({ kind }) => kind !== 'missing'),
+    ownFindings: args.ownFindings.filter(({ at }) => at.length > 0),
+  };
+}
+
+/** Returns the parameters that are compiled with the playbook: bare expressions, and the name of a template. */
+function neededBeforeRun(module: Module): readonly string[] {
+  const bare = keysOf(at(module.params, [])).filter(name => at(module.params, [name]).some(one => one[BARE] === true));
+  return module.rendered ? [...bare, module.rendered.from] : bare;
 }
 
 /** Checks compiled parameters at one of the places from which their task is reached. */
@@ -94,6 +159,8 @@ function checkArgs(
     names,
   );
   const all = new Map([...parts, [module.rendered.into, text]]);
+  const mode = parts.get('mode');
+  if (mode) all.set('mode', withPreservedMode(analysis, mode, { name, folders }));
   return { template: mapTemplate([...all], node.span), parts: all };
 }
 

@@ -11,11 +11,10 @@ import { isAnsibleModule } from './ansible-modules.ts';
  */
 const ONLY_IN_ANSIBLE: Readonly<Record<string, readonly string[]>> = {
   command: ['expand_argument_vars'],
-  copy: ['mode=preserve'],
   reboot: ['boot_time_command', 'search_paths'],
   stat: ['get_md5', 'get_selinux_context'],
   // Ansible passes the parameters of `template` on to `copy`.
-  template: ['mode=preserve', 'checksum', 'decrypt', 'directory_mode', 'local_follow', 'remote_src'],
+  template: ['checksum', 'decrypt', 'directory_mode', 'local_follow', 'remote_src'],
 };
 
 /** Ansible's versions of these modules ignore parameters that they do not know. */

@@ -1,3 +1,4 @@
+import type { Diagnostic } from '../../../core/diagnostic.ts';
 import { insertLayer, type Level } from '../../../core/precedence.ts';
 import type { Span } from '../../../core/source.ts';
 import { NAME_INVENTORY } from '../../hints/foreign-names.ts';
@@ -109,6 +110,12 @@ export class Names implements TypeScope {
     return new Set([...magicNames, ...this.layers.flatMap(({ names }) => [...names.keys()])]);
   }
 
+  /** Returns the variables that the enclosing blocks, includes and loops define. */
+  ofSteps(): readonly string[] {
+    const layers = this.layers.filter(({ level }) => ['block', 'task', 'handed'].includes(level));
+    return layers.flatMap(({ names }) => [...names.keys()]);
+  }
+
   get hint(): string | undefined {
     return this.analysis.hosts === 'unknown' ? NAME_INVENTORY : undefined;
   }
@@ -126,8 +133,22 @@ export class Names implements TypeScope {
     if (lookups.length > 0) this.analysis.noteLookups(lookups, this.isOptional || this.analysis.isFailureHandled);
     const { mayBeSkipped } = this.analysis;
     const place = { mayBeSkipped, usesGuesses: this.variables.guesses > guessesBefore, isStrict: this.isStrict };
-    this.analysis.report(...diagnostics.map(finding => weighExpressionFinding(finding, place)));
+    this.analysis.report(...diagnostics.map(finding => weighExpressionFinding(this.withCycle(finding), place)));
     return type;
+  }
+
+  /** Explains an undefined variable that is only undefined because its value leads back to it through others. */
+  private withCycle(finding: Diagnostic): Diagnostic {
+    const { absent } = finding;
+    if (absent?.kind !== 'variable') return finding;
+    const values = this.layers.flatMap(({ names }) => names.get(absent.name) ?? []);
+    if (!values.some(named => this.variables.isUnderwayOutside(named))) return finding;
+    return {
+      ...finding,
+      message: `\`${absent.name}\` has no value, because it and the variable that uses it here define each other`,
+      hint: 'give one of them a value of its own',
+      absent: { ...absent, isEvident: true },
+    };
   }
 
   typeOnly(template: TypedTemplate): Type {

@@ -40,9 +40,17 @@ class Parser {
 
   whole(): Node {
     if (this.#atEnd()) throw this.#problem('an expression is missing');
-    const node = this.#expression();
+    const first = this.#expression();
+    const node = this.#isOperator(',') ? this.#bareTuple(first) : first;
     if (!this.#atEnd()) throw this.#leftOver();
     return node;
+  }
+
+  /** Parses the rest of a tuple without parentheses, such as `a, b`. */
+  #bareTuple(first: Node): Node {
+    const items = [first];
+    while (this.#skip(',') && !this.#atEnd()) items.push(this.#expression());
+    return { kind: 'list', items, start: first.start, end: this.#lastEnd };
   }
 
   get #token(): Token {
@@ -102,8 +110,6 @@ class Parser {
     const { text, kind } = this.#token;
     const before = this.#tokens[this.#at - 1];
     if (text === '=') return this.#problem('`=` does not compare', 'write `==`');
-    if (text === ',')
-      return this.#problem('there is more than one value', 'put a list in brackets: [a, b]', 'unsupported');
     if (kind === 'name' && before?.kind === 'name' && text === 'defined') {
       return this.#problem('`defined` is a test', 'write `is defined`');
     }

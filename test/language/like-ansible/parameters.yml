@@ -1,0 +1,29 @@
+- hosts: localhost
+  connection: local
+  gather_facts: false
+  vars:
+    words: { msg: from args }
+    place: { chdir: /tmp }
+    note: { dest: "{{ playbook_dir }}/note", content: text, mode: "0640" }
+  tasks:
+    - debug:
+      args: "{{ words }}"
+      register: given
+    - debug: { msg: own }
+      args: "{{ words }}"
+      register: own
+    - command: pwd
+      args: "{{ place }}"
+      register: folder
+    - copy:
+      args: "{{ note }}"
+    - template: { src: "{{ playbook_dir }}/note", dest: "{{ playbook_dir }}/rendered", mode: preserve }
+      register: rendered
+    - name: "{{ inventory_hostname, inventory_hostname_short }}"
+      ping:
+    - assert:
+        that:
+          - given.msg == 'from args'
+          - own.msg == 'own'
+          - folder.stdout == '/tmp'
+          - rendered.mode == '0640'

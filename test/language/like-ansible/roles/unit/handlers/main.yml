@@ -1,0 +1,2 @@
+- name: restart
+  set_fact: { ran: "{{ ran + [verb ~ ' ' ~ unit] }}" }
