@@ -2,6 +2,7 @@ import { Argument, Command, CommanderError, Option } from '@commander-js/extra-t
 import { loginOptions, playbookOptions, resumeOptions, runOptions, undoOptions } from '../core/run-options.ts';
 import { exit, type Io } from './io.ts';
 import { packageVersion } from './package.ts';
+import { groupCommands } from './reference/command-groups.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
 
 const { inventory, modules } = playbookOptions;
@@ -32,7 +33,9 @@ export function createProgram(argv: readonly string[], io: Io) {
   let code: number = exit.done;
   let complaint = '';
   const top = new Command('quorate')
-    .description('Run playbooks that change an etcd cluster under Bright Cluster Manager without losing quorum')
+    .description(
+      'Run playbooks that change an etcd cluster without losing quorum: under Bright Cluster Manager (bcm), systemd or kubeadm, started by something else (external), or on this machine (local)',
+    )
     .helpCommand('help [command]', 'show help for a command')
     .showHelpAfterError('(quorate --help lists the commands and their options)')
     .enablePositionalOptions()
@@ -196,7 +199,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     });
 
   withOptions(top.command('doc'), { modules })
-    .description('show the reference of modules, shipped playbooks, keywords, filters, tests, lookups …')
+    .description('show the reference of modules, shipped playbooks, keywords, filters, risks, error codes …')
     .argument('[kind]', 'kind of entry, if the name has several: `doc test lower`; `doc filters` lists all filters')
     .argument('[name]', 'name of the entry, or the path of a playbook')
     .option('--snippet', 'print a task to paste (for a module) or a command line (for a playbook)')
@@ -246,6 +249,7 @@ export function createProgram(argv: readonly string[], io: Io) {
   withOptions(top.command('test'), { modules, vaultPasswordFile: playbookOptions.vaultPasswordFile })
     .description('run the tests of playbooks on an in-memory cluster, and those of custom modules')
     .argument('[path...]', 'test files, or folders with tests (default: all *.test.yml below this folder, and modules)')
+    .addHelpText('after', '\nThe format of tests: quorate doc test-file')
     .option('--name <name>', 'run only the test with this name')
     .option('--trial <trial>', 'run only these trials: systemd, systemd/3, or systemd/3/kill-4 as a failure prints it')
     .option('--strict', 'fail for lines that are not modelled, plays without hosts and unused answers, unless accepted')
@@ -398,6 +402,8 @@ export function createProgram(argv: readonly string[], io: Io) {
       const { completeCommand } = await import('./commands/complete.ts');
       code = await completeCommand(io, top, words);
     });
+
+  groupCommands(top);
 
   async function run(): Promise<number> {
     try {

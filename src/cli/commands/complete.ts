@@ -1,4 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { risks } from '../../core/risk-names.ts';
 import { exit, type Io } from '../io.ts';
 import { shippedNames } from '../load/playbook.ts';
 
@@ -36,6 +37,12 @@ async function offerFor(io: Io, top: CommandUnknownOpts, before: readonly string
   }
   if (option) {
     if (option.argChoices) return named(option.argChoices);
+    if (option.long === '--allow') return risksAfter(last);
+    if (option.long === '--extra-vars' && command.name() !== 'resume') {
+      const { inputsOf } = await import('../reference/input-names.ts');
+      const inputs = given[0] === undefined ? [] : await inputsOf(io, given[0]);
+      return { words: inputs.map(({ name, description = '' }) => [`${name}=`, description]) };
+    }
     return /<(file|folder|path)>/.test(option.flags) ? files : nothing;
   }
   if (last.startsWith('-')) {
@@ -45,6 +52,13 @@ async function offerFor(io: Io, top: CommandUnknownOpts, before: readonly string
   const commands = given.length > 0 ? [] : command.createHelp().visibleCommands(command);
   const argument = await argumentOf(io, command, given);
   return { ...argument, words: [...commands.map(one => [one.name(), one.description()] as const), ...argument.words] };
+}
+
+/** Offers the risks, also after others in a list with commas. */
+function risksAfter(typed: string): Offer {
+  const start = typed.slice(0, typed.lastIndexOf(',') + 1);
+  const others = Object.entries(risks).filter(([name]) => !start.split(',').includes(name));
+  return { words: others.map(([name, { summary }]) => [`${start}${name}`, summary]) };
 }
 
 /**
@@ -85,6 +99,10 @@ async function argumentOf(io: Io, command: CommandUnknownOpts, given: readonly s
       const { stateDirectory } = await import('../history/state.ts');
       const runs = await pastRuns(stateDirectory(io));
       return named(runs.map(({ run }) => run));
+    }
+    case 'fault fault': {
+      const { faults } = await import('../../lab/faults.ts');
+      return named([...faults, 'cmsh-profile', 'cmdaemon']);
     }
     case 'schema name': {
       const { schemas } = await import('../reference/schemas.ts');

@@ -14,8 +14,10 @@ _quorate() {
       while IFS= read -r file; do COMPREPLY+=("$file"); done < <(compgen -f -- "$2")
     else
       COMPREPLY+=("\${line%%$'\\t'*}")
+      [[ \${line%%$'\\t'*} == *= ]] && compopt -o nospace 2>/dev/null
     fi
   done < <(quorate complete -- "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
+  return 0
 }
 complete -F _quorate quorate
 `,
@@ -23,15 +25,18 @@ complete -F _quorate quorate
 # source <(quorate completion zsh), after compinit
 _quorate() {
   local line files
-  local -a values
+  local -a values inputs
   while IFS= read -r line; do
     if [[ $line == :files ]]; then
       files=1
+    elif [[ \${line%%$'\\t'*} == *= ]]; then
+      inputs+=("\${line%%$'\\t'*}:\${line#*$'\\t'}")
     else
       values+=("\${\${line%%$'\\t'*}//:/\\\\:}:\${line#*$'\\t'}")
     fi
   done < <(quorate complete -- "\${(@)words[2,CURRENT]}" 2>/dev/null)
   (( $#values )) && _describe quorate values
+  (( $#inputs )) && _describe quorate inputs -S ''
   [[ -n $files ]] && _files
   return 0
 }

@@ -120,6 +120,7 @@ async function printEntries(io: Io, named: readonly DocEntry[], options: DocOpti
     texts.push(text.trim());
   }
   const [first, ...others] = named;
+  if (first?.name === 'test') texts.push(PLAYBOOK_TESTS);
   if (first && others.length > 0) {
     const each = named.map(({ kind }) => `\`quorate doc ${kind} ${first.name}\``).join(', ');
     texts.push(`To show only one: ${each}.`);
@@ -150,8 +151,10 @@ function overview(entries: readonly DocEntry[]): string {
   return `${[...parts, next].join('\n\n')}\n`;
 }
 
+const PLAYBOOK_TESTS = 'This is about expressions. For the tests of playbooks: `quorate doc test-file`.';
+
 const listOf = (entries: readonly DocEntry[], kind: Kind): string =>
-  `## ${titleOf(kinds[kind])}\n\n${itemsOf(entries)}\n`;
+  `## ${titleOf(kinds[kind])}\n\n${itemsOf(entries)}\n${kind === 'test' ? `\n${PLAYBOOK_TESTS}\n` : ''}`;
 
 const titleOf = (plural: string): string => `${plural.charAt(0).toUpperCase()}${plural.slice(1)}`;
 

@@ -16,8 +16,10 @@ import type { Io } from '../io.ts';
 import { loadPlaybook } from '../load/playbook.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { ansibleModules } from './ansible-reference.ts';
+import { remedies } from './code-remedies.ts';
 import { keywordMeanings, keywordReference } from './keyword-reference.ts';
 import { inputsReference, moduleReference } from './reference.ts';
+import { testTopics } from './test-reference.ts';
 import { type Callable, callableReference, lookupReference } from './vocabulary-reference.ts';
 
 /** The kinds of entries in `quorate doc`, in the order of its list, with the plural that names a list. */
@@ -31,6 +33,7 @@ export const kinds = {
   lookup: 'lookups',
   function: 'functions',
   method: 'methods',
+  testing: 'tests of playbooks',
   risk: 'risks',
   code: 'codes',
 } as const;
@@ -83,6 +86,15 @@ export async function docEntries(io: Io): Promise<readonly DocEntry[]> {
     ),
     ...callables('function', [...functions, ...lookupFunctions]),
     ...callables('method', methods),
+    ...testTopics().map(
+      ({ name, summary, text }): DocEntry => ({
+        kind: 'testing',
+        name,
+        aliases: [],
+        summary,
+        reference: async () => `## ${name} (testing)\n\n${text}\n`,
+      }),
+    ),
     ...Object.entries(risks).map(([name, risk]) => riskEntry(name, risk)),
     ...Object.entries(codes).map(([name, meaning]) => codeEntry(io, name, meaning)),
   ];
@@ -107,19 +119,20 @@ function riskEntry(name: string, { summary, explanation, page }: RiskEntry): Doc
   return { kind: 'risk', name, aliases: [], summary, reference: async () => `${text}\n` };
 }
 
-/** Builds the reference entry for an error code. For a lint code, it includes the rationale and examples. */
+/** Builds the reference entry for an error code. It includes the examples of a lint code, or else what helps. */
 function codeEntry(io: Io, name: string, meaning: string): DocEntry {
   const inLint = async (): Promise<string | undefined> => {
     const page = await readFile(join(io.packageRoot, 'docs', 'reference', 'lint.md'), 'utf8');
     const section = page.split(/^## /m).find(text => text.startsWith(`${name}\n`));
     return section?.replace(/^.*/, `## ${name} (code)`);
   };
+  const text = [`## ${name} (code)`, meaning, remedies.get(name)].filter(Boolean).join('\n\n');
   return {
     kind: 'code',
     name,
     aliases: [],
     summary: meaning,
-    reference: async () => (await inLint()) ?? `## ${name} (code)\n\n${meaning}\n`,
+    reference: async () => (await inLint()) ?? `${text}\n`,
   };
 }
 

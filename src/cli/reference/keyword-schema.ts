@@ -62,6 +62,7 @@ const alsoAccepted: Partial<Readonly<Record<Shape, readonly Schema[]>>> = {
   seconds: [ref('numberText')],
   percentage: [ref('numberText')],
   'vars-prompt': [ref('varsPrompt')],
+  args: [ref('expression')],
   conditions: [{ type: 'array' }],
   names: [ref('scalar'), scalars],
   tags: [ref('scalar'), { type: 'array' }],

@@ -69,6 +69,10 @@ function table(head: readonly string[], lines: Iterable<readonly string[]>): str
   return [head, head.map(() => '---'), ...lines].map(cells => `| ${cells.map(cellText).join(' | ')} |`).join('\n');
 }
 
+/** Renders the properties of an object as a Markdown table. */
+export const propertiesTable = (schema: SchemaSummary): string =>
+  table(['name', 'type', 'default', 'meaning'], rows(schema, ''));
+
 const kinds = {
   observe: 'It only reads, so it also runs in check mode.',
   converge: 'It is idempotent: it changes only what differs.',

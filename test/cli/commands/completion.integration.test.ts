@@ -7,7 +7,11 @@ import { type Site, site } from '../../support/cli.ts';
 
 let here: Site;
 beforeAll(async () => {
-  here = await site({ 'check it.yml': '- hosts: all\n  tasks: []\n', 'state/runs/r1/journal.jsonl': '' });
+  here = await site({
+    'check it.yml': '- hosts: all\n  tasks: []\n',
+    'inputs.yaml': '- hosts: all\n  params: { size: { type: integer } }\n',
+    'state/runs/r1/journal.jsonl': '',
+  });
 });
 afterAll(() => here.remove());
 
@@ -24,6 +28,15 @@ test.each<[string[], string[]]>([
   ],
   [['run', '-i', 'add'], [':files']],
   [['run', '-e', 'add'], []],
+  [['run', 'add-member', '-e', 'no'], ['node=']],
+  [['plan', 'inputs.yaml', '--extra-vars', ''], ['size=']],
+  [['run', 'missing.yml', '-e', ''], []],
+  [['run', 'rolling-restart', '--allow', 'al'], ['alarm']],
+  [['resume', '--allow', 'alarm,cl'], ['alarm,cluster-changed']],
+  [
+    ['lab', 'fault', 'power'],
+    ['power-off', 'power-on'],
+  ],
   [
     ['run', '--check', 'verif'],
     ['verify', ':files'],

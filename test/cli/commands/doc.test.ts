@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { PLATFORM_NAMES } from '../../../src/core/cluster.ts';
 import { codes } from '../../../src/core/codes.ts';
+import { risks } from '../../../src/core/risk-names.ts';
 import { type Site, site } from '../../support/cli.ts';
 
 let here: Site;
@@ -37,6 +39,29 @@ describe('quorate doc', () => {
     expect(exitCode).toBe(0);
   });
 
+  test('explains every risk and every error code', async () => {
+    const listed = async (kind: string) => (await doc(kind, '--format', 'markdown')).stdout.match(/(?<=^- `)[\w-]+/gm);
+    expect(await listed('risks')).toEqual(Object.keys(risks).sort());
+    expect(await listed('codes')).toEqual(Object.keys(codes).sort());
+    expect((await doc('unknown-effect')).stdout).toContain('`--allow unknown-effect` accepts');
+    expect((await doc('outcome-unknown')).stdout).toContain('--assume-done');
+  });
+
+  test('explains the format of tests, and points there from the tests of expressions', async () => {
+    expect((await doc('test')).stdout).toMatch(/quorate doc\s+test-file/);
+    expect((await doc('test-file')).stdout).toMatch(/^ {2}answers +Answers/m);
+    expect((await doc('testing', 'expect')).stdout).toContain('files[].contains');
+    expect((await doc('faults')).stdout).toContain('node-off: HOST');
+  });
+
+  test('--help groups the commands by their use, and names all platforms', async () => {
+    const { stdout } = await here.quorate('--help');
+    expect(stdout).toMatch(
+      /Operate a cluster:\n {2}run .*Lint playbooks:\n {2}lint .*Write and test playbooks:\n {2}doc /s,
+    );
+    for (const platform of PLATFORM_NAMES) expect(stdout.split('Options:')[0]).toContain(platform);
+  });
+
   test('tells a module in the terminal and as Markdown', async () => {
     const terminal = (await doc('etcd_health')).stdout;
     expect(terminal).toMatch(/^etcd_health\n\nWaits until/);
@@ -46,7 +71,7 @@ describe('quorate doc', () => {
   });
 
   test('tells a code as what it means; one of lint with why it matters, and examples', async () => {
-    expect((await doc('code', 'no-quorum')).stdout).toBe(`no-quorum (code)\n\n${codes['no-quorum']}`);
+    expect((await doc('code', 'no-quorum')).stdout).toContain(`no-quorum (code)\n\n${codes['no-quorum']}`);
     const { stdout } = await doc('voter-added');
     expect(stdout).toMatch(
       /^voter-added \(code\)\n\nerror: A member is added as a voter[\s\S]*^Bad:\n[\s\S]*^Good:\n/m,
