@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Cancelled, Failure } from '../../src/core/failure.ts';
 import type { Risk } from '../../src/core/guard.ts';
 import { Type } from '../../src/core/schema.ts';
+import { isModule } from '../../src/sdk/custom/check.ts';
 import { defineModule } from '../../src/sdk/custom/define.ts';
 import { ownModule } from '../../src/sdk/custom/own.ts';
 import { compileParams } from '../../src/sdk/custom/params.ts';
@@ -68,5 +69,49 @@ describe("a module of the user's own", () => {
     expect(value).toEqual({ text: 'hello' });
     expect(own.checkParams?.({ txet: 'x' })).toMatchObject([{ keyword: 'additionalProperties' }]);
     expect(own.file).toBe('site/modules/greet.ts');
+  });
+});
+
+describe('a function that returns a wrong value is named, with what it must return', () => {
+  const right = {
+    kind: 'converge',
+    name: 'flag',
+    summary: 'Sets a flag.',
+    description: '',
+    params,
+    returns: Type.Object({}),
+    examples: [],
+    guarded: false,
+    observe: async () => ({ kind: 'same', state: null, result: {} }),
+    risks: () => [],
+    apply: async () => 'the output of a command',
+    settleMs: () => 0,
+  };
+
+  async function callAll(changed: object): Promise<void> {
+    const definition = { ...right, ...changed };
+    if (!isModule(definition, 'flag')) throw new Error('it is a module');
+    const own = ownModule(definition, 'modules/flag.ts', compileParams(params));
+    if (own.kind !== 'converge') throw new Error('it is a converge module');
+    await own.observe(host, {});
+    own.risks({}, null);
+    await own.apply(host, {}, null);
+    own.settleMs({});
+  }
+
+  test('the right values pass', () => expect(callAll({})).resolves.toBeUndefined());
+
+  test.each([
+    [{ observe: async () => 'differs' }, "`observe` returned 'differs', but it must return an object: { kind: 'same'"],
+    [{ observe: async () => ({ kind: 'differs' }) }, "`observe` returned { kind: 'differs' }, but"],
+    [{ observe: async () => {} }, '`observe` returned undefined'],
+    [{ risks: () => undefined }, '`risks` returned undefined, but it must return a list of risks'],
+    [{ apply: async () => true }, '`apply` returned true'],
+    [{ settleMs: () => '5s' }, "`settleMs` returned '5s', but it must return a number of milliseconds"],
+  ])('%#', async (changed, message) => {
+    await expect(callAll(changed)).rejects.toMatchObject({
+      code: 'invalid-module',
+      message: expect.stringContaining(`modules/flag.ts: ${message}`),
+    });
   });
 });
