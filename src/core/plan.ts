@@ -286,6 +286,14 @@ export interface Block extends StepBase {
   readonly always: readonly Step[];
   /** The steps that take the block's changes back if the run fails or is refused. */
   readonly undo: readonly Step[];
+  /** Set if `body` runs as a play of its own. Such a block is the only step of an include. */
+  readonly play?: NestedPlay;
+}
+
+/** The play that `include_tasks` with `play_on` makes of a file of tasks. */
+export interface NestedPlay extends Pick<Play, 'handlers'>, Required<Pick<Play, 'roleVars' | 'roleDefaults'>> {
+  /** Renders to the only host of the play. */
+  readonly host: Template;
 }
 
 /** The steps of all sections of a block, in written order. */

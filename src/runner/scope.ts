@@ -72,6 +72,12 @@ export class Names implements Scope {
     return new Set([...this.#fixed.keys(), ...inLayers]);
   }
 
+  /** Returns the names that the playbook sets, as opposed to those of the host and its results. */
+  namesOfPlaybook(): ReadonlySet<string> {
+    const layers = this.#layers.filter(({ level }) => !OF_HOST.has(level) && byLevel(level, 'play') >= 0);
+    return new Set(new Names(new Map(), layers).names());
+  }
+
   /** Returns this scope with additional layers. Each overrides the existing layers of the same level. */
   with(...layers: readonly Layer[]): Names {
     return new Names(this.#fixed, [...this.#layers.toReversed(), ...layers], this.#options);

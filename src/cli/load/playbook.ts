@@ -8,14 +8,10 @@ import type { Inventory } from '../../core/inventory.ts';
 import type { Module } from '../../core/module.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { validators } from '../../generated/validators.js';
-import {
-  analyzePlaybook,
-  type Gathering,
-  type Playbook,
-  type ReadOptions,
-} from '../../language/analysis/analyze-playbook.ts';
+import { analyzePlaybook, type Playbook, type ReadOptions } from '../../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import type { KindOf } from '../../language/analysis/local-files.ts';
+import type { Gathering } from '../../language/analysis/modules/facts-task.ts';
 import type { FindModule } from '../../language/analysis/modules/own-modules.ts';
 import { hidesNames } from '../../language/syntax/vault.ts';
 import { modules } from '../../modules/index.ts';

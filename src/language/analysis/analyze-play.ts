@@ -22,7 +22,7 @@ import {
   union,
   widen,
 } from '../types/types.ts';
-import type { Analysis } from './analysis.ts';
+import { type Analysis, FACTS_MODULE } from './analysis.ts';
 import { analyzeHandlers } from './analyze-handlers.ts';
 import { analyzeRoles, exposeRole } from './analyze-role.ts';
 import { analyzeSteps } from './analyze-steps.ts';
@@ -32,6 +32,7 @@ import { type HandlerList, handlersOf, withImportedHandlers } from './handlers.t
 import { collectRegisters, IncludeWalker, literalText, type ReachedRole } from './include-walker.ts';
 import { inherit } from './inherited.ts';
 import type { Inputs } from './inputs.ts';
+import { type Gathering, withFactsTask } from './modules/facts-task.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
 import { extraVarsOf } from './names/extra-vars.ts';
 import type { PlacedLayer } from './names/layers.ts';
@@ -65,6 +66,7 @@ export interface PlaybookState {
   readonly usedByHosts: readonly string[];
   /** True if a play has `params`. Otherwise, as in Ansible, any variable can be set with `-e`. */
   readonly declaresParams: boolean;
+  readonly gathering: Gathering;
   /** Default values for keywords that a play does not set. */
   readonly playDefaults: PlayDefaults;
   /** The values passed with `-e`. Undefined during linting. */
@@ -117,7 +119,9 @@ export function analyzePlay(
   const vars = new Map([...(values.vars ?? []), ...imported.vars]);
   // The play's own keywords are evaluated before the run, so they cannot use host variables.
   const names = new Names(analysis, { ...start, outer: [{ level: 'play', names: vars }, inputs] });
-  const before = outermostContext({ analysis, analyzeSteps, handlers, path: [path], roots, names });
+  const analyzeNested: Context['analyzeNested'] = (late, nested, place) =>
+    analyzeNestedPlay(late, nested, place, state);
+  const before = outermostContext({ analysis, analyzeSteps, analyzeNested, handlers, path: [path], roots, names });
   const { rolesOfPlay } = before;
   for (const [name, value] of namesOfRoles(play, roles)) rolesOfPlay.defaults.set(name, value);
   const settings = { ...settingsOf(before, play), ...hostsOf(before, play) };
@@ -182,6 +186,20 @@ export function analyzePlay(
   analysis.order.finish(checked);
   state.results = inside.results.known;
   return checked;
+}
+
+/** Analyzes the play of `play_on` when the run reaches it. It gathers facts if it may use any. */
+function analyzeNestedPlay(analysis: Analysis, play: PlaySyntax, id: string, outer: PlaybookState): CheckedPlay {
+  // The play can use the variables of its host and of the playbook around it.
+  analysis.lacksNames = true;
+  const used = new Set<string>();
+  const state: PlaybookState = { ...outer, used, registers: new Map(), unnotified: [], results: noResults };
+  const imported = { vars: new Map(), when: [], tags: [] };
+  const checked = analyzePlay(analysis, play, { path: play.map.span.source.name, id, imported }, state);
+  const usesFacts = [...used, ...outer.usedByHosts].some(name => analysis.factType(name) !== undefined);
+  const module = analysis.modules.get(FACTS_MODULE);
+  const gathers = module && outer.gathering !== 'explicit' && (usesFacts || analysis.readsLater);
+  return gathers ? withFactsTask(checked, module, outer.gathering) : checked;
 }
 
 function withDefaults(analysis: Analysis, play: PlaySyntax, defaults: PlayDefaults): PlaySyntax {

@@ -1,12 +1,10 @@
 import { posix } from 'node:path';
-import { isLoginVariable } from '../../core/ansible/connection-vars.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Module } from '../../core/module.ts';
-import { CURRENT_FACTS, type Task } from '../../core/plan.ts';
 import type { Source, Span } from '../../core/source.ts';
-import { EVERY_NAME, type Machine, type Scope } from '../../core/template.ts';
+import { EVERY_NAME, type Machine } from '../../core/template.ts';
 import type { Validators } from '../../core/validate.ts';
 import type { Value } from '../../core/value.ts';
 import { type VarsFolders, varsBeside } from '../inventory/vars-beside.ts';
@@ -17,7 +15,7 @@ import { type ParsedTree, playbookIn } from '../syntax/parsed-files.ts';
 import type { KnowsPlugin } from '../syntax/project-plugins.ts';
 import type { PlaybookImport, PlaybookItem } from '../syntax/tree.ts';
 import { hidesNames } from '../syntax/vault.ts';
-import { literalTemplate, type TypedTemplate } from '../templates/template.ts';
+import type { TypedTemplate } from '../templates/template.ts';
 import { Analysis, ENTRY_WEIGHT, FACTS_MODULE } from './analysis.ts';
 import { analyzePlay, type Imported, type PlaybookState, type PlayDefaults } from './analyze-play.ts';
 import type { CheckedPlay } from './checked-play.ts';
@@ -26,6 +24,7 @@ import { IncludeWalker, type Visitor } from './include-walker.ts';
 import { type Inputs, scopeOf } from './inputs.ts';
 import { type IsOutside, type KindOf, mayBeMade, whyNoFile } from './local-files.ts';
 import { type Awaitable, whenReady } from './modules/awaitable.ts';
+import { type Gathering, withFactsTask } from './modules/facts-task.ts';
 import { type FindModule, type FoundModules, loadCustomModules } from './modules/own-modules.ts';
 import { noResults } from './names/task-results.ts';
 import { warnOfUnused } from './names/unused-names.ts';
@@ -48,9 +47,6 @@ export interface Analyzed<T> extends Outcome<T> {
   /** The locations of file and role names whose tasks are only known during the run. */
   readonly unfollowed?: readonly Span[];
 }
-
-/** When facts are gathered: in every play, once per host, or only if a play asks for them. */
-export type Gathering = 'implicit' | 'smart' | 'explicit';
 
 export interface ReadOptions {
   readonly readFile: ReadFile;
@@ -119,7 +115,8 @@ export function analyzePlaybook(path: string, options: ReadOptions): Awaitable<A
   if (!file || missing !== undefined) return { diagnostics: [noPlaybook(file ? (missing ?? path) : path, kindOf)] };
   const others = following.flatMap(one => playbookIn(files, one) ?? []);
   const collect = (visitor: Visitor) => {
-    for (const one of [file, ...others]) new IncludeWalker(files, visitor).playbook(one.tree ?? [], one.path);
+    for (const one of [file, ...others])
+      new IncludeWalker(files, visitor, options.inputs).playbook(one.tree ?? [], one.path);
   };
   return whenReady(startAnalysis(path, files, collect, options), analysis =>
     limited(() => analyzeAll(analysis, file, others, options)),
@@ -160,7 +157,8 @@ function analyzeAll(
     inputs,
     playDefaults: options.playDefaults ?? {},
     declaresParams: isStrict,
-  }).analyze(file, following, options.gathering);
+    gathering: options.gathering ?? 'implicit',
+  }).analyze(file, following);
   if (kindOf) checkLocalFiles(analysis, kindOf);
   const { diagnostics, order, unfollowed } = analysis;
   const sequences = (): TaskSequences => order.sequences;
@@ -263,11 +261,7 @@ class PlaybookAnalyzer {
     this.#state = state;
   }
 
-  analyze(
-    file: PlaybookFile,
-    following: readonly PlaybookFile[],
-    gathering: Gathering = 'implicit',
-  ): readonly CheckedPlay[] {
+  analyze(file: PlaybookFile, following: readonly PlaybookFile[]): readonly CheckedPlay[] {
     for (const one of [file, ...following]) {
       const first = this.#plays.length;
       this.#playbook(one, [one.path], { vars: new Map(), when: [], tags: [] });
@@ -276,16 +270,16 @@ class PlaybookAnalyzer {
     }
     // Skip the warnings about unused names after errors, because the broken part may use them.
     if (!hasErrors(this.#analysis.diagnostics)) warnOfUnused(this.#analysis, file.source, this.#plays, this.#state);
-    return this.#withFacts(gathering);
+    return this.#withFacts();
   }
 
   /**
    * Adds fact gathering to the plays if a fact is used anywhere, so that `hostvars` includes the facts of other hosts.
    */
-  #withFacts(gathering: Gathering): readonly CheckedPlay[] {
+  #withFacts(): readonly CheckedPlay[] {
     const analysis = this.#analysis;
     const module = analysis.modules.get(FACTS_MODULE);
-    const { used, declaresParams, usedByHosts } = this.#state;
+    const { used, declaresParams, usedByHosts, gathering } = this.#state;
     const isUnforeseen = analysis.machine?.semantics === 'ansible' || analysis.readsLater;
     const isNeeded =
       (isUnforeseen && !declaresParams) ||
@@ -375,42 +369,4 @@ class PlaybookAnalyzer {
       return undefined;
     }
   }
-}
-
-/** Prepends a task to the play that gathers facts, unless the host's facts are up to date. */
-function withFactsTask(play: CheckedPlay, module: Module, gathering: Gathering): CheckedPlay {
-  const { span } = play;
-  // Drop `run_once`, because each host gathers its own facts, as in Ansible.
-  const { runOnce: _, ...inherited } = play.inherited;
-  // The fact `ansible_env` depends on the play's `environment`.
-  const hasEnvironment = inherited.environment !== undefined;
-  // With its own login variables, the play may connect to a different machine than the one the facts came from.
-  const hasOwnLogin = [...play.vars.keys()].some(isLoginVariable);
-  const isNeeded = (scope: Scope) =>
-    gathering === 'smart'
-      ? scope.get('ansible_hostname') === undefined
-      : hasEnvironment || hasOwnLogin || scope.get(CURRENT_FACTS) !== true;
-  // This text is shown as the reason when the task is skipped.
-  const condition = 'facts are missing or outdated';
-  const source = { ...span.source, text: span.source.text.slice(0, span.start) + condition };
-  const conditionSpan = { source, start: span.start, end: span.start + condition.length };
-  const gather: Task = {
-    ...inherited,
-    kind: 'task',
-    id: `${play.id}.g`,
-    span,
-    name: literalTemplate('Gathering Facts', span),
-    when: [{ span: conditionSpan, literal: false, uses: () => [], render: isNeeded }],
-    vars: new Map(),
-    tags: ['always'],
-    module,
-    args: literalTemplate({}, span),
-    until: [],
-    noLog: inherited.noLog ?? false,
-    notify: [],
-    notifyLate: [],
-    allow: [],
-    folders: [],
-  };
-  return { ...play, tasks: [gather, ...play.tasks] };
 }

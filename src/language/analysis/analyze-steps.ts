@@ -19,6 +19,7 @@ import { moduleDefaultsIn } from './modules/module-defaults.ts';
 import { canWait } from './modules/optional.ts';
 import { rescueNames } from './names/layers.ts';
 import { registerOf } from './names/registers.ts';
+import { nestedPlay } from './nested-play/nested-play.ts';
 import { platformFiles } from './shipped/platform-files.ts';
 import { analyzeProcedureCall } from './shipped/procedure-call.ts';
 
@@ -196,7 +197,13 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
   const isInRescue = names.has('ansible_failed_task');
   const mayEnd = mode === 'include' && (isInRescue || when.length > 0 || names.conditions.length > 0);
   const isRecursive = mayEnd && name !== undefined && context.path.includes(tasksPath(context, name));
-  const isLate = name === undefined || isRecursive || (mode === 'include' && mayStayMissing(context, name, include));
+  const { playOn } = include;
+  if (playOn) names.check(playOn);
+  const isLate =
+    name === undefined ||
+    isRecursive ||
+    playOn !== undefined ||
+    (mode === 'include' && mayStayMissing(context, name, include));
   if (name === undefined && include.file && !choice) analysis.unfollowed.push(include.file.span);
   const open = (known: string) => {
     analysis.mayBeSkipped ||= when.length > 0;
@@ -251,7 +258,8 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
     if (include.file && isLate) {
       late = lateSteps(inside, include.file, (outer, value) => {
         const found = openTasksFile(outer, String(value), include, isRecursive);
-        return found ? enterFile(outer, found) : [];
+        if (!found) return [];
+        return playOn ? nestedPlay(outer, found, playOn, id) : enterFile(outer, found);
       });
     }
     return file ? analysis.order.inLoop(include.loop, () => enterFile(inside, file)) : [];

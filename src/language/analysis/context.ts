@@ -9,7 +9,7 @@ import type { applyKeywords } from '../syntax/keywords.ts';
 import type { Keyworded } from '../syntax/parse-keywords.ts';
 import type { Vars } from '../syntax/parse-values.ts';
 import type { RoleUse } from '../syntax/role-use.ts';
-import type { Looping, StepSyntax } from '../syntax/tree.ts';
+import type { Looping, PlaySyntax, StepSyntax } from '../syntax/tree.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import { isConvertible } from '../types/conversions.ts';
 import {
@@ -24,7 +24,7 @@ import {
   type Type,
 } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
-import type { Inherited } from './checked-play.ts';
+import type { CheckedPlay, Inherited } from './checked-play.ts';
 import type { Handlers } from './handlers.ts';
 import { Names } from './names/names.ts';
 import { noResults } from './names/task-results.ts';
@@ -37,6 +37,8 @@ export interface Context {
   readonly handlers: Handlers;
   /** Analyzes the steps of a role or a procedure, which can in turn include others. */
   readonly analyzeSteps: (context: Context, steps: readonly StepSyntax[], prefix: string) => readonly Step[];
+  /** Analyzes the play of `play_on`. It is absent in a file that is only linted by itself. */
+  readonly analyzeNested?: ((analysis: Analysis, play: PlaySyntax, id: string) => CheckedPlay) | undefined;
   /** The chain of including files, innermost last. */
   readonly path: readonly string[];
   /** The locations of the includes and roles through which this step is reached, outermost first. */
@@ -74,7 +76,7 @@ export interface RolesOfPlay {
 
 /** Creates a top-level context, which inherits nothing. */
 export function outermostContext(
-  start: Pick<Context, 'analysis' | 'names' | 'handlers' | 'analyzeSteps' | 'path' | 'roots'>,
+  start: Pick<Context, 'analysis' | 'names' | 'handlers' | 'analyzeSteps' | 'analyzeNested' | 'path' | 'roots'>,
 ): Context {
   return {
     ...start,

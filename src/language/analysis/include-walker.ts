@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { Failure } from '../../core/failure.ts';
 import type { Span } from '../../core/source.ts';
 import { type Files, includedPath, includedTasksPaths } from '../syntax/files.ts';
 import type { Vars } from '../syntax/parse-values.ts';
@@ -7,6 +8,8 @@ import { findRole, type Role, rootsOfPlay } from '../syntax/role.ts';
 import type { RoleUse } from '../syntax/role-use.ts';
 import type { PlaybookItem, PlaySyntax, RoleEntry, StepSyntax } from '../syntax/tree.ts';
 import type { TypedTemplate } from '../templates/template.ts';
+import type { Inputs } from './inputs.ts';
+import { playOfTasks } from './nested-play/play-of-tasks.ts';
 import { platformFiles } from './shipped/platform-files.ts';
 import { filesInFolder } from './vars-folder.ts';
 
@@ -46,9 +49,12 @@ interface Position {
 export class IncludeWalker {
   readonly #files: Files;
   readonly #visitor: Visitor;
+  readonly #inputs: Inputs | undefined;
   readonly #entered = new Set<string>();
 
-  constructor(files: Files, visitor: Visitor) {
+  /** With the `inputs` of a run, the walk also enters the plays of `play_on` whose files the inputs name. */
+  constructor(files: Files, visitor: Visitor, inputs?: Inputs) {
+    this.#inputs = inputs;
     this.#files = files;
     this.#visitor = visitor;
   }
@@ -86,6 +92,8 @@ export class IncludeWalker {
       this.#visitor.step?.(step);
       if (step.kind === 'block') {
         for (const part of [step.body, step.rescue, step.always, step.undo]) this.steps(part, position);
+      } else if (step.kind === 'tasks' && step.playOn) {
+        if (step.file) this.#nestedPlay(step.file, position);
       } else if (step.kind === 'tasks') {
         const file = step.file && literalText(step.file);
         if (file !== undefined) {
@@ -107,6 +115,24 @@ export class IncludeWalker {
   #file(path: string, position: Position): void {
     if (this.#isNew(path, position.isStatic)) {
       this.steps(stepsIn(this.#files, path)?.tree ?? [], { ...position, path });
+    }
+  }
+
+  #nestedPlay(file: TypedTemplate, position: Position): void {
+    const name = this.#inputs && this.#nameFromInputs(file, this.#inputs);
+    const paths = name === undefined ? [] : includedTasksPaths(position.path, position.playbook, name);
+    const [parsed] = paths.flatMap(path => stepsIn(this.#files, path) ?? []);
+    if (parsed && this.#isNew(`play ${parsed.path}`, false)) this.play(playOfTasks(parsed), parsed.path);
+  }
+
+  /** Renders the name of a file. Returns undefined if it depends on more than the inputs. */
+  #nameFromInputs(file: TypedTemplate, { values }: Inputs): string | undefined {
+    try {
+      const name = file.render({ get: input => values[input], machine: this.#files.machine });
+      return typeof name === 'string' ? name : undefined;
+    } catch (error) {
+      if (error instanceof Failure) return undefined;
+      throw error;
     }
   }
 

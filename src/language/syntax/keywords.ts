@@ -403,7 +403,15 @@ export const importedFileKeywords = {
   vars: common.vars,
 } as const satisfies Keywords;
 
-export const includedFileKeywords = { ...importedFileKeywords, ...applying } as const satisfies Keywords;
+export const includedFileKeywords = {
+  ...importedFileKeywords,
+  ...applying,
+  play_on: {
+    shape: 'text',
+    about:
+      'Runs the tasks as a play of their own on this host, with its variables, facts and handlers. Afterwards, `nested_play_end` is `end_host` or `end_play` if `meta` has ended that play, and otherwise empty.',
+  },
+} as const satisfies Keywords;
 
 export const varsPromptKeywords = {
   name: { shape: 'identifier', about: 'The name of the variable.' },

@@ -165,12 +165,18 @@ function parseTasksInclude(parser: Parser, written: MapNode, action: Entry, mode
   const file = value.kind === 'map' ? entry(value, 'file')?.value : value;
   const isName = file?.kind === 'scalar' && typeof file.value === 'string' && file.value !== '';
   if (!isName) parser.invalid(file ?? value, what, 'the name of a tasks file');
+  const playOn = mode === 'include' && value.kind === 'map' ? entry(value, 'play_on')?.value : undefined;
+  if (playOn && value.kind === 'map' && entry(value, 'apply'))
+    parser.error('invalid-value', playOn.span, '`play_on` cannot be combined with `apply`', {
+      hint: 'put the keywords of `apply` on a block in the file',
+    });
   return {
     kind: 'tasks',
     mode,
     ...include,
     ...(withoutPrefix(key) === 'include' && include.values.vars ? { passesVars: true as const } : {}),
     file: isName ? parseLabel(parser, file, what) : undefined,
+    playOn: playOn && parseLabel(parser, playOn, '`play_on`'),
     vars: new Map([...(include.values.vars ?? []), ...(inner ? parseVars(parser, inner, '`vars`') : [])]),
     ...(mode === 'include' ? { ...parseApply(parser, value), ...parseLoop(parser, map, loop) } : {}),
   };

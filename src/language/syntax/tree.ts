@@ -80,6 +80,8 @@ export interface TasksInclude extends Keyworded<typeof importKeywords & typeof i
   readonly vars: Vars;
   /** True for the legacy `include` keyword, whose `vars` take precedence over facts, as with `include_tasks`. */
   readonly passesVars?: true;
+  /** The host on which the tasks run as a play of their own. */
+  readonly playOn?: TypedTemplate | undefined;
   readonly apply?: Keyworded<typeof applyKeywords>;
 }
 

@@ -12,6 +12,7 @@ import { type Iteration, iterationsOf } from './loop.ts';
 import { enteringHosts } from './once.ts';
 import { phaseOf } from './phase.ts';
 import { reportFailure, reportSkipped } from './report-include.ts';
+import { runNestedPlay } from './run-nested-play.ts';
 import { namesInProcedure, runApart } from './run-procedure.ts';
 import { stepName } from './step-name.ts';
 
@@ -234,7 +235,10 @@ async function runIteration(
     hosts: contexts.map(({ host }) => host),
   });
   const inside = { ...stepContext, within, ...endOfRole(include) };
-  const run = (context: StepContext): Promise<Faults> => enter(include.body, contexts, context);
+  const [first] = include.body;
+  const nested = first?.kind === 'block' && first.play ? { ...first.play, tasks: first.body } : undefined;
+  const run = (context: StepContext): Promise<Faults> =>
+    nested ? runNestedPlay(nested, contexts, context, enter) : enter(include.body, contexts, context);
   const faults = await (include.procedure ? runApart(contexts, inside, run) : run(inside));
   noteRoleDone(include, contexts, faults, stepContext);
   return faults;

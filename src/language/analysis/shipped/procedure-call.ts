@@ -82,6 +82,7 @@ function contextInside(caller: Context, call: ProcedureCall, play: PlaySyntax, p
   const handlers = new Handlers({ isOpen: false });
   return {
     ...outermostContext({ analysis, analyzeSteps, names, handlers, path: [play.map.span.source.name], roots: [] }),
+    analyzeNested: caller.analyzeNested,
     entered: [...caller.entered, call.map.span],
     tags: caller.tags,
     inherited: withoutUndefined({ login, noLog, checkMode }),
