@@ -82,6 +82,11 @@ async function olderEntries(host: Host, { fresh, prefix }: Series): Promise<read
     .reverse();
 }
 
+const UNREADABLE = {
+  snapshots: 'it cannot be read',
+  directories: 'it may hold data, but has no readable database at member/snap/db',
+};
+
 const DOUBTS = {
   newer: 'its revision is higher',
   'other-history': 'it is of another history',
@@ -98,10 +103,10 @@ async function findDoubts(host: Host, series: Series, older: readonly string[]):
   const doubts = new Map<string, string>();
   let successor = await read(series.fresh);
   for (const path of older) {
-    if (series.holds === 'directories' && !(await hasDatabase(host, path))) continue;
+    if (series.holds === 'directories' && (await hasNoFiles(host, path))) continue;
     const data = await read(path);
     if ('why' in data || 'why' in successor) {
-      doubts.set(path, 'why' in data ? 'it cannot be read' : 'the newest one has no data to compare it with');
+      doubts.set(path, 'why' in data ? UNREADABLE[series.holds] : 'the newest one has no data to compare it with');
       continue;
     }
     const coverage = await readCoverage(data.value, successor.value, { identityRevision: identity?.revision });
@@ -112,8 +117,10 @@ async function findDoubts(host: Host, series: Series, older: readonly string[]):
   return doubts;
 }
 
-async function hasDatabase(host: Host, directory: string): Promise<boolean> {
-  return (await host.read(readCommand(['test', '-e', databaseIn(directory)]))).code === 0;
+/** True only if a search of the whole directory has succeeded and found nothing but directories. */
+async function hasNoFiles(host: Host, directory: string): Promise<boolean> {
+  const { code, stdout } = await host.read(readCommand(['find', directory, '!', '-type', 'd', '-print', '-quit']));
+  return code === 0 && stdout === '';
 }
 
 /** Describes what was deleted and what was kept beyond `keep`. Returns undefined if there is nothing to report. */

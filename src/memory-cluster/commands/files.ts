@@ -181,6 +181,9 @@ const find: Program = (words, shell) => {
     const paths = disk.names(directory).flatMap(name => (name.startsWith(prefix) ? [`${directory}/${name}`] : []));
     return lines(paths.filter(path => cluster.clock.now() - disk.get(path).modifiedAtMs < Number(minutes) * 60_000));
   }
+  const [, tree] = /^(\S+) ! -type d -print -quit$/.exec(text) ?? [];
+  if (tree)
+    return lines([...disk.below(tree)].flatMap(([path, { kind }]) => (kind === 'directory' ? [] : [path])).slice(0, 1));
   if (text.includes('-type f -printf')) return findFiles(disk, words.slice(0, words.indexOf('-maxdepth')));
   const [, folder = '', start] = /^(\S+) -maxdepth 1 -type f -name (\S+)\[0-9\]\*$/.exec(text) ?? [];
   if (start) return lines(disk.names(folder).flatMap(name => (name.startsWith(start) ? [`${folder}/${name}`] : [])));

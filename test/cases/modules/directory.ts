@@ -70,7 +70,7 @@ export const cases: readonly ModuleCase[] = [
       [move]: '',
       [list(`${SPOOL}.aside`)]: '20260301T000000Z\n20260401T083000Z\nmine\n',
       ...unreadableDatabase(`${aside}/member/snap/db`),
-      [`test -e ${SPOOL}.aside/20260301T000000Z/member/snap/db`]: { code: 1 },
+      [`find ${SPOOL}.aside/20260301T000000Z ! -type d -print -quit`]: '',
       [`rm -rf -- ${SPOOL}.aside/20260301T000000Z`]: '',
     }),
     expect: {
