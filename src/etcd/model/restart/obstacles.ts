@@ -213,7 +213,7 @@ function deniedAccess(
     });
   const unwritable = facts.unwritable.find(isVisible);
   if (unwritable === undefined) return found;
-  const directory = `${unwritable.startsWith(dataDir) ? dataDir : walDir}/`;
+  const directory = `${isBelow(unwritable, dataDir) ? dataDir : walDir}/`;
   const commands = [
     ['chown', '-R', `${user}:`, directory],
     ['chmod', '-R', 'u+rwX', directory],
