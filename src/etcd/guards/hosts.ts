@@ -1,5 +1,5 @@
 import { Failure } from '../../core/failure.ts';
-import type { ClusterAccess } from '../../core/guard.ts';
+import type { ClusterAccess, Refusal } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { addressesIn } from '../../core/survey/placement.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -7,6 +7,7 @@ import { etcdctlHosts, otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { attempt } from '../client/reads.ts';
 import { placeMembers } from '../client/survey/placement.ts';
+import type { NoAnswer } from '../model/answer.ts';
 import { type Cluster, isStarted, type ObservedMember } from '../model/cluster.ts';
 
 /**
@@ -79,4 +80,19 @@ export async function unreachableAmong(probe: Probe, hosts: readonly string[]): 
     hosts.map(host => attempt(async () => ({ value: await otherHost(probe, host).read(command) }))),
   );
   return hosts.filter((_, i) => !('value' in (answers[i] ?? {})));
+}
+
+/**
+ * Returns the refusal for a host that answers, but on which a guard could not read what it has to know. A host that is
+ * down gets none: no change reaches it, and it must not prevent a repair.
+ */
+export async function unreadRefusals(
+  probe: Probe,
+  host: string,
+  question: string,
+  { why, isUnreachable }: NoAnswer,
+): Promise<readonly Refusal[]> {
+  if (isUnreachable || (await unreachableAmong(probe, [host])).length > 0) return [];
+  const reason = `cannot determine whether ${question}: ${why}`;
+  return [{ name: 'unseen', reason, next: 'to see what is wrong with that host: quorate status' }];
 }

@@ -8,11 +8,11 @@ import { nodeOf } from '../client/find-member.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
 import { readRefounding } from '../client/survey/lost-data.ts';
 import { readInstallation } from '../client/survey/member-data.ts';
-import { valueIfRead } from '../model/answer.ts';
 import { type Cluster, displayName } from '../model/cluster.ts';
 import type { MemberChange } from '../model/quorum-impact.ts';
 import type { MemberData } from '../model/survey/host.ts';
 import { isOfRefounding, type Refounding } from '../model/survey/refounding.ts';
+import { unreadRefusals } from './hosts.ts';
 
 const NEXT = 'to see how to recover the earlier data: quorate status. Only if you accept losing it: --allow only-copy';
 
@@ -33,25 +33,29 @@ function refusalsFor(hosts: readonly string[], refounding: Refounding | undefine
 export async function survivorStartRefusals(probe: Probe, hosts: readonly string[]): Promise<readonly Refusal[]> {
   const unchanged = hosts.filter(host => probe.hostAt(host) === host && assumedData(probe, host) === undefined);
   const reads = new Map(unchanged.map(host => [host, readInstallation(otherHost(probe, host))]));
-  const installations = await Promise.all(reads.values());
-  const stopped = new Map(
-    unchanged.flatMap((host, i): [string, MemberData][] => {
-      const found = installations[i] && valueIfRead(installations[i]);
-      return found?.data && !found.settings.running ? [[host, found.data]] : [];
-    }),
-  );
-  if (stopped.size === 0) return [];
-  const hostsToStart = [...stopped.keys()];
+  const stopped = new Map<string, MemberData>();
+  const unread: string[] = [];
+  for (const [host, read] of reads) {
+    const answer = await read;
+    if ('why' in answer && !answer.isUnreachable) unread.push(host);
+    const { data, settings } = 'value' in answer ? answer.value : {};
+    if (data && !settings?.running) stopped.set(host, data);
+  }
+  const hostsToStart = [...stopped.keys(), ...unread];
+  if (hostsToStart.length === 0) return [];
   const { access } = probe.cluster;
   const [refounding, { loss }] = await Promise.all([
     readRefounding(probe, access, hostsToStart, reads),
     readKnownCluster(probe, access),
   ]);
-  const founders = hostsToStart.filter(host => isOfRefounding(stopped.get(host), loss?.foundedMs));
+  const mayBeFounder = (host: string): boolean =>
+    unread.includes(host) ? loss?.foundedMs !== undefined : isOfRefounding(stopped.get(host), loss?.foundedMs);
+  const founders = hostsToStart.filter(mayBeFounder);
   // If the old data survive nowhere, the newly bootstrapped cluster has nothing to overwrite.
   const mayOverwrite = !refounding || refounding.survivors.length + refounding.unreadable.length > 0;
   if (founders.length > 0 && mayOverwrite) {
-    const reason = `the data on ${founders.join(', ')} comes from a cluster that was bootstrapped again, and could overwrite the only copy of the earlier data`;
+    const comes = founders.some(host => unread.includes(host)) ? 'cannot be read, may come' : 'comes';
+    const reason = `the data on ${founders.join(', ')} ${comes} from a cluster that was bootstrapped again, and could overwrite the only copy of the earlier data`;
     return [{ name: 'only-copy', reason, next: NEXT }];
   }
   return refusalsFor(
@@ -109,10 +113,12 @@ async function sharingRefusals(
   cluster: Cluster,
 ): Promise<readonly Refusal[]> {
   const paths = path === undefined ? undefined : { dataDir: path, walDir: `${path}/member/wal` };
-  const found = valueIfRead(await readInstallation(otherHost(probe, host), paths));
-  const owner = cluster.members.find(({ id }) => id === found?.data?.memberId && cluster.id === found.data.clusterId);
+  const answer = await readInstallation(otherHost(probe, host), paths);
+  if ('why' in answer) return await unreadRefusals(probe, host, `another member uses the data on ${host}`, answer);
+  const found = answer.value;
+  const owner = cluster.members.find(({ id }) => id === found.data?.memberId && cluster.id === found.data.clusterId);
   const ownersHost = owner && nodeOf(probe, owner);
-  if (!found || !owner || ownersHost === undefined || ownersHost === host) return [];
+  if (!owner || ownersHost === undefined || ownersHost === host) return [];
   const reason = `${found.dataDir} on ${host} holds the data of the member ${displayName(owner)} on ${ownersHost}, so both hosts seem to share that directory`;
   const next = `give each member a data directory on its own disk. Only if this directory is just a copy: --allow shared-data`;
   return [{ name: 'shared-data', reason, next }];

@@ -9,13 +9,14 @@ import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
 import { surveyHosts } from '../client/survey/survey.ts';
-import { valueIfRead } from '../model/answer.ts';
+import type { Answer } from '../model/answer.ts';
 import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
 import { initialMember } from '../model/initial-ids.ts';
 import type { EtcdSettings } from '../model/settings.ts';
 import { describeCluster, groupClusters, isEmpty } from '../model/survey/clusters.ts';
 import { dataFoundOn, isServing, type SurveyedHost } from '../model/survey/host.ts';
 import { initialCluster } from '../model/survey/next-start.ts';
+import { mayRunEtcd, unreadRefusals } from './hosts.ts';
 
 /**
  * Refuses a change on hosts that run an etcd of another cluster, because the guard cannot assess that cluster's quorum.
@@ -28,20 +29,27 @@ export async function strangerRefusals(
 ): Promise<readonly Refusal[]> {
   // Skip the hosts on which members were last seen: in check mode, their removal may only be assumed.
   const others = hosts.filter(host => !seenHosts(probe, access).includes(host));
-  const running = await Promise.all(others.map(host => runningOn(probe, host)));
-  const foreign = others.filter((_, i) => running[i] && !namesPeerIn(running[i], cluster));
+  const answers = await Promise.all(others.map(async host => ({ host, answer: await runningOn(probe, host) })));
+  const foreign: string[] = [];
+  const unread: Refusal[] = [];
+  for (const { host, answer } of answers) {
+    if ('why' in answer) unread.push(...(await unreadRefusals(probe, host, `${host} runs another etcd`, answer)));
+    else if (answer.value && !namesPeerIn(answer.value, cluster)) foreign.push(host);
+  }
   const empty = await emptyStrays(probe, access, foreign);
   const strangers = foreign.filter(host => !empty.includes(host));
-  if (strangers.length === 0) return [];
+  if (strangers.length === 0) return unread;
   const reason = `etcd runs on ${strangers.join(', ')} but is not a member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
   const next =
     'list the hosts of that cluster as the group etcd_NAME in the inventory, or name it with environment_module';
-  return [{ name: 'unseen', reason, next }];
+  return [{ name: 'unseen', reason, next }, ...unread];
 }
 
-async function runningOn(probe: Probe, host: string): Promise<EtcdSettings | undefined> {
-  const settings = await attempt(async () => ({ value: await readSettings(otherHost(probe, host)) }));
-  return valueIfRead(settings)?.running;
+/** Reads the settings of the etcd that runs on a host. If that fails, it is enough to know that no etcd runs there. */
+async function runningOn(probe: Probe, host: string): Promise<Answer<EtcdSettings | undefined>> {
+  const answer = await attempt(async () => ({ value: (await readSettings(otherHost(probe, host))).running }));
+  if ('value' in answer || answer.isUnreachable) return answer;
+  return await attempt(async () => ((await mayRunEtcd(probe, [host])) ? answer : { value: undefined }));
 }
 
 /**

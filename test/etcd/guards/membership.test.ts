@@ -520,6 +520,17 @@ describe('a change with several risks', () => {
   });
 });
 
+test('a host that does not answer is not taken to run no voter while the host of one is unknown', async () => {
+  const elsewhere = { ...NODE3, name: 'etcd-c', on: 'node009', peerUrl: 'https://10.99.0.3:2380' };
+  const { verdict } = await judge({
+    risk: service('stop', 'node003'),
+    phases: [[1, { members: [NODE1, NODE2, elsewhere] }]],
+    unreachable: ['node003'],
+  });
+  expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
+  expect(verdict.reason).toContain('whether node003 runs etcd-c');
+});
+
 describe('a restore from a snapshot', () => {
   test('of a member of a cluster with quorum is refused', async () => {
     const { verdict } = await judge({ risk: service('restore', 'node003'), phases: [[1, oneDown]] });

@@ -22,7 +22,7 @@ export interface LockEntry {
   /** The lease ID in hex. Empty if the key has no lease and would never expire. */
   readonly lease: string;
   readonly modRevision: number;
-  /** Absent if quorate did not write the key: its value is not a valid lock, or it has no lease. */
+  /** Absent if the key is not a lock: its value is not valid, or it names this cluster but has no lease. */
   readonly holder?: ClusterLockHolder | undefined;
 }
 
@@ -39,7 +39,10 @@ export async function readLock(client: Client): Promise<LockEntry | undefined> {
   const { lease: id, mod_revision, value } = mapIn(entry);
   const lease = textIn(id).replace(/^0$/, '');
   const holder = lockHolder(mapIn(parsed(Buffer.from(textIn(value), 'base64').toString())));
-  return { lease, modRevision: numberIn(mod_revision), holder: lease === '' ? undefined : holder };
+  // `etcdctl make-mirror` copies the lock of its source without the lease. Such a copy locks nothing here.
+  const clusterId = textIn(mapIn(mapIn(answer).header).cluster_id);
+  const isCopy = clusterId !== '' && holder?.cluster !== clusterId;
+  return { lease, modRevision: numberIn(mod_revision), holder: lease !== '' || isCopy ? holder : undefined };
 }
 
 /** Puts the hosts that answered the last read first, because etcdctl waits its full timeout for a silent member. */

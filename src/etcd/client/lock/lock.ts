@@ -34,7 +34,7 @@ export interface LockOwner extends LockHolder {
 /**
  * The membership lock is a leased key in the cluster itself. Every operator sees it, it survives a restart of all
  * voters, and it expires two minutes after its holder dies. If an alarm blocks new keys, a role is used instead
- * (`role.ts`). A lock is ignored if it came from another cluster's snapshot, from a run known to be dead, or from this
+ * (`role.ts`). A lock is ignored if it came from another cluster's snapshot or mirror, from a run known to be dead, or from this
  * run before a resume.
  */
 export function etcdLock(owner: LockOwner): MembershipLock {
