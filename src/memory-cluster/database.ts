@@ -56,6 +56,8 @@ export interface Database {
   /** The time to live of each lease in seconds, by lease ID. */
   readonly leases: ReadonlyMap<string, number>;
   readonly roles: readonly string[];
+  /** The number of changes of `roles` so far. */
+  readonly authRevision?: number;
   /** The membership at the time of the last write. */
   readonly members?: readonly Member[];
   /** The members that have raised the alarm NOSPACE. */
@@ -126,6 +128,10 @@ export function withChanges(database: Database, before: Database, after: Databas
   return changed;
 }
 
+export function withRoles(database: Database, roles: readonly string[]): Database {
+  return { ...database, roles, authRevision: (database.authRevision ?? 0) + 1 };
+}
+
 export function withoutLease(database: Database, lease: string): Database {
   const leases = new Map(database.leases);
   if (!leases.delete(lease)) throw new EtcdError('etcdserver: requested lease not found');
@@ -135,7 +141,14 @@ export function withoutLease(database: Database, lease: string): Database {
 export function compacted(database: Database, revision: number): Database {
   checkRevision(database, revision);
   if (revision === database.compactedAt) throw new EtcdError(COMPACTED);
-  return { ...database, compactedAt: revision, historyBytes: 0, past: [] };
+  // A value stays if it was replaced or deleted only after that revision.
+  const present = [...database.keys].map(([key, entry]) => ({ key, revision: entry.revision }));
+  const changes = [...database.past, ...present].filter(change => change.revision <= revision);
+  const newest = new Map(changes.sort((a, b) => a.revision - b.revision).map(change => [change.key, change]));
+  const past = database.past.filter(
+    change => change.revision > revision || (change.entry && newest.get(change.key) === change),
+  );
+  return { ...database, compactedAt: revision, historyBytes: 0, past };
 }
 
 const COMPACTED = 'etcdserver: mvcc: required revision has been compacted';

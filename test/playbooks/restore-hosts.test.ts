@@ -1,7 +1,8 @@
 // Restores that involve other hosts than those of the members, and the limits of their `--allow`.
 import { describe, expect, test } from 'vitest';
-import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
+import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { withRoles } from '../../src/memory-cluster/database.ts';
 import {
   bringBack,
   emptyDisk,
@@ -57,6 +58,39 @@ describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
     // Only BCM can set up a member if no host has the settings of one.
     expect(endOf(run)).toMatch(platform === 'bcm' ? /^done$/ : /^no host that answers has the settings of a member/);
     expect(run.events.some(({ type }) => type === 'changing')).toBe(platform === 'bcm');
+  });
+
+  test.each([
+    ['that quorate has seen', true],
+    ['that quorate has never seen', false],
+  ])('a survivor %s is compared, although it alone is stopped and disabled', async (_, isSeen) => {
+    const { cluster, snapshot } = await withSnapshot();
+    cluster.write();
+    if (isSeen) await statusOn(cluster);
+    await cluster.platform.retire(cluster, cluster.machine('node001'));
+    await cluster.pass(90);
+    takeAway(cluster, 'node003');
+    emptyDisk(cluster, 'node002');
+    const inputs = { nodes: ['node002'], lost: ['node003'], snapshot };
+    const refused = await runOn(cluster, 'restore-cluster', inputs, RESTORING);
+    expect(endOf(refused)).toMatch(/^node001 holds newer data than the snapshot.*--allow newer-data/);
+    const allow = [...RESTORING.allow, 'newer-data'];
+    expect(endOf(await runOn(cluster, 'restore-cluster', inputs, { allow }))).toBe('done');
+  });
+
+  test('a role that is newer than the snapshot counts as newer data, but a lock of quorate does not', async () => {
+    const restoreAfter = async (role: string) => {
+      const { cluster, snapshot } = await withSnapshot();
+      cluster.etcd.update(leadingServer(cluster), old => withRoles(old, [role]));
+      takeAway(cluster, 'node002', 'node003');
+      await cluster.pass(10);
+      const inputs = { nodes: ['node001'], lost: ['node002', 'node003'], snapshot };
+      return endOf(await runOn(cluster, 'restore-cluster', inputs, RESTORING));
+    };
+    expect(await restoreAfter('reader')).toMatch(
+      /^node001 holds newer users or roles than the snapshot \(role reader\)/,
+    );
+    expect(await restoreAfter('quorate-lock,run=dead')).toBe('done');
   });
 
   test('the data of members that are stopped and disabled are compared too', async () => {

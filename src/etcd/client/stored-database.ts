@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { Probe } from '../../core/host.ts';
 import { readerOn } from '../../host/read-bytes.ts';
 import type { Answer } from '../model/answer.ts';
+import { newerAccounts } from '../model/database/accounts.ts';
 import { type Coverage, coverageOf, type KnownKinship } from '../model/database/compare.ts';
 import { type Database, readDatabase } from '../model/database/database.ts';
 import { attempt } from './reads.ts';
@@ -16,6 +17,11 @@ export function readDatabaseOn(probe: Probe, path: string): Promise<Answer<Datab
 
 export function readCoverage(data: Database, copy: Database, known?: KnownKinship): Promise<Answer<Coverage>> {
   return attemptToRead('a database', () => coverageOf(data, copy, known));
+}
+
+/** Reads which users and roles are newer in `data` than in `copy`. */
+export function readNewerAccounts(data: Database, copy: Database): Promise<Answer<readonly string[]>> {
+  return attemptToRead('a database', async () => newerAccounts(await data.accounts(), await copy.accounts()));
 }
 
 function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<Answer<T>> {

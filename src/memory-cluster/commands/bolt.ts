@@ -1,4 +1,4 @@
-// Encodes a database as a bbolt file (format 2) with etcd's buckets `key` and `members`, so that quorate can parse the
+// Encodes a database as a bbolt file (format 2) with etcd's buckets for keys, members and roles, so that quorate can parse the
 // snapshots itself.
 import type { Database } from '../database.ts';
 import { bytesField, numberField } from './protobuf.ts';
@@ -19,7 +19,11 @@ export function pagesOf(database: Database): Buffer {
   });
   // The model's other fields, so that databases have equal bytes only if they are equal.
   const rest: Entry = [Buffer.from('model'), Buffer.from(JSON.stringify({ ...database, past: undefined }))];
-  const buckets = { key: revisionsOf(database), members, meta: [rest] };
+  const authRoles = database.roles.toSorted().map((role): Entry => [Buffer.from(role), Buffer.from(role)]);
+  const authRevision = Buffer.alloc(8);
+  authRevision.writeBigUInt64BE(BigInt(database.authRevision ?? 0));
+  const auth: Entry[] = [[Buffer.from('authRevision'), authRevision]];
+  const buckets = { auth, authRoles, authUsers: [], key: revisionsOf(database), members, meta: [rest] };
   const leaves: Buffer[] = [];
   const roots: Entry[] = [];
   let next = ROOT_PAGE + 1;

@@ -1,6 +1,6 @@
 // Simulates etcdctl. Its JSON output has decimal IDs, and omits fields that are zero or empty.
 import { createHash } from 'node:crypto';
-import { bytesInUse, compacted, EtcdError, withKey, withoutLease } from '../database.ts';
+import { bytesInUse, compacted, EtcdError, withKey, withoutLease, withRoles } from '../database.ts';
 import { type Etcd, idOf, isVoter, leaderOf, type Server } from '../etcd.ts';
 import { addMember, promoteMember, removeMember, updateMember } from '../membership.ts';
 import type { Flags } from '../settings.ts';
@@ -87,10 +87,15 @@ const requests: Readonly<Record<string, Handler>> = {
   'auth status': () => ({ enabled: false }),
   'role list': ({ server }) => ({ roles: leaderOf(server).server.data.database.roles }),
   'role add': done(({ etcd, server, operands }) =>
-    etcd.update(server, old => ({ ...old, roles: [...old.roles, ...operands] })),
+    etcd.update(server, old => withRoles(old, [...old.roles, ...operands])),
   ),
   'role delete': done(({ etcd, server, operands: [role] }) =>
-    etcd.update(server, old => ({ ...old, roles: old.roles.filter(one => one !== role) })),
+    etcd.update(server, old =>
+      withRoles(
+        old,
+        old.roles.filter(one => one !== role),
+      ),
+    ),
   ),
   'snapshot save': done(({ server, operands: [path = ''], shell }) =>
     shell.machine.disk.write(path, { kind: 'snapshot', database: server.data.database }),

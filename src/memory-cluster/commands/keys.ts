@@ -13,15 +13,19 @@ const matcher = (wanted: string, flags: Flags) => (key: string) => {
   return flags.has('prefix') ? key.startsWith(wanted) : key === wanted;
 };
 
-/**
- * Returns the matching keys. Old values are not looked up, so `--rev` only leaves out the keys that were created later.
- */
+/** Returns the matching keys, as they were at the revision of `--rev`. */
 function rangeOf(database: Database, wanted: string, flags: Flags): readonly (readonly [string, KeyValue])[] {
   const revision = Number(flags.get('rev') ?? 0) || database.revision;
   checkRevision(database, revision);
   const matches = matcher(wanted, flags);
-  const found = [...database.keys].filter(([key, { createRevision }]) => matches(key) && createRevision <= revision);
-  return found.sort(([a], [b]) => (a < b ? -1 : 1));
+  const present = [...database.keys].map(([key, entry]) => ({ key, revision: entry.revision, entry }));
+  const changes = [...database.past, ...present].filter(change => matches(change.key) && change.revision <= revision);
+  const found = new Map<string, KeyValue>();
+  for (const { key, entry } of changes.sort((a, b) => a.revision - b.revision)) {
+    if (entry) found.set(key, entry);
+    else found.delete(key);
+  }
+  return [...found].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 export function getAsJson(database: Database, wanted: string, flags: Flags): object {

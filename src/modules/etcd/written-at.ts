@@ -1,10 +1,16 @@
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 
-/** The modification time of a file, such as `2026-04-01 08:30:00 UTC`; '' if it does not exist. */
+/** The errors of `stat` that leave open whether the file exists. */
+const INCONCLUSIVE = /Permission denied|Input\/output error|Stale file handle|Structure needs cleaning|Bad message/;
+
+/**
+ * Returns the modification time of a file, such as `2026-04-01 08:30:00 UTC`, or '' if it does not exist. A file that
+ * cannot be examined counts as present, so that a restore does not take its host for empty.
+ */
 export async function modifiedAt(probe: Probe, path: string): Promise<string> {
   const out = await probe.read(readCommand(['stat', '--format=%Y', '--', path]));
   const seconds = Number.parseInt(out.stdout, 10);
-  if (out.code !== 0 || !Number.isFinite(seconds)) return '';
+  if (out.code !== 0 || !Number.isFinite(seconds)) return INCONCLUSIVE.test(out.stderr) ? 'at an unknown time' : '';
   return `${new Date(seconds * 1000).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }

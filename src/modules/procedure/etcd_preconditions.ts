@@ -23,12 +23,21 @@ import {
 } from '../../etcd/model/preconditions/situation.ts';
 import { workOf } from '../../etcd/model/preconditions/work.ts';
 import { describeCluster } from '../../platforms/describe.ts';
-import { clusterDescription, repeatedInputs } from '../../platforms/description.ts';
+import { clusterDescription } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
-import { failureOf, findings, findingsOf, nodeList, type SiteParameter, siteSchema, situationOf } from './situation.ts';
+import {
+  failureOf,
+  findings,
+  findingsOf,
+  nodeList,
+  type SiteParameter,
+  siteFromInventory,
+  siteSchema,
+  situationOf,
+} from './situation.ts';
 
 const input = (of: string) => Type.String({ default: '', description: `The input of ${of}.` });
 const flag = (description: string) => Type.Boolean({ default: false, description });
@@ -205,28 +214,6 @@ async function readMembers(probe: Probe, of: Procedure, via: readonly string[] |
   if (readsMembers(of)) return await readStatus(probe, via ? { without_quorum, via: [...via] } : { without_quorum });
   if (probe.cluster.name === '') throw undecidedCluster(probe);
   return { ...NO_MEMBERS, unseen: 'the members were not asked' };
-}
-
-/**
- * Describes the site from the inventory alone, for procedures that do not query the head node. The cluster's group
- * contains exactly the nodes that run etcd.
- */
-function siteFromInventory(probe: Probe): SiteParameter {
-  const { cluster } = probe;
-  const hosts = [...probe.group(cluster.group)];
-  return {
-    platform: cluster.platform,
-    ...repeatedInputs(cluster),
-    nodes: hosts,
-    configured_nodes: hosts,
-    overlay: '',
-    learners_overlay: '',
-    peer_urls: {},
-    joining_nodes: [],
-    free_nodes: [],
-    taken_nodes: [],
-    bound_nodes: [],
-  };
 }
 
 function storedData({

@@ -4,6 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Procedure, ProcedureInputs } from '../../etcd/model/preconditions/procedures.ts';
 import type { Inputs } from '../../etcd/model/preconditions/situation.ts';
+import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
 import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
 import type { SiteParameter } from './situation.ts';
 
@@ -32,9 +33,13 @@ export const answeringNodes = (bootIds: BootIds): string[] => Object.keys(bootId
 
 /** A restore may have no working cluster to ask, so it reads from whichever nodes answer. */
 const forRestore: Finder<ProcedureInputs<'restore-cluster'> & FormerNodes> = async (given, probe, site) => {
-  const stopped = site.nodes.length === 0 ? await hostsWithData(probe) : [];
-  const all = new Set([...given.nodes, ...site.nodes, ...site.joining_nodes, ...given.former_nodes, ...stopped]);
-  const listed = [...all].filter(node => probe.group('all').includes(node));
+  const named = [...new Set([...given.nodes, ...site.nodes, ...site.joining_nodes, ...given.former_nodes])];
+  const others = await hostsWithData(
+    probe,
+    named,
+    host => site.data_dirs?.[host] ?? site.data_dir ?? DEFAULT_DATA_DIRECTORY,
+  );
+  const listed = [...named, ...others].filter(node => probe.group('all').includes(node));
   const bootIds = await readBootIds(probe, listed);
   const answering = answeringNodes(bootIds);
   return { askNodes: async () => bootIds, via: answering.length > 0 ? answering : given.nodes };

@@ -10,7 +10,7 @@ import {
   type SuggestedAction,
   type UnmetPrecondition,
 } from '../../etcd/model/preconditions/situation.ts';
-import { clusterDescription } from '../../platforms/description.ts';
+import { clusterDescription, repeatedInputs } from '../../platforms/description.ts';
 import type { ClusterStatus } from '../etcd/etcd_status.ts';
 
 const { platform, overlay, learners_overlay, inputs, given_inputs, peer_urls, nodes, ...others } =
@@ -33,11 +33,35 @@ export const siteSchema = Type.Object(
     taken_nodes,
     bound_nodes,
     traits: Type.Optional(others.traits),
+    data_dir: Type.Optional(others.data_dir),
+    data_dirs: Type.Optional(others.data_dirs),
   },
   { additionalProperties: true, description: 'The result of `etcd_site`.' },
 );
 
 export type SiteParameter = Static<typeof siteSchema>;
+
+/**
+ * Describes the site from the inventory alone, for procedures that do not query the head node. The cluster's group
+ * contains exactly the nodes that run etcd.
+ */
+export function siteFromInventory(probe: Probe): SiteParameter {
+  const { cluster } = probe;
+  const hosts = [...probe.group(cluster.group)];
+  return {
+    platform: cluster.platform,
+    ...repeatedInputs(cluster),
+    nodes: hosts,
+    configured_nodes: hosts,
+    overlay: '',
+    learners_overlay: '',
+    peer_urls: {},
+    joining_nodes: [],
+    free_nodes: [],
+    taken_nodes: [],
+    bound_nodes: [],
+  };
+}
 
 export const nodeList = (description: string) => Type.Array(Type.String(), { default: [], description });
 

@@ -1,4 +1,5 @@
 import type { Host } from '../../../core/host.ts';
+import { LOCK_ROLE_PREFIX } from '../../model/database/accounts.ts';
 import type { Client } from '../client.ts';
 import { readEtcdctl } from '../client.ts';
 import { listIn, mapIn, parseEtcdJson, textIn } from '../json.ts';
@@ -10,7 +11,7 @@ import { runEtcdctl } from './key.ts';
  * leases, but still adds roles, whose names are unique (measured on 3.4.23 and 3.5.16). The lock is then a role without
  * permissions whose name encodes the holder. It does not expire by itself.
  */
-const PREFIX = 'quorate-lock,';
+const PREFIX = LOCK_ROLE_PREFIX;
 
 /** An etcd auth role that serves as the lock while an alarm blocks writes. */
 export interface LockRole {

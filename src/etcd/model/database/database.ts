@@ -1,6 +1,7 @@
 // Reads the revision, members and changes from an etcd database, which may be a snapshot or a member's file. This does
 // not need etcdutl.
 import type { Member } from '../cluster.ts';
+import { type Accounts, readAccounts } from './accounts.ts';
 import { type Entry, openBolt, type ReadAt } from './bolt.ts';
 import { withPromotions } from './promotions.ts';
 
@@ -27,6 +28,8 @@ export interface Database extends DatabaseSummary {
   readonly members: readonly Member[];
   /** Returns the last change at or before the given revision. This reads more pages from the file. */
   changeUpTo(revision: number, subRevision?: number): Promise<StoredChange | undefined>;
+  /** Reads the users and roles. This reads more pages from the file. */
+  accounts(): Promise<Accounts>;
 }
 
 /** Opens an etcd database for reading. Throws `RangeError` if the file is not a database or is truncated. */
@@ -43,6 +46,7 @@ export async function readDatabase(readAt: ReadAt): Promise<Database> {
     memberIds: members.map(({ key }) => key.toString()),
     members: withPromotions(members.flatMap(storedMember), await (await openBucket('meta')).entries()),
     changeUpTo,
+    accounts: () => readAccounts(openBucket),
   };
 }
 

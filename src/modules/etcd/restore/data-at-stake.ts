@@ -2,7 +2,7 @@
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
-import { databaseIn, readCoverage, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
+import { databaseIn, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
 import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
 import type { Answer } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
@@ -55,7 +55,18 @@ async function compareHost(
   // Check the host's reported revision too, because a running etcd writes its latest changes to the database with a
   // short delay.
   const isAhead = held.revision > Math.max(data.value.revision, snapshot.revision, EMPTY_REVISION);
-  return isAhead ? atStake('newer data than the snapshot', held.revision) : undefined;
+  if (isAhead) return atStake('newer data than the snapshot', held.revision);
+  const accounts = await readNewerAccounts(data.value, copy.value);
+  if ('why' in accounts) return unreadable(accounts.why);
+  if (accounts.value.length === 0) return undefined;
+  return atStake(`newer users or roles than the snapshot (${firstFew(accounts.value)})`, data.value.revision);
+}
+
+const MOST_NAMED = 8;
+
+function firstFew(labels: readonly string[]): string {
+  const named = labels.slice(0, MOST_NAMED).join(', ');
+  return labels.length > MOST_NAMED ? `${named} and ${labels.length - MOST_NAMED} more` : named;
 }
 
 function membersIn(database: Answer<Database>): string {
