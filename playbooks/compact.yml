@@ -31,6 +31,8 @@
           when: minutes > 0
         - name: Compact the history of the keys
           etcd_compact: { revision: "{{ revision or plan.revision }}" }
+        - name: Check that every member has compacted its history
+          etcd_postconditions: { compacted: "{{ revision or plan.revision }}" }
         # The other members still delete their history in the background.
         - name: Measure the databases
           etcd_space:

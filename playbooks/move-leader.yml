@@ -22,6 +22,8 @@
         - name: Wait until all voters follow the new leader
           etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: 1, timeout: "{{ settle_timeout }}" }
           when: plan.all_healthy
+        - name: Check that the leader is as requested
+          etcd_postconditions: { leader: "{{ to | default(omit, true) }}", not_leader: "{{ away_from | default(omit, true) }}" }
         - name: Show the new leader
           debug: { msg: "{{ moved.leader }} is the leader" }
         - name: Report alarms

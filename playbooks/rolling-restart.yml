@@ -1,6 +1,7 @@
 # Restarts etcd on one member after the other, the leader last, after a snapshot. Each must be in sync and stable before the next one
 # restarts, and the run stops at the first that does not come back. It can reboot the nodes instead, and run your own tasks on each node
-# before its restart, such as an update of packages. These tasks find the name of the node in the variable `node`.
+# before its restart, such as an update of packages. These tasks run as a play on that node, whose name is also in the variable `node`.
+# If they end with `meta: end_host`, the node is not restarted.
 #
 #   quorate run rolling-restart
 #   quorate run rolling-restart -e reboot=true -e tasks=patch.yml
@@ -18,7 +19,7 @@
     reboot_timeout: { type: number, minimum: 1, default: 900, description: Timeout in seconds for a node to be back from its reboot }
     settle_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for a member to be healthy again }
   common_params: [etcd_cluster, backup_dir, keep, stable_for]
-  # The results have long names, so that those of the user's tasks do not replace them.
+  # The results have long names, so that the user's tasks do not replace them if this machine is one of the nodes.
   vars:
     this_machine: "{{ restart_checks.results | selectattr('is_this_machine') | map(attribute='item') | list }}"
     running_versions: "{{ restart_plan.members | items2dict(key_name='node', value_name='version') }}"
@@ -29,11 +30,6 @@
           assert:
             that: tasks | realpath is file
             fail_msg: "there is no file {{ tasks | realpath }}"
-          when: tasks != ''
-        - name: Check that the tasks name their node
-          assert:
-            that: "'inventory_hostname' not in lookup('file', tasks | realpath)"
-            fail_msg: "{{ tasks }} uses inventory_hostname, which is the machine that runs the playbook: write `node` for the node that is restarted"
           when: tasks != ''
         - name: Read the members
           etcd_preconditions: { of: rolling-restart, nodes: "{{ nodes }}" }
@@ -64,6 +60,9 @@
       block:
         - name: Wait until all voters are healthy
           etcd_health: { known_alarms: "{{ restart_plan.alarms }}", stable_for: 2, count_proven: true, timeout: "{{ settle_timeout }}" }
+        - name: Check that etcd was restarted on each node
+          etcd_postconditions:
+            restarted: "{{ restart_checks.results | rejectattr('item', 'in', nodes_left_alone | default([])) | items2dict(key_name='item', value_name='process') }}"
         - name: Report alarms
           debug: { msg: "{{ restart_plan.alarm_advice }}" }
           when: restart_plan.alarms != []

@@ -37,6 +37,7 @@
     script: /usr/local/sbin/{{ unit }}
     # The common prefix of the schedule's files in the snapshot directory.
     prefix: "{{ backup_dir }}/etcd-{{ plan.etcd_cluster }}"
+    find_recent: [find, "{{ backup_dir }}", -maxdepth, "1", -name, "{{ prefix | basename }}-{{ '[0-9]' * 14 }}", -mmin, "-{{ every | int * 60 }}"]
   tasks:
     - name: Check the cluster
       block:
@@ -77,7 +78,32 @@
         - include_tasks: { file: steps/end-schedule.yml, apply: { delegate_to: "{{ host }}" } }
           loop: "{{ answering | difference(keepers) }}"
           loop_control: { loop_var: host }
-        - name: Check that no member was left out
-          assert:
-            that: members is subset(answering)
-            fail_msg: "the schedule was changed on all hosts but {{ members | difference(answering) | join(', ') }}, from which there is no answer. Run the playbook again later"
+        # A host that is down does not keep the others from getting their schedule, so a dry run leaves this out.
+        - name: Verify
+          when: not check_mode
+          block:
+            - name: Check that the timer runs on {{ item }}
+              systemd_service: { name: "{{ unit }}.timer", enabled: true, state: started }
+              delegate_to: "{{ item }}"
+              loop: "{{ keepers }}"
+              check_mode: true
+              register: timer_state
+              failed_when: timer_state is changed
+            - name: Look for a recent snapshot on {{ item }}
+              command: { argv: "{{ find_recent }}" }
+              delegate_to: "{{ item }}"
+              loop: "{{ keepers | intersect(groups.headnode) if plan.has_head_node else keepers }}"
+              changed_when: false
+              failed_when: false
+              register: taken
+            - name: Check that {{ item.item }} has a recent snapshot
+              assert:
+                that: item.stdout != ''
+                fail_msg: the schedule is installed, but {{ item.item }} has taken no snapshot, as happens while its etcd is down
+                next: status
+              loop: "{{ taken.results }}"
+              loop_control: { label: "{{ item.item }}" }
+            - name: Check that no member was left out
+              assert:
+                that: members is subset(answering)
+                fail_msg: "the schedule was changed on all hosts but {{ members | difference(answering) | join(', ') }}, from which there is no answer. Run the playbook again later"

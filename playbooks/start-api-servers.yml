@@ -30,3 +30,4 @@
               no answer from {{ api.unreachable | join(', ') }}, so an API server there may still be stopped. Run this again when those hosts are back,
               or name only the hosts that answer
             next: { playbook: start-api-servers, inputs: { api_hosts: "{{ api.hosts }}" } }
+          when: not check_mode

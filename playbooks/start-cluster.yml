@@ -72,3 +72,9 @@
           register: api
         - import_tasks: steps/start-api-servers.yml
           vars: { serving_nodes: "{{ nodes }}" }
+
+    - name: Verify
+      block:
+        - name: Check that the members are healthy
+          etcd_postconditions: { healthy: "{{ nodes }}", via: "{{ nodes }}" }
+          when: not check_mode

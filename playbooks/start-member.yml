@@ -70,3 +70,6 @@
             next: status
           loop: "{{ after.results | reject('skipped') | list }}"
           loop_control: { label: "{{ item.item }}" }
+        - name: Check that the members are healthy
+          etcd_postconditions: { healthy: "{{ node }}", via: "{{ groups.etcd | default([]) | union(node) }}" }
+          when: not check_mode

@@ -19,6 +19,21 @@
     - import_tasks: steps/update-api-servers.yml
 
     - name: Verify
-      assert:
-        that: told.unreachable == []
-        fail_msg: "no answer from {{ told.unreachable | join(', ') }}, so an API server there was not updated. Run this again when those hosts are back"
+      when: not check_mode
+      block:
+        - name: Read the members that the API servers know
+          api_server_status:
+            hosts: "{{ site.api_hosts }}"
+            other_urls: "{{ site.taken_urls }}"
+            members: "{{ site.client_urls | dict2items | selectattr('key', 'in', current.voter_nodes) | list | items2dict }}"
+            readiness: false
+          register: updated
+        - name: Check that every API server knows every voter
+          assert:
+            that: updated.outdated == []
+            fail_msg: the API server on {{ updated.outdated | join(', ') }} still does not know every voter
+            next: status
+        - name: Check that every host with an API server has answered
+          assert:
+            that: told.unreachable == []
+            fail_msg: "no answer from {{ told.unreachable | join(', ') }}, so an API server there was not updated. Run this again when those hosts are back"

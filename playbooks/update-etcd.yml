@@ -55,3 +55,8 @@
     - include_tasks: steps/update-member.yml
       loop: "{{ plan.leader_last | select('in', outdated) | list }}"
       loop_control: { loop_var: node }
+
+    - name: Verify
+      block:
+        - name: Check that every member runs {{ versions[0] }}
+          etcd_postconditions: { version: "{{ versions[0] }}" }

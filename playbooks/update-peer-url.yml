@@ -13,6 +13,8 @@
       pattern: "^(https?://[^, ]+)?$"
       default: ""
   common_params: [overlay, learners_overlay, etcd_cluster, spool]
+  vars:
+    right_urls: "{{ peer_url or site.all_peer_urls[node] | join(',') }}"
   tasks:
     - name: Check the cluster
       block:
@@ -21,4 +23,9 @@
           etcd_preconditions: { of: update-peer-url, node: "{{ node }}", site: "{{ site }}" }
 
     - name: Correct the peer URL of {{ node }}
-      etcd_peer_url: { name: "{{ node }}", peer_url: "{{ peer_url or site.all_peer_urls[node] | join(',') }}" }
+      etcd_peer_url: { name: "{{ node }}", peer_url: "{{ right_urls }}" }
+
+    - name: Verify
+      block:
+        - name: Check that etcd lists {{ node }} at that URL
+          etcd_postconditions: { peer_urls: "{{ {node: right_urls} }}" }

@@ -50,6 +50,12 @@
       loop: "{{ record_hosts }}"
       when: not restore.record.finished
     - import_tasks: check-api-servers.yml
+      when: not check_mode
 
 - import_tasks: inherit-schedule.yml
   vars: { heirs: "{{ restore.voters }}", holders: "{{ plan.answering }}" }
+
+- name: Verify
+  block:
+    - name: Check that the restored members are still healthy
+      etcd_postconditions: { healthy: "{{ restore.voters }}", via: "{{ restore.voters }}" }

@@ -21,8 +21,7 @@
       when: not plan.has_head_node or host in groups.headnode
       block:
         - name: Look for a recent snapshot
-          command:
-            argv: [find, "{{ backup_dir }}", -maxdepth, "1", -name, "{{ prefix | basename }}-{{ '[0-9]' * 14 }}", -mmin, "-{{ every | int * 60 }}"]
+          command: { argv: "{{ find_recent }}" }
           check_mode: false
           changed_when: false
           failed_when: false

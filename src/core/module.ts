@@ -125,6 +125,8 @@ export interface ObserveModule<P extends TObject = TObject, R extends TSchema = 
    * that were only assumed. Otherwise check mode skips the module, and its result is unknown.
    */
   readonly foresees: boolean;
+  /** For a module that `foresees`: returns true if these parameters ask for something that can only be measured. */
+  measures?(params: Static<P>): boolean;
   /**
    * True if the module never waits and its result is small, so that it can run speculatively before its task is
    * reached.

@@ -5,6 +5,8 @@ import { metricIn } from '../model/metric.ts';
 import type { Client } from './client.ts';
 import { curlArgv, describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
 import { nodeOf } from './find-member.ts';
+import { listIn, mapIn, numberIn, parseEtcdJson } from './json.ts';
+import { LOCK_KEY } from './lock/key.ts';
 import { readSettings } from './read-settings.ts';
 
 /** The space that a member's database uses, in bytes. */
@@ -55,6 +57,9 @@ const MIB = 1024 * 1024;
 /** False if a defragmentation would free less than a tenth of the file, or next to nothing. */
 export const isFragmented = ({ size, inUse }: Space): boolean => size - inUse > Math.max(size / 10, MIB);
 
+/** True if so little is in use that not even deleting all of it would be worth a defragmentation. */
+export const isTiny = ({ inUse }: Space): boolean => inUse <= MIB;
+
 /** Formats a size, for example as `1843 MiB`. */
 export const inMib = (bytes: number): string => `${Math.round(bytes / MIB)} MiB`;
 
@@ -69,4 +74,28 @@ export async function isCompacted(client: Client, revision: number, nospace: boo
   const at = Math.max(2, revision - (nospace ? HISTORY.nospace : HISTORY.else));
   const out = await readEtcdctl(client, ['get', 'health', `--rev=${at}`]);
   return out.stderr.includes('has been compacted');
+}
+
+/** The number of runs after the last compaction whose locks are told from the writes of clients. */
+const MOST_LOCKS = 5;
+
+/**
+ * True unless it is proven that no client has changed a key since the last compaction. etcd does not report how much
+ * space old values take, and a single deletion can leave any amount of them.
+ */
+export async function hasHistory(client: Client, revision: number): Promise<boolean> {
+  const lockAt = async (at: number): Promise<number | 'compacted' | 'unknown'> => {
+    const out = await readEtcdctl(client, ['get', LOCK_KEY, `--rev=${at}`]);
+    if (out.code !== 0) return out.stderr.includes('has been compacted') ? 'compacted' : 'unknown';
+    const [entry] = listIn(mapIn(parseEtcdJson(out.stdout)).kvs);
+    return numberIn(mapIn(entry).mod_revision);
+  };
+  let later = await lockAt(revision);
+  for (let at = revision - 1; at >= 1; at -= 1) {
+    const lock = await lockAt(at);
+    if (lock === 'compacted') return false;
+    if (lock === 'unknown' || lock === later || revision - at > 2 * MOST_LOCKS) return true;
+    later = lock;
+  }
+  return false;
 }

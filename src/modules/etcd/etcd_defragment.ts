@@ -67,7 +67,8 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     const state = { host: nodeOf(probe, member) ?? member.name, urls: member.clientUrls, size };
     const result = { member: member.name, size, size_before: applied?.size ?? size };
     if (applied || !(p.always || isFragmented(space.value))) return { kind: 'same', state, result };
-    await checkRoom(probe, member, space.value);
+    // How much data a compaction leaves is known only when it has been made.
+    if (!probe.assumed.some(({ kind }) => kind === 'compaction')) await checkRoom(probe, member, space.value);
     return { kind: 'differs', state, changes: [changeOf(p.member, space.value)], foreseen: result };
   },
   risks: (p, { host }) => [

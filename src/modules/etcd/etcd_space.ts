@@ -5,7 +5,7 @@ import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
-import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
+import { hasHistory, inMib, isFragmented, isTiny, readSpace } from '../../etcd/client/space.ts';
 import { displayName } from '../../etcd/model/cluster.ts';
 
 const params = Type.Object({ ...accessParams }, { additionalProperties: false });
@@ -23,6 +23,10 @@ const returns = Type.Object({
   percent: Type.Integer({ description: 'The highest percentage of its quota that a member uses.' }),
   fragmented: Type.Boolean({
     description: 'Whether a defragmentation would free at least a tenth of the database of a member.',
+  }),
+  history: Type.Boolean({
+    description:
+      'Whether a compaction may free space: more than 1 MiB is in use, and clients have changed keys since the last one.',
   }),
   nospace: Type.Boolean({ description: 'Whether the NOSPACE alarm is raised, during which etcd accepts no writes.' }),
   summary: Type.String({ description: 'A summary for people: `node001 1843 of 2048 MiB, …`.' }),
@@ -59,17 +63,19 @@ export const etcdSpace = observe<typeof params, typeof returns>({
         hint: 'quorate status',
       });
     }
-    return resultOf(
-      spaces,
-      cluster.alarms.some(alarm => alarm.kind === 'NOSPACE'),
-    );
+    const nospace = cluster.alarms.some(alarm => alarm.kind === 'NOSPACE');
+    const revision = Math.max(...answering.map(({ status }) => status?.revision ?? 0));
+    return {
+      ...resultOf(spaces, nospace),
+      history: !spaces.every(isTiny) && (await hasHistory(client, revision)),
+    };
   },
 });
 
 function resultOf(
   spaces: readonly { readonly name: string; readonly size: number; readonly inUse: number; readonly quota: number }[],
   nospace: boolean,
-): Static<typeof returns> {
+): Omit<Static<typeof returns>, 'history'> {
   return {
     members: spaces.map(({ name, size, inUse, quota }) => ({
       name,

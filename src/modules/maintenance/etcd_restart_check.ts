@@ -9,6 +9,7 @@ import { startComplaint } from '../../etcd/client/try-settings.ts';
 import { bootOf } from '../../host/boot.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { checkInstalledVersion } from '../etcd/etcd_version.ts';
+import { processOn } from '../procedure/measured-goals.ts';
 import { findRunnableEtcd } from './installed-etcd.ts';
 import { checkSupervisor } from './supervisor.ts';
 
@@ -26,6 +27,9 @@ const params = Type.Object(
 
 const returns = Type.Object({
   boot: Type.String({ description: 'With `reboot`: the present boot of the host, for the module `reboot`.' }),
+  process: Type.String({
+    description: 'Identifies the present process of etcd, for `restarted` of `etcd_postconditions`.',
+  }),
   is_this_machine: Type.Boolean({ description: 'With `reboot`: whether quorate itself runs on the host.' }),
 });
 
@@ -49,12 +53,13 @@ export const etcdRestartCheck = observe<typeof params, typeof returns>({
   async observe(probe, { running, reboot }) {
     await checkNextStart(probe, running);
     await checkSupervisor(probe, reboot ? 'reboot' : 'restart');
-    if (!reboot) return { boot: '', is_this_machine: false };
+    const process = await processOn(probe);
+    if (!reboot) return { boot: '', process, is_this_machine: false };
     await checkReboot(probe);
     const [control = 'localhost'] = probe.platform.controlHosts(probe);
     const here = probe.peer(probe.hostAt('localhost') ?? control, { becomes: false });
     const [boot, ownBoot] = await Promise.all([bootOf(probe), bootOf(here)]);
-    return { boot, is_this_machine: boot === ownBoot };
+    return { boot, process, is_this_machine: boot === ownBoot };
   },
 });
 

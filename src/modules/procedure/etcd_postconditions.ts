@@ -1,10 +1,24 @@
+import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { shortfallOf } from '../../etcd/model/preconditions/outcome.ts';
+import { refusal, SEE_STATUS } from '../../etcd/model/preconditions/situation.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { readStatus, statusProperties } from '../etcd/etcd_status.ts';
-import { failureOf, findings, findingsOf, nodeList, siteSchema, situationOf } from './situation.ts';
+import { hasMeasuredGoals, measuredGoals, missedGoals } from './measured-goals.ts';
+import {
+  failureOf,
+  findings,
+  findingsOf,
+  nodeList,
+  type SiteParameter,
+  siteFromInventory,
+  siteSchema,
+  situationOf,
+} from './situation.ts';
 
 const params = Type.Object(
   {
@@ -15,7 +29,8 @@ const params = Type.Object(
       description:
         'Whether the platform must run etcd on exactly the nodes of the members, with none of them still joining.',
     }),
-    site: siteSchema,
+    ...measuredGoals.properties,
+    site: Type.Optional(siteSchema),
     via: accessParams.via,
   },
   { additionalProperties: false },
@@ -26,11 +41,14 @@ const returns = Type.Object({ ...statusProperties, ...findings });
 export const etcdPostconditions = observe<typeof params, typeof returns>({
   name: 'etcd_postconditions',
   foresees: true,
+  measures: hasMeasuredGoals,
   members: 'judged',
-  summary: 'Checks that etcd and its platform agree on the members that a procedure was to leave.',
+  summary: 'Checks, on the running members, that a procedure has reached its goal.',
   description: [
-    'Reads the cluster as `etcd_status` does, and asks the platform again: `site` only says which overlays are meant. Fails without quorum.',
-    'It does not wait, and does not compare data: `etcd_health` does.',
+    'Reads the cluster as `etcd_status` does, and fails without quorum. It does not wait, and does not compare data: `etcd_health` does.',
+    '',
+    '`voters`, `gone` and `settled` also ask the platform again; `site` only says which overlays are meant. A dry run predicts these three.',
+    'The other goals can only be measured, so a dry run leaves out a task that has one of them.',
   ].join('\n'),
   params,
   returns,
@@ -48,13 +66,24 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(probe, { site: before, via, ...outcome }) {
-    const { overlay, learners_overlay, given_inputs = {} } = before;
-    const now = await describeCluster(probe, { overlay, learners_overlay, api_hosts: ['none'] });
-    const site = { ...now, given_inputs };
+  async observe(probe, { site: before, via, voters, gone, settled, ...measured }) {
+    const isAboutMembers = before !== undefined || voters.length + gone.length > 0 || settled;
+    const site = isAboutMembers ? await describeAgain(probe, before) : siteFromInventory(probe);
     const status = await readStatus(probe, { without_quorum: 'fail', via });
-    const shortfall = shortfallOf(outcome, situationOf(status, site));
+    // A dry run does not model that the unit of a stopped member is disabled.
+    const configured_nodes = site.configured_nodes.filter(node => !probe.check || !gone.includes(node));
+    const shortfall = shortfallOf({ voters, gone, settled }, situationOf(status, { ...site, configured_nodes }));
     if (shortfall) throw failureOf(probe, shortfall, site);
+    if (hasMeasuredGoals(measured)) {
+      const missed = await missedGoals(measured, await readCluster(probe, accessOf(probe, { via })));
+      if (missed.length > 0)
+        throw failureOf(probe, refusal(`the goal is not reached: ${missed.join('; ')}`, SEE_STATUS), site);
+    }
     return { ...status, ...findingsOf(probe, status, site) };
   },
 });
+
+async function describeAgain(probe: Probe, before: SiteParameter | undefined): Promise<SiteParameter> {
+  const { overlay = '', learners_overlay = '', given_inputs = {} } = before ?? {};
+  return { ...(await describeCluster(probe, { overlay, learners_overlay, api_hosts: ['none'] })), given_inputs };
+}

@@ -5,13 +5,18 @@ import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printe
 const PROGRAM = '/usr/bin/etcd';
 const BOOT = 'cat /proc/sys/kernel/random/boot_id /proc/1/stat';
 const boot = (id: string): string => `${id}\n1 (systemd) S ${'0 '.repeat(18)}7 0\n`;
+const PROCESS = {
+  [BOOT]: boot('a'),
+  'systemctl show --property=LoadState,ActiveState,SubState,MainPID,NRestarts,UnitFileState,Result -- etcd':
+    'LoadState=loaded\nActiveState=active\nMainPID=812\nUnitFileState=enabled\n',
+};
 const settings = settingsPrinted({ program: PROGRAM, flags: ['--name=node002'], variables: ['ETCD_LOG_LEVEL=loud'] });
 
 const node002 = (scratch: Answer) => ({
   answers: {
     [SETTINGS_COMMAND]: settings,
     [`sh -c ${TRY_SETTINGS} try ${PROGRAM} ETCD_LOG_LEVEL=loud <<< `]: scratch,
-    [BOOT]: boot('a'),
+    ...PROCESS,
   },
 });
 
@@ -25,8 +30,8 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'an etcd in a container is not tried',
     params: { running: '3.5.16' },
-    hosts: { node002: { answers: { [SETTINGS_COMMAND]: `== container\n|${PROGRAM}\n${settings}` } } },
-    expect: { result: { boot: '', is_this_machine: false } },
+    hosts: { node002: { answers: { ...PROCESS, [SETTINGS_COMMAND]: `== container\n|${PROGRAM}\n${settings}` } } },
+    expect: { result: { boot: '', process: 'a 7 812', is_this_machine: false } },
   },
   ...['a', 'b'].map(id => ({
     name: `a reboot, while this machine has the boot ${id}`,

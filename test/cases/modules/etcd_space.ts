@@ -1,7 +1,11 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { answersOn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { answersOn, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 
 const MIB = 1024 * 1024;
+/** The lock is the same at the last two revisions, so a client has made the last change. */
+const written = Object.fromEntries(
+  [42, 41].map(revision => [etcdctl(['node001'], `get quorate/lock --rev=${revision} --write-out=json`, 5), '{}']),
+);
 const groups = { etcd: ['node001'] };
 
 export const cases: readonly ModuleCase[] = [
@@ -12,14 +16,17 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       headnode: {},
       node001: {
-        answers: answersOn('node001', {
-          members: [
-            { ...NODE1, space: [2048, 2040] },
-            { ...NODE2, down: true },
-            { ...NODE3, space: [1024, 1000] },
-          ],
-          alarms: [{ member: 'node001', kind: 1 }],
-        }),
+        answers: {
+          ...written,
+          ...answersOn('node001', {
+            members: [
+              { ...NODE1, space: [2048, 2040] },
+              { ...NODE2, down: true },
+              { ...NODE3, space: [1024, 1000] },
+            ],
+            alarms: [{ member: 'node001', kind: 1 }],
+          }),
+        },
       },
     },
     expect: {
@@ -41,8 +48,8 @@ export const cases: readonly ModuleCase[] = [
     groups,
     hosts: {
       headnode: {},
-      node001: { answers: answersOn('node001', { members: [{ ...NODE1, space: [100, 80] }] }) },
+      node001: { answers: { ...written, ...answersOn('node001', { members: [{ ...NODE1, space: [100, 80] }] }) } },
     },
-    expect: { result: { percent: 5, fragmented: true, nospace: false } },
+    expect: { result: { percent: 5, fragmented: true, history: true, nospace: false } },
   },
 ];

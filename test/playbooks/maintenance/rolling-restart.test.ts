@@ -1,18 +1,19 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { MANAGED } from '../../../src/stage/stage.ts';
-import { runOn } from '../../support/memory-cluster/runs.ts';
+import { type MemoryRun, type ProcessOptions, runOn } from '../../support/memory-cluster/runs.ts';
 import { said, watch } from './watch.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-tasks-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function tasksFile(name: string, text: string): string {
+  mkdirSync(dirname(join(folder, name)), { recursive: true });
   writeFileSync(join(folder, name), text);
   return join(folder, name);
 }
@@ -61,7 +62,6 @@ describe("the user's tasks", () => {
 
   test.each([
     [undefined, /there is no file .*missing\.yml/],
-    ['- command: wall {{ inventory_hostname }}\n', /write `node`/],
     ['- comand: wall\n', /comand/],
   ])('are refused before any restart: %s', async (text, message) => {
     const cluster = await threeUnits();
@@ -69,6 +69,94 @@ describe("the user's tasks", () => {
     const tasks = text === undefined ? join(folder, 'missing.yml') : tasksFile(`wrong-${text.length}.yml`, text);
     expect(said(await runOn(cluster, 'rolling-restart', { tasks }, watched))).toMatch(message);
     expect(watched.starts).toEqual([]);
+  });
+});
+
+describe("the user's tasks behave as in a play on the node", () => {
+  const walls = ({ commands }: MemoryRun) => commands.filter(command => command.includes(': wall '));
+  const restartWith = (cluster: MemoryCluster, name: string, text: string, options: ProcessOptions = {}) =>
+    runOn(cluster, 'rolling-restart', { tasks: tasksFile(name, text) }, options);
+
+  test.each(MANAGED)('on %s, `meta: end_host` leaves out that node, and no other', async platform => {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    const watched = watch(cluster);
+    const text = "- meta: end_host\n  when: inventory_hostname != 'node003'\n- command: wall patched\n";
+    const run = await restartWith(cluster, 'end-host.yml', text, watched);
+    expect([said(run), walls(run), watched.starts]).toEqual(['', ['node003: wall patched'], ['node003']]);
+    expect(JSON.stringify(run.events)).toContain('node002 is not restarted, because');
+  });
+
+  test('`meta: end_play` keeps the run from ending with success, because nodes would be left out', async () => {
+    const cluster = await threeUnits();
+    const watched = watch(cluster);
+    const run = await restartWith(cluster, 'end-play.yml', "- meta: end_play\n  when: node == 'node003'\n", watched);
+    expect(said(run)).toContain('has ended the play on node003');
+    expect(watched.starts).toEqual([]);
+  });
+
+  test("they see the node's name and groups, and no result of another node", async () => {
+    const text = `- command: wall {{ inventory_hostname }} {{ 'etcd' in group_names }} {{ ansible_play_hosts | join }} {{ seen | default('fresh') }}
+- set_fact: { seen: stale }
+`;
+    const run = await restartWith(await threeUnits(), 'names.yml', text);
+    expect(said(run)).toBe('');
+    expect(walls(run)).toEqual(
+      ['node002', 'node003', 'node001'].map(node => `${node}: wall ${node} True ${node} fresh`),
+    );
+  });
+
+  test('they still see the inputs and results of the playbook', async () => {
+    const run = await restartWith(
+      await threeUnits(),
+      'inputs.yml',
+      '- command: wall {{ stable_for }} {{ restart_plan.voters }}\n',
+    );
+    expect(walls(run)[0]).toBe('node002: wall 6 3');
+  });
+
+  test('the handlers of a role beside the file run before the restart of each node', async () => {
+    tasksFile('site/roles/patch/tasks/main.yml', '- command: wall task\n  notify: Tell\n');
+    tasksFile('site/roles/patch/handlers/main.yml', '- name: Tell\n  command: wall {{ word }} {{ node }}\n');
+    tasksFile('site/roles/patch/defaults/main.yml', 'word: handler\n');
+    const run = await restartWith(await threeUnits(), 'site/role.yml', '- include_role: { name: patch }\n');
+    expect(said(run)).toBe('');
+    expect(run.commands.filter(command => /^node002: (wall|systemctl restart)/.test(command))).toEqual([
+      'node002: wall task',
+      'node002: wall handler node002',
+      expect.stringContaining('restart'),
+    ]);
+  });
+
+  test('a task that fails stops the run before the restart', async () => {
+    const cluster = await threeUnits();
+    const watched = watch(cluster);
+    expect(said(await restartWith(cluster, 'fails.yml', '- fail: { msg: no mirror }\n', watched))).toContain(
+      'no mirror',
+    );
+    expect(watched.starts).toEqual([]);
+  });
+
+  test('a resume repeats none that is done', async () => {
+    const cluster = await threeUnits();
+    const at: AtMoment = moment =>
+      'event' in moment &&
+      moment.event.type === 'ended' &&
+      moment.event.where.on === 'node003' &&
+      moment.event.where.name === 'First'
+        ? 'kill'
+        : undefined;
+    const text = '- name: First\n  command: wall first\n- command: wall second\n';
+    const killed = await restartWith(cluster, 'resumed.yml', text, { at });
+    const resumed = await killed.resume();
+    expect(said(resumed)).toBe('');
+    expect(walls(resumed)).toEqual(['node003: wall second', 'node001: wall first', 'node001: wall second']);
+  });
+
+  test('the same holds if another playbook calls the procedure', async () => {
+    const tasks = tasksFile('called.yml', '- command: wall {{ inventory_hostname }}\n');
+    const playbook = `- hosts: headnode\n  gather_facts: false\n  tasks:\n    - include_procedure: rolling-restart\n      inputs: { tasks: ${tasks}, nodes: [node002] }\n`;
+    const run = await runOn(await threeUnits(), playbook);
+    expect([said(run), walls(run)]).toEqual(['', ['node002: wall node002']]);
   });
 });
 

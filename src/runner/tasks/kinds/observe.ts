@@ -17,7 +17,8 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
   if (runState.check && runState.skippedChanges > 0) {
     runState.noteManualSteps(where, module.byHand?.(params, manualStepContext(attempt)) ?? []);
   }
-  if (runState.check && runState.skippedChanges > 0 && !module.foresees) {
+  const foresees = module.foresees && module.measures?.(params) !== true;
+  if (runState.check && runState.skippedChanges > 0 && !foresees) {
     const text = 'not run: the module cannot take the skipped changes into account';
     return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes: [], text };
   }
