@@ -49,6 +49,12 @@ export class Failure extends Error {
 export class Undefined extends Failure {}
 
 /**
+ * A change conflicts with the member list, as when a name or a URL is taken. A dry run predicts that list, so it can
+ * rely on this failure even after it has skipped changes.
+ */
+export class MemberConflict extends Failure {}
+
+/**
  * Classifies a host after a failed connection. `busy` means that it is up but answers too slowly. `locked` means that
  * it may be up, but something such as its host key keeps ssh out.
  */

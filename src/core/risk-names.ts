@@ -136,6 +136,12 @@ export const risks = {
       'A client that trusts only the old authority would be locked out at its next connection. Run `rotate-authority` with `-e trust_only=true`, give those clients the new file of authorities, and then accept it.',
     page: 'maintenance.md#a-new-authority',
   },
+  unfinishable: {
+    summary: 'The dry run of a shipped procedure fails after its first change.',
+    explanation:
+      'The run would make some changes and then stop half-way. Remove the cause that the refusal names. Accept it only if you know that the step will succeed in the real run.',
+    page: 'plan.md#a-plan-that-cannot-be-finished',
+  },
   'cluster-changed': {
     summary: 'Somebody else changed the cluster during the run, or before its resume.',
     explanation:

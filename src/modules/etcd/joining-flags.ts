@@ -1,5 +1,5 @@
 // The flags with which a member that has no data joins its cluster instead of founding another.
-import { Failure } from '../../core/failure.ts';
+import { MemberConflict } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
@@ -42,13 +42,17 @@ async function membersWith(probe: Probe, own: EtcdSettings): Promise<readonly st
   const { cluster } = await readCluster(probe, accessOf(probe));
   const others = cluster.members.filter(({ peerUrls }) => !peerUrls.some(url => own.peerUrls.includes(url)));
   if (others.some(({ name }) => name === own.name))
-    throw new Failure('task-failed', `another member has the name ${own.name}, which etcd on ${probe.name} would get`, {
-      hint: `change --name on ${probe.name}, or its variable etcd_member_name in the inventory`,
-    });
+    throw new MemberConflict(
+      'task-failed',
+      `another member has the name ${own.name}, which etcd on ${probe.name} would get`,
+      {
+        hint: `change --name on ${probe.name}, or its variable etcd_member_name in the inventory`,
+      },
+    );
   // Validate member names and URLs before writing them to files, because any etcd client can choose them.
   const odd = others.flatMap(({ peerUrls }) => peerUrls).find(url => !/^https?:\/\/[\w.:[\]-]+$/.test(url));
   if (odd !== undefined)
-    throw new Failure('task-failed', `a member has the peer URL ${odd}, which is not a plain address`, {
+    throw new MemberConflict('task-failed', `a member has the peer URL ${odd}, which is not a plain address`, {
       hint: 'to see the members: quorate status',
     });
   const safeName = ({ name, id }: (typeof others)[number]): string => (/^[\w.-]+$/.test(name) ? name : id);

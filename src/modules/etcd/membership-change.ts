@@ -1,4 +1,4 @@
-import { Failure } from '../../core/failure.ts';
+import { Failure, MemberConflict } from '../../core/failure.ts';
 import type { Change, Differs, Observation } from '../../core/module.ts';
 import { toMemberResult } from '../../etcd/client/cluster-result.ts';
 import { findMember } from '../../etcd/client/find-member.ts';
@@ -136,7 +136,7 @@ function selectMember(cluster: Cluster, { name, peer_url: url, isPlaced }: Wante
 }
 
 function otherIdentity(what: string): Failure {
-  return new Failure('wrong-cluster', what, {
+  return new MemberConflict('wrong-cluster', what, {
     hint: 'to see the members: quorate status; then correct the address, or remove the existing member',
   });
 }

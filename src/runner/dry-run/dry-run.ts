@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../core/event.ts';
-import { Failure } from '../../core/failure.ts';
+import { Failure, type Refused } from '../../core/failure.ts';
 import type { ActModule } from '../../core/module.ts';
 import { hostsOf, type Plan, type Step, sectionsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
@@ -8,6 +8,7 @@ import type { Fault } from '../fault.ts';
 import { RunState } from '../run-state.ts';
 import { runPlays } from '../steps/run-plays.ts';
 import { needsGuard } from '../tasks/check-guards.ts';
+import { refusalIfUnfinishable } from './unfinishable.ts';
 
 /** True if a task can change a membership or stop a member, so that the planned changes must be shown first. */
 export function needsConfirmation(plan: Plan): boolean {
@@ -34,6 +35,12 @@ function mayAffectCluster({ module, args }: Task): boolean {
   }
 }
 
+/** Returns the IDs of the tasks that are known to leave the cluster alone. */
+function harmlessTasks({ plays }: Plan): ReadonlySet<string> {
+  const tasks = plays.flatMap(play => [...tasksOfPlay(play)]);
+  return new Set(tasks.filter(task => !mayAffectCluster(task)).map(({ id }) => id));
+}
+
 /** Returns a task's parameters with their expressions unevaluated, such as `ssh {{ node }} systemctl stop etcd`. */
 function paramsAsWritten({ freeForm }: ActModule, args: Template): Parameters<ActModule['risks']>[0] {
   if (!args.literal) {
@@ -52,12 +59,14 @@ export interface DryRunResult {
    * stand for the run's and no second pass is needed.
    */
   readonly events?: readonly RunEvent[];
+  /** Defined if the dry run shows that a shipped procedure cannot be finished. */
+  readonly refusal?: Refused;
 }
 
 /**
  * Runs the plan in check mode, with the same engine, to find the planned changes. A failure before the first skipped
- * change would also stop the real run, so the run fails. After a later failure, the remaining changes are unknown, and
- * a warning says so. Throws Failure `unreachable` if a host of the plan is unreachable.
+ * change would also stop the real run, so the run fails. A later failure refuses a shipped procedure if it is certain.
+ * Otherwise the remaining changes are unknown, and a warning says so. Throws Failure `unreachable` if a host of the plan is unreachable.
  */
 export async function dryRun(plan: Plan, realRun: RunState): Promise<DryRunResult> {
   const { deps, connections, allowed } = realRun;
@@ -80,10 +89,11 @@ export async function dryRun(plan: Plan, realRun: RunState): Promise<DryRunResul
   const undecided = faults.find(({ failure }) => failure.code === 'outcome-unknown');
   if (undecided) throw undecided.failure;
   const fault = faults[0];
-  if (fault && fault.kind !== 'interrupted') {
-    const message = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
-    deps.emit({ type: 'warning', message });
-  }
+  if (!fault || fault.kind === 'interrupted') return { runState };
+  const refusal = refusalIfUnfinishable({ runState, events, fault, harmlessTasks: harmlessTasks(plan) });
+  if (refusal) return { runState, refusal };
+  const message = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
+  deps.emit({ type: 'warning', message });
   return { runState };
 }
 

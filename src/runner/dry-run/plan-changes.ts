@@ -26,13 +26,15 @@ export async function planChanges(
 ): Promise<RunState | undefined> {
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;
   if (realRun.check || !needsDryRun || realRun.halted(false)) return undefined;
-  const { runState: dryRunState, events } = await dryRun(plan, realRun);
+  const { runState: dryRunState, events, refusal } = await dryRun(plan, realRun);
   if (events) {
     for (const event of events) realRun.emit(event);
     await showMembership(plan, realRun, 'after');
     return dryRunState;
   }
   if (!realRun.halted(false)) await recheck(plan, realRun, { remaining: dryRunState, differences });
+  // A guard's refusal comes first, because it is more precise and may be the cause of the failure.
+  if (refusal && refusedChanges(dryRunState.plannedChanges, realRun.allowed).length === 0) throw refusal;
   await predictLoss(plan, dryRunState, before);
   if (!realRun.halted(false)) await confirmPlannedChanges(plan, dryRunState.plannedChanges, realRun);
   realRun.adoptDryRun(dryRunState);

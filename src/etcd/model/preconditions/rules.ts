@@ -142,6 +142,16 @@ export function* needsRoomFor(joining: readonly string[], situation: StartingSta
     const remedy = run('If nobody else is adding it now', playbook, { id: member.id });
     yield refusal(`${who} at ${member.peerUrls[0]} blocks the addition`, remedy);
   }
+  // A copy of a member's machine still has the settings of that member.
+  for (const node of joining.filter(one => !memberOn(one, situation))) {
+    const url = site.peer_urls[node] ?? '';
+    const owner = members.find(member => isStarted(member) && hasPeerUrl(member, url));
+    const ownersNode = owner && nodeOfMember(owner, situation);
+    if (ownersNode !== undefined && !joining.includes(ownersNode))
+      yield refusal(
+        `etcd on ${node} is set up with the peer URL ${url}, which belongs to the member on ${ownersNode}. If ${node} is a copy of that machine, remove the copied settings and data of etcd from it first`,
+      );
+  }
   // A new member is started with the platform's list of peer URLs, and etcd refuses a list that differs from its own.
   for (const member of members) {
     const node = nodeOfMember(member, situation) ?? '';

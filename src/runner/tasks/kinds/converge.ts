@@ -1,4 +1,4 @@
-import { AnswerLost, Failure } from '../../../core/failure.ts';
+import { AnswerLost, Failure, MemberConflict } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
 import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
 import type { ConvergeModule, Differs, Same } from '../../../core/module.ts';
@@ -71,7 +71,9 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     observation = await observeState(module, attempt);
   } catch (error) {
     rethrowUnlessFailure(error);
-    const isConclusive = runState.skippedChanges === 0;
+    // Only shipped steps have a phase. Among a user's tasks, any command may have changed the members.
+    const isForeseen = error instanceof MemberConflict && where.phase !== undefined;
+    const isConclusive = runState.skippedChanges === 0 || isForeseen;
     if (isConclusive || error.code === 'unreachable') throw error;
     const because = new Unknown(describeResult(where));
     return { kind: 'unknown', because, changes: [], text: `cannot be predicted: ${error.message}` };
