@@ -42,7 +42,8 @@ function nextAfterUndo(
   { outcome, next }: RunSummary,
   { deps }: RunState,
 ): readonly string[] {
-  if (outcome === 'done' || outcome === 'defect' || outcome === 'locked') return next;
+  const namesUndo = command !== undefined && next.some(line => line.startsWith(command));
+  if (outcome === 'done' || outcome === 'defect' || outcome === 'locked' || namesUndo) return next;
   if (outcome === 'interrupted') return done.length > 0 ? [deps.suggestions.status, ...next] : next;
   return command === undefined ? [deps.suggestions.status] : [deps.suggestions.status, command];
 }

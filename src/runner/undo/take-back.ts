@@ -1,6 +1,7 @@
 // Takes back the changes of a run that did not succeed.
+import { CLUSTER_CHANGED } from '../dry-run/confirm.ts';
 import type { RunResult, UndoSummary } from '../../core/event.ts';
-import { Failure } from '../../core/failure.ts';
+import { Failure, Refused } from '../../core/failure.ts';
 import type { Plan } from '../../core/plan.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { haltsRun, reportOf } from '../fault.ts';
@@ -58,6 +59,7 @@ export async function undoRecordedRun(
   runPlays: (plan: Plan, runState: RunState) => Promise<void>,
 ): Promise<void> {
   const { undo } = runState;
+  refuseIfMembersChanged(runState);
   const wanted = undo.armed.length;
   undo.isReplaying = true;
   await runPlays(plan, runState).finally(() => {
@@ -78,6 +80,15 @@ export async function undoRecordedRun(
         hint: 'make the opposite change with a new run',
       },
     );
+}
+
+/** The `undo` sections rest on what the run had read, so other members need the user's decision. */
+function refuseIfMembersChanged({ history, allowed, deps }: RunState): void {
+  const differences = history.clusters.flatMap(({ memberDifferences }) => memberDifferences);
+  if (differences.length === 0 || allowed.includes(CLUSTER_CHANGED)) return;
+  const command = `${deps.undoCommand} --allow ${CLUSTER_CHANGED}`;
+  const message = `the cluster has changed since the run: ${differences.join('; ')}; nothing was taken back`;
+  throw new Refused(message, `to take the changes back on the members that remain: ${command}`, [], [command]);
 }
 
 /** Summarizes the undo for the last event of a run. A run that succeeded has nothing to take back. */

@@ -1,3 +1,4 @@
+import { fileRisk } from '../../../src/core/guard.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const ask = (path: string): string => `stat --format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- ${path}`;
@@ -38,7 +39,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: '/a: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' }],
-      risks: [],
+      risks: [fileRisk('node001', ['/a'])],
       writes: { 'node001: /a': 'hello\n' },
       runs: ['node001: chmod 0644 -- /a'],
     },
@@ -332,7 +333,7 @@ export const cases: readonly ModuleCase[] = [
         { what: '/srv/d/sub/a: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' },
         { what: '/srv/d/sub/a: mode', after: '600' },
       ],
-      risks: [],
+      risks: [fileRisk('node001', ['/srv/d/sub/a'])],
       byHand: [],
       writes: { 'node001: /srv/d/sub/a': 'hello\n' },
       runs: ['node001: mkdir -p -m 0700 -- /srv/d /srv/d/sub', 'node001: chmod 0600 -- /srv/d/sub/a'],

@@ -1,3 +1,4 @@
+import { fileRisk } from '../../../src/core/guard.ts';
 import type { Risk } from '../../../src/core/guard.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
@@ -65,7 +66,7 @@ export const cases: readonly ModuleCase[] = [
         { what: '/a: owner', before: 'root', after: 'etcd' },
         { what: '/a: group', before: 'root', after: 'etcd' },
       ],
-      risks: [],
+      risks: [fileRisk('node001', ['/a'])],
       byHand: ['chown etcd:etcd -- /a', 'chmod 4600 -- /a'].map(command => ({ host: 'node001', command })),
       runs: ['node001: chown etcd:etcd -- /a', 'node001: chmod 4600 -- /a'],
     },
@@ -164,7 +165,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: on({ [ask('/srv/x')]: gone('/srv/x') }),
     expect: { changes: 'same', result: { state: 'absent', owner: '' } },
   },
-  { name: 'a directory is deleted', ...deleted('/srv/x', 'a\nb\n', []) },
+  { name: 'a directory is deleted', ...deleted('/srv/x', 'a\nb\n', [fileRisk('node001', ['/srv/x'])]) },
   { name: 'deleting what holds a member wipes it', ...deleted('/data/etcd', 'member\n', [wipe('/data/etcd')]) },
   { name: 'so does deleting the data themselves', ...deleted('/data/etcd/m', 'snap\nwal\n', [wipe('/data/etcd/m')]) },
   { name: 'and anything in the spool', ...deleted('/var/lib/etcd', '', [wipe('/var/lib/etcd')]) },
@@ -188,7 +189,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: on({ [ask('/dev/.rhosts')]: gone('/dev/.rhosts') }),
     expect: { changes: 'same' },
   },
-  { name: 'nor is a folder in /dev/shm', ...deleted('/dev/shm/work', '', []) },
+  { name: 'nor is a folder in /dev/shm', ...deleted('/dev/shm/work', '', [fileRisk('node001', ['/dev/shm/work'])]) },
   {
     name: 'but one in /boot is',
     params: { path: '/boot/efi', state: 'absent' },

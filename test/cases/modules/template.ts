@@ -1,3 +1,4 @@
+import { fileRisk } from '../../../src/core/guard.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const ask = (path: string): string => `stat --format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- ${path}`;
@@ -30,7 +31,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: '/a: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' }],
-      risks: [],
+      risks: [fileRisk('node001', ['/a'])],
       byHand: ["printf %s 'hello\n' > /a", 'chmod 0644 -- /a'].map(command => ({ host: 'node001', command })),
       writes: { 'node001: /a': 'hello\n' },
       runs: ['node001: chmod 0644 -- /a'],

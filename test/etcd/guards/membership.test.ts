@@ -87,6 +87,8 @@ async function judge({ risk, phases, others, evidence = [], assumed = [], check 
     probe: cutOff(host, more.unreachable ?? []),
     evidence,
     nowMs: NOW_MS,
+    // test/playbooks/proof is about the connections of members.
+    hasProvenConnections: () => true,
     ...(known && { known: () => known }),
   });
   return { verdict, seen, sleptMs: recording.sleptMs };

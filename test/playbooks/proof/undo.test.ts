@@ -151,6 +151,18 @@ describe('under systemd', () => {
     expect(cluster.machine('node002').server).toBe(server);
   });
 
+  test('after a dead member was replaced, the undo needs --allow, and takes back what it can reach', async () => {
+    const cluster = await site();
+    const run = await runOn(cluster, 'set-options', OPTIONS, { at: onceConfigured(cluster, 'node003', 'kill') });
+    cluster.machine('node003').powerOff();
+    await cluster.pass(200);
+    expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node003', replacement: 'node004' }))).toBe('');
+    const refused = await run.resume({ undoes: true });
+    expect([refused.outcome, nextOf(refused)]).toEqual(['refused', [expect.stringMatching(/undo \S+ --allow cluster-changed$/)]]);
+    const allowed = await refused.resume({ undoes: true, allow: ['cluster-changed'] });
+    expect(undoOf(allowed)).toMatchObject({ done: ['Set the options on node002'], left: ['Set the options on node003'] });
+  });
+
   test('a member that was stopped on purpose is not started by other options', async () => {
     const cluster = await site();
     await stageOn(cluster).stop('node003');
