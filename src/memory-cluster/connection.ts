@@ -9,11 +9,12 @@ import { runCmsh } from './commands/cmsh.ts';
 import { etcd } from './commands/etcd.ts';
 import { etcdctl } from './commands/etcdctl.ts';
 import { filePrograms } from './commands/files.ts';
-import { curl, getent, ssh, timeout } from './commands/network.ts';
+import { curl, getent, ssh } from './commands/network.ts';
 import { openssl } from './commands/openssl.ts';
 import { type Exit, failed, type Program, type Shell, succeedsIf, unknown } from './commands/program.ts';
 import { scheduledSnapshot, sh } from './commands/scripts.ts';
 import { etcdutl } from './commands/snapshots.ts';
+import { testPort } from './commands/sshd.ts';
 import { journalctl, systemctl } from './commands/systemd.ts';
 import { NoSuchFile } from './disk.ts';
 import type { Machine } from './machine.ts';
@@ -41,7 +42,7 @@ const programs: Readonly<Record<string, Program>> = {
   sh,
   ssh,
   systemctl,
-  timeout,
+  timeout: testPort,
   // Users' own tasks commonly run these programs around a procedure.
   kubectl: ([verb]) => (verb === 'drain' ? '' : unknown('command')),
   wall: () => '',
@@ -50,7 +51,7 @@ const programs: Readonly<Record<string, Program>> = {
   'etcd-snapshot-etcd': scheduledSnapshot,
   true: () => '',
   whoami: () => 'root\n',
-  pwd: () => '/root\n',
+  pwd: (_, { cwd }) => `${cwd}\n`,
   printenv: ([name]) => (name === 'HOME' ? '/root\n' : failed(1)),
   hostname: (_, { machine }) => `${machine.address}\n`,
   uname: (_, { machine }) => `${machine.hostname}\n`,
@@ -67,7 +68,13 @@ const programs: Readonly<Record<string, Program>> = {
 export async function execute(
   cluster: MemoryCluster,
   machine: Machine,
-  { argv, input = '', timeoutMs = Number.POSITIVE_INFINITY, signal }: Omit<Job, 'id' | 'signal'> & Partial<Job>,
+  {
+    argv,
+    input = '',
+    cwd = '/root',
+    timeoutMs = Number.POSITIVE_INFINITY,
+    signal,
+  }: Omit<Job, 'id' | 'signal'> & Partial<Job>,
 ): Promise<Exit> {
   const endMs = cluster.clock.now() + timeoutMs;
   const wait = async (seconds: number): Promise<void> => {
@@ -92,7 +99,7 @@ export async function execute(
       throw error;
     }
   };
-  const shell: Shell = { cluster, machine, input, wait, run };
+  const shell: Shell = { cluster, machine, input, cwd, wait, run };
   await whileHanging(cluster, machine, wait);
   return await run(argv).catch((cause: unknown) => {
     if (cause instanceof Failure) throw cause;

@@ -182,6 +182,8 @@ export interface Shell {
   readonly cluster: MemoryCluster;
   readonly machine: Machine;
   readonly input: string;
+  /** The working directory. */
+  readonly cwd: string;
   /** Waits in simulated time. Throws if the job times out or is cancelled. */
   wait(seconds: number): Promise<void>;
   run(argv: readonly string[]): Promise<Exit>;

@@ -17,6 +17,10 @@ describe('these need no answer', () => {
     ['node001', 'copy: { src: /opt/a/tool, dest: /usr/local/bin/tool, remote_src: true }'],
     ['node001', 'copy: { src: /opt/a, dest: /srv/, remote_src: true }'],
     ['localhost', 'copy: { content: x, dest: "{{ playbook_dir }}/report.md" }'],
+    ['localhost', 'copy: { content: x, dest: report.md }\n    - slurp: { src: "{{ playbook_dir }}/report.md" }'],
+    ['localhost', 'wait_for: { host: node002, port: 22, search_regex: OpenSSH }'],
+    ['node001', '{ command: cat tool chdir=/opt/a, changed_when: false }'],
+    ['node001', '{ shell: systemctl is-enabled etcd && systemctl is-active -q etcd, changed_when: false }'],
     ['localhost', 'slurp: { src: "{{ playbook_dir }}/site.yml" }'],
   ])('on %s, %s', async (host, task) => {
     const here = await projectWith(playOf(host, task), `${GIVEN}\nexpect: { idempotent: true }`);

@@ -37,9 +37,21 @@ type TypedProgram = (words: readonly string[], terminal: Terminal) => Promise<Ex
 
 /** Programs that can go straight to the model, because it rejects any of their options that it does not support. */
 const STRICT = new Set(
-  `cat chmod chown cmsh cp curl etcd etcdutl getent kubeadm ls mkdir mv rm rsync sha1sum sha256sum stat test timeout touch true whoami
-  etcd-snapshot-etcd etcd-snapshot-kube-default`.split(/\s+/),
+  'cmsh curl etcd etcdutl getent kubeadm pwd rsync timeout true whoami etcd-snapshot-etcd etcd-snapshot-kube-default'.split(
+    ' ',
+  ),
 );
+
+/** The same goes for these, whose operands are paths. */
+const OF_FILES = new Set('cat chmod chown cp ls mkdir mv rm sha1sum sha256sum stat test touch'.split(' '));
+
+/** Resolves the relative paths among a program's operands, because the model has only absolute ones. */
+function withAbsolutePaths([path = '', ...words]: readonly string[], cwd = '/root'): readonly string[] {
+  const modeAt = /ch(?:mod|own)$/.test(path) ? words.findIndex(word => !word.startsWith('-')) : -1;
+  const isRelative = (word: string, at: number): boolean =>
+    !/^[-/]/.test(word) && at !== modeAt && words[at - 1] !== '-m';
+  return [path, ...words.map((word, at) => (isRelative(word, at) ? posix.resolve(cwd, word) : word))];
+}
 
 /**
  * Passes a command to the model only if its arguments match `form`, because the model would handle other forms
@@ -68,6 +80,7 @@ export async function runTyped(terminal: Terminal, argv: readonly string[]): Pro
   let exit = await terminal.answer(argv, terminal);
   if (script !== undefined) exit ??= await runLine(terminal, script);
   else if (Object.hasOwn(programs, name)) exit ??= await programs[name]?.(words, terminal);
+  else if (OF_FILES.has(name)) exit ??= await inModel(terminal, withAbsolutePaths(argv, terminal.job.cwd));
   else if (STRICT.has(name)) exit ??= await inModel(terminal, argv);
   if (!exit) throw new UnknownCommand(terminal.machine.name, argv);
   return exit;
@@ -129,15 +142,24 @@ const ssh: TypedProgram = (words, terminal) => {
   return runTyped(remote, ['sh', '-c', words.slice(start + 1).join(' ')]);
 };
 
+/** The questions about a unit: the property that each prints, its value for yes, and the exit status for no. */
+const UNIT_QUESTIONS = new Map([
+  ['is-active', { property: 'ActiveState', yes: 'active', no: 3 }],
+  ['is-enabled', { property: 'UnitFileState', yes: 'enabled', no: 1 }],
+  ['is-failed', { property: 'ActiveState', yes: 'failed', no: 1 }],
+]);
+
 const systemctl: TypedProgram = async (words, terminal) => {
   const [verb, unit = ''] = words.filter(word => !word.startsWith('-'));
   if (verb === 'show' && !words.some(word => word.startsWith('--property='))) return undefined;
   // The model acts on one unit only.
   if (words.filter(word => !word.startsWith('-')).length > 2) return undefined;
-  if (verb !== 'is-active') return await inModel(terminal, ['systemctl', ...words]);
-  const shown = await inModel(terminal, ['systemctl', 'show', '--property=ActiveState', unit]);
-  const state = shown?.stdout.trim().replace('ActiveState=', '') ?? '';
-  return { ...printed(state), code: state === 'active' ? 0 : 3 };
+  const question = UNIT_QUESTIONS.get(verb ?? '');
+  if (!question) return await inModel(terminal, ['systemctl', ...words]);
+  const shown = await inModel(terminal, ['systemctl', 'show', `--property=${question.property}`, unit]);
+  const state = shown?.stdout.trim().replace(/^\w+=/, '') ?? '';
+  const isQuiet = words.includes('--quiet') || words.includes('-q');
+  return { code: state === question.yes ? 0 : question.no, stdout: isQuiet ? '' : `${state}\n`, stderr: '' };
 };
 
 const sleep: TypedProgram = async ([seconds, more], { cluster, job }) => {

@@ -15,8 +15,8 @@ const COMMAND_MODULES: ReadonlySet<string> = new Set(['command', 'shell', 'raw',
 const COMMAND_PARAMS = ['validate', 'reboot_command', 'test_command'];
 /** The parameters by which a suggested answer is limited to one task. */
 const SUBJECTS = ['dest', 'path', 'name', 'port', 'cmd'];
-/** The ports on which only etcd listens, so that the model knows whether they are open. */
-const ETCD_PORTS: readonly unknown[] = [2379, 2380];
+/** The ports of sshd and etcd, of which the model knows whether they are open. */
+const KNOWN_PORTS: readonly unknown[] = [22, 2379, 2380];
 /** The state of a `converge` module whose task is answered. */
 const ANSWERED_STATE = { isAnswered: true };
 
@@ -57,7 +57,7 @@ function testedObserve(module: ObserveModule, isAnswered: IsAnswered, answers: A
       } catch (error) {
         const { port } = paramsOf(given);
         const hasTimedOut = error instanceof Failure && error.code === 'timed-out';
-        if (hasTimedOut && module.name === 'wait_for' && port !== undefined && !ETCD_PORTS.includes(port))
+        if (hasTimedOut && module.name === 'wait_for' && port !== undefined && !KNOWN_PORTS.includes(port))
           answers.doubt ??= { text: `the module wait_for with the port ${port}`, example: exampleFor(module, given) };
         throw error;
       }
