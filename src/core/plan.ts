@@ -264,6 +264,8 @@ export interface Loop {
   /** Renders to the list of items to loop over. */
   readonly list: Template;
   readonly variable: string;
+  /** Renders to the name of the variable, if that is an expression. `variable` is then only a placeholder. */
+  readonly computedVariable?: Template;
   readonly indexVariable?: string;
   readonly label?: Template;
   /** Seconds between items. */

@@ -4,11 +4,14 @@ import type { Schema } from '../../language/schemas/schema-walk.ts';
 import { type Keywords, metaActions, type Shape, withoutEffect } from '../../language/syntax/keywords.ts';
 import { orExpression, ref } from './module-schema.ts';
 
+const identifier: Schema = { type: 'string', pattern: '^[A-Za-z_][A-Za-z0-9_]*$' };
+
 /** The schema that an editor uses for each shape of value. */
 export const shapes: Readonly<Record<Shape, Schema>> = {
   text: { type: 'string' },
   label: { type: ['string', 'number', 'boolean'] },
-  identifier: { type: 'string', pattern: '^[A-Za-z_][A-Za-z0-9_]*$' },
+  identifier,
+  'identifier-or-expression': orExpression(identifier),
   boolean: { type: 'boolean' },
   'boolean-or-expression': orExpression({ type: 'boolean' }),
   'cautious-boolean': orExpression({ type: 'boolean' }),

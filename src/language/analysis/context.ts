@@ -135,7 +135,10 @@ export function withLoop<T>(
   const itemType = type.kind === 'list' ? type.items : anything;
   const { loop_var, index_var, label, pause, break_when, parallel, extended, extended_allitems } =
     loopControl?.values ?? {};
-  const variable = loop_var?.value ?? 'item';
+  const computedVariable = loop_var && 'render' in loop_var ? checkTemplate(context, loop_var) : undefined;
+  // Any name may be the loop's variable.
+  if (computedVariable) analysis.lacksNames = true;
+  const variable = loop_var && 'value' in loop_var ? loop_var.value : 'item';
   const indexVariable = index_var?.value;
   const variables = new Map<string, Type>([
     [variable, itemType],
@@ -148,6 +151,7 @@ export function withLoop<T>(
     const checked = withoutUndefined({
       list: { ...loop, render: (scope: Scope) => withTextRead(loop.render(scope)) },
       variable,
+      computedVariable,
       indexVariable,
       label: checkTemplate(context, label),
       pause: checkTemplate(context, pause, numberType, '`pause`'),

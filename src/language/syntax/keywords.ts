@@ -6,6 +6,7 @@ export type Shape =
   | 'text'
   | 'label'
   | 'identifier'
+  | 'identifier-or-expression'
   | 'boolean'
   | 'boolean-or-expression'
   /** A boolean for which any expression counts as true, to be on the safe side. */
@@ -429,7 +430,7 @@ export const varsPromptKeywords = {
 } as const satisfies Keywords;
 
 export const loopControlKeywords = {
-  loop_var: { shape: 'identifier', about: 'The variable for the item; `item` by default.' },
+  loop_var: { shape: 'identifier-or-expression', about: 'The variable for the item; `item` by default.' },
   index_var: {
     shape: 'identifier',
     about: 'The variable for the index, from 0.',

@@ -41,6 +41,8 @@ const parsers = {
   handlers: asWritten,
   hosts: parseTemplate,
   identifier: parseIdentifier,
+  'identifier-or-expression': (parser: Parser, node: Node, what: string) =>
+    holdsExpression(node) ? parseTemplate(parser, node) : parseIdentifier(parser, node, what),
   include: asWritten,
   included: asWritten,
   'included-role': asWritten,
@@ -96,6 +98,7 @@ export function parseKeywords<K extends Keywords>(parser: Parser, map: MapNode, 
 const mayBeEmpty: ReadonlySet<Shape> = new Set([
   'label',
   'identifier',
+  'identifier-or-expression',
   'boolean',
   'boolean-or-expression',
   'cautious-boolean',

@@ -1,4 +1,5 @@
 import { Failure } from '../../core/failure.ts';
+import { VARIABLE_NAME } from '../../core/host.ts';
 import type { Loop } from '../../core/plan.ts';
 import { isList, Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
@@ -13,6 +14,8 @@ export interface Iteration {
   readonly names: Names;
   readonly label?: string;
   readonly item?: Value;
+  /** The name of the variable that holds the item. */
+  readonly variable?: string;
 }
 
 /**
@@ -31,17 +34,29 @@ export function iterationsOf(loop: Loop, names: Names): readonly Iteration[] | U
           : 'write `[…]` around it',
     });
   }
+  const variable = variableOf(loop, names);
+  if (variable instanceof Unknown) return variable;
   return list.map((item, index) => {
     const loopVars = {
-      [loop.variable]: item,
-      ansible_loop_var: loop.variable,
+      [variable]: item,
+      ansible_loop_var: variable,
       ...(loop.indexVariable === undefined
         ? {}
         : { [loop.indexVariable]: index, ansible_index_var: loop.indexVariable }),
       ...(loop.extended ? { ansible_loop: positionIn(list, index, loop.extended === 'all') } : {}),
     };
     const itemNames = names.with(valuesLayer('handed', loopVars));
-    return { names: itemNames, item, label: textOf(loop.label?.render(itemNames) ?? item) };
+    return { names: itemNames, item, variable, label: textOf(loop.label?.render(itemNames) ?? item) };
+  });
+}
+
+function variableOf({ variable, computedVariable }: Loop, names: Names): string | Unknown {
+  if (!computedVariable) return variable;
+  const name = computedVariable.render(names);
+  if (name instanceof Unknown || (typeof name === 'string' && VARIABLE_NAME.test(name))) return name;
+  throw new Failure('invalid-value', `\`loop_var\` must be the name of a variable, not ${textOf(name)}`, {
+    span: computedVariable.span,
+    hint: 'use letters, digits and _, no digit first',
   });
 }
 

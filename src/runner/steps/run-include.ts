@@ -115,7 +115,7 @@ export async function runInclude(
           withItem(
             include.register === undefined ? {} : registerOf(include, inner),
             iteration.item,
-            include.loop?.variable,
+            iteration.variable,
           ),
         ]);
         if (!inner) continue;

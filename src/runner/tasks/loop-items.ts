@@ -90,7 +90,7 @@ async function runInOrder(
     const halted = runState.halted(cleaning);
     if (halted) return { results, halted };
     const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
-    results.push(withItemOf(execution, iteration, result));
+    results.push(withItemOf(iteration, result));
     if (breaksAfter(execution, iteration, result) || endsLoop(result)) break;
   }
   return { results, halted: undefined };
@@ -109,7 +109,7 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
       if (isEnded || halted) return [];
       const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
       isEnded ||= endsLoop(result);
-      return [withItemOf(execution, iteration, result)];
+      return [withItemOf(iteration, result)];
     } finally {
       turn.release();
     }
@@ -118,8 +118,8 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
   return { results, halted };
 }
 
-function withItemOf({ task }: Execution, { item = null }: Iteration, result: ExecutionResult): ExecutionResult {
-  return { ...result, register: withItem(result.register, item, task.loop?.variable) };
+function withItemOf({ item = null, variable }: Iteration, result: ExecutionResult): ExecutionResult {
+  return { ...result, register: withItem(result.register, item, variable) };
 }
 
 /** Whether `break_when` ends the loop. An unknown condition does not. */

@@ -2,6 +2,7 @@
   connection: local
   gather_facts: false
   vars:
+    subject: node
     words: { msg: from args }
     place: { chdir: /tmp }
     note: { dest: "{{ playbook_dir }}/note", content: text, mode: "0640" }
@@ -21,8 +22,14 @@
       register: rendered
     - name: "{{ inventory_hostname, inventory_hostname_short }}"
       ping:
+    - debug: { msg: "{{ node }} {{ ansible_loop_var }}" }
+      loop: [a]
+      loop_control: { loop_var: "{{ subject }}" }
+      register: looped
     - assert:
         that:
+          - looped.results[0].msg == 'a node'
+          - looped.results[0].node == 'a'
           - given.msg == 'from args'
           - own.msg == 'own'
           - folder.stdout == '/tmp'
