@@ -17,7 +17,10 @@ export class Failure extends Error {
    * The commands to type next, if neither a resume nor the same run again would help. A string is a line for a shell.
    */
   readonly next: readonly (NextCommand | string)[] | undefined;
-  /** The options with which the same command would get past this failure, such as `-e lost=node003`. */
+  /**
+   * The options with which the same command would get past this failure, such as `-e lost=node003`. It is empty if a
+   * new run needs none, but a resume would not help.
+   */
   readonly againWith: string | undefined;
 
   constructor(

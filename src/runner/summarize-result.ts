@@ -106,7 +106,7 @@ function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChang
   if (failure instanceof Refused && failure.next)
     return failure.next.map(next => (typeof next === 'string' ? next : formatCommand(next, caller)));
   // A resume would fail in the same way, because it keeps the results that the check rests on.
-  if (failure.againWith) return [status, `${again} ${failure.againWith}`];
+  if (failure.againWith !== undefined) return [status, `${again} ${failure.againWith}`.trimEnd()];
   if (failure.next && !hasStarted) return failure.next.map(next => moduleCommand(next, caller));
   const isSameCommand = !hasStarted || deps.recordedRun !== undefined;
   if (failure.code === 'not-confirmed' && !(deps.options.yes && isSameCommand)) return [`${run} --yes`];

@@ -88,7 +88,10 @@ test('move-leader fails if leadership has gone back by the end', async () => {
     if (isVerifying) cluster.etcd.moveLeader(leadingServer(cluster), cluster.healthyVoters[0]?.data.log.memberId ?? '');
     return undefined;
   };
-  expect(said(await runOn(cluster, 'move-leader', { to: 'node002' }, { at }))).toContain('node002 is not the leader');
+  const run = await runOn(cluster, 'move-leader', { to: 'node002' }, { at });
+  expect(said(run)).toContain('node002 is not the leader');
+  // A resume would not move it again.
+  expect(run.events.at(-1)).toMatchObject({ next: [expect.anything(), expect.stringContaining('quorate run ')] });
 });
 
 describe('defragment', () => {

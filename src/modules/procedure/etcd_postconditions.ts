@@ -1,3 +1,4 @@
+import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -5,7 +6,6 @@ import { accessOf } from '../../etcd/client/access.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { shortfallOf } from '../../etcd/model/preconditions/outcome.ts';
-import { refusal, SEE_STATUS } from '../../etcd/model/preconditions/situation.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { hasMeasuredGoals, measuredGoals, missedGoals } from './measured-goals.ts';
@@ -76,8 +76,9 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     if (shortfall) throw failureOf(probe, shortfall, site);
     if (hasMeasuredGoals(measured)) {
       const missed = await missedGoals(measured, await readCluster(probe, accessOf(probe, { via })));
+      // A resume would take the changes for done, so only a new run can reach the goal.
       if (missed.length > 0)
-        throw failureOf(probe, refusal(`the goal is not reached: ${missed.join('; ')}`, SEE_STATUS), site);
+        throw new Failure('condition-not-met', `the goal is not reached: ${missed.join('; ')}`, { againWith: '' });
     }
     return { ...status, ...findingsOf(probe, status, site) };
   },
