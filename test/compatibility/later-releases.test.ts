@@ -28,6 +28,7 @@ const RELEASES = [
   { commit: 'fd0cb673', killedIn: '6.3 Start node002' },
   { commit: '543e2508', killedIn: 'Start node002' },
   { commit: '4a95258d', killedIn: 'Start node002' },
+  { commit: '89a3474f', killedIn: 'Start node002' },
 ];
 
 const nodes = ['node001', 'node002', 'node003'];
@@ -137,6 +138,8 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['543e2508', 'bcm'],
   ['4a95258d', 'bcm'],
   ['4a95258d', 'systemd'],
+  ['89a3474f', 'bcm'],
+  ['89a3474f', 'systemd'],
 ];
 
 describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', (commit, platform) => {
@@ -144,8 +147,9 @@ describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', 
   const firstOfEach = usualScenarios.filter(
     one => one.variant === undefined && one.members !== 2 && runsOn(one, platform),
   );
-  // These releases could schedule snapshots only under BCM.
-  const wasRefused = (playbook: string) => playbook === 'schedule-snapshots' && platform !== 'bcm';
+  // That release could schedule snapshots only under BCM.
+  const wasRefused = (playbook: string) =>
+    playbook === 'schedule-snapshots' && platform !== 'bcm' && commit === '4a95258d';
   const released = firstOfEach.filter(
     ({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)) && !wasRefused(playbook),
   );

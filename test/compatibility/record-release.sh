@@ -1,5 +1,5 @@
 #!/bin/bash
-# Records what a release makes and stores, on the head node of its own practice cluster:
+# Records what a release makes and stores, on the head nodes of two practice clusters of its own, one under BCM and one under systemd:
 #
 #   test/compatibility/record-release.sh BUILT_CHECKOUT test/compatibility/later-releases/COMMIT [LAB]
 #
@@ -8,13 +8,20 @@ set -euo pipefail
 
 if [ "$1" != --on-head-node ]; then
   lab() { "$checkout/bin/quorate" lab "$1" --name "$name" "${@:2}"; }
-  checkout=$1 name=${3:-compat-record}
+  record() {
+    lab up --nodes 3 --platform "$@"
+    lab exec headnode -- tee /root/record.sh < "$0" > /dev/null
+    lab exec headnode -- bash -l /root/record.sh --on-head-node "$1" < /dev/null
+    lab exec headnode -- tar -c -C /root/made . < /dev/null | tar -x -C "$folder"
+    lab down
+  }
+  checkout=$1 folder=$2 name=${3:-compat-record}
+  mkdir -p "$folder"
+  cp -r "$checkout/docs/playbook-tests" "$folder/"
   trap 'lab down' EXIT
-  lab up --nodes 3
-  lab exec headnode -- tee /root/record.sh < "$0" > /dev/null
-  lab exec headnode -- bash /root/record.sh --on-head-node < /dev/null
-  mkdir -p "$2"
-  lab exec headnode -- tar -c -C /root/made . < /dev/null | tar -x -C "$2"
+  record bcm
+  record systemd --members 3 --etcd 3.5
+  trap - EXIT
   exit
 fi
 
@@ -39,6 +46,33 @@ kill_at() {
   wait $! || true
   while quorate runs | grep running > /dev/null; do sleep 1; done
 }
+
+if [ "$2" = systemd ]; then
+  cd /root
+  stored=$made/stored/systemd
+  mkdir -p $stored/{schedule,snapshots,rotation}
+  # Copies files from node001, without their directories.
+  fetch() { scp -q "node001:$1" "$stored/$2/"; }
+
+  # The first member has the new option and is restarting.
+  kill_at '"task-started".*Wait until node00. is healthy' set-options -e '{options: {snapshot-count: 12345}}' --yes
+  keep set-options-killed
+  quorate resume "$(newest)" --yes
+
+  quorate run schedule-snapshots -e every=12 -e command=/bin/true --yes
+  ssh node001 'sleep 1; systemctl start etcd-snapshot-*.service --all'
+  fetch '/etc/systemd/system/etcd-snapshot-*' schedule
+  fetch '/usr/local/sbin/etcd-snapshot-*' schedule
+  fetch '/var/backups/etcd/etcd-*.history' snapshots
+
+  # The keys are those of this practice cluster, which is deleted afterwards.
+  quorate run rotate-authority --yes
+  keep rotation-begun
+  cp -r /etc/ssl/etcd/ssl $stored/rotation/headnode
+  for node in node001 node002 node003; do scp -q -r $node:/etc/ssl/etcd/ssl $stored/rotation/$node; done
+  find $stored/rotation -name '*~' -delete
+  exit
+fi
 
 cat > hosts.yml <<'END'
 all:
@@ -90,6 +124,7 @@ quorate new playbook starter
 quorate new role helper
 quorate lint --write-baseline plays
 quorate lint plays
+quorate test
 cp -r /root/site $made/site
 cp -r /opt/quorate/playbooks $made/playbooks
 
@@ -115,6 +150,7 @@ quorate status --json > $made/output/status-learner.json || true
 quorate resume "$(newest)" --yes
 quorate status --json > $made/output/status-healthy.json
 cp /root/.local/state/quorate/clusters/kube-default.json $made/stored/status-memory.json
+ssh node001 'bash -lc "module load etcd/kube-default; etcdctl get quorate/identity --write-out=json"' > $made/stored/identity-key.json
 quorate plan remove-member -e node=node003 --simulate --json > $made/output/plan.json
 
 quorate run backup-member -e node=node003 --yes
@@ -125,7 +161,7 @@ snapshots=/cm/shared/backup/etcd
 if [ -e /opt/quorate/playbooks/schedule-snapshots.yml ]; then
   quorate run schedule-snapshots -e every=12 --yes
   cp /etc/systemd/system/etcd-snapshot-kube-default.{service,timer} /usr/local/sbin/etcd-snapshot-kube-default $made/stored/
-  cp $snapshots/etcd-kube-default.nodes $made/stored/
+  cp $snapshots/etcd-kube-default.nodes $snapshots/etcd-kube-default-*.history $made/stored/
 fi
 
 quorate run snapshot
@@ -133,3 +169,4 @@ snapshot=$(find $snapshots -maxdepth 1 -type f -name 'etcd-node*[0-9]' -printf '
 quorate run restore-cluster -e nodes=node001,node002,node003 -e "snapshot=$snapshot" -e despite_quorum=true --yes \
   --allow quorum-lost --allow newer-data
 cp $snapshots/kube-default.restored.json $made/stored/
+cp /root/.local/state/quorate/clusters/kube-default.json $made/stored/status-memory-restored.json

@@ -10,19 +10,26 @@ const scheduling = [...releases, ...laterReleases].filter(release =>
   existsSync(fixturePath(release, 'playbooks/schedule-snapshots.yml')),
 );
 
+async function readSchedule(folder: string, cluster: string) {
+  const systemd = "systemctl() { printf 'ActiveState=active\\nResult=success\\n'; }; journalctl() { :; }";
+  const script = `${systemd}\n${SNAPSHOT_SCHEDULE.replace(/\/etc\/systemd\/system|\/usr\/local\/sbin/g, '$UNITS')}`;
+  const { stdout } = await execa('sh', ['-c', script, 'sh', cluster], { env: { UNITS: folder } });
+  return parseSchedule(stdout, cluster);
+}
+
+/** The first release whose script prunes by the `.history` files. */
+const WITH_HISTORIES = '../later-releases/89a3474f';
+
 test.each(scheduling)(
-  'the schedule of %s is found with its settings, and its script is known to be outdated',
+  'the schedule of %s is found with its settings, and an outdated script is noticed',
   async release => {
-    const systemd = "systemctl() { printf 'ActiveState=active\\nResult=success\\n'; }; journalctl() { :; }";
-    const script = `${systemd}\n${SNAPSHOT_SCHEDULE.replace(/\/etc\/systemd\/system|\/usr\/local\/sbin/g, '$UNITS')}`;
-    const env = { UNITS: fixturePath(release, 'stored') };
-    const { stdout } = await execa('sh', ['-c', script, 'sh', 'kube-default'], { env });
-    expect(parseSchedule(stdout, 'kube-default')).toMatchObject({
-      everyHours: 12,
-      keep: 28,
-      directory: '/cm/shared/backup/etcd',
-      isActive: true,
-      isOutdated: true,
-    });
+    const schedule = await readSchedule(fixturePath(release, 'stored'), 'kube-default');
+    expect(schedule).toMatchObject({ everyHours: 12, keep: 28, directory: '/cm/shared/backup/etcd', isActive: true });
+    expect(schedule?.isOutdated).toBe(release === WITH_HISTORIES ? undefined : true);
   },
 );
+
+test("the schedule of 89a3474f on a member's host is found with its settings", async () => {
+  const schedule = await readSchedule(fixturePath(WITH_HISTORIES, 'stored/systemd/schedule'), 'etcd');
+  expect(schedule).toMatchObject({ everyHours: 12, keep: 28, directory: '/var/backups/etcd', isActive: true });
+});

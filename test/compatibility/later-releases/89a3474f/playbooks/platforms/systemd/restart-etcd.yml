@@ -1,0 +1,3 @@
+- name: Restart etcd on {{ node }}
+  systemd_service: { name: etcd, state: restarted }
+  delegate_to: "{{ node }}"

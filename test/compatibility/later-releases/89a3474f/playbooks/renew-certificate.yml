@@ -1,0 +1,71 @@
+# Gets new certificates for the members whose certificate is wrong, has expired or expires soon, and restarts etcd with them. The old files
+# are kept next to the new ones as *.old. If no new certificate is issued, they are put back. Where the key of the authority is at hand, it also
+# renews the certificates of etcdctl and of the API servers.
+#
+# One member after the other, the leader last; each must be healthy before the next is stopped. Without quorum, all are renewed at the same
+# time, because none can join the others before these have valid certificates too.
+#
+#   quorate run renew-certificate
+#   quorate run renew-certificate -e node=node002
+- name: Renew the certificates of members of an etcd cluster
+  hosts: headnode
+  expect_hosts: 1
+  params:
+    node: { type: nodes, default: [], description: "The node of the member, or several; all members by default" }
+    days:
+      description: >-
+        Days that the certificate must still be valid; one that is valid for longer is not replaced, nor is one whose whole lifetime is
+        less than four times as long
+      type: integer
+      minimum: 0
+      default: 30
+    start_timeout:
+      description: Timeout in seconds for the certificate to be issued, and again for the member to be healthy
+      type: number
+      minimum: 1
+      default: 300
+  common_params: [etcd_cluster, backup_dir, keep, stable_for]
+  vars:
+    renews: "{{ found.results | rejectattr('good') | list != [] }}"
+  tasks:
+    - name: Check the certificates
+      block:
+        - name: Check that the nodes run etcd
+          etcd_preconditions: { of: renew-certificate, nodes: "{{ node }}" }
+          register: plan
+        - name: Check the certificate of {{ item }}
+          etcd_certificate: { address: "{{ hostvars[item].address }}", days: "{{ days }}" }
+          delegate_to: "{{ item }}"
+          loop: "{{ plan.leader_last }}"
+          check_mode: false
+          register: found
+        - name: Show the state of the certificate
+          debug:
+            msg: the certificate of {{ item.item }} {{ 'is valid until ' ~ item.expires ~ ' and is kept' if item.good else item.problem }}
+          loop: "{{ found.results }}"
+          loop_control: { label: "{{ item.item }}" }
+        - name: Warn that writes may pause
+          debug: { msg: "etcd 3.4 has no pre-vote, so a member that comes back can force elections: writes may pause for up to 10 s each time" }
+          when: renews and plan.voters > 1 and plan.versions | select('version', '3.5', '<') | list != []
+
+    - name: Renew the certificates of clients
+      block:
+        # The members' certificates must be renewed even if the platform does not answer.
+        - name: Find the API servers
+          etcd_site:
+          register: site
+          failed_when: false
+        - name: Renew the certificates of etcdctl and of the API servers
+          etcd_client_certificates: { days: "{{ days }}", hosts: "{{ node }}", api_hosts: "{{ site.api_hosts | default([]) }}" }
+          register: clients
+        - name: Warn of certificates that cannot be renewed
+          debug: { msg: "{{ item }}, is not renewed, because its key or that of the authority is not at hand. Have a new one issued" }
+          loop: "{{ clients.left }}"
+
+    - name: Take a snapshot
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+      when: renews and plan.has_quorum
+
+    - include_tasks: steps/renew-certificates.yml
+      loop: "{{ plan.leader_last | batch(1) | list if plan.has_quorum else [plan.leader_last] }}"
+      loop_control: { loop_var: nodes, label: "{{ nodes | join(', ') }}" }

@@ -1,0 +1,35 @@
+# Schedules snapshots of an etcd cluster on `host`, a head node or a member's host, and takes the first snapshot.
+- vars:
+    member_addresses: "{{ groups.etcd | map('extract', hostvars, 'address') | list if plan.has_head_node else [] }}"
+  block:
+    - name: Install the schedule
+      block:
+        - name: Look for the command
+          stat: { path: "{{ command }}", follow: true, get_checksum: false }
+          register: program
+          when: command is match('/')
+        - name: Check that the command can be run
+          assert:
+            that: program.stat.exists and program.stat.isreg and program.stat.executable
+            fail_msg: "{{ command }} is not an executable file on {{ host }}. Put it on every {{ 'head node' if plan.has_head_node else 'host of a member' }}, and allow it to run: chmod +x {{ command | quote }}"
+          when: command is match('/')
+        - import_tasks: install-schedule.yml
+          vars:
+            schedule: { etcd_cluster: "{{ plan.etcd_cluster }}", every: "{{ every }}", keep: "{{ keep }}", backup_dir: "{{ backup_dir }}", command: "{{ command }}" }
+
+    - name: Take the first snapshot
+      when: not plan.has_head_node or host in groups.headnode
+      block:
+        - name: Look for a recent snapshot
+          command:
+            argv: [find, "{{ backup_dir }}", -maxdepth, "1", -name, "{{ prefix | basename }}-{{ '[0-9]' * 14 }}", -mmin, "-{{ every | int * 60 }}"]
+          check_mode: false
+          changed_when: false
+          failed_when: false
+          register: recent
+        - name: Look whether the command failed last time
+          stat: { path: "{{ prefix }}.failed", get_checksum: false }
+          register: failure
+        - name: Take a snapshot
+          command: { argv: "{{ [script, plan.etcd_cluster, backup_dir, keep | string] + member_addresses }}", repeatable: true }
+          when: recent.stdout == '' or failure.stat.exists or command_set is changed
