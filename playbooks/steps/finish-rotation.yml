@@ -3,6 +3,8 @@
   block:
     - name: Wait until all voters are healthy
       etcd_health: { stable_for: 2, timeout: "{{ settle_timeout }}" }
+    - meta: clear_undo
+      when: drop_old or extend
     - name: Finish the change
       etcd_authority:
         { state: finished, members: "{{ members }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }

@@ -32,3 +32,20 @@
       delegate_to: "{{ item.item }}"
       loop: "{{ replaced }}"
       loop_control: { label: "{{ item.item }}" }
+  undo:
+    - include_tasks: revert-certificates.yml
+      vars: { holder: "{{ old.item }}", pairs: "{{ old.pairs }}" }
+      loop: "{{ replaced | selectattr('accepted') | list }}"
+      loop_control: { loop_var: old, label: "{{ old.item }}" }
+    - import_tasks: revive-member.yml
+      vars: { timeout: "{{ start_timeout }}" }
+      when: replaced != [] and replaced | rejectattr('accepted') | list == []
+    - name: Say which certificates are not put back
+      debug:
+        msg: "the old certificate of {{ item.item }} is not put back, because it {{ item.problem }}. If the member does not serve"
+        next: { playbook: renew-certificate, inputs: { node: "{{ item.item }}" } }
+      loop: "{{ replaced | rejectattr('accepted') | list }}"
+      loop_control: { label: "{{ item.item }}" }
+    # The changes before this one may be part of the same repair.
+    - meta: clear_undo
+      when: replaced | rejectattr('accepted') | list != [] or reverted.left | default([]) != []

@@ -254,11 +254,12 @@ export type RunEffect =
   | { readonly kind: 'set-facts'; readonly facts: Readonly<Record<string, Json>> }
   /**
    * Prints a message. `verbosity` is the number of `-v` flags needed to show it, and `next` is a command to suggest
-   * after it.
+   * after it. With `inPlan`, it is a warning above the planned changes instead.
    */
   | {
       readonly kind: 'show';
       readonly text: string;
+      readonly inPlan?: true;
       readonly verbosity?: number;
       readonly next?: NextCommand | undefined;
     }
@@ -267,8 +268,11 @@ export type RunEffect =
   | { readonly kind: 'wait'; readonly ms: number }
   /** Fetches the result of a background task that was started with `poll: 0`, or discards it if `forget` is true. */
   | { readonly kind: 'job'; readonly id: string; readonly forget: boolean }
-  /** Prompts at the terminal, once for all hosts; the answer becomes `user_input` of the result. */
-  | { readonly kind: 'ask'; readonly text: string }
+  /**
+   * Prompts at the terminal, once for all hosts; the answer becomes `user_input` of the result. `unattended` is the
+   * answer of a run that asks nothing.
+   */
+  | { readonly kind: 'ask'; readonly text: string; readonly unattended?: string }
   | {
       readonly kind: 'check';
       readonly that: boolean;

@@ -63,7 +63,8 @@ const BY_PLAYBOOK: Readonly<Record<string, (scenario: Written, named: string) =>
   'raise-quota': () => ({ seconds: 100, after: runsWith(/=4294967296/) }),
   'rolling-restart': ({ inputs }) => ({ seconds: inputs?.reboot ? 120 : 50 }),
   'set-options': () => ({ seconds: 100, after: runsWith(/snapshot[-_]count=5000/i) }),
-  'rotate-authority': () => ({ seconds: 60 }),
+  // The client that writes meanwhile is not one that quorate knows.
+  'rotate-authority': () => ({ seconds: 90, allow: ['unknown-clients'] }),
   'update-etcd': () => ({ seconds: 60, gap: 'all voters restart' }),
   'remove-member': (_, named) => ({ seconds: 45, ...removal(named) }),
   'add-member': ({ members }, named) => ({ seconds: 80, aside: members === 1 ? [] : [named] }),

@@ -3,6 +3,7 @@ import { PORT_OPEN } from '../../host/read-command.ts';
 import { bytesInUse } from '../database.ts';
 import { type Etcd, idOf, isLoopback, type Server } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
+import { handshakeError, tlsAt } from '../tls.ts';
 import { failed, lines, optionsOf, type Program, type Shell, succeedsIf, unknown } from './program.ts';
 
 function reached(host: string, { cluster, machine }: Shell): Machine | undefined {
@@ -88,16 +89,17 @@ const pages: Readonly<Record<string, (server: Server, etcd: Etcd) => string>> = 
   },
 };
 
-/** Simulates the script that tests connections to etcd URLs. Certificates are not verified. */
+/** Simulates the script that tests connections to etcd URLs. */
 export const followPaths: Program = (words, shell) => {
-  const results = words
-    .filter((_, i) => i % 4 === 0)
-    .map(url => {
-      const { hostname, port } = new URL(url);
-      if (serverAt(url, shell)) return '0 http=200';
+  const follow = ([url = '', authority = '', cert = '', key = '']: readonly string[]): string => {
+    const { protocol, hostname, port } = new URL(url);
+    const server = serverAt(url, shell);
+    if (!server)
       return listenerAt(hostname, port, shell)
         ? '35 wrong version number'
         : `7 Failed to connect to ${hostname} port ${port}`;
-    });
-  return lines(results.map((result, i) => `${i} ${result}`));
+    const tls = protocol === 'https:' ? tlsAt(shell.cluster.machine(server.host.name), url) : undefined;
+    return (tls && handshakeError(shell.machine.disk, { authority, cert, key }, tls)) ?? '0 http=200';
+  };
+  return lines(Array.from({ length: words.length / 4 }, (_, i) => `${i} ${follow(words.slice(4 * i))}`));
 };

@@ -1,6 +1,4 @@
 // Simulates openssl, and the scripts with which quorate issues certificates, installs files and examines connections.
-import type { X509Certificate } from 'node:crypto';
-import { posix } from 'node:path';
 import { INSTALL_FILES } from '../../host/install-file.ts';
 import { SAME_FILE } from '../../host/read-command.ts';
 import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
@@ -13,9 +11,8 @@ import {
 } from '../../host/scripts/tls.ts';
 import { certificatesIn, isKeyOf } from '../../platforms/pki/authority.ts';
 import { DAY_MS, issueAuthority, issueCertificate, newPrivateKey, publicKeyOf } from '../certificates.ts';
-import type { Disk } from '../disk.ts';
-import type { Machine } from '../machine.ts';
 import { clientsOf } from '../other-clients.ts';
+import { backupsOf, tlsAt } from '../tls.ts';
 import { serverAt } from './network.ts';
 import { failed, lines, type Program, succeedsIf, unknown } from './program.ts';
 
@@ -86,35 +83,16 @@ const installFiles: Program = ([backup, ...words], { machine: { disk }, input })
   return '';
 };
 
-/** Returns the numbered backups of a file, the newest first. */
-function backupsOf(disk: Disk, path: string): readonly string[] {
-  const folder = posix.dirname(path);
-  const names = disk.find(folder) ? disk.names(folder) : [];
-  const count = names.filter(name => name.startsWith(`${posix.basename(path)}.~`)).length;
-  return Array.from({ length: count }, (_, index) => `${path}.~${count - index}~`);
-}
-
 const listBackups: Program = ([path = ''], { machine: { disk } }) =>
   lines([...backupsOf(disk, path), `${path}.old`].filter(backup => disk.find(backup)));
-
-/** etcd reads its authorities only at its start, so this returns the version of the file from that time. */
-function loadedAuthorities({ disk, etcdStartedAtMs }: Machine, path: string): readonly X509Certificate[] {
-  const versions = [path, ...backupsOf(disk, path)];
-  const loaded = versions.find(version => (disk.find(version)?.modifiedAtMs ?? 0) <= etcdStartedAtMs);
-  return certificatesIn(disk.text(loaded ?? path) ?? '');
-}
 
 const readHandshake: Program = ([address], shell) => {
   const url = `https://${address}`;
   const server = serverAt(url, shell);
-  if (!server) return '';
-  const machine = shell.cluster.machine(server.host.name);
-  const isForPeers = server.settings.peerUrls.some(one => new URL(one).port === new URL(url).port);
-  const pathOf = (flag: string): string => machine.etcdFlags.get(isForPeers ? `peer-${flag}` : flag) ?? '';
-  const [certificate] = certificatesIn(machine.disk.text(pathOf('cert-file')) ?? '');
-  if (!isKeyOf(certificate, publicKeyOf(machine.disk.text(pathOf('key-file'))) ?? '')) return '';
-  const names = loadedAuthorities(machine, pathOf('trusted-ca-file')).map(({ subject }) => subject);
-  return `${certificate}Acceptable client certificate CA names\n${lines(names)}`;
+  const tls = server && tlsAt(shell.cluster.machine(server.host.name), url);
+  if (!tls?.certificate) return '';
+  const names = tls.authorities.map(({ subject }) => subject);
+  return `${tls.certificate}Acceptable client certificate CA names\n${lines(names)}`;
 };
 
 const listConnections: Program = ([port], { cluster, machine }) => {

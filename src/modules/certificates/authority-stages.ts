@@ -103,9 +103,9 @@ export const STAGES = {
 };
 
 export const REVERSALS = {
-  // While a host trusts the new authority, or may do so, its record is kept: a later run finishes the rotation with it.
+  // While a host trusts the new authority, its record is kept: a later run finishes the rotation with it.
   created: (rotation: Rotation): readonly FileStep[] =>
-    trustingNext(rotation).length > 0 || rotation.isIncomplete ? [] : STAGES.finished(rotation),
+    trustingNext(rotation).length > 0 ? [] : STAGES.finished(rotation),
 
   trusted(rotation: Rotation): readonly FileStep[] {
     const { old, next } = rotation;

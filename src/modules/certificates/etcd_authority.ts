@@ -1,5 +1,4 @@
 import { Failure } from '../../core/failure.ts';
-import { noRisks } from '../../core/guard.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { otherHost } from '../../etcd/client/client.ts';
@@ -14,6 +13,7 @@ import {
   trustingOld,
 } from '../../platforms/pki/rotation.ts';
 import { type FileStep, REVERSALS, STAGES } from './authority-stages.ts';
+import { risksOfFiles } from './file-risks.ts';
 import { rotationParams } from './rotation-params.ts';
 
 const params = Type.Object(
@@ -32,8 +32,7 @@ const params = Type.Object(
     }),
     take_back: Type.Boolean({
       default: false,
-      description:
-        'Takes the stage `created` or `trusted` back instead. Hosts that do not answer are left as they are.',
+      description: 'Takes the stage `created` or `trusted` back instead.',
     }),
     ...rotationParams,
   },
@@ -78,7 +77,7 @@ export const etcdAuthority = converge<typeof params, typeof returns, readonly Fi
     const changes = state.map(({ host, path, after }) => ({ what: `${path} on ${host}`, after }));
     return { kind: 'differs', state, changes, foreseen: {} };
   },
-  risks: noRisks,
+  risks: (_given, steps) => risksOfFiles(steps.filter(({ isRead }) => isRead)),
   async apply(host, _given, steps) {
     for (const step of steps) await step.run(otherHost(host, step.host));
     return undefined;

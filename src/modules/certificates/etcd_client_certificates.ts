@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { noRisks } from '../../core/guard.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { dayOf, expiresWithin, readCertificate } from '../../diagnosis/certificate.ts';
@@ -8,6 +7,7 @@ import { type Authority, findAuthority } from '../../platforms/pki/authority.ts'
 import { type CertificateFile, findHolders, isIssuedBy } from '../../platforms/pki/holders.ts';
 import { whyNotCopyable } from '../../platforms/pki/request.ts';
 import { isRenewable } from '../../platforms/pki/rotation.ts';
+import { risksOfFiles } from './file-risks.ts';
 import { PAIR, pairOf } from './pair.ts';
 import { reissue } from './reissue.ts';
 import { rotationParams } from './rotation-params.ts';
@@ -80,7 +80,7 @@ export const etcdClientCertificates = converge<typeof params, typeof returns, re
     if (state.length === 0) return { kind: 'same', state, result };
     return { kind: 'differs', state, changes: state.map(({ what }) => ({ what, after: 'renewed' })), foreseen: result };
   },
-  risks: noRisks,
+  risks: (_given, renewals) => risksOfFiles(renewals.map(({ host, file }) => ({ host, path: file.path }))),
   async apply(host, _given, renewals) {
     for (const { host: name, file, authority } of renewals) await reissue(otherHost(host, name), file, authority);
     return undefined;

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { noRisks } from '../../core/guard.ts';
+import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -69,7 +69,12 @@ export const etcdRevertCertificates = converge<typeof params, typeof returns, St
     const changes = state.files.map(({ path, from }) => ({ what: path, after: `put back from ${from}` }));
     return { kind: 'differs', state, changes, foreseen: result };
   },
-  risks: noRisks,
+  risks: (_given, { host, files }) => [
+    etcdFileRisk(
+      host,
+      files.map(({ path }) => path),
+    ),
+  ],
   async apply(host, _given, { files }) {
     await runChecked(host, installFilesArgv(files));
     return undefined;

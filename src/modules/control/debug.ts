@@ -1,6 +1,7 @@
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 import { nextCommandOf, nextParam } from './next-param.ts';
 
 export const debug = control({
@@ -25,6 +26,12 @@ export const debug = control({
         Type.String({ 'x-quorate-made': true, description: 'The text of `var`; set by quorate.' }),
       ),
       next: Type.Optional(nextParam),
+      in_plan: Type.Optional(
+        Type.Boolean({
+          description:
+            'Show it as a warning above the planned changes, before they are confirmed, and not during the run.',
+        }),
+      ),
       verbosity: Type.Integer({
         default: 0,
         minimum: 0,
@@ -57,7 +64,7 @@ export const debug = control({
       kind: 'show' as const,
       text: formatValue(value),
       next: nextCommandOf(params.next),
-      ...(verbosity === 0 ? {} : { verbosity }),
+      ...withoutUndefined({ verbosity: verbosity || undefined, inPlan: params.in_plan || undefined }),
     };
     return [show, { kind: 'result', fields: 'var' in params ? { [expression]: jsonOf(value) } : { msg: jsonOf(msg) } }];
   },

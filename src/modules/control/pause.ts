@@ -1,5 +1,6 @@
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 
 const params = Type.Object(
   {
@@ -8,6 +9,11 @@ const params = Type.Object(
     prompt: Type.Optional(
       Type.String({
         description: 'The text to show. Without a duration, the run continues when someone presses Enter.',
+      }),
+    ),
+    unattended: Type.Optional(
+      Type.String({
+        description: 'The answer to take without asking: with `--yes`, without a terminal, and in check mode.',
       }),
     ),
     echo: Type.Boolean({
@@ -42,12 +48,12 @@ export const pause = control<typeof params, typeof returns>({
     { title: 'Ten seconds', yaml: ['- pause:', '    seconds: 10'].join('\n') },
     { title: 'Until someone has checked', yaml: ['- pause:', '    prompt: Look at the dashboard'].join('\n') },
   ],
-  control({ seconds, minutes, prompt }) {
+  control({ seconds, minutes, prompt, unattended }) {
     const nothingTyped = { user_input: '' };
     if (seconds === undefined && minutes === undefined) {
       return [
         { kind: 'result', fields: nothingTyped },
-        { kind: 'ask', text: prompt ?? 'The run is paused' },
+        { kind: 'ask', ...withoutUndefined({ text: prompt ?? 'The run is paused', unattended }) },
       ];
     }
     const delta = (seconds ?? 0) + (minutes ?? 0) * 60;

@@ -30,6 +30,7 @@ const params = Type.Object(
 
 const returns = Type.Object({
   good: Type.Boolean({ description: 'Whether other members accept the certificate now and for the next `days`.' }),
+  accepted: Type.Boolean({ description: 'Whether they accept it now, however soon it expires.' }),
   problem: Type.String({
     description: 'Why the certificate is not valid, such as `expired on 2026-12-17`; otherwise empty.',
   }),
@@ -86,13 +87,14 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
     const results = candidates.flatMap(({ own, paths }) => {
       const { cert: file, key } = paths ?? {};
       if (own === undefined || file === undefined || key === undefined) return [];
-      const { problem, expires } = judge(probe, own, examined, given);
+      const { problem, expires, isAccepted } = judge(probe, own, examined, given);
       const isOutdated = own !== null && outdated.includes(paths?.authority ?? '');
       const pair = { certificate: file, key, fingerprint: own?.fingerprint ?? '' };
-      return [{ pair, expires, problem: isOutdated ? OUTDATED : problem }];
+      return [{ pair, expires, isAccepted: isAccepted && !isOutdated, problem: isOutdated ? OUTDATED : problem }];
     });
     const wrong = results.filter(({ problem }) => problem !== '');
-    const [shown] = wrong.length > 0 ? wrong : results.toSorted((a, b) => compareTexts(a.expires, b.expires));
+    const worst = wrong.toSorted((a, b) => Number(a.isAccepted) - Number(b.isAccepted));
+    const [shown] = wrong.length > 0 ? worst : results.toSorted((a, b) => compareTexts(a.expires, b.expires));
     if (!shown)
       throw new Failure('task-failed', `etcd on ${probe.name} is started without a certificate`, {
         hint: `to see its unit: ssh ${probe.name} ${platformOf(probe.cluster).etcd.commands.settings}`,
@@ -100,6 +102,7 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
     const files = [...new Set(wrong.flatMap(one => [one.pair.certificate, one.pair.key]))];
     return {
       good: wrong.length === 0,
+      accepted: results.every(({ isAccepted }) => isAccepted),
       problem: shown.problem,
       expires: shown.expires,
       certificate: shown.pair.certificate,
@@ -116,8 +119,8 @@ function judge(
   own: Certificate | null,
   { report, clockOffsetMs }: Examined,
   { address, days }: Static<typeof params>,
-): { readonly problem: string; readonly expires: string } {
-  if (!own) return { problem: 'is missing, or cannot be read', expires: '' };
+): { readonly problem: string; readonly expires: string; readonly isAccepted: boolean } {
+  if (!own) return { problem: 'is missing, or cannot be read', expires: '', isAccepted: false };
   const nowMs = probe.clock.now();
   const expires = new Date(own.validToMs).toISOString().slice(0, 10);
   const hosts = hostsOf({ address }, report);
@@ -129,5 +132,5 @@ function judge(
       { hint: `correct it first, because a new certificate would not help: ssh ${probe.name} chronyc makestep` },
     );
   const soon = expiresWithin(own, days, nowMs) ? `expires on ${expires}` : '';
-  return { problem: problemNow ?? soon, expires };
+  return { problem: problemNow ?? soon, expires, isAccepted: problemNow === undefined };
 }

@@ -1,4 +1,4 @@
-import { noRisks } from '../../core/guard.ts';
+import { etcdFileRisk } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -42,7 +42,12 @@ export const kubeadmCertificates = act<typeof params, typeof returns>({
     },
   ],
   repeat: () => 'safe',
-  risks: noRisks,
+  risks: ({ pairs = [] }, host) => [
+    etcdFileRisk(
+      host,
+      pairs.map(({ certificate }) => certificate),
+    ),
+  ],
   async apply(host, { pairs }) {
     for (const path of new Set(pairs.flatMap(({ certificate, key }) => [certificate, key])))
       if ((await host.read(readCommand(['test', '-e', path]))).code === 0) await runChecked(host, backUp(path));

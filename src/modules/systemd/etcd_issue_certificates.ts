@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { Failure } from '../../core/failure.ts';
-import { noRisks } from '../../core/guard.ts';
+import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -66,6 +66,7 @@ interface Authorities {
 }
 
 interface State {
+  readonly host: string;
   readonly pairs: readonly Pair[];
   /** The files of authorities that are missing or out of date, keyed by path. */
   readonly trusted: ReadonlyMap<string, Authorities>;
@@ -117,13 +118,15 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
         after: `issued for ${request.names.map(({ value }) => value).join(', ')} with ${authority.key} on ${authority.host}`,
       })),
     ];
-    const state = { pairs, trusted, issues, steps, owner: planned.unit.files[0]?.owner ?? 'root' };
+    const state = { host: probe.name, pairs, trusted, issues, steps, owner: planned.unit.files[0]?.owner ?? 'root' };
     const result = { certificates: pairs.map(({ cert }) => cert) };
     return changes.length === 0
       ? { kind: 'same', state, result }
       : { kind: 'differs', state, changes, foreseen: result };
   },
-  risks: noRisks,
+  risks: (_given, { host, trusted, issues }) => [
+    etcdFileRisk(host, [...trusted.keys(), ...issues.map(({ cert }) => cert)]),
+  ],
   async apply(host, _given, { pairs, trusted, issues, steps, owner }) {
     for (const { command } of steps) await runChecked(host, command);
     for (const [path, { text, isMissing }] of trusted)

@@ -37,8 +37,6 @@ export interface KeyPlace {
 export interface Rotation {
   readonly holders: readonly Holder[];
   readonly unread: ReadonlyMap<string, string>;
-  /** True if a member or the host of an API server could not be read. */
-  readonly isIncomplete: boolean;
   /** The first member's trusted CA file, as `HOST:PATH`. */
   readonly trustFile: string;
   readonly old: X509Certificate;
@@ -60,18 +58,16 @@ export interface RotationScope {
   readonly members: readonly string[];
   readonly api_hosts: readonly string[];
   readonly authority: Side | 'both';
-  /** True while a change is taken back, which must work even if a host has died. */
-  readonly take_back?: boolean;
 }
 
 /** Reads the state of the CA rotation. Throws Failure `task-failed` if quorate cannot rotate this cluster's CA. */
 export async function readRotation(
   probe: Probe,
-  { members, api_hosts: apiHosts, authority: side, take_back }: RotationScope,
+  { members, api_hosts: apiHosts, authority: side }: RotationScope,
 ): Promise<Rotation> {
   const { holders, unread } = await findHolders(probe, apiHosts);
   const missing = [...members, ...apiHosts].find(host => unread.has(host));
-  if (missing !== undefined && !take_back)
+  if (missing !== undefined)
     throw refusal(`${missing} cannot be read, and would be locked out: ${unread.get(missing)}`, 'bring it back first');
   const ofMembers = holders.filter(holder => members.includes(holder.probe.name));
   const filesOf = ({ sides }: Holder) => (side === 'both' ? [...sides.peers, ...sides.clients] : sides[side]);
@@ -127,7 +123,7 @@ export async function readRotation(
         : `quorate changes only an authority that has issued all certificates for ${side}`,
     );
   const trustFile = `${first.probe.name}:${path}`;
-  return { holders, unread, isIncomplete: missing !== undefined, trustFile, old, next, home, keys: own };
+  return { holders, unread, trustFile, old, next, home, keys: own };
 }
 
 async function readPlace(probe: Probe, key: string) {

@@ -1,8 +1,15 @@
 // An in-memory site for the tests of certificates and authorities.
 import { AUTHORITY as FILES } from '../../../src/lab/systemd/installation.ts';
 import { API_SERVER_UNIT } from '../../../src/memory-cluster/api-server.ts';
-import { AUTHORITY, certificateOfHost, DAY_MS, MEMBER_KEY } from '../../../src/memory-cluster/certificates.ts';
+import {
+  AUTHORITY,
+  certificateOfHost,
+  DAY_MS,
+  MEMBER_KEY,
+  newPrivateKey,
+} from '../../../src/memory-cluster/certificates.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { certificatesIn } from '../../../src/platforms/pki/authority.ts';
 
 export const CLIENT = '/etc/kubernetes/pki/etcd-client.crt';
@@ -39,3 +46,19 @@ export const filesOf = (cluster: MemoryCluster, nodes = MEMBERS) =>
       cluster.machine(node).disk.text(pathOf(cluster, node, flag)),
     ),
   );
+
+/** Calls `act` once, as soon as the task with this name has made its change, and returns what it returns. */
+export function afterTask(name: string, act: () => ReturnType<AtMoment>): AtMoment {
+  let isDone = false;
+  return moment => {
+    if (isDone || !('event' in moment) || moment.event.type !== 'ended') return undefined;
+    if (moment.event.where.name !== name || moment.event.status !== 'changed') return undefined;
+    isDone = true;
+    return act();
+  };
+}
+
+/** Makes a member's key useless to its etcd, as a lost permission would. */
+export function spoilKey(cluster: MemoryCluster, node: string): undefined {
+  cluster.machine(node).disk.writeText(pathOf(cluster, node, 'key-file'), newPrivateKey(), 0o600, 'etcd');
+}

@@ -32,7 +32,7 @@ function separatePeerAuthority(cluster: MemoryCluster): void {
     const { name, address, disk } = node;
     disk.writeText(PEERS.authority, authority);
     disk.writeText(PEERS.cert, issueCertificate({ commonName: name, names: [address], ...lifetime }, key));
-    disk.writeText(PEERS.key, MEMBER_KEY, 0o600);
+    disk.writeText(PEERS.key, MEMBER_KEY, 0o600, 'etcd');
     disk.writeText('/etc/etcd.env', `${disk.text('/etc/etcd.env')}${settings}`);
     node.stop(ETCD_UNIT);
     node.start(ETCD_UNIT);
@@ -196,9 +196,26 @@ describe('rotate-authority', () => {
     expect(certificates()).not.toEqual(before);
   });
 
-  test('warns in its plan that other clients will be locked out', async () => {
-    const { events } = await runOn(await site(), 'rotate-authority', {}, { check: true });
-    expect(JSON.stringify(events)).toMatch(/lock out every other client.*-e trust_only=true/);
+  test('shows the change of each host in its plan, and warns that other clients will be locked out', async () => {
+    const { events } = await runOn(await site(), 'rotate-authority', {}, { prompts: { ask: async () => false } });
+    const warnings = events.flatMap(event => (event.type === 'warning' ? event.message : []));
+    expect(warnings).toContainEqual(expect.stringMatching(/lock out every other client.*-e trust_only=true/));
+    const planned = events.flatMap(event => (event.type === 'planned-changes' ? event.steps : []));
+    for (const host of HOSTS)
+      expect(planned.map(({ name }) => name)).toEqual(
+        expect.arrayContaining([`Trust the new authority on ${host}`, `Issue new certificates on ${host}`]),
+      );
+  });
+
+  test.each([
+    ['', 'CN=ca'],
+    ['issue', expect.stringMatching(/^CN=ca-\d+$/)],
+  ])('after trusting, the answer "%s" decides whether it issues', async (answer, issuer) => {
+    const cluster = await site();
+    const prompts = { ask: async () => true, prompt: async () => answer };
+    expect(said(await runOn(cluster, 'rotate-authority', {}, { prompts }))).toBe('');
+    expect(read(cluster, 'node001', FILES.cert)).toHaveLength(2);
+    expect(read(cluster, 'control1', CLIENT)[0]?.issuer).toEqual(issuer);
   });
 
   test('needs --allow to issue while a client is connected that it does not know', async () => {

@@ -37,8 +37,7 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         break;
       }
       case 'show':
-        if ((effect.verbosity ?? 0) <= (attempt.runState.deps.options.verbose ?? 0))
-          texts.push(withCommand(effect.text, forSite(effect.next, attempt), attempt));
+        texts.push(...show(effect, attempt));
         break;
       case 'result':
         result = { ...result, ...effect.fields };
@@ -51,7 +50,9 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         changed ||= result.changed === true;
         break;
       case 'ask':
-        if (!attempt.probe.check) result = { ...result, user_input: await ask(effect.text, attempt) };
+        if (effect.unattended !== undefined && isUnattended(attempt))
+          result = { ...result, user_input: effect.unattended };
+        else if (!attempt.probe.check) result = { ...result, user_input: await ask(effect.text, attempt) };
         break;
       case 'check':
         if (!effect.that) {
@@ -75,6 +76,20 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
     text: text === '' ? undefined : text,
   };
 }
+
+/** Returns the text that the task shows, if any. */
+function show(effect: Extract<RunEffect, { kind: 'show' }>, attempt: AttemptContext): readonly string[] {
+  const { deps, check } = attempt.runState;
+  if ((effect.verbosity ?? 0) > (deps.options.verbose ?? 0)) return [];
+  const message = withCommand(effect.text, forSite(effect.next, attempt), attempt);
+  if (!effect.inPlan || attempt.task.noLog) return [message];
+  // The events of a dry run are discarded, so the warning goes past them.
+  if (check) deps.emit({ type: 'warning', message });
+  return [];
+}
+
+const isUnattended = ({ probe, runState: { deps } }: AttemptContext): boolean =>
+  probe.check || deps.options.yes === true || deps.prompts.prompt === undefined;
 
 /** Adds the play's cluster and site inputs to a command that a task suggests. */
 function forSite(next: NextCommand | undefined, { probe }: AttemptContext): NextCommand | undefined {
