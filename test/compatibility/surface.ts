@@ -72,7 +72,9 @@ async function commands(build: Build, words: readonly string[]): Promise<readonl
       return [...flags, ...matches(choices, /"([^"]+)"/g).map(choice => `${flags.at(-1)} ${choice}`)];
     });
   const entries: Entry[] = [[['command', 'quorate', ...words].join(' '), options]];
-  for (const name of matches(section('Commands'), /^ {2}([a-z][\w-]*)/gm)) {
+  // The commands stand under `Commands`, or under the headings of their groups.
+  const lists = help.split('\n\n').filter(part => /^(?!Options|Arguments)[A-Z][\w ]*:\n/.test(part));
+  for (const name of matches(lists.join('\n'), /^ {2}([a-z][\w-]*)/gm)) {
     if (name !== 'help') entries.push(...(await commands(build, [...words, name])));
   }
   return entries;

@@ -275,7 +275,7 @@ function checkCheckMode(analysis: Analysis, module: Module, checkMode: TypedTemp
   if (module.kind === 'converge' || (module.kind === 'act' && !module.changes)) {
     const message = `\`check_mode: false\` has no effect: ${module.name} changes something, which check mode never does`;
     analysis.warning('invalid-value', checkMode.span, message, {
-      hint: 'remove it; `check_mode: false` is for a `command` or `shell` that only looks',
+      hint: 'remove it; `check_mode: false` is for a `command` or `shell` that changes nothing',
       isMinor: true,
     });
   }

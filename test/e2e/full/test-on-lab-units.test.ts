@@ -13,7 +13,7 @@ const NODES = nodesUpTo(3);
 const PLAYBOOK = '/root/site.yml';
 
 describeOnLab('drop-ins for the unit of etcd', () => {
-  const lab = withLab('authors-units', '--platform', 'systemd', '--nodes', '3', '--members', '3');
+  const lab = withLab('e2e-units', '--platform', 'systemd', '--nodes', '3', '--members', '3');
   beforeAll(async () => void succeeded(await lab.lab('checkpoint', 'healthy')));
 
   test.each(dropIns)('$name', async dropIn => {
