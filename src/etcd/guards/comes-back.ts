@@ -1,5 +1,5 @@
 // Refuses to stop a healthy member that could not start again, and to start a member with a version change that etcd
-// does not support. A host that cannot be inspected does not cause a refusal.
+// does not support. A login that may not inspect a host's files causes no refusal, but an inspection that fails does.
 
 import type { GuardContext, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
@@ -12,10 +12,11 @@ import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { inspectStart, readNextStart } from '../client/restart/next-start.ts';
 import { readInstalledVersion, versionObstacles } from '../client/restart/version-change.ts';
-import { type Answer, valueIfRead } from '../model/answer.ts';
+import { valueIfRead } from '../model/answer.ts';
 import { type Cluster, type ObservedMember, votersOf } from '../model/cluster.ts';
 import type { StartObstacle } from '../model/restart/obstacles.ts';
 import type { AssessedChange } from './explain-verdict.ts';
+import { unreadRefusals } from './hosts.ts';
 import { connectionRefusals } from './reconnects.ts';
 export type StartContext = Pick<GuardContext, 'probe' | 'hasSkippedChanges' | 'restoredClusters'>;
 
@@ -38,16 +39,21 @@ export async function comeBackRefusals(
     if (step.kind === 'stop' && leavingHosts?.has(host)) return [];
     const peers = healthy.flatMap(peer => (peer === member ? [] : (nodeOf(probe, peer) ?? [])));
     const [found, cutOff] = await Promise.all([
-      attempt(() => obstaclesOf(otherHost(probe, host), member, cluster)),
+      attempt(async () => {
+        const on = otherHost(probe, host);
+        return { value: [...(await obstaclesOf(on, member, cluster)), ...(isReboot ? await bootObstacles(on) : [])] };
+      }),
       connectionRefusals(risk, { host, peers }, context),
     ]);
     // A change that the dry run skipped might fix the problem, so leave the decision to the real run. The host is still
     // read, because `plan --simulate` reuses the dry run's answers.
     if (hasSkippedChanges?.(host)) return [];
+    if ('why' in found) return await unreadRefusals(probe, host, `etcd on ${host} would start again`, found);
     const isRewritten = risk.roleOptions?.[host] !== undefined;
-    const lasting = (valueIfRead(found) ?? []).filter(({ kind }) => !isRewritten || kind !== 'settings');
-    const atBoot = isReboot ? valueIfRead(await attempt(() => bootObstacles(otherHost(probe, host)))) : undefined;
-    const cannotStart = refusalsFor(host, [...lasting, ...(atBoot ?? [])]);
+    const cannotStart = refusalsFor(
+      host,
+      found.value.filter(({ kind }) => !isRewritten || kind !== 'settings'),
+    );
     return cannotStart.length > 0 ? cannotStart : cutOff;
   });
   return (await Promise.all(refusals)).flat();
@@ -57,25 +63,25 @@ async function obstaclesOf(
   probe: Probe,
   { status }: ObservedMember,
   { members }: Cluster,
-): Promise<Answer<readonly StartObstacle[]>> {
+): Promise<readonly StartObstacle[]> {
   const host = await readSettings(probe);
-  if (!host.running) return { value: [] };
+  if (!host.running) return [];
   const next = await readNextStart(probe, host);
-  if ('why' in next) return next;
+  if ('why' in next) return [];
   const { facts } = next.value;
   const certificates = [host.running.serverCertificate, host.running.peerCertificate];
   const reissued = probe.platform.reissuesCertificates ? certificates.flatMap(({ cert, key }) => [cert, key]) : [];
   const obstacles = next.value.obstacles.filter(({ path }) => path === undefined || !reissued.includes(path));
   const installed = facts.hasOtherProgram ? await readInstalledVersion(probe, host) : undefined;
-  if (installed === undefined) return { value: obstacles };
+  if (installed === undefined) return obstacles;
   const change = { installed, running: status?.version, readMembers: async () => members };
-  return { value: [...obstacles, ...(await versionObstacles(probe, host, change))] };
+  return [...obstacles, ...(await versionObstacles(probe, host, change))];
 }
 
-async function bootObstacles(probe: Probe): Promise<Answer<readonly StartObstacle[]>> {
+async function bootObstacles(probe: Probe): Promise<readonly StartObstacle[]> {
   const unit = probe.platform.bootUnit;
-  if (unit === undefined || !(await isDisabled(probe, unit))) return { value: [] };
-  return { value: [{ kind: 'starter', why: `the unit ${unit} is not enabled`, fix: 'enable it' }] };
+  if (unit === undefined || !(await isDisabled(probe, unit))) return [];
+  return [{ kind: 'starter', why: `the unit ${unit} is not enabled`, fix: 'enable it' }];
 }
 
 /**
@@ -88,7 +94,10 @@ export async function versionRefusals(
 ): Promise<readonly Refusal[]> {
   if (host.running || !host.nextStart || context.hasSkippedChanges?.(name) || context.restoredClusters?.size) return [];
   const probe = otherHost(context.probe, name);
-  const next = valueIfRead(await attempt(() => inspectStart(probe, host)));
+  const inspected = await attempt(async () => ({ value: await inspectStart(probe, host) }));
+  if ('why' in inspected)
+    return await unreadRefusals(context.probe, name, `the etcd on ${name} fits its data`, inspected);
+  const next = valueIfRead(inspected.value);
   const installed = next?.hasOtherProgram ? await readInstalledVersion(probe, host) : undefined;
   if (installed === undefined) return [];
   const readMembers = async (): Promise<readonly ObservedMember[]> => {

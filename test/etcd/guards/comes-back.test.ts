@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { Failure } from '../../../src/core/failure.ts';
+import { INSPECT_START } from '../../../src/host/scripts/inspect-start.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { Machine } from '../../../src/memory-cluster/machine.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
@@ -53,4 +55,13 @@ test.each([
   const cluster = await memoryCluster({ voters: 3, platform });
   cluster.machine('node003').disk.remove('/var/lib/etcd/member');
   expect((await runOn(cluster, playbook, inputs)).error?.message).toBeUndefined();
+});
+
+test('a restart is refused as unseen if the inspection of a host that answers fails', async () => {
+  const cluster = await clusterAfter(() => undefined);
+  const timesOut = () => Promise.reject(new Failure('timed-out', 'the inspection did not end in time'));
+  const findCommand = (argv: readonly string[]) => (argv[2] === INSPECT_START ? timesOut : undefined);
+  Object.assign(cluster, { platform: { ...cluster.platform, findCommand } });
+  const { outcome, error } = await run(cluster, RESTART);
+  expect([outcome, error?.message]).toEqual(['refused', expect.stringContaining('(unseen')]);
 });
