@@ -8,11 +8,15 @@ const e2e = 'test/e2e/**';
 /** What releases made, which includes tests for `quorate test`. */
 const fixtures = 'test/compatibility/*releases/**';
 
+/** It takes too long for CI. */
+const onlyInFull = 'test/playbooks/maintenance/kills.test.ts';
+
 /** They run a sample of their combinations as unit tests, and all of them in `npm run e2e:full`. */
 const inMemory = [
   'test/playbooks/maintenance/{certificates,kills}.test.ts',
   'test/playbooks/{platforms,restore-outage,resume,shipped-tests}.test.ts',
   'test/diagnosis/pairs.test.ts',
+  'test/playbooks/proof/property.test.ts',
 ];
 const inCi = ['test/e2e/*.test.ts', 'test/e2e/playbooks/*.test.ts'];
 /** By the value of QUORATE_E2E. */
@@ -46,8 +50,8 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: [integration, e2e, fixtures],
-          setupFiles: ['test/support/no-processes.ts'],
+          exclude: [integration, e2e, fixtures, onlyInFull],
+          setupFiles: ['test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
           maxWorkers: '100%',
           // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
           isolate: false,

@@ -10,6 +10,7 @@ export const sweeps = {
     'test/language/schema-and-lint.test.ts',
     'test/linear-time.test.ts',
     'test/playbooks/platforms.test.ts',
+    'test/playbooks/proof/property.test.ts',
     'test/playbooks/restore-outage.test.ts',
     'test/playbooks/resume.test.ts',
     'test/runner/never-worse.test.ts',

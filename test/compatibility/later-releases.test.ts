@@ -154,9 +154,9 @@ describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', 
     ({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)) && !wasRefused(playbook),
   );
 
-  test.runIf(wasRefused('schedule-snapshots'))('schedule-snapshots is still refused before any change', async () => {
+  test.each(['schedule-snapshots'].filter(wasRefused))('%s is still refused before any change', async playbook => {
     const cluster = await memoryCluster({ voters: 3, platform });
-    const { error } = await runOn(cluster, copyOfPlaybook(release, 'schedule-snapshots'));
+    const { error } = await runOn(cluster, copyOfPlaybook(release, playbook));
     expect(error).toMatchObject({ code: 'condition-not-met', message: expect.stringContaining('needs a head node') });
   });
 

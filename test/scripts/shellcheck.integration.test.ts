@@ -5,7 +5,16 @@ import { expect, test } from 'vitest';
 const missing = !existsSync('/usr/bin/shellcheck');
 if (missing && process.env.CI === 'true') throw new Error('shellcheck is missing: apt-get install shellcheck');
 
-const { stdout } = await execa('git', ['ls-files', 'src/host', 'test/support', 'bin', 'scripts', '.ci']);
+const { stdout } = await execa('git', [
+  'ls-files',
+  'src',
+  'test/support',
+  'test/playbooks',
+  'playbooks/files',
+  'bin',
+  'scripts',
+  '.ci',
+]);
 const { stdout: found } = await execa('grep', ['-lE', '^#(!.*sh$| shellcheck shell=)', ...stdout.split('\n')]);
 
 // SC3013: dash and busybox have -nt and -ef, though POSIX has not.

@@ -27,6 +27,16 @@ function* endless(piece: string) {
   for (;;) yield piece;
 }
 
+function drainedOrClosed(stream: PassThrough): Promise<void> {
+  return new Promise(resolve => {
+    const end = () => {
+      stream.off('drain', end).off('close', end);
+      resolve();
+    };
+    stream.on('drain', end).on('close', end);
+  });
+}
+
 /** A host that is nothing but what it says. It says no more than is read. */
 function fakeHost({ greeting = READY, answer = lines('hello') }: Attack): Child {
   const [stdin, stdout] = [new PassThrough(), new PassThrough()];
@@ -34,7 +44,7 @@ function fakeHost({ greeting = READY, answer = lines('hello') }: Attack): Child 
   const say = async (text: string | Iterable<string | Buffer>) => {
     for (const piece of typeof text === 'string' ? [text] : text) {
       if (stdout.destroyed) return;
-      if (!stdout.write(piece)) await new Promise(go => stdout.once('drain', go).once('close', go));
+      if (!stdout.write(piece)) await drainedOrClosed(stdout);
     }
   };
   let driver = true;

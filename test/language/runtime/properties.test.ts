@@ -12,9 +12,6 @@ import { compileCondition, compileExpression, compileText } from '../../../src/l
 import { anything, fits, typeOfValue, union } from '../../../src/language/types/types.ts';
 import { locateIn, scopeOf, typesOf } from '../../support/expression.ts';
 
-// The same runs each time; other seeds are for whoever looks for more.
-fc.configureGlobal({ seed: 20261123 });
-
 const values: Readonly<Record<string, Value>> = {
   a: 1,
   b: 2.5,

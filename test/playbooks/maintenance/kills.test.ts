@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import type { PlatformName } from '../../../src/core/cluster.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { full } from '../../support/full.ts';
 import { type Inputs, runOn } from '../../support/memory-cluster/runs.ts';
 import { said, watch } from './watch.ts';
 
@@ -13,7 +12,7 @@ const RUNS: readonly (readonly [string, Inputs])[] = [
   ['set-options', { options: { 'max-wals': 9 } }],
 ];
 
-describe.runIf(full).each<PlatformName>(['bcm', 'systemd', 'kubeadm'])('on %s', platform => {
+describe.each<PlatformName>(['bcm', 'systemd', 'kubeadm'])('on %s', platform => {
   test.each(RUNS)(
     '%s %j restarts each member once, and keeps the quorum',
     { timeout: 300_000 },
