@@ -3,7 +3,8 @@
 #
 #   quorate run schedule-snapshots -e every=12
 #
-# To run a program with each verified snapshot, such as one that copies it off the site. While it fails, no snapshot is deleted:
+# Running it again changes only the inputs that are given. To run a program with each verified snapshot, such as one that copies it off
+# the site; while it fails, no snapshot is deleted:
 #
 #   quorate run schedule-snapshots -e command=/usr/local/sbin/etcd-offsite
 #
@@ -16,28 +17,33 @@
   hosts: headnode,passive_headnode
   params:
     every:
-      description: The hours between two snapshots, counted from midnight; `never` ends the schedule
+      description: The hours between two snapshots, counted from midnight; `never` ends the schedule. By default as before, or 6
       type: string
-      enum: ["1", "2", "3", "4", "6", "8", "12", "24", never]
-      default: "6"
+      enum: ["", "1", "2", "3", "4", "6", "8", "12", "24", never]
+      default: ""
     keep:
-      description: How many of the newest scheduled snapshots to keep
+      description: How many of the newest scheduled snapshots to keep. By default as before, or 28
       type: integer
-      minimum: 1
-      default: 28
+      minimum: 0
+      default: 0
+    backup_dir:
+      description: The directory for the snapshots. By default as before, or the one that the other playbooks use
+      type: string
+      default: ""
     command:
       description: A program on the hosts with the schedule that gets the path of each verified snapshot; by default the one set before; `none` removes it
       type: string
       pattern: "^(/[A-Za-z0-9_./+-]+|none)?$"
       default: ""
-  common_params: [etcd_cluster, backup_dir]
+  common_params: [etcd_cluster]
   vars:
     unit: etcd-snapshot-{{ plan.etcd_cluster }}
     units: /etc/systemd/system
     script: /usr/local/sbin/{{ unit }}
     # The common prefix of the schedule's files in the snapshot directory.
-    prefix: "{{ backup_dir }}/etcd-{{ plan.etcd_cluster }}"
-    find_recent: [find, "{{ backup_dir }}", -maxdepth, "1", -name, "{{ prefix | basename }}-{{ '[0-9]' * 14 }}", -mmin, "-{{ every | int * 60 }}"]
+    prefix: "{{ wanted.backup_dir }}/etcd-{{ plan.etcd_cluster }}"
+    find_all: [find, "{{ wanted.backup_dir }}", -maxdepth, "1", -name, "{{ prefix | basename }}-{{ '[0-9]' * 14 }}"]
+    find_recent: "{{ find_all + ['-mmin', '-' ~ wanted.every | int * 60] }}"
   tasks:
     - name: Check the cluster
       block:
@@ -47,7 +53,7 @@
         - name: Check that the names can be written into a unit
           assert:
             that:
-              - backup_dir is match('/[A-Za-z0-9_./-]+$')
+              - backup_dir is match('(/[A-Za-z0-9_./-]+)?$')
               - plan.etcd_cluster is match('[A-Za-z0-9_.-]+$')
             fail_msg: backup_dir must be an absolute path; it and etcd_cluster may have only letters, digits and _ . - /
         - name: Check that the cluster has members
@@ -70,7 +76,9 @@
         answering: "{{ [inventory_hostname] if plan.has_head_node else asked.results | select('reachable') | map(attribute='item') | list }}"
         members: "{{ site.nodes | default([inventory_hostname]) }}"
         keepers: "{{ [] if every == 'never' else answering | intersect(members) }}"
+        takers: "{{ keepers | intersect(groups.headnode) if plan.has_head_node else keepers }}"
       block:
+        - import_tasks: steps/plan-schedule.yml
         - include_tasks: { file: steps/schedule-snapshots.yml, apply: { delegate_to: "{{ host }}" } }
           loop: "{{ keepers }}"
           loop_control: { loop_var: host }
@@ -78,32 +86,4 @@
         - include_tasks: { file: steps/end-schedule.yml, apply: { delegate_to: "{{ host }}" } }
           loop: "{{ answering | difference(keepers) }}"
           loop_control: { loop_var: host }
-        # A host that is down does not keep the others from getting their schedule, so a dry run leaves this out.
-        - name: Verify
-          when: not check_mode
-          block:
-            - name: Check that the timer runs on {{ item }}
-              systemd_service: { name: "{{ unit }}.timer", enabled: true, state: started }
-              delegate_to: "{{ item }}"
-              loop: "{{ keepers }}"
-              check_mode: true
-              register: timer_state
-              failed_when: timer_state is changed
-            - name: Look for a recent snapshot on {{ item }}
-              command: { argv: "{{ find_recent }}" }
-              delegate_to: "{{ item }}"
-              loop: "{{ keepers | intersect(groups.headnode) if plan.has_head_node else keepers }}"
-              changed_when: false
-              failed_when: false
-              register: taken
-            - name: Check that {{ item.item }} has a recent snapshot
-              assert:
-                that: item.stdout != ''
-                fail_msg: the schedule is installed, but {{ item.item }} has taken no snapshot, as happens while its etcd is down
-                next: status
-              loop: "{{ taken.results }}"
-              loop_control: { label: "{{ item.item }}" }
-            - name: Check that no member was left out
-              assert:
-                that: members is subset(answering)
-                fail_msg: "the schedule was changed on all hosts but {{ members | difference(answering) | join(', ') }}, from which there is no answer. Run the playbook again later"
+        - import_tasks: steps/verify-schedule.yml

@@ -1,5 +1,5 @@
 # Writes the files of a schedule of snapshots, and starts its timer. `schedule` has the inputs of schedule-snapshots. A head node gets the
-# `member_addresses`; on the host of a member, that list is empty. Registers `command_set`.
+# `member_addresses`; on the host of a member, that list is empty. Registers `command_set` and `service_written`.
 - vars:
     unit: etcd-snapshot-{{ schedule.etcd_cluster }}
     units: /etc/systemd/system
@@ -24,10 +24,13 @@
           # Written by: quorate run schedule-snapshots
           [Unit]
           Description=Snapshot of the etcd cluster {{ schedule.etcd_cluster }}
+          After=network-online.target etcd.service
+          RequiresMountsFor={{ schedule.backup_dir }}
 
           [Service]
           Type=oneshot
           ExecStart={{ script }} {{ ([schedule.etcd_cluster, schedule.backup_dir, schedule.keep] + member_addresses) | join(' ') }}
+      register: service_written
     - name: Write the timer
       copy:
         dest: "{{ units }}/{{ unit }}.timer"

@@ -15,10 +15,10 @@
           when: command is match('/')
         - import_tasks: install-schedule.yml
           vars:
-            schedule: { etcd_cluster: "{{ plan.etcd_cluster }}", every: "{{ every }}", keep: "{{ keep }}", backup_dir: "{{ backup_dir }}", command: "{{ command }}" }
+            schedule: { etcd_cluster: "{{ plan.etcd_cluster }}", every: "{{ wanted.every }}", keep: "{{ wanted.keep }}", backup_dir: "{{ wanted.backup_dir }}", command: "{{ command }}" }
 
     - name: Take the first snapshot
-      when: not plan.has_head_node or host in groups.headnode
+      when: host in takers
       block:
         - name: Look for a recent snapshot
           command: { argv: "{{ find_recent }}" }
@@ -29,6 +29,13 @@
         - name: Look whether the command failed last time
           stat: { path: "{{ prefix }}.failed", get_checksum: false }
           register: failure
+        # Another cluster may use the directory, so a new schedule leaves it to the script to judge the snapshots there.
         - name: Take a snapshot
-          command: { argv: "{{ [script, plan.etcd_cluster, backup_dir, keep | string] + member_addresses }}", repeatable: true }
-          when: recent.stdout == '' or failure.stat.exists or command_set is changed
+          command: { argv: "{{ [script, plan.etcd_cluster, wanted.backup_dir, wanted.keep | string] + member_addresses }}", repeatable: true }
+          when: recent.stdout == '' or failure.stat.exists or command_set is changed or service_written is changed
+          register: first
+          failed_when: false
+        # The other hosts still get their schedule.
+        - name: Note that the script has failed
+          set_fact: { not_taken: "{{ not_taken | default([]) + ['on ' ~ host ~ ': ' ~ first.stderr_lines | default([]) | last | default('')] }}" }
+          when: not check_mode and first.rc | default(0) != 0

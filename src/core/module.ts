@@ -266,6 +266,8 @@ export type RunEffect =
   /** Adds fields to the result. */
   | { readonly kind: 'result'; readonly fields: Readonly<Record<string, Json>> }
   | { readonly kind: 'wait'; readonly ms: number }
+  /** Stops the run unless the user answers yes, or has given `--yes`. */
+  | { readonly kind: 'confirm'; readonly question: string }
   /** Fetches the result of a background task that was started with `poll: 0`, or discards it if `forget` is true. */
   | { readonly kind: 'job'; readonly id: string; readonly forget: boolean }
   /**

@@ -21,7 +21,7 @@ export interface SnapshotSchedule {
   readonly directory: string;
   /** False if the timer is stopped. */
   readonly isActive: boolean;
-  /** True if the snapshot script comes from an earlier release, which prunes snapshots by name alone. */
+  /** True if the snapshot script comes from an earlier release. */
   readonly isOutdated?: true;
   /** The newest complete snapshot. */
   readonly last?: { readonly path: string; readonly takenMs: number };
@@ -34,6 +34,9 @@ export interface SnapshotSchedule {
  * example after a reinstallation.
  */
 export type ScheduleFound = SnapshotSchedule | 'lost' | undefined;
+
+/** The format that playbooks/files/etcd-snapshot names in its header. The first releases named none. */
+const SCRIPT_FORMAT = 3;
 
 const LIMIT_MS = 10_000;
 const HOUR_MS = 3_600_000;
@@ -59,7 +62,8 @@ export function combineSchedules(found: ReadonlyMap<string, ScheduleFound>): Sch
   if (!shown) return undefined;
   const missingOn = [...found.keys()].filter(name => !all.some(({ host }) => host === name));
   const [last] = all.flatMap(one => one.last ?? []).toSorted((a, b) => b.takenMs - a.takenMs);
-  return last ? { ...shown, missingOn, last } : { ...shown, missingOn };
+  const isOutdated = all.find(one => one.isOutdated)?.isOutdated;
+  return { ...shown, missingOn, ...withoutUndefined({ last, isOutdated }) };
 }
 
 export function parseSchedule(output: string, etcdCluster: string): ScheduleFound {
@@ -87,7 +91,7 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
     directory,
     isActive: text('ActiveState') === 'active',
     last: takenMs === undefined ? undefined : { path: `${directory}/${text('last')}`, takenMs },
-    isOutdated: fields.get('scriptFormat') === '' ? true : undefined,
+    isOutdated: Number(fields.get('scriptFormat')) < SCRIPT_FORMAT ? true : undefined,
     failure: failure || undefined,
   });
 }

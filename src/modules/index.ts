@@ -50,6 +50,7 @@ import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
 import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
 import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
 import { etcdSchedule } from './etcd/snapshots/etcd_schedule.ts';
+import { etcdSchedulePlan } from './etcd/snapshots/etcd_schedule_plan.ts';
 import { etcdctlEnvironment } from './etcd/snapshots/etcdctl_environment.ts';
 import { waitForEtcd } from './etcd/wait_for_etcd.ts';
 import { waitForLearner } from './etcd/wait_for_learner.ts';
@@ -131,6 +132,7 @@ export const modules: readonly Module[] = [
   etcdDiscardRestore,
   etcdctlEnvironment,
   etcdSchedule,
+  etcdSchedulePlan,
   etcdRestore,
   etcdRestoreCompare,
   etcdRestorePlan,

@@ -17,15 +17,12 @@ async function readSchedule(folder: string, cluster: string) {
   return parseSchedule(stdout, cluster);
 }
 
-/** The first release whose script prunes by the `.history` files. */
-const WITH_HISTORIES = '../later-releases/89a3474f';
-
 test.each(scheduling)(
   'the schedule of %s is found with its settings, and an outdated script is noticed',
   async release => {
     const schedule = await readSchedule(fixturePath(release, 'stored'), 'kube-default');
     expect(schedule).toMatchObject({ everyHours: 12, keep: 28, directory: '/cm/shared/backup/etcd', isActive: true });
-    expect(schedule?.isOutdated).toBe(release === WITH_HISTORIES ? undefined : true);
+    expect(schedule?.isOutdated).toBe(true);
   },
 );
 

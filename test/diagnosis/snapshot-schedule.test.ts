@@ -16,7 +16,7 @@ function printed(changed: Readonly<Record<string, string>> = {}): string {
     ExecMainExitTimestampMonotonic: '402000000',
     directory: '/cm/shared/backup/etcd',
     keep: '28',
-    scriptFormat: '2',
+    scriptFormat: '3',
     last: TAKEN,
     said: 'it said that',
     ...changed,
@@ -38,6 +38,7 @@ const good = {
 test.each([
   ['a good one', printed(), good],
   ['the script of an earlier release', printed({ scriptFormat: '' }), { ...good, isOutdated: true }],
+  ['the script that trusts any process called etcd', printed({ scriptFormat: '2' }), { ...good, isOutdated: true }],
   ['one a day', printed({ calendar: '*-*-* 00:00:00' }), { ...good, everyHours: 24 }],
   ['a stopped timer', printed({ ActiveState: 'inactive' }), { ...good, isActive: false }],
   ['a failure', printed({ Result: 'exit-code' }), { ...good, failure: { atMs: TAKEN_MS + 2000, why: 'it said that' } }],

@@ -1,10 +1,23 @@
 // The script that the timer of a schedule runs on a member's host, in a real shell and a temporary folder.
 import { createHash, randomBytes } from 'node:crypto';
-import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import {
+  chmod,
+  copyFile,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  rm,
+  statfs,
+  symlink,
+  utimes,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { fixturePath } from '../compatibility/releases.ts';
 
 const CLUSTER = { IDENTITY: 'aaaa', CLUSTER_ID: '11', REVISION: '50' };
@@ -19,8 +32,6 @@ beforeEach(async () => {
   await copyFile('playbooks/files/etcd-snapshot', join(folder, 'script'));
   await writeFile(join(folder, 'script.env'), 'etcdctl=etcdctl\n');
   await symlink(resolve('test/playbooks/schedule-script/etcdctl.sh'), join(folder, 'bin/etcdctl'));
-  // The script only asks whether an etcd runs.
-  await symlink('/bin/true', join(folder, 'bin/pgrep'));
   const database = randomBytes(4096);
   await writeFile(join(folder, 'source'), Buffer.concat([database, createHash('sha256').update(database).digest()]));
 });
@@ -37,10 +48,20 @@ async function leave(name: string, history?: string): Promise<string> {
 const historyOf = ({ IDENTITY, CLUSTER_ID, REVISION }: typeof CLUSTER) =>
   `identity=${IDENTITY}\ncluster_id=${CLUSTER_ID}\nrevision=${REVISION}\n`;
 
+function runScript(variables: Readonly<Record<string, string>> = {}) {
+  const env = {
+    ...CLUSTER,
+    ...variables,
+    SNAPSHOT: join(folder, 'source'),
+    PATH: `${join(folder, 'bin')}:/usr/bin:/bin`,
+  };
+  return execa('sh', [join(folder, 'script'), 'etcd', directory, '1'], { env, reject: false });
+}
+
 /** Runs the script with `keep` 1, and returns the snapshots other than the new one. */
 async function takeSnapshot(cluster = CLUSTER): Promise<{ readonly older: string[]; readonly stderr: string }> {
-  const env = { ...cluster, SNAPSHOT: join(folder, 'source'), PATH: `${join(folder, 'bin')}:/usr/bin:/bin` };
-  const { stdout, stderr } = await execa('sh', [join(folder, 'script'), 'etcd', directory, '1'], { env });
+  const { stdout, stderr, exitCode } = await runScript(cluster);
+  expect(exitCode, stderr).toBe(0);
   const taken = /(etcd-etcd-\d{14}) is a complete snapshot/.exec(stdout)?.[1];
   const snapshots = (await readdir(directory)).filter(name => /^etcd-etcd-\d{14}$/.test(name));
   expect(snapshots).toContain(taken);
@@ -83,4 +104,77 @@ test.each([
   const field = (name: string): string => new RegExp(`^${name}=(.*)`, 'm').exec(text)?.[1] ?? '';
   const cluster = { IDENTITY: field('identity'), CLUSTER_ID: field('cluster_id'), REVISION: '50', ...change };
   expect((await takeSnapshot(cluster)).older).toHaveLength(remaining);
+});
+
+/** Starts a program that is called etcd, with a file open in the folder, and waits until it runs. */
+async function startNamesake(...wrapper: string[]): Promise<void> {
+  const app = join(folder, 'app');
+  await mkdir(app);
+  await copyFile('/bin/sh', join(app, 'etcd'));
+  await symlink(resolve('test/playbooks/schedule-script/etcdctl.sh'), join(app, 'etcdctl'));
+  await chmod(folder, 0o755);
+  const [program = '', ...words] = [
+    ...wrapper,
+    join(app, 'etcd'),
+    '-c',
+    'exec 3< "$0"; echo ready; read line',
+    join(folder, 'source'),
+  ];
+  const running = execa(program, words, { reject: false });
+  onTestFinished(() => void running.kill());
+  await once(running.stdout, 'data');
+}
+
+test('the script fails if the member does not answer', async () => {
+  const { exitCode, stderr } = await runScript({ CLUSTER_ID: '' });
+  expect([exitCode, stderr, await readdir(directory)]).toEqual([1, expect.stringContaining('does not answer'), []]);
+});
+
+test.each([
+  ['this cluster', '11', 'another member has just taken'],
+  ['another cluster of the same name', '12', 'is a complete snapshot'],
+])('beside a fresh snapshot that another host took of %s', async (_, id, said) => {
+  const fresh = await leave('etcd-etcd-20200101000000', `${historyOf({ ...CLUSTER, CLUSTER_ID: id })}host=elsewhere\n`);
+  await utimes(join(directory, fresh), new Date(), new Date());
+  expect(await runScript()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(said) });
+});
+
+test("a cluster's snapshots are pruned although those of another one lie between them", async () => {
+  await leave('etcd-etcd-20200101000000', historyOf({ ...CLUSTER, REVISION: '10' }));
+  const foreign = await leave('etcd-etcd-20200102000000', historyOf({ ...CLUSTER, CLUSTER_ID: '12' }));
+  expect((await takeSnapshot()).older).toEqual([foreign]);
+});
+
+test('no snapshot takes the room that etcd needs on its disk, and the last good one stays', async () => {
+  const old = await leave('etcd-etcd-20200101000000', historyOf({ ...CLUSTER, REVISION: '10' }));
+  const { bavail, bsize } = await statfs(directory);
+  const DB_SIZE = String(Math.round(0.6 * bavail * bsize));
+  await startNamesake();
+  const { exitCode, stderr } = await runScript({ DB_SIZE });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining('there is no room for a snapshot')]);
+  expect((await readdir(directory)).filter(name => /\d$/.test(name))).toEqual([old]);
+});
+
+describe.skipIf(process.getuid?.() !== 0)("as root, when the host's etcdctl is gone", () => {
+  beforeEach(async () => {
+    await writeFile(join(folder, 'key'), 'key', { mode: 0o600 });
+    await writeFile(join(folder, 'script.env'), `etcdctl=/gone/etcdctl\nexport ETCDCTL_KEY=${join(folder, 'key')}\n`);
+  });
+
+  test('the one beside the member is used', async () => {
+    await startNamesake();
+    expect((await runScript()).exitCode).toBe(0);
+  });
+
+  test.each([
+    ['has a network of its own', ['unshare', '--net']],
+    ['may not read the key', ['setpriv', '--reuid', '1001']],
+    [
+      "does not see the host's key",
+      ['unshare', '--mount', 'sh', '-c', 'mount --bind /dev/null "$(dirname "$1")/../key" && exec "$@"', 'sh'],
+    ],
+  ])('the one beside an etcd that %s is not', async (_, wrapper) => {
+    await startNamesake(...wrapper);
+    expect(await runScript()).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('no etcdctl beside') });
+  });
 });

@@ -1,8 +1,9 @@
 // Without a head node, the schedule of snapshots follows the members to their new hosts.
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../src/memory-cluster/events.ts';
+import type { Prompts } from '../../src/runner/run-deps.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 const UNIT = 'etcd-snapshot-etcd';
@@ -51,4 +52,36 @@ test('an edited schedule is not passed on, and the run says so', async () => {
   expect(run.error).toBeUndefined();
   expect(scheduleOn(cluster, 'node002').isActive).toBe(false);
   expect(JSON.stringify(run.events)).toContain('node002 may take no scheduled snapshots');
+});
+
+describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-snapshots again', platform => {
+  const [host, name] = platform === 'bcm' ? ['headnode', 'kube-default'] : ['node001', 'etcd'];
+
+  async function withFiveSnapshots() {
+    const cluster = await memoryCluster({ voters: 1, platform });
+    await runOn(cluster, 'schedule-snapshots', { every: '1', keep: 200, backup_dir: '/srv/etcd' });
+    const { disk } = cluster.machine(host);
+    for (const day of [1, 2, 3, 4]) disk.writeText(`/srv/etcd/etcd-${name}-2020010${day}000000`, 'snapshot');
+    const units = () =>
+      ['service', 'timer'].map(kind => disk.text(`/etc/systemd/system/etcd-snapshot-${name}.${kind}`)).join();
+    return { cluster, units };
+  }
+
+  test('changes only the inputs that are given, and shows the space that they need', async () => {
+    const { cluster, units } = await withFiveSnapshots();
+    const run = await runOn(cluster, 'schedule-snapshots', { every: '12' }, { prompts: {} });
+    expect(run.error).toBeUndefined();
+    expect(units()).toMatch(/ \/srv\/etcd 200.*00\/12:00:00/s);
+    expect(JSON.stringify(run.events)).toMatch(/keeps 200\. At the present size of the database, they need \d/);
+  });
+
+  test('asks before it deletes snapshots', async () => {
+    const { cluster, units } = await withFiveSnapshots();
+    const lower = (prompts: Prompts) => runOn(cluster, 'schedule-snapshots', { keep: 2 }, { prompts });
+    expect((await lower({})).error?.code).toBe('not-confirmed');
+    expect((await lower({ prompt: async () => '' })).outcome).toBe('interrupted');
+    expect(units()).toContain('/srv/etcd 200');
+    expect((await lower({ prompt: async () => 'y' })).error).toBeUndefined();
+    expect(units()).toMatch(/\/srv\/etcd 2\s/);
+  });
 });

@@ -8,7 +8,7 @@ import { type Check, type ClusterEvidence, isExamined } from './check.ts';
 
 export const checkBackups: Check = evidence => {
   const { backups, nowMs } = evidence;
-  const scheduled = aboutSchedule(evidence);
+  const scheduled = [...outdatedScript(evidence), ...aboutSchedule(evidence)];
   if (!backups) return { findings: scheduled, gaps: ['no folder with snapshots is known on this machine'], proof: '' };
   const { newest, unusable, folders } = backups;
   const findings = [...scheduled, ...notShared(evidence)];
@@ -94,17 +94,20 @@ function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvid
         hint: 'If the schedule runs a program with each snapshot, add -e command=PROGRAM',
       },
     ];
-  if (!isLate(schedule, nowMs)) return schedule.isOutdated ? [outdatedScript(schedule)] : [];
+  if (!isLate(schedule, nowMs)) return [];
   const text = `a snapshot every ${everyHours} h is scheduled, and one is overdue. ${lastSnapshot(schedule)}`;
   return [{ kind: 'snapshot-missed', text, command }];
 }
 
-function outdatedScript(schedule: SnapshotSchedule): Finding {
-  return {
-    kind: 'schedule-outdated',
-    text: "the schedule's script is from an earlier release, and can delete the last snapshot that has the data, as well as snapshots of other clusters",
-    command: scheduleAgain(schedule),
-  };
+/** An old script is a danger whatever else is wrong with its schedule. */
+function outdatedScript({ snapshotSchedule: schedule }: ClusterEvidence): readonly Finding[] {
+  if (typeof schedule !== 'object' || !schedule.isOutdated) return [];
+  const dangers =
+    schedule.host === undefined
+      ? 'can fill the disk, or delete snapshots that are still needed'
+      : "can run another container's etcdctl as root, and fill the disk that etcd needs";
+  const text = `the schedule's script is from an earlier release, and ${dangers}`;
+  return [{ kind: 'schedule-outdated', text, command: scheduleAgain(schedule) }];
 }
 
 const lastSnapshot = ({ last }: SnapshotSchedule): string =>

@@ -175,8 +175,8 @@ const find: Program = (words, shell) => {
     for (const name of disk.names(from)) disk.move(`${from}/${name}`, `${to}/${name}`);
     return '';
   }
-  const [, directory, prefix = '', minutes] =
-    /^(\S+) -maxdepth 1 -name (\S+?)(?:\*|(?:\[0-9\]){14}) -mmin -(\d+)$/.exec(text) ?? [];
+  const [, directory, prefix = '', minutes = Number.POSITIVE_INFINITY] =
+    /^(\S+) -maxdepth 1 -name (\S+?)(?:\*|(?:\[0-9\]){14})(?: -mmin -(\d+))?$/.exec(text) ?? [];
   if (directory) {
     const paths = disk.names(directory).flatMap(name => (name.startsWith(prefix) ? [`${directory}/${name}`] : []));
     return lines(paths.filter(path => cluster.clock.now() - disk.get(path).modifiedAtMs < Number(minutes) * 60_000));

@@ -174,7 +174,7 @@ const programs: Readonly<Record<string, TypedProgram>> = {
   systemctl,
   date: onlyAs('date', /^\+%s$/),
   df: onlyAs('df', /^--output=avail --block-size=1M \S+$/),
-  find: onlyAs('find', /^\S+ -maxdepth 1 -name [\w.-]+(?:\[0-9\]){14} -mmin -\d+$/),
+  find: onlyAs('find', /^\S+ -maxdepth 1 -name [\w.-]+(?:\[0-9\]){14}(?: -mmin -\d+)?$/),
   // A custom module can use helpers that send quorate's own scripts, which have a name and arguments.
   sh: (words, terminal) => (words.length > 2 && words[0] === '-c' ? inModel(terminal, ['sh', ...words]) : undefined),
   echo: words => (words[0]?.startsWith('-') ? undefined : printed(words.join(' '))),

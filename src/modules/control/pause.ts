@@ -16,6 +16,10 @@ const params = Type.Object(
         description: 'The answer to take without asking: with `--yes`, without a terminal, and in check mode.',
       }),
     ),
+    confirm: Type.Boolean({
+      default: false,
+      description: 'The prompt asks yes or no, and the run stops unless the answer is yes. `--yes` gives that answer.',
+    }),
     echo: Type.Boolean({
       default: true,
       description: 'Accepted for playbooks of Ansible.',
@@ -48,8 +52,13 @@ export const pause = control<typeof params, typeof returns>({
     { title: 'Ten seconds', yaml: ['- pause:', '    seconds: 10'].join('\n') },
     { title: 'Until someone has checked', yaml: ['- pause:', '    prompt: Look at the dashboard'].join('\n') },
   ],
-  control({ seconds, minutes, prompt, unattended }) {
+  control({ seconds, minutes, prompt, unattended, confirm }) {
     const nothingTyped = { user_input: '' };
+    if (confirm)
+      return [
+        { kind: 'result', fields: nothingTyped },
+        { kind: 'confirm', question: prompt ?? 'Go on?' },
+      ];
     if (seconds === undefined && minutes === undefined) {
       return [
         { kind: 'result', fields: nothingTyped },

@@ -11,7 +11,7 @@ const SHARED_STORAGE = '/cm/shared';
 
 /**
  * Saves a snapshot as the file `$2` in the directory `$1`, by running the remaining arguments with a temporary name
- * appended. It prints up to three lines: the sums, the final name if the snapshot is complete, and any file system that
+ * appended. `SNAPSHOT_BYTES` is its expected size, for which there must be room. It prints up to three lines: the sums, the final name if the snapshot is complete, and any file system that
  * should hold it but is not mounted. This is a single job, so it finishes even if quorate is killed, and leaves a
  * complete snapshot or nothing. Partial files of a crashed host are removed by its next snapshot, or by any snapshot
  * after a day. If two snapshots in one second have the same name, the next of `$2-2` … `$2-9` is used. Before coreutils
@@ -30,6 +30,15 @@ export const SAVE_SNAPSHOT = [
   '  [ ! -e "$left" ] || [ -d "/proc/$maker" ] || rm -f -- "$left"',
   'done',
   'find "$directory" -maxdepth 1 -name ".etcd-*.partial*" -mmin +1440 -exec rm -f -- {} +',
+  // If an etcd has its data on this disk, it keeps room for a second database and for two files of its log.
+  'size_mb=$((${SNAPSHOT_BYTES:-0} / 1048576 + 1)); needed_mb=$size_mb',
+  `free_mb=$(df -P -m -- "$directory" | awk 'NR == 2 { print $4 }')`,
+  'for comm in $(grep -lsx etcd /proc/[0-9]*/comm); do',
+  '  ! stat -L -c %d -- "${comm%comm}"fd/* 2> /dev/null | grep -qx "$(stat -c %d -- "$directory")" || needed_mb=$((2 * size_mb + 128))',
+  'done',
+  'if [ "$free_mb" -lt "$needed_mb" ]; then',
+  '  echo "there is no room: $directory has $free_mb MiB free, and needs $needed_mb with what etcd on that disk needs" >&2; exit 1',
+  'fi',
   'trap \'rm -f -- "$partial" "$partial.part"\' EXIT; trap "exit 143" HUP INT TERM',
   '"$@" "$partial" > /dev/null && measured=$(sums "$partial") || exit',
   'printf "%s\\n" "$measured"; set -- $measured',
@@ -95,13 +104,13 @@ export async function saveSnapshot(
   const out = await watchTransfer(host, transfer, stop =>
     host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, o.name, ...save], {
       stop,
-      environment: { ...WITHOUT_PROXY, ...client.login },
+      environment: { ...WITHOUT_PROXY, ...client.login, SNAPSHOT_BYTES: String(o.bytes) },
     }),
   );
   const [sums = '', path = '', point = ''] = out.stdout.split('\n');
   if (out.code !== 0)
     throw new Failure('command-failed', `no snapshot could be taken on ${host.name}: ${lastLine(out.stderr)}`, {
-      hint: `check that ${directory} exists, is writable and has free space: ssh ${host.name} df -h ${directory}`,
+      hint: `check that ${directory} exists, is writable and has free space: ssh ${host.name} df -h ${directory}; or give another one with -e backup_dir=DIRECTORY`,
     });
   const measured = parseSnapshotSums(
     `${directory}/${o.name}`,

@@ -1,7 +1,7 @@
 import { mapWithForm } from '../../../core/ansible/forms.ts';
 import { commandFor, type NextCommand, SITE_INPUTS } from '../../../core/commands/next-command.ts';
 import { unreachable } from '../../../core/event.ts';
-import { Failure } from '../../../core/failure.ts';
+import { Cancelled, Failure } from '../../../core/failure.ts';
 import type { ControlModule, RunEffect } from '../../../core/module.ts';
 import { type Json, mergedMaps, type ValueMap } from '../../../core/value.ts';
 import { growInventory } from '../../steps/grow-inventory.ts';
@@ -53,6 +53,9 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         if (effect.unattended !== undefined && isUnattended(attempt))
           result = { ...result, user_input: effect.unattended };
         else if (!attempt.probe.check) result = { ...result, user_input: await ask(effect.text, attempt) };
+        break;
+      case 'confirm':
+        await confirm(effect.question, attempt);
         break;
       case 'check':
         if (!effect.that) {
@@ -136,6 +139,18 @@ async function wait(ms: number, { probe }: AttemptContext): Promise<void> {
 }
 
 /** Prompts the user once, for the first host. The other hosts reuse the answer. */
+/** Throws Failure `not-confirmed` if there is no terminal, and `Cancelled` if the answer is no. */
+async function confirm(question: string, attempt: AttemptContext): Promise<void> {
+  const { options, prompts } = attempt.runState.deps;
+  if (attempt.probe.check || options.yes) return;
+  if (!prompts.prompt)
+    throw new Failure('not-confirmed', `there is no terminal to ask: ${question}`, {
+      hint: 'run it at a terminal, or add --yes to answer yes',
+    });
+  if (!/^y(es)?$/i.test((await ask(`${question} [y/N]`, attempt)).trim()))
+    throw new Cancelled(`the answer was no: ${question}`);
+}
+
 async function ask(text: string, { runState, where, play, batch }: AttemptContext): Promise<string> {
   const { prompts } = runState.deps;
   if (!prompts.prompt) {
