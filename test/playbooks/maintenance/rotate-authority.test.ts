@@ -20,6 +20,8 @@ import { runOn } from '../../support/memory-cluster/runs.ts';
 import { CLIENT, filesOf, MEMBERS, pathOf, read, site } from './certificate-site.ts';
 import { said, watch } from './watch.ts';
 
+const RELEASED = '../test/compatibility/later-releases/89a3474f/playbooks/rotate-authority';
+
 const PEERS = { authority: '/etc/peers/ca.crt', cert: '/etc/peers/peer.crt', key: '/etc/peers/peer.key' };
 
 function separatePeerAuthority(cluster: MemoryCluster): void {
@@ -292,6 +294,26 @@ describe('rotate-authority', () => {
     cluster.machine('node002').disk.remove(path);
     expect(said(await runOn(cluster, 'renew-certificate', { node: ['node002'] }))).toBe('');
     expect(read(cluster, 'node002', path)[0]?.issuer).toMatch(/^CN=ca-\d{14}$/);
+  });
+
+  test.each([
+    ['a copy of the released playbook', RELEASED],
+    ["today's playbook", 'rotate-authority'],
+  ])('a rotation that a copy of the released playbook has begun is finished by %s', async (_, second) => {
+    const cluster = await site();
+    expect(said(await runOn(cluster, RELEASED))).toBe('');
+    expect(said(await runOn(cluster, second, { drop_old: true }))).toBe('');
+    expectRotated(cluster);
+  });
+
+  test('finishes a rotation whose new key an earlier release has left on one host only', async () => {
+    const cluster = await site();
+    expect(said(await runOn(cluster, 'rotate-authority'))).toBe('');
+    const { disk } = cluster.machine('node002');
+    disk.writeText(FILES.key, AUTHORITY_KEY, 0o600);
+    expect(said(await runOn(cluster, 'rotate-authority', { drop_old: true }))).toBe('');
+    expect(disk.text(FILES.key)).toBe(cluster.machine('headnode').disk.text(FILES.key));
+    expectRotated(cluster);
   });
 
   test('refuses an extension that would shorten the authority', async () => {
