@@ -14,8 +14,9 @@
       assert:
         that: not_taken is not defined
         fail_msg: "the schedule is installed, but its script has failed {{ not_taken | default([]) | join('; ') }}"
-        next: status
+        again_with: ""
     - name: Check that no member was left out
       assert:
         that: members is subset(answering)
         fail_msg: "the schedule was changed on all hosts but {{ members | difference(answering) | join(', ') }}, from which there is no answer. Run the playbook again later"
+        again_with: ""

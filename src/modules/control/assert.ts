@@ -32,7 +32,7 @@ export const assert = control({
       again_with: Type.Optional(
         Type.String({
           description:
-            'Options that get past this check, such as `-e force=true`. A run that has changed nothing ends with its own command and these.',
+            'Options that get past this check, such as `-e force=true`. The run then suggests its own command with these instead of a resume, and with the command alone if they are empty.',
         }),
       ),
       next: Type.Optional(nextParam),
