@@ -100,7 +100,7 @@ export class Names implements Scope {
 
   /** Returns this scope without the playbook's variables and params. Results and facts remain. */
   withoutPlaybook(): Names {
-    const kept = this.#layers.filter(({ level }) => level === 'found' || byLevel(level, 'play') > 0);
+    const kept = this.#layers.filter(({ level }) => level === 'found' || byLevel(level, 'play') < 0);
     return new Names(this.#fixed, kept.toReversed(), { ...this.#options, extraVars: undefined });
   }
 

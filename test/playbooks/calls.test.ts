@@ -132,3 +132,10 @@ describe('lint, outside the installation', async () => {
     ['  common_params: [keep]\n  params: { keep: { type: integer } }\n', 'declares `keep` twice'],
   ])('%j', async (head, finding) => expect((await lint(play('    - ping:', head))).said).toContain(finding));
 });
+
+test("a variable of the caller's block does not replace one of the procedure", async () => {
+  const call =
+    '    - vars: { right_urls: "https://10.141.0.9:2380" }\n      block: [{ include_procedure: update-peer-url, inputs: { node: node002 } }]';
+  const { error, events } = await runOn(await clusterOf('two'), play(call));
+  expect([error, events.filter(({ type }) => type === 'changing')]).toEqual([undefined, []]);
+});
