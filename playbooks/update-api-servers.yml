@@ -21,11 +21,14 @@
     - name: Verify
       when: not check_mode
       block:
+        - name: Read the voters
+          etcd_status:
+          register: now
         - name: Read the members that the API servers know
           api_server_status:
             hosts: "{{ site.api_hosts }}"
             other_urls: "{{ site.taken_urls }}"
-            members: "{{ site.client_urls | dict2items | selectattr('key', 'in', current.voter_nodes) | list | items2dict }}"
+            members: "{{ site.client_urls | dict2items | selectattr('key', 'in', now.voter_nodes) | list | items2dict }}"
             readiness: false
           register: updated
         - name: Check that every API server knows every voter
