@@ -61,6 +61,12 @@ test('a failing test lists all missing answers, in the terms of the playbook, an
   expect((await here.quorate('test', '--strict')).said).toContain('1 passed');
 });
 
+test('a task that needs what an answered one would have created points to `given`', async () => {
+  const playbook = playOf('node001', 'package: { name: agent }', 'service: { name: agent, state: started }');
+  const { stdout } = await (await projectWith(playbook, 'answers: [module: package]')).quorate('test');
+  expect(stdout).toMatch(/there is no unit agent.*→ an answered task creates nothing.*`given.services`/s);
+});
+
 test('an etcdctl that would reach no member fails, instead of asking for an answer', async () => {
   const { stdout } = await (await projectWith(playOf('node001', 'command: etcdctl role list'))).quorate('test');
   expect(stdout).toContain('context deadline exceeded');

@@ -10,16 +10,16 @@ describe('a pass names what it has assumed, and --strict fails until the test ac
       'LimitNOFILE',
       playbookWith({ lines: 'LimitNOFILE=10' }),
       '',
-      "not modelled: LimitNOFILE=10 in [Service] of etcd's unit",
+      "not modelled: LimitNOFILE in [Service] of etcd's unit",
     ],
     [
       'max-request-bytes',
       playbookWith({ lines: 'Environment=ETCD_MAX_REQUEST_BYTES=8' }),
       '',
-      'the setting max-request-bytes=8',
+      'the setting max-request-bytes',
     ],
-    ['snapshot-cout', playbookWith({ lines: 'Environment=ETCD_SNAPSHOT_COUT=8' }), '', 'the setting snapshot-cout=8'],
-    ['User', playbookWith({ lines: '[Unit]\nUser=kv' }), '', "User=kv in [Unit] of etcd's unit"],
+    ['snapshot-cout', playbookWith({ lines: 'Environment=ETCD_SNAPSHOT_COUT=8' }), '', 'the setting snapshot-cout'],
+    ['User', playbookWith({ lines: '[Unit]\nUser=kv' }), '', "User in [Unit] of etcd's unit"],
     ['daemon-reload', playbookWith({ lines: 'User=kv', reloads: false }), '', 'no daemon-reload followed'],
     [
       'daemon-reload',
@@ -73,6 +73,13 @@ test('answers and other services are listed, also in JUnit, and --strict allows 
   expect((await here.quorate('test', '--format', 'junit')).stdout).toContain(
     '<system-out>answered: `drain &lt;a&gt;`, the module user\nassumed to start: agent.service</system-out>',
   );
+});
+
+test('the value of a setting is not shown, because it may be a secret', async () => {
+  const here = await projectWith(playbookWith({ lines: 'Environment=ETCD_ROOT_PASSWORD=hunter2' }));
+  const { said } = await here.quorate('test', '--format', 'junit');
+  expect(said).toContain('the setting root-password');
+  expect(said).not.toContain('hunter2');
 });
 
 test('a pass without assumptions is one line, and a play that the run never reached is none', async () => {

@@ -7,7 +7,7 @@ import type { AtMoment } from '../../memory-cluster/process.ts';
 import type { Assumption } from '../../playbook-tests/assumptions.ts';
 import { faultsOf, isShipped, type TestCase } from '../../playbook-tests/cases.ts';
 import { emptyPlays } from '../../playbook-tests/empty-plays.ts';
-import { Answers, missingAnswers } from '../../playbook-tests/memory/answers.ts';
+import { Answers, missingAnswers, withHintOnEffects } from '../../playbook-tests/memory/answers.ts';
 import { furnishHosts, type ProjectFile } from '../../playbook-tests/memory/host-files.ts';
 import { TestHosts } from '../../playbook-tests/memory/hosts.ts';
 import { type Repetition, repetitionsOf, type SeenMoment } from '../../playbook-tests/memory/repetitions.ts';
@@ -98,7 +98,10 @@ export class MemoryTrials {
   async play(repetition?: Repetition): Promise<MemoryTrial> {
     const trial = await this.#playOnce(repetition);
     const first = this.#questionOf(trial);
-    if (!first) return trial;
+    if (!first) {
+      const hasAnswered = this.answerAssumptions().some(({ kind }) => kind === 'answered');
+      return hasAnswered ? { ...trial, problems: withHintOnEffects(trial.problems, trial.events) } : trial;
+    }
     const others = trial.problems.filter(({ question }) => !question);
     return { ...trial, problems: [...others, missingAnswers(await this.#allQuestions(first, repetition))] };
   }

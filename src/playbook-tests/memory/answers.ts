@@ -1,6 +1,7 @@
 // A test's stubbed answers for the commands, modules and lookups that the in-memory cluster does not simulate.
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
+import type { StampedEvent } from '../../core/event.ts';
 import type { Json } from '../../core/value.ts';
 import type { Assumption } from '../assumptions.ts';
 import { type Problem, type Question, TestFailure } from '../problem.ts';
@@ -112,6 +113,20 @@ export function missingAnswers(questions: readonly [Question, ...Question[]]): P
       ? `the test has no answer for ${question.text}`
       : `the test has no answer for these:\n${texts.join('\n')}`;
   return { message, hint: `add these lines to the test, with what a real host would answer:\n${lines}`, question };
+}
+
+/** The modules that fail if a file, folder or unit is missing. */
+const OF_HOST_STATE = /^(?:copy|fetch|file|service|slurp|systemd(?:_service|_check)?|template)$/;
+
+/** Adds a hint if a task may have failed only because an answered task before it has created nothing. */
+export function withHintOnEffects(problems: readonly Problem[], events: readonly StampedEvent[]): readonly Problem[] {
+  const failed = events.findLast(event => event.type === 'ended' && event.status === 'failed');
+  const last = problems.at(-1);
+  if (failed?.type !== 'ended' || !OF_HOST_STATE.test(shortName(failed.where.module)) || !last || last.hint)
+    return problems;
+  const hint =
+    'an answered task creates nothing; if one would have created what is missing, add that to `given.files` or `given.services`';
+  return problems.with(-1, { ...last, hint });
 }
 
 function describe({ command, module, lookup = '' }: Answer): Pick<Assumption, 'name' | 'text'> {

@@ -8,43 +8,51 @@ import { isModelled } from '../../memory-cluster/unit-start.ts';
 import { type Directive, launchOf, type Unit } from '../../memory-cluster/units.ts';
 import type { Assumption } from '../assumptions.ts';
 
+/** A line or setting that is not modelled. Its value is only compared and never shown, because it may be a secret. */
+interface Unmodelled {
+  readonly name: string;
+  readonly value: string;
+  readonly text: string;
+}
+
 /** Remembers the cluster as it is now. The function that it returns lists the assumptions that were added since. */
 export function watchUnits({ machines }: MemoryCluster): () => readonly Assumption[] {
   const known = new Set(machines.flatMap(machine => unmodelledOn(machine).map(one => anonymous(one, machine))));
   const pids = new Map(machines.map(machine => [machine, new Map(machine.pids)]));
+  const addedOn = (machine: Machine): readonly Assumption[] =>
+    unmodelledOn(machine)
+      .filter(one => !known.has(anonymous(one, machine)))
+      .map(({ name, text }) => ({ kind: 'unmodelled', name, text }));
   return () => [
-    ...machines.flatMap(machine => unmodelledOn(machine).filter(one => !known.has(anonymous(one, machine)))),
+    ...machines.flatMap(addedOn),
     ...machines.flatMap(unloadedOn),
     ...machines.flatMap(machine => servicesStartedOn(machine, pids.get(machine))),
   ];
 }
 
 /** A new member has the same lines as the others, with its own name and address in them. */
-const anonymous = ({ text }: Assumption, { name, address }: Machine): string =>
-  text.replaceAll(name, '').replaceAll(address, '');
+const anonymous = ({ text, value }: Unmodelled, { name, address }: Machine): string =>
+  `${text} ${value.replaceAll(name, '').replaceAll(address, '')}`;
 
-function unmodelledOn(machine: Machine): readonly Assumption[] {
+function unmodelledOn(machine: Machine): readonly Unmodelled[] {
   // A static pod has no written unit.
   const unit = machine.writtenUnit(machine.etcdUnit) ?? machine.unit(machine.etcdUnit);
   if (!unit) return [];
   return [...unit.directives.filter(one => !isModelled(one)).map(ofDirective), ...unmodelledSettings(unit, machine)];
 }
 
-function ofDirective({ section, name, value }: Directive): Assumption {
+function ofDirective({ section, name, value }: Directive): Unmodelled {
   const place = section === '' ? 'outside any section of' : `in [${section}] of`;
-  return { kind: 'unmodelled', name, text: `${name}=${value} ${place} etcd's unit` };
+  return { name, value, text: `${name} ${place} etcd's unit` };
 }
 
-function unmodelledSettings(unit: Unit, { disk }: Machine): readonly Assumption[] {
+function unmodelledSettings(unit: Unit, { disk }: Machine): readonly Unmodelled[] {
   const launch = launchOf(unit, disk);
   const settings = [...flagsOf(launch, disk)].filter(([name]) => !MODELLED_FLAGS.has(name));
-  // Other variables may hold secrets, so their values are not shown.
-  const variables = [...launch.environment.keys()].filter(name => !name.startsWith('ETCD'));
+  const variables = [...launch.environment].filter(([name]) => !name.startsWith('ETCD'));
   return [
-    ...settings.map(
-      ([name, value]): Assumption => ({ kind: 'unmodelled', name, text: `the setting ${name}=${value}` }),
-    ),
-    ...variables.map((name): Assumption => ({ kind: 'unmodelled', name, text: `the variable ${name} of etcd` })),
+    ...settings.map(([name, value]) => ({ name, value, text: `the setting ${name}` })),
+    ...variables.map(([name, value]) => ({ name, value, text: `the variable ${name} of etcd` })),
   ];
 }
 
