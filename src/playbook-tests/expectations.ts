@@ -1,6 +1,7 @@
 // Compares a run, and the cluster after it, with `expect`.
 import type { StampedEvent } from '../core/event.ts';
 import { refusalsOf } from '../core/guard.ts';
+import { risks as RISKS } from '../core/risk-names.ts';
 import { membersAt, serves } from '../stage/by-hand.ts';
 import { changedTasks } from '../stage/changes.ts';
 import type { Stage, StageRun } from '../stage/stage.ts';
@@ -48,11 +49,13 @@ function stoppedAt(run: StageRun): string | undefined {
 }
 
 /**
- * Returns the names of the refused risks. It also searches the output for `--allow`, because a refusal without a
- * verdict names its risk only there.
+ * Returns the names of the refused risks. It also searches the output, because a refusal without a verdict names its
+ * risk only there.
  */
 function risksOf({ events, said }: StageRun): readonly string[] {
-  const advised = [...said.matchAll(/--allow ([a-z,-]+)/g)].flatMap(([, names = '']) => names.split(','));
+  const advised = [...said.matchAll(/(?:--allow|quorate doc) ([a-z,-]+)/g)]
+    .flatMap(([, names = '']) => names.split(','))
+    .filter(name => Object.hasOwn(RISKS, name));
   return [...new Set([...refusedChanges(events).flatMap(({ risks }) => risks), ...advised])];
 }
 

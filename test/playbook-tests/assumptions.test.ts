@@ -88,6 +88,14 @@ test('a pass without assumptions is one line, and a play that the run never reac
   expect(stdout).toMatch(/^site.test.yml\n {2}✔ .*\n1 test: 1 passed/);
 });
 
+test('`expect` can name the risk of a member that the run has harmed', async () => {
+  const here = await projectWith(
+    playbookWith({ lines: 'Environment=ETCD_QUOTA_BACKEND_BYTES=8' }),
+    'expect: { risk: member-harmed }',
+  );
+  expect((await here.quorate('test')).said).toContain('1 passed');
+});
+
 describe('`expect` looks at files, keys and settings', () => {
   const playbook =
     playbookWith({ lines: 'Environment=ETCD_SNAPSHOT_COUNT=5000' }) +
