@@ -16,14 +16,18 @@
         - name: Move leadership away from {{ node }}
           etcd_move_leader: { away_from: "{{ node }}" }
           when: plan.voters > 1
-          # quorate-ignore ignored-failure: the harm may prevent it, and the guard still judges the restart
           ignore_errors: true
+          register: moved
         # With fewer than three voters, the restart of a healthy one needs a fresh snapshot.
         - name: Take a snapshot
           etcd_snapshot: { directory: "{{ backup_dir }}" }
           when: plan.voters < 3
-          # quorate-ignore ignored-failure: the harm may prevent it, and the guard still judges the restart
           ignore_errors: true
+          register: saved
+        # The harm may prevent both, and the guard still judges the restart.
+        - name: Report what could not be prepared
+          debug: { msg: "going on, although leadership could not be moved or no snapshot could be taken" }
+          when: moved is failed or saved is failed
         - include_tasks: platforms/{{ site.steps }}/set-options.yml
           vars: { options: "{{ change.previous }}", undoes: true }
         - name: Wait until {{ node }} is healthy
