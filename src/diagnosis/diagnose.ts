@@ -4,6 +4,7 @@ import { PLATFORM_NAMES } from '../core/cluster.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import { allFollowOneLeader } from '../etcd/model/cluster.ts';
 import { platformOf } from '../platforms/registry.ts';
+import { servingUnexamined } from './checks/absent.ts';
 import { checkRuns } from './checks/access.ts';
 import { checkAlarms } from './checks/alarms.ts';
 import { checkApiServers } from './checks/api-servers.ts';
@@ -33,7 +34,7 @@ import { checkLatency, checkLeader, NO_LEADER, overloaded } from './checks/servi
 import { checkRequests } from './checks/service/requests.ts';
 import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
-import { effectOf, type Finding, type FindingKind, isMalfunction, lacksCause, nodesOf } from './finding.ts';
+import { effectOf, type Finding, type FindingKind, isMalfunction, lacksCause, namesCause, nodesOf } from './finding.ts';
 import { type Impact, impactOf } from './impact.ts';
 import { plan, type RepairStep } from './plan/planner.ts';
 import { memberOf, type PlanState, settled } from './plan/state.ts';
@@ -83,7 +84,7 @@ export interface Diagnosis {
 export function diagnose(situation: Situation, site: SiteInputs, nowMs: number): Diagnosis {
   const evidence = evidenceOf(situation, site, nowMs);
   const outcomes = Object.entries(CHECKS).map(([name, check]) => ({ name, ...check(evidence) }));
-  const findings = outcomes.flatMap(outcome => outcome.findings);
+  const findings = [...outcomes.flatMap(outcome => outcome.findings), ...servingUnexamined(evidence)];
   const start = startOf(trustworthy(findings, evidence), evidence);
   const checks = outcomes.map(({ name, findings: [first], gaps = [], proof }): CheckResult => {
     if (first) return { name, outcome: 'failed', text: first.text };
@@ -176,7 +177,9 @@ function startOf(found: readonly Finding[], evidence: ClusterEvidence): PlanStat
     ({ kind }) => kind !== 'voters-few' || (found.some(one => one.kind === kind) && !unfinishedRun),
   );
   const all = isUnexplained && !isExplained ? [...present, whyNoQuorum(evidence)] : present;
-  const withLeads = all.map(one => (lacksCause(one) ? withRecentChange(one, evidence) : one));
+  // A recent change may well be the repair, so it is a guess only if nothing names a cause.
+  const mayGuess = !all.some(namesCause);
+  const withLeads = all.map(one => (mayGuess && lacksCause(one) ? withRecentChange(one, evidence) : one));
   return { ...state, cluster, open: withLeads.map(one => withNamedThings(one, evidence)) };
 }
 

@@ -22,11 +22,20 @@ export interface Examination {
    * The nodes that cannot be reached. A node that is neither here nor in `found` after a few seconds is up but slow.
    */
   readonly unreachable: ReadonlySet<string>;
-  /** The nodes on which ssh or sudo rejects the user, with the reason. They may well be running. */
+  /** The nodes on which the user is rejected or may not read etcd's files, with the reason. They may well be running. */
   readonly locked: ReadonlyMap<string, LoginProblem>;
   /** Waits at most `limitMs` for the given nodes to answer. */
   wait(nodes: readonly string[], limitMs: number): Promise<void>;
 }
+
+/** Without the settings and the data, a report would show them as lost. */
+class Unreadable extends Failure {
+  constructor(paths: readonly string[]) {
+    super('command-failed', `the user may not read ${paths.join(', ')}`);
+  }
+}
+
+const LOG_IN_AS_ROOT = 'add --become, or log in as root with --user root';
 
 /**
  * Starts examining the nodes concurrently. `takesConnections` checks whether ssh can connect at all, which is known
@@ -49,6 +58,8 @@ export function examineNodes(
       };
       const examined = tryToExamine(probe).then(result => {
         if (!(result instanceof Failure)) found.set(node, result);
+        else if (result instanceof Unreadable)
+          locked.set(node, { why: result.message, fix: LOG_IN_AS_ROOT, lacksRights: true });
         else if (result.code === 'become-failed') locked.set(node, { why: result.message, fix: result.hint ?? '' });
         else if (!(result instanceof Unreachable) || result.presence === 'busy') return;
         else if (result.presence === 'locked') locked.set(node, { why: result.why, fix: result.hint ?? '' });
@@ -84,6 +95,9 @@ async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
     const output = await platformOf(probe.cluster).examine(probe, examinedPaths(settings));
     const report = readNodeReport(output, settings);
     if (!report) return new Failure('command-failed', 'the output of the examination is truncated');
+    if (report.data.isDenied) return new Unreadable([report.data.directory]);
+    const files = settings.unreadable.filter(path => !path.startsWith('/proc/'));
+    if (files.length > 0) return new Unreadable(files);
     // The node read its clock between the request and the response, so only a time outside that interval is certainly
     // wrong.
     const { clockMs } = report;

@@ -102,6 +102,7 @@ export const KINDS = {
   'pages-held': warning('end the transfer of a snapshot from NODES'),
   'quota-exceeded': error('make room in the databases'),
   'alarm-raised': error('clear the alarm'),
+  'writes-refused': error('let etcd accept writes'),
   'run-unfinished': warning('resume the run, or take it back'),
   'awaits-restore': error('restore the member on NODES', { effect: 'stops' }),
   'etcd-crashes': error('remove the cause of the failure on NODES', { effect: 'stops' }),
@@ -119,6 +120,7 @@ export const KINDS = {
   // be removed after that.
   'data-deleted': error('replace the member on NODES'),
   'data-differ': error('replace the member with the wrong data'),
+  'not-examined': warning('make it possible to examine NODES', { outlastsRestore }),
   'keys-deleted': warning('restore the deleted keys, or accept their loss', { isMalfunction: true }),
   'learner-wanted': warning('promote the learner on NODES'),
   'outside-overlay': warning('have the platform run etcd on NODES'),
@@ -196,6 +198,8 @@ export const effectOf = ({ kind }: Finding): Effect | undefined => KINDS[kind].e
 const isError = ({ kind }: Finding): boolean => KINDS[kind].severity === 'error';
 
 export const lacksCause = ({ kind }: Finding): boolean => KINDS[kind].isSymptom === true;
+
+export const namesCause = (finding: Finding): boolean => isError(finding) && !lacksCause(finding);
 
 /** True if the cluster does not work as it should. */
 export const isMalfunction = (finding: Finding): boolean =>

@@ -1,7 +1,8 @@
 import { isBroken } from '../etcd/client/paths/follow.ts';
 import { allFollowOneLeader, votersOf } from '../etcd/model/cluster.ts';
 import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
-import { type ClusterEvidence, labelOf, nodeOfMember } from './checks/check.ts';
+import { type ClusterEvidence, examinedMembers, labelOf, nodeOfMember } from './checks/check.ts';
+import { refusesWrites } from './checks/compare.ts';
 import { whoIsLockedOut } from './checks/network/clients.ts';
 import { isHalfRestored } from './checks/other-clusters.ts';
 import type { PlacedCluster, PlacedMember } from './situation.ts';
@@ -32,7 +33,7 @@ export function impactOf(evidence: ClusterEvidence): Impact {
       service: 'down',
       text: `${lockedOut} can neither read nor write: there is a quorum, but they reach no member`,
     };
-  if (cluster.linearizable) return impactWithQuorum(cluster);
+  if (cluster.linearizable) return impactWithQuorum(cluster, whoRefusesWrites(evidence));
   if (allFollowOneLeader(cluster))
     return { service: 'down', text: 'clients can neither read nor write: there is a leader, but requests time out' };
   const voters = votersOf(cluster.members);
@@ -42,7 +43,10 @@ export function impactOf(evidence: ClusterEvidence): Impact {
   return { service: 'unknown', text: `it is unknown whether clients can read and write: ${why}` };
 }
 
-export function impactWithQuorum(cluster: PlacedCluster): Impact {
+const whoRefusesWrites = (evidence: ClusterEvidence): readonly PlacedMember[] =>
+  examinedMembers(evidence).flatMap(({ member, node }) => (refusesWrites(node) ? [member] : []));
+
+export function impactWithQuorum(cluster: PlacedCluster, refusing: readonly PlacedMember[] = []): Impact {
   const voters = votersOf(cluster.members);
   const spare = faultTolerance(observedQuorumStatus(cluster));
   const margin =
@@ -50,11 +54,16 @@ export function impactWithQuorum(cluster: PlacedCluster): Impact {
       ? 'one more failure would stop the cluster'
       : `${spare} of ${voters.length} voters may ${voters.every(isHealthy) ? '' : 'still '}fail`;
   const alarms = [...new Set(cluster.alarms.map(({ kind }) => kind))];
-  if (alarms.length === 0) return { service: 'read-write', text: `clients can read and write; ${margin}` };
-  return {
-    service: 'read-only',
-    text: `clients can read, but etcd accepts no writes (alarm ${alarms.join(', ')}); ${margin}`,
-  };
+  if (alarms.length > 0)
+    return {
+      service: 'read-only',
+      text: `clients can read, but etcd accepts no writes (alarm ${alarms.join(', ')}); ${margin}`,
+    };
+  if (refusing.length === 0) return { service: 'read-write', text: `clients can read and write; ${margin}` };
+  if (voters.every(voter => refusing.includes(voter) || !isHealthy(voter)))
+    return { service: 'read-only', text: `clients can read, but etcd accepts no writes; ${margin}` };
+  const names = refusing.map(labelOf).toSorted().join(', ');
+  return { service: 'read-write', text: `clients can read, and write except through ${names}; ${margin}` };
 }
 
 const isHealthy = ({ health }: PlacedMember): boolean => health === 'healthy';

@@ -17,10 +17,12 @@ import type { Workload } from './evidence/workload.ts';
 import type { NodeReport } from './node-report.ts';
 import type { ScheduleFound } from './snapshot-schedule.ts';
 
-/** The reason why ssh cannot log in to a node, and how to fix it. */
+/** The reason why the login is of no use on a node, and how to fix it. */
 export interface LoginProblem {
   readonly why: string;
   readonly fix: string;
+  /** True if the login works, but may not read the files of etcd. */
+  readonly lacksRights?: true;
 }
 
 /** The state of a host that runs etcd or could run it. */
@@ -45,7 +47,7 @@ export interface NodeState {
   readonly revision?: number;
   /** The members and the revision in the node's database. It is read only if a node with data does not serve. */
   readonly database?: DatabaseSummary | undefined;
-  /** Set if ssh cannot log in to the node, which may still be running. */
+  /** Set if the login fails or lacks rights. The node may still be running. */
   readonly loginProblem?: LoginProblem | undefined;
   /** The minimum amount by which the node's clock is ahead of this machine's. It is negative if the clock is behind. */
   readonly clockOffsetMs: number;
@@ -97,9 +99,9 @@ export interface HealthyState {
   }[];
 }
 
-/** The clues that a second look at a host has found. Secrets are hidden in all of them. */
+/** The clues that a second look at a host has found. Their texts may hold secrets. */
 export interface CloserLook {
-  /** The lines of each file that was asked for and may be shown, or null if the host lacks it. */
+  /** The lines of each file that was asked for and may be compared, or null if the host lacks it. */
   readonly files: ReadonlyMap<string, readonly string[] | null>;
   /** The other units that have failed since the last healthy check, each with its last error. */
   readonly failedUnits: ReadonlyMap<string, string>;

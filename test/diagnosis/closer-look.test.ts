@@ -1,8 +1,7 @@
-// What status makes of its second look: the lines of changed files, and the logs of the programs beside etcd.
+// What status makes of its second look: the changed files, and the programs beside etcd.
 import { expect, test } from 'vitest';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { parseCloserLook } from '../../src/diagnosis/evidence/closer-look.ts';
-import { withoutSecrets } from '../../src/diagnosis/log/secrets.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { crashedWith, differing, inspected, report, silent } from './measured-cases.ts';
 import { healthySite, NOW_MS, situationOf } from './world.ts';
@@ -29,14 +28,13 @@ function afterWriting(path, own, usual, ...edits) {
 const TOML = '/etc/containerd/config.toml';
 
 test.each([
-  ['a changed line', ['a', 'b = 2'], ['a', 'b = 1'], 'it has "b = 2", and lacks "b = 1"'],
-  ['a blank at the end', ['a \\ '], ['a \\'], 'it has "a \\ ", and lacks "a \\"'],
-  ['a carriage return', ['a', 'b\r'], ['a'], 'it has "b\\r"'],
-  ['many lines', ['a', 'b', 'c', 'd', 'e'], ['e'], 'it has "a", "b", 2 more'],
-  ['no contents', [], ['a'], 'it is empty'],
+  ['a changed line', ['a', 'b = 2'], ['a', 'b = 1'], 'it differs from that'],
+  ['a blank at the end', ['a \\ '], ['a \\'], 'it differs from that'],
+  ['a carriage return', ['a', 'b\r'], ['a'], 'it differs from that'],
+  ['no contents', [], ['a'], 'it is empty, unlike'],
 ])('%s in a file of the runtime is the guess for a crash', (_, own, usual, difference) => {
   expect(afterWriting(TOML, own, usual).causes[0].hint).toContain(
-    `which undoing it would confirm: ${TOML} on node003 was written (unlike on node001, node002, ${difference})`,
+    `which undoing it would confirm: ${TOML} on node003 was written (${difference} on node001, node002)`,
   );
 });
 
@@ -49,9 +47,9 @@ test.each([
   );
 });
 
-test('a new file is shown with its lines about etcd', () => {
-  const { remarks } = afterWriting('/etc/cron.d/tidy', ['A=1', 'B=2', '* * * * * root pkill etcd'], undefined);
-  expect(remarks[0]).toContain('/etc/cron.d/tidy (new, and only on node003; it has "* * * * * root pkill etcd")');
+test('a new file with a line about etcd is the guess', () => {
+  const { causes } = afterWriting('/etc/cron.d/tidy', ['A=1', 'B=2', '* * * * * root pkill etcd'], undefined);
+  expect(causes[0].hint).toContain('/etc/cron.d/tidy on node003 was written (new, and only on node003)');
 });
 
 test('a line is not shown a second time as that of a changed setting', () => {
@@ -62,7 +60,7 @@ test('a line is not shown a second time as that of a changed setting', () => {
 
 const logged = (program, text) => `Dec 17 02:59:30.000000 host ${program}: ${text}`;
 
-test('a unit that has failed on all nodes is one note, with the errors of its last failed run', () => {
+test('a unit that has failed on all nodes is one note', () => {
   const run = error => [
     logged('restore[7]', error),
     logged('restore[7]', 'giving up after an error'),
@@ -71,39 +69,35 @@ test('a unit that has failed on all nodes is one note, with the errors of its la
   const lines = [...run('an old error'), ...run('Error: snapshot missing hash'), logged('restore[9]', 'trying again')];
   const printed = section('failed restore.service', lines) + section('mentions ', [lines[3]]);
   expect(statusWith(() => printed).remarks).toEqual([
-    'on node001, node002, node003, restore.service has failed: Error: snapshot missing hash … giving up after an error',
+    'on node001, node002, node003, restore.service has failed; its journal says why',
   ]);
 });
 
-test('a job is quoted with what it did to etcd, without its password', () => {
-  const job = logged('CRON[5]', '(root) CMD (etcdctl --user root:hunter2 member remove 1f)');
-  expect(statusWith(host => (host === 'node001' ? section('mentions ', [job]) : '')).remarks).toEqual([
-    'on node001, CRON has logged: (root) CMD (etcdctl --user root:… member remove 1f)',
+test('a program that has killed etcd is quoted', () => {
+  const killer = logged('earlyoom[5]', 'sending SIGKILL to process 7 "etcd"');
+  expect(statusWith(host => (host === 'node001' ? section('mentions ', [killer]) : '')).remarks).toEqual([
+    'on node001, earlyoom has logged: sending SIGKILL to process 7 "etcd"',
   ]);
 });
 
 test.each([
-  'ETCD_ROOT_PASSWORD=hunter2',
-  '  password = "my hunter2"',
-  '"auth": "hunter2"',
-  '      secret: hunter2',
-  'etcdctl --password hunter2 get a',
-  'curl -u root:hunter2 http://a',
-  'Environment=HTTPS_PROXY=http://me:hunter2@proxy:3128',
-  'Authorization: Bearer hunter2',
-  'aaaaaaaaaahunter2bbbbbbbbbbbb,admin,1',
-])('the secret in "%s" is hidden', line => {
-  expect(withoutSecrets(line)).not.toContain('hunter2');
-});
-
-test.each([
-  '--key-file=/etc/etcd/server.key',
-  '--client-cert-auth=false',
-  'open /etc/etcd/server.key: permission denied',
-  'ETCD_INITIAL_ADVERTISE_PEER_URLS=https://10.141.0.2:2380',
-  'authentication failed, key not found',
-])('"%s" is shown whole', line => {
-  expect(withoutSecrets(line)).toBe(line);
+  'sshpass -p hunter2 scp /backup/etcd.db store:',
+  'mysql -uetcd -phunter2',
+  'ETCD_ROOT_PW=hunter2',
+  'etcdctl --user root:hunter2 member remove 1f',
+  'echo hunter2 | etcdctl user add app',
+])('the line "%s" of another file or program is never shown', line => {
+  const failure = [logged('job[7]', line), logged('systemd[1]', 'job.service: Failed with result')];
+  const reports = [
+    [afterWriting('/usr/local/bin/job', [line], undefined), '/usr/local/bin/job'],
+    [afterWriting('/etc/etcd/job', ['a'], [line]), '/etc/etcd/job'],
+    [statusWith(() => section('mentions ', [logged('CRON[5]', line)])), 'CRON'],
+    [statusWith(() => section('failed job.service', failure)), 'job.service'],
+  ];
+  for (const [status, name] of reports) {
+    expect(JSON.stringify(status)).toContain(name);
+    expect(JSON.stringify(status)).not.toContain('hunter2');
+  }
 });
 
 test('a failed etcd is quoted only from a host that has no member', () => {

@@ -183,6 +183,23 @@ export const measuredCases: readonly {
   platform?: PlatformName;
 }[] = [
   {
+    cause: 'not-examined',
+    says: 'etcd on node003 serves, but its host was not examined: it is too slow',
+    edits: [node(() => ({ report: undefined, isSlow: true }))],
+  },
+  {
+    cause: 'writes-refused',
+    says: 'clients can read, and write except through node003',
+    edits: [
+      report(({ host }) => ({
+        host: {
+          ...host,
+          running: parseSettings(settingsPrinted({ flags: [...FLAGS, '--max-request-bytes=0'] }))?.running,
+        },
+      })),
+    ],
+  },
+  {
     cause: 'api-server-stopped',
     says: 'type next: quorate run start-api-servers',
     platform: 'kubeadm',

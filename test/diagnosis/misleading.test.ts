@@ -490,9 +490,9 @@ test.each([
   expect(statusOf(after(silent, crashedWith(error), signed)).causes).toMatchObject([{ kind }]);
 });
 
-test('members that accept no write because of their size limit are not called well', () => {
+test('members that would accept no write because of their size limit are not called well', () => {
   const limit = { '--max-request-bytes': '0' };
   expect(statusOf(after(differing(limit, limit))).causes).toMatchObject([
-    { kind: 'requests-fail', text: expect.stringContaining('node001, node002, node003 refuses every write') },
+    { kind: 'requests-fail', text: expect.stringContaining('node001, node002, node003 would refuse every write') },
   ]);
 });

@@ -19,7 +19,7 @@ const alarms =
 
 test('the alarm of a removed member is only cleared', () => {
   const { advice } = statusAfter(alarms({ memberId: 'dead', kind: 'NOSPACE' }));
-  expect(advice).toMatchObject({ command: DISARM, reason: expect.stringContaining('no longer a member') });
+  expect(advice).toMatchObject({ command: DISARM, reason: expect.stringContaining('only the alarm is left') });
 });
 
 test('that alarm is not cleared together with one about corrupt data', () => {

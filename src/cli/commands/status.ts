@@ -1,4 +1,5 @@
 import { resolve } from 'node:path/posix';
+import { isDeepStrictEqual } from 'node:util';
 import { withFormerStatusFields } from '../../compatibility/status.ts';
 import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
@@ -128,10 +129,10 @@ async function look(
   const surroundings = { inventory, roles, platformProblem, records, takesConnections, onQuorum };
   const isAskable = platformProblem === undefined && inventory.hosts.values().some(host => host.connection === 'local');
   const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject);
-  const isStored =
-    looked.memory === memory && typeof options.accept !== 'string'
-      ? false
-      : await writeMemory(io, subject, looked.memory);
+  const isNew = looked.memory !== memory || typeof options.accept === 'string';
+  // A run or an `--accept` that has changed the record during this check knows better.
+  const isOvertaken = !site.accepted && !isDeepStrictEqual(await readMemory(io, subject), memory);
+  const isStored = isNew && !isOvertaken && (await writeMemory(io, subject, looked.memory));
   if (options.accept && !isStored)
     throw new Failure(
       'journal-failed',

@@ -1,10 +1,11 @@
 // Reports members that cannot be examined, because their host is unknown or unreachable.
 
+import { platformOf } from '../../platforms/registry.ts';
 import { onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { sentence } from '../words.ts';
-import { type ClusterEvidence, possibleHosts } from './check.ts';
+import { about, type ClusterEvidence, isExamined, labelOf, nodeOfMember, possibleHosts } from './check.ts';
 
 /**
  * Reports a voter whose host is unknown. This does not prove the member faulty: the inventory may be incomplete, or
@@ -41,7 +42,7 @@ export function whyUnexamined(node: NodeState): Finding {
   if (loginProblem)
     return {
       kind: 'login-fails',
-      text: `etcd on ${name} can't be examined, because the login fails: ${loginProblem.why}`,
+      text: `etcd on ${name} can't be examined, because the login ${loginProblem.lacksRights ? 'lacks rights' : 'fails'}: ${loginProblem.why}`,
       hint: sentence(loginProblem.fix),
     };
   if (deviceStatus !== 'DOWN')
@@ -59,4 +60,34 @@ export function whyUnexamined(node: NodeState): Finding {
       hint: 'Switch them on. If they are on, check their addresses and links at their consoles',
     }),
   };
+}
+
+/**
+ * Warns of the members that serve although nothing is known of their hosts. A full disk or a lack of memory makes a host
+ * slow, so the hosts that miss their examination are the likeliest to have a fault.
+ */
+export function servingUnexamined(evidence: ClusterEvidence): readonly Finding[] {
+  const needsHosts = platformOf(evidence.site.cluster).traits.starts_members;
+  return evidence.cluster.members.flatMap((member): Finding[] => {
+    const node = nodeOfMember(evidence, member);
+    if (member.health !== 'healthy' || isExamined(node) || !(node || needsHosts)) return [];
+    const { why, hint } = node ? obstacleToExamination(node) : HOST_UNKNOWN;
+    const text = `etcd on ${labelOf(member)} serves, but its host was not examined: ${why}`;
+    return [{ kind: 'not-examined', ...about(member), text, hint }];
+  });
+}
+
+const HOST_UNKNOWN = {
+  why: 'no host that answers has its address',
+  hint: 'Add its host to the inventory. If it is there, check the ssh login',
+};
+
+function obstacleToExamination(node: NodeState): { why: string; hint: string } {
+  if (node.loginProblem) return { why: node.loginProblem.why, hint: sentence(node.loginProblem.fix) };
+  if (node.isSlow)
+    return {
+      why: 'it is too slow',
+      hint: `Run quorate status again. If the host stays slow, look at its load and its disks: ${onNode(node, 'top -b -n 1 | head; df -h')}`,
+    };
+  return { why: 'it does not answer over ssh', hint: `Find out why this fails: ${onNode(node, 'true')}` };
 }

@@ -4,20 +4,22 @@ import { type ObservedMember, revisionOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { NodeState } from '../situation.ts';
-import { type Check, type ClusterEvidence, WITHOUT_QUORUM } from './check.ts';
+import type { NodeState, PlacedMember } from '../situation.ts';
+import { type Check, type ClusterEvidence, nodeOfMember, WITHOUT_QUORUM } from './check.ts';
 import { FACTOR, heldPages } from './service/usage.ts';
 
 /** etcd's default database quota. */
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 const NEAR = 0.8;
 
+/** A negative quota means that there is no limit. */
+const quotaOf = (setting: string | undefined): number =>
+  Number(setting) < 0 ? Number.POSITIVE_INFINITY : Number(setting) || DEFAULT_QUOTA_BYTES;
+
 /** Returns the size of the largest database, the space that the data need, and the smallest quota among the members. */
 export function spaceOf(members: readonly ObservedMember[], nodes: readonly Pick<NodeState, 'report'>[]) {
   const statuses = members.flatMap(({ status }) => status ?? []);
-  const given = nodes.flatMap(({ report }) => (report ? Number(report.settings.get('quota-backend-bytes') ?? 0) : []));
-  // A negative quota means that there is no limit.
-  const quotas = given.map(bytes => (bytes < 0 ? Number.POSITIVE_INFINITY : bytes || DEFAULT_QUOTA_BYTES));
+  const quotas = nodes.flatMap(({ report }) => (report ? quotaOf(report.settings.get('quota-backend-bytes')) : []));
   const [most = 0, next = most] = statuses.map(one => one.dbInUseBytes ?? one.dbSizeBytes).toSorted((a, b) => b - a);
   return {
     sizeBytes: Math.max(0, ...statuses.map(status => status.dbSizeBytes)),
@@ -38,11 +40,17 @@ export function isFullOfData(space: ReturnType<typeof spaceOf>, isCompacted = fa
   return isCompacted && (isNear(inUseBytes, quotaBytes) || sizeBytes - inUseBytes < sizeBytes / 10);
 }
 
-/** True if all alarms are about the space of removed members, and the present members have room. */
-export function hasOnlyStaleAlarms({ cluster: { alarms, members }, nodes }: ClusterEvidence): boolean {
-  const { sizeBytes, quotaBytes } = spaceOf(members, nodes);
+/** True if all alarms are about space, and each member that raised one is gone or is known to have room again. */
+export function hasOnlyStaleAlarms(evidence: ClusterEvidence): boolean {
+  const { alarms, members } = evidence.cluster;
+  const { sizeBytes, quotaBytes } = spaceOf(members, evidence.nodes);
   if (alarms.length === 0 || isNear(sizeBytes, quotaBytes)) return false;
-  return alarms.every(({ kind, memberId }) => kind === 'NOSPACE' && !members.some(({ id }) => id === memberId));
+  const hasRoom = (member: PlacedMember): boolean => {
+    const running = nodeOfMember(evidence, member)?.report?.host?.running;
+    return running !== undefined && !isNear(sizeBytes, quotaOf(running.values.get('quota-backend-bytes')?.value));
+  };
+  const isOfMember = ({ memberId }: (typeof alarms)[number]): boolean => members.some(({ id }) => id === memberId);
+  return alarms.every(({ kind }) => kind === 'NOSPACE') && (!alarms.some(isOfMember) || members.every(hasRoom));
 }
 
 /** `/health` fails during the alarm NOSPACE, unless the request excludes that alarm. */
@@ -118,7 +126,7 @@ export const checkAlarms: Check = evidence => {
   const proof = `there is no alarm; the database has ${size}${Number.isFinite(space.quotaBytes) ? ` of ${quota}` : ''}`;
   if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
   if (hasOnlyStaleAlarms(evidence)) {
-    const text = `etcd accepts no writes (alarm NOSPACE), although its database has only ${size}: the etcd that raised the alarm is no longer a member`;
+    const text = `etcd accepts no writes (alarm NOSPACE), although its database has only ${size}: there is room now, and only the alarm is left`;
     return { findings: [{ kind: 'quota-exceeded', text }], proof };
   }
   const alarms = new Set(cluster.alarms.map(({ kind }) => kind));

@@ -69,14 +69,22 @@ function farFromDefaults(evidence: ClusterEvidence): readonly string[] {
 }
 
 /** etcd takes this 0 literally, unlike that of its other limits. The checks only read, so they do not run into it. */
+export const refusesWrites = ({ report }: ExaminedNode): boolean =>
+  report.host?.running?.values.get('max-request-bytes')?.value === '0';
+
 function refusedWrites(evidence: ClusterEvidence): readonly Finding[] {
-  const names = nodesWhere(({ report }) => report.traits.get('--max-request-bytes') === '0', evidence);
-  if (names === '') return [];
+  const hint = `Remove that setting. Then: ${runCommand(evidence.site, 'rolling-restart')}`;
+  const text = (names: string, verb: string): string =>
+    `with --max-request-bytes=0, etcd on ${names} ${verb} every write as too large`;
+  const refusing = nodesWhere(refusesWrites, evidence);
+  if (refusing) return [{ kind: 'writes-refused', text: text(refusing, 'refuses'), hint }];
+  const pending = nodesWhere(({ report }) => report.traits.get('--max-request-bytes') === '0', evidence);
+  if (!pending) return [];
   return [
     {
       kind: 'requests-fail',
-      text: `with --max-request-bytes=0, etcd on ${names} refuses every write as too large`,
-      hint: `Remove that setting. Then: ${runCommand(evidence.site, 'rolling-restart')}`,
+      text: `after its next start ${text(pending, 'would refuse')}`,
+      hint: 'Remove that setting',
     },
   ];
 }

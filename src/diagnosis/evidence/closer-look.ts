@@ -9,7 +9,6 @@ import { readCommand } from '../../host/read-command.ts';
 import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
 import { isExamined } from '../checks/check.ts';
 import { isFailure, type LogLine, parseLines, plainText } from '../log/lines.ts';
-import { mayHoldSecret, withoutSecrets } from '../log/secrets.ts';
 import type { CloserLook, NodeState, Situation } from '../situation.ts';
 
 /** These clues are a help and no check, so the report does not wait long for them. */
@@ -19,6 +18,9 @@ const LONGEST_MS = 3_600_000;
 
 /** Somebody may have tried to set up a member on a spare node. Those most like the members come first. */
 const MOST_SPARES = 2;
+
+/** Such a file is not even compared, so its contents stay on its host. */
+const mayHoldSecret = (path: string): boolean => /pass|secret|token|cred|shadow|key\b/i.test(path);
 
 /** Lists the files that were written on a node since the last healthy check, the newest first. */
 export function writtenSinceHealth(node: NodeState, { lastHealthy }: Situation): readonly string[] {
@@ -56,7 +58,7 @@ export function parseCloserLook(output: string, nowMs: number): CloserLook {
   return {
     files: new Map([
       ...ofKind('absent').map(({ name }) => [name, null] as const),
-      ...ofKind('file').map(({ name, lines }) => [name, lines.map(withoutSecrets)] as const),
+      ...ofKind('file').map(({ name, lines }) => [name, lines] as const),
     ]),
     failedUnits: new Map(ofKind('failed').map(({ name, lines }) => [name, whyFailed(logOf(lines))])),
     mentions: new Map([...mentions].map(([program, lines]) => [program, quote(lastWords(lines))])),
@@ -65,7 +67,7 @@ export function parseCloserLook(output: string, nowMs: number): CloserLook {
 
 const ERROR = /error|fail|fatal|invalid|denied|refused|cannot|can't|not found|no such/i;
 
-const quote = (line: LogLine | undefined): string => withoutSecrets(plainText(line?.text ?? ''));
+const quote = (line: LogLine | undefined): string => plainText(line?.text ?? '');
 
 /** Returns the last error of a program, or else its last line. */
 const lastWords = (lines: readonly LogLine[]): LogLine | undefined =>

@@ -136,6 +136,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       directory: data.get('directory') ?? '/var/lib/etcd',
       exists: data.get('there') === 'yes',
       writable: data.get('writable') !== 'no',
+      isDenied: data.has('denied'),
       segment: data.get('segment'),
       writtenMs: Number(data.get('written') ?? 0) * 1000,
       createdMs: member?.createdMs,

@@ -76,7 +76,9 @@ ${LIST_SURROUNDINGS}
 
 section data
 echo "directory=$data"
-[ -d "$data" ] && echo there=yes && { [ -w "$data" ] || echo writable=no; }
+[ ! -d "$data" ] || echo there=yes
+# Another user's lack of permission says nothing about the disk.
+if [ -d "$data" ] && [ ! -w "$data" ] && { [ -O "$data" ] || [ "$(id -u)" = 0 ]; }; then echo writable=no; fi
 ${memberData(firstStart)}
 for segment in "$wal"/*.wal; do :; done
 [ ! -e "$segment" ] || echo "segment=$segment"

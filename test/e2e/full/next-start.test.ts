@@ -47,8 +47,9 @@ describeOnLab('files that have changed', () => {
       'chmod 644 /usr/local/bin/backup; ! systemd-run --wait -u backup sh /usr/local/bin/backup',
     );
     const notes = (await stage.status()).remarks.join('\n');
-    expect(notes).toContain('(new, and only on node002; it has "export ETCDCTL_USER=root:…", "systemctl stop etcd"');
-    expect(notes).toContain('on node002, backup.service has failed: cp: cannot create directory');
+    expect(notes).toContain('/usr/local/bin/backup (new, and only on node002)');
+    expect(notes).toContain('on node002, backup.service has failed');
+    expect(notes).not.toContain('ETCDCTL_USER');
     expect(await stage.run('start-member', { node: 'node002' })).toMatchObject({ exitCode: 0 });
     expect((await stage.status()).remarks.join()).not.toContain('backup');
   });

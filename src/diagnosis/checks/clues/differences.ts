@@ -118,12 +118,18 @@ export function suspicionOf({ trait, mention }: Pick<Difference, 'trait' | 'ment
   return mention === 'related' ? 2 : 1;
 }
 
+function withoutWord(text: string, word: string): string {
+  const isPartOfWord = (at: number): boolean => /[a-z\d]/i.test(`${text[at - 1] ?? ''}${text[at + word.length] ?? ''}`);
+  return text.replaceAll(word, (found, at: number) => (isPartOfWord(at) ? found : 'NAME'));
+}
+
 /** Replaces the node's own names and addresses in a text, so that they do not count as differences. */
 export function withoutOwnNames(text: string, { name, address, report }: ExaminedNode): string {
   const addresses = [address, ...report.addresses];
-  return text
-    .replaceAll(name, 'NAME')
-    .replaceAll(report.settings.get('name') || name, 'NAME')
+  // A member may be called etcd, which is also a part of most paths.
+  const names = [name, report.settings.get('name') || name].filter(one => one !== 'etcd');
+  return names
+    .reduce((neutral, one) => withoutWord(neutral, one), text)
     .replace(/[\d.]{7,}|(?<=\[)[\da-f:]+/g, found => (addresses.includes(found) ? 'ADDRESS' : found));
 }
 

@@ -161,13 +161,13 @@ function isMentioned({ line }: Thing, errors: readonly string[]): boolean {
 /** Returns the files that were written on the node. One that equals that of the others may be a repair. */
 function leadsInFiles(node: ExaminedNode, evidence: ClusterEvidence): readonly Lead[] {
   const errors = errorsOf(node.report);
-  const isRelated = ({ path, differences, isAlike }: ChangedFile): boolean =>
+  const isRelated = ({ path, differingLines, isAlike }: ChangedFile): boolean =>
     (!isAlike && errors.some(error => error.includes(path))) ||
-    (differences !== undefined && /etcd|kubelet|containerd|23(79|80)\b/i.test(`${path} ${differences}`));
+    (differingLines !== undefined && /etcd|kubelet|containerd|23(79|80)\b/i.test([path, ...differingLines].join(' ')));
   // The contents of manifests are compared as properties, and a run that moves one aside and back changes its time.
   const files = changedFiles(node, evidence).filter(({ path }) => ![ETCD_MANIFEST, MANIFEST].includes(path));
   return files.map(file => {
-    const nodes = file.differences
+    const nodes = file.comparison
       ? node.name
       : nodesWhere(one => writtenSinceHealth(one, evidence).includes(file.path), evidence);
     return {

@@ -27,8 +27,8 @@ const wordsIn = (text: string): ReadonlySet<string> => new Set(text.split(/[^\w.
 /** Finds a changed file that names the same path as an obstacle, such as a rule of tmpfiles or a cron job. */
 function ruleAbout(obstacle: string, node: ExaminedNode, evidence: ClusterEvidence): string | undefined {
   const paths = [...wordsIn(obstacle)].filter(word => word.startsWith('/'));
-  const file = changedFiles(node, evidence).find(({ differences = '' }) =>
-    paths.some(path => wordsIn(differences).has(path)),
+  const file = changedFiles(node, evidence).find(({ differingLines = [] }) =>
+    paths.some(path => wordsIn(differingLines.join(' ')).has(path)),
   );
   return (
     file &&

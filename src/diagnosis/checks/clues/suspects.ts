@@ -20,15 +20,13 @@ import {
 import { errorsOf, mentionIn } from './mentions.ts';
 
 /** Undoing such a change on a guess could harm the node, so it is only named. */
-function mayBeRelated(leads: readonly Lead[]): readonly string[] {
-  const texts = leads.slice(0, 3).map(({ text }) => text);
-  return [`Nothing shows that this is related, but it happened since the last healthy check: ${texts.join('; ')}`];
-}
+const mayBeRelated = ({ text }: Lead): string =>
+  `Nothing shows that this is related, but it happened since the last healthy check: ${text}`;
 
 /** Advises undoing the first lead. The advice is a guess unless an error refers to that lead. */
 function undo([first, ...others]: readonly Lead[]): readonly string[] {
   if (!first) return [];
-  if (isWeak(first)) return mayBeRelated([first, ...others].filter(isWeak));
+  if (isWeak(first)) return [mayBeRelated(first)];
   const what = first.kind === 'change' ? 'a recent change' : 'a difference from the other members';
   const where = first.node === undefined ? [] : [`Change only ${first.node}`];
   if (first.isNamed) return [`Its error refers to ${what}. Undo it: ${first.text}`, ...where];
