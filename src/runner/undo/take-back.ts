@@ -1,9 +1,10 @@
 // Takes back the changes of a run that did not succeed.
-import { CLUSTER_CHANGED } from '../dry-run/confirm.ts';
+
 import type { RunResult, UndoSummary } from '../../core/event.ts';
 import { Failure, Refused } from '../../core/failure.ts';
 import type { Plan } from '../../core/plan.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
+import { CLUSTER_CHANGED } from '../dry-run/confirm.ts';
 import { haltsRun, reportOf } from '../fault.ts';
 import type { RunState } from '../run-state.ts';
 import type { Undoable } from './undo-log.ts';

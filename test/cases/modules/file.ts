@@ -1,5 +1,5 @@
-import { fileRisk } from '../../../src/core/guard.ts';
 import type { Risk } from '../../../src/core/guard.ts';
+import { fileRisk } from '../../../src/core/guard.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const ask = (path: string, follow = ''): string =>

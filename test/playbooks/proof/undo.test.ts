@@ -158,9 +158,15 @@ describe('under systemd', () => {
     await cluster.pass(200);
     expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node003', replacement: 'node004' }))).toBe('');
     const refused = await run.resume({ undoes: true });
-    expect([refused.outcome, nextOf(refused)]).toEqual(['refused', [expect.stringMatching(/undo \S+ --allow cluster-changed$/)]]);
+    expect([refused.outcome, nextOf(refused)]).toEqual([
+      'refused',
+      [expect.stringMatching(/undo \S+ --allow cluster-changed$/)],
+    ]);
     const allowed = await refused.resume({ undoes: true, allow: ['cluster-changed'] });
-    expect(undoOf(allowed)).toMatchObject({ done: ['Set the options on node002'], left: ['Set the options on node003'] });
+    expect(undoOf(allowed)).toMatchObject({
+      done: ['Set the options on node002'],
+      left: ['Set the options on node003'],
+    });
   });
 
   test('a member that was stopped on purpose is not started by other options', async () => {
