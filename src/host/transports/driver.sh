@@ -43,6 +43,8 @@ case $(export -p) in *ETCDCTL_*)
 esac
 LC_ALL=C; export LC_ALL
 case :$PATH: in *:/usr/sbin:*) ;; *) PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; export PATH ;; esac
+# The sudo of RHEL leaves out the folder in which installers such as kubespray put their programs.
+case :$PATH: in *:/usr/local/bin:*) ;; *) PATH=$PATH:/usr/local/bin; export PATH ;; esac
 nl='
 '
 home=$PWD
