@@ -170,7 +170,8 @@ export interface ClientCertificate {
 export interface ApiServerReport {
   readonly host: string;
   readonly isRunning: boolean;
-  readonly isPod?: boolean;
+  /** The ID of its process, if it runs as a static pod. */
+  readonly podPid?: number | undefined;
   /** How long its process has run. */
   readonly ageMs?: number | undefined;
   /** The prefix of the keys under which it keeps the objects of Kubernetes. */

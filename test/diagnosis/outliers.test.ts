@@ -94,13 +94,13 @@ test('an API server that has just started is given time', () => {
 });
 
 test.each([
-  [600_000, 'ssh node003 pkill -x kube-apiserver'],
+  [600_000, 'ssh node003 kill 77'],
   [5000, null],
 ])('an API server that cannot decrypt and is %d ms old gets the command %s', (ageMs, command) => {
   const options = new Map([['encryption-provider-config', '/etc/enc.yaml']]);
   const lastError = 'failed to list *core.Secret: unable to transform key';
   const repaired = report(({ clockMs }) => ({ newestFiles: new Map([['/etc/enc.yaml', clockMs - 9000]]) }));
-  const server = apiServers({ isRunning: true, isPod: true, options, lastError, ageMs });
+  const server = apiServers({ isRunning: true, podPid: 77, options, lastError, ageMs });
   expect(statusAfter(server, repaired).advice.command).toBe(command);
 });
 

@@ -69,7 +69,7 @@ async function examineApiServer({ host, server }: PlacedApiServer): Promise<ApiS
       hangs,
       certificate,
       isRunning,
-      isPod: server.runsAs === 'static pod',
+      podPid: server.runsAs === 'static pod' ? server.pid : undefined,
       ageMs: server.ageMs,
       prefix: prefixOf(server),
       options: new Map([...server.options].filter(([name]) => !SECRET_OPTION.test(name))),

@@ -1,5 +1,5 @@
-import { firstPid } from './first-pid.ts';
 import { KUBELET_REFUSAL } from './kubelet-refusal.ts';
+import { OWN_PIDS, ownPid } from './own-pids.ts';
 
 /**
  * Where the kubelet finds the manifest of the API server, and where quorate puts it while the API server must not run.
@@ -13,7 +13,8 @@ export const UNIT = 'kube-apiserver.service';
  * Prints how the Kubernetes API server runs on a host: `pid=` and `age-ms=` for its process, then `file=` with its
  * manifest's path or else its unit's properties, and then its options. Nothing but the options is printed from a manifest.
  */
-export const FIND_API_SERVER = `pid=${firstPid('kube-apiserver')}
+export const FIND_API_SERVER = `${OWN_PIDS}
+pid=${ownPid('kube-apiserver')}
 echo "pid=$pid"
 [ -z "$pid" ] || awk 'NR == 1 { up = $1 } NR == 2 { printf "age-ms=%.0f\\n", up * 1000 - $22 * 10 }' /proc/uptime "/proc/$pid/stat" 2>/dev/null
 for file in ${MANIFEST} ${STOPPED_MANIFEST}; do
@@ -37,8 +38,9 @@ export const DENIED = 'etcdserver: permission denied';
  * that keeps it from working. An error about a stored object or a right counts only if it is recent, because it is
  * repeated for as long as its cause lasts. A denied compaction is repeated only every five minutes.
  */
-export const API_SERVER_ERROR = `${KUBELET_REFUSAL}
-grep -qsx kube-apiserver /proc/[0-9]*/comm || ! kubelet_refusal kube-apiserver ${MANIFEST} || exit 0
+export const API_SERVER_ERROR = `${OWN_PIDS}
+${KUBELET_REFUSAL}
+[ -n "$(own_pids kube-apiserver)" ] || ! kubelet_refusal kube-apiserver ${MANIFEST} || exit 0
 log=$(ls -t /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log 2>/dev/null | head -n 1)
 if [ -n "$log" ]; then tail -n 300 -- "$log" |
   awk -v since="$(date -d -2min +%FT%T)" -v lately="$(date -d -6min +%FT%T)" '

@@ -1,3 +1,7 @@
-/** Returns a shell expression for the ID of a process of the program, which is empty if none runs. */
-export const firstPid = (program: string): string =>
-  `$(grep -lsx ${program} /proc/[0-9]*/comm | head -n 1 | cut -d / -f 3)`;
+import { loadScript } from './load.ts';
+
+/** Defines the shell function `own_pids`. No script may identify a process of the control plane by its name alone. */
+export const OWN_PIDS = loadScript('own-pids');
+
+/** Returns a shell expression for the ID of the node's own process of a program, or for nothing. It needs `OWN_PIDS`. */
+export const ownPid = (program: string): string => `$(own_pids ${program} | head -n 1)`;

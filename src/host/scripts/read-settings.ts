@@ -1,3 +1,5 @@
+import { OWN_PIDS } from './own-pids.ts';
+
 /** The properties of a unit that limit its process. */
 export const LIMITING_PROPERTIES = [
   ...['User', 'Group', 'Nice', 'MemoryMax', 'MemoryHigh', 'MemoryLimit', 'TasksMax', 'CPUQuotaPerSecUSec'],
@@ -48,9 +50,9 @@ for line in $loaded; do
   esac
 done
 set +f; unset IFS
+${OWN_PIDS}
 process() {
   read -r name <"/proc/$1/comm" && [ "$name" = etcd ] || return
-  [ "$1" = "$main" ] || [ "$(readlink "/proc/$1/ns/net")" = "$(readlink /proc/self/ns/net)" ] || return
   [ "$1" = "$main" ] || ! ${IS_PROXY} "/proc/$1/cmdline" || return
   tr '\0' '\n' <"/proc/$1/cmdline" | section arguments "$1"
   if grep -qs "/$unit\.service\$" "/proc/$1/cgroup"; then echo '== in-unit'; fi
@@ -78,11 +80,11 @@ units=$(
     done
   done
 
-  # The unit's own process, and every other etcd that uses the network of this host. Hosts that are folders share theirs.
+  # The unit's own process, and every other etcd of this host. Hosts that are folders share theirs.
   {
     process "$main"
     [ -n "$QUORATE_FOLDER" ] ||
-      for pid in $(grep -lsx etcd /proc/[0-9]*/comm | cut -d/ -f3); do [ "$pid" = "$main" ] || process "$pid"; done
+      for pid in $(own_pids etcd); do [ "$pid" = "$main" ] || process "$pid"; done
   } 2>/dev/null
 )
 variables=

@@ -2,8 +2,8 @@
 
 import { examineScript } from './examine-node.ts';
 import { MANIFEST as API_SERVER, STOPPED_MANIFEST as STOPPED_API_SERVER } from './find-api-server.ts';
-import { firstPid } from './first-pid.ts';
 import { KUBELET_REFUSAL } from './kubelet-refusal.ts';
+import { OWN_PIDS, ownPid } from './own-pids.ts';
 import { memberDataScript } from './read-member-data.ts';
 import { IS_PROXY } from './read-settings.ts';
 
@@ -30,11 +30,10 @@ export const KUBELET_CONF = '/etc/kubernetes/kubelet.conf';
 export const FIND_PLATFORM = `if [ -e ${ETCD_MANIFEST} ] || [ -e ${STOPPED_ETCD_MANIFEST} ]; then echo manifest
 elif systemctl is-active --quiet etcd; then echo unit; fi`;
 
-/** Prints the IDs of the etcd processes that use the network of the host, unlike those in ordinary pods, and are no proxies. */
-const ETCD_PIDS = `etcd_pids() {
-  for pid in $(grep -lsx etcd /proc/[0-9]*/comm | cut -d / -f 3); do
-    [ "$(readlink "/proc/$pid/ns/net")" != "$(readlink /proc/self/ns/net)" ] || ${IS_PROXY} "/proc/$pid/cmdline" || echo "$pid"
-  done
+/** Prints the IDs of the node's own etcd processes that are no proxies. */
+const ETCD_PIDS = `${OWN_PIDS}
+etcd_pids() {
+  for pid in $(own_pids etcd); do ${IS_PROXY} "/proc/$pid/cmdline" || echo "$pid"; done
 }`;
 
 /** Prints the paths of the pod's logs, the oldest first, or else the path of the saved log. */
@@ -55,7 +54,7 @@ done
 grep -lsE '^ *component: *"?etcd"?$' ${MANIFESTS}/* | grep -vx ${ETCD_MANIFEST} | section copies
 [ ! -e ${KUBELET_CONF} ] || echo '== node'
 [ ! -e ${API_SERVER} ] && [ ! -e ${STOPPED_API_SERVER} ] || echo '== api-server'
-grep -qsx kubelet /proc/[0-9]*/comm && echo '== kubelet'
+[ -z "$(own_pids kubelet)" ] || echo '== kubelet'
 ls ${POD_LOGS} 2>/dev/null | section logs
 section uptime </proc/uptime
 for pid in $(etcd_pids); do
@@ -79,8 +78,8 @@ tail -q -n 2000 $logs > ${SAVED_LOG}`;
  * Restarts the kubelet and prints `restarted`, if it has not reached an API server since its start. Its log shows that,
  * unless the beginning of the log is gone or was not written yet.
  */
-export const RESTART_WAITING_KUBELET = `
-pid=${firstPid('kubelet')}
+export const RESTART_WAITING_KUBELET = `${OWN_PIDS}
+pid=${ownPid('kubelet')}
 [ -n "$pid" ] || exit 0
 is_young=$(awk 'NR == 1 { up = $1 } NR == 2 { print (up - $22 / 100 < 10) }' /proc/uptime "/proc/$pid/stat")
 journalctl --boot "_PID=$pid" --no-pager --output=cat 2>/dev/null | awk -v waits="$is_young" '
@@ -136,8 +135,8 @@ ${ETCD_PIDS}
 ${LOG_FILES}
 ${KUBELET_REFUSAL}
 pid=$(etcd_pids | head -n 1)
-kubelet=${firstPid('kubelet')}
-runtime=${firstPid('containerd')}
+kubelet=${ownPid('kubelet')}
+runtime=${ownPid('containerd')}
 load=not-found state=inactive changed= variables=
 [ -z "$file" ] || load=loaded
 [ -z "$pid" ] || state=active
@@ -163,7 +162,7 @@ if [ "$state" != inactive ] && [ -n "$ended" ] && [ -n "$kubelet" ] && tail -n 2
 fi 2>/dev/null
 # Without its manifest, etcd does not start at boot, even if the kubelet does.
 if [ "$state" = inactive ]; then echo UnitFileState=disabled; else systemctl show --property=UnitFileState kubelet 2>/dev/null; fi
-if command -v containerd >/dev/null && ! grep -qsx -e containerd -e crio /proc/[0-9]*/comm; then
+if command -v containerd >/dev/null && [ -z "$runtime" ] && [ -z "$(own_pids crio)" ]; then
   echo failed-need=containerd.service
   say "$(last_error containerd.service)"
 fi

@@ -1,3 +1,5 @@
+import { OWN_PIDS } from './own-pids.ts';
+
 /** The number of seconds for which `WATCH_LOAD` watches a host. */
 export const WATCH_S = 3;
 
@@ -10,9 +12,10 @@ export const WATCH_S = 3;
  */
 export const WATCH_LOAD = String.raw`
 LC_ALL=C; export LC_ALL
+${OWN_PIDS}
 counters() {
   cat /proc/[0-9]*/stat; grep -H ^write_bytes /proc/[0-9]*/io; ss -tanpi
-  for name in $(grep -lx etcd /proc/[0-9]*/comm); do cat "$(dirname "$name")"/task/*/schedstat; done |
+  for pid in $(own_pids etcd); do cat "/proc/$pid"/task/*/schedstat; done |
     awk '{ running += $1; waiting += $2 } END { printf "running %.0f\nwaiting %.0f\n", running / 1e6, waiting / 1e6 }'
 }
 { counters; sleep ${WATCH_S}; echo again; counters; } 2>/dev/null | awk -v port="$1" '

@@ -4,6 +4,9 @@ import { readCommand } from '../../host/read-command.ts';
 import { ETCD_MANIFEST, POD_LOGS, READ_POD_LOG } from '../../host/scripts/static-pod.ts';
 import { readPod, stateOf } from './read-pod.ts';
 
+/** In the commands for a person, this leaves out every etcd in a pod with a network of its own. */
+const ETCD_OF_NODE = '--ns 1 --nslist net -x etcd';
+
 /**
  * etcd's static pod as a service. It is read from the host, because the API server reports a stopped pod as running for
  * a long time.
@@ -26,11 +29,11 @@ export const etcdPodService: Service = {
   readLog,
   supervisor: 'kubelet',
   commands: {
-    status: 'pgrep -ax etcd',
-    isActive: 'pgrep -x etcd',
+    status: `pgrep -a ${ETCD_OF_NODE}`,
+    isActive: `pgrep ${ETCD_OF_NODE}`,
     log: `tail -n 50 ${POD_LOGS}`,
     settings: `cat ${ETCD_MANIFEST}`,
-    restart: 'pkill -KILL -x etcd',
+    restart: `pkill -KILL ${ETCD_OF_NODE}`,
   },
 };
 

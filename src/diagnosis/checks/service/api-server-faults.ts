@@ -151,7 +151,7 @@ function undecodableObject(server: ApiServerReport, evidence: ClusterEvidence): 
       node: server.host,
       text: `the API server on ${server.host} cannot read an object in etcd, and ${keyFileOf(server)} has changed since its start`,
       evidence: quote(server),
-      command: onNode({ name: server.host }, server.isPod ? 'pkill -x kube-apiserver' : `systemctl restart ${UNIT}`),
+      command: onNode({ name: server.host }, server.podPid ? `kill ${server.podPid}` : `systemctl restart ${UNIT}`),
       hint: 'It reads that file only when it starts, so this restarts it',
     };
   return {
