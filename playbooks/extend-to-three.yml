@@ -2,6 +2,17 @@
 # already a voter is left as it is, and one that an earlier run left as a learner is completed.
 #
 #   quorate run extend-to-three -e nodes=node001,node002,node003
+#
+# Its steps under BCM, with the sections of the vendor's article and their files:
+#
+#   1    check that the voters are healthy     steps/check-health.yml
+#   4    take a snapshot                       extend-to-three.yml
+#   6.1  move old data aside                   steps/add-member.yml
+#   6.2  add a learner                         steps/add-member.yml
+#   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
+#   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
+#   6.4  promote it                            steps/add-member.yml
+#        update the API servers                steps/update-api-servers.yml
 - name: Extend an etcd cluster to an odd number of members
   hosts: headnode
   expect_hosts: 1
@@ -19,6 +30,7 @@
           register: plan
         - import_tasks: steps/check-nodes.yml
 
+    # Section 4 of the vendor's article.
     - name: Take a snapshot
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: plan.to_add != []

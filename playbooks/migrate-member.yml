@@ -3,6 +3,20 @@
 # both must be healthy.
 #
 #   quorate run migrate-member -e from=node003 -e to=node004
+#
+# Its steps under BCM, with the sections of the vendor's article and their files:
+#
+#   1    check that the voters are healthy     steps/check-health.yml
+#   4    take a snapshot                       migrate-member.yml
+#   6.1  move old data aside                   steps/add-member.yml
+#   6.2  add a learner                         steps/add-member.yml
+#   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
+#   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
+#   6.4  promote it                            steps/add-member.yml
+#   5.1  take the node out of the overlay      platforms/bcm/stop-member.yml
+#   5.2  remove its member                     steps/remove-member.yml
+#        update the API servers                steps/update-api-servers.yml
+#        verify the members                    steps/verify-members.yml
 - name: Migrate a member of an etcd cluster to another node
   hosts: headnode
   expect_hosts: 1
@@ -22,6 +36,7 @@
           when: not plan.has_stopped_voter
         - import_tasks: steps/check-nodes.yml
 
+    # Section 4 of the vendor's article.
     - name: Take a snapshot
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: to in plan.to_add

@@ -5,6 +5,18 @@
 # healthy with one voter fewer, until you add the replacement.
 #
 #   quorate run replace-failed-member -e node=node003
+#
+# Its steps under BCM, with the sections of the vendor's article and their files:
+#
+#   5.1  take the node out of the overlay      platforms/bcm/stop-member.yml
+#   5.2  remove its member                     steps/remove-member.yml
+#   6.1  move old data aside                   steps/add-member.yml
+#   6.2  add a learner                         steps/add-member.yml
+#   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
+#   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
+#   6.4  promote it                            steps/add-member.yml
+#        update the API servers                steps/update-api-servers.yml
+#        verify the members                    steps/verify-members.yml
 - name: Replace a failed member of an etcd cluster
   hosts: headnode
   expect_hosts: 1

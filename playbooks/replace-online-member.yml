@@ -13,6 +13,15 @@
 #
 #   quorate run replace-online-member -e node=node003 -e boot=7b0c2f6e-…
 #   quorate run replace-online-member -e node=node003 -e boot=7b0c2f6e-… -e way=rsync --allow voters-down
+#
+# Its steps under BCM, with the sections of the vendor's article and their files:
+#
+#   5.2  with way=learner, remove the member   steps/remove-member.yml
+#   7.1  with way=rsync, copy its data         steps/backup-member.yml
+#   5    reinstall the node                    replace-online-member.yml
+#   6.2  with way=learner, add it again        steps/add-member.yml
+#   7.2  with way=rsync, put its data back     steps/restore-member.yml
+#        verify the members                    steps/verify-members.yml
 - name: Replace an online member of an etcd cluster
   hosts: headnode
   expect_hosts: 1
@@ -54,6 +63,7 @@
     - include_tasks: steps/remove-member.yml
       when: way == 'learner' and plan.boot_id in [boot, '']
 
+    # Section 5 of the vendor's article, which knows only `way=rsync`.
     - name: Reinstall {{ node }}
       block:
         - name: Reinstall {{ node }}

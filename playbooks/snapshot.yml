@@ -12,6 +12,7 @@
 
     - name: Take the snapshots
       block:
+        # Section 4 of the vendor's article, which does not verify the files.
         - name: Take and verify a snapshot of each healthy voter
           etcd_snapshots: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
           register: saved

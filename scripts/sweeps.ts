@@ -5,6 +5,7 @@
 export const sweeps = {
   unit: [
     'test/diagnosis/pairs.test.ts',
+    'test/docs/article.test.ts',
     'test/identity/last-copy.test.ts',
     'test/identity/property.test.ts',
     'test/language/schema-and-lint.test.ts',

@@ -8,6 +8,7 @@
       etcd_status:
       register: seen
 
+    # Section 6.1 of the vendor's article. It deletes old data, which may be the only copy of something.
     - when: node not in seen.member_nodes and peer_url not in seen.peer_urls
       block:
         - name: Check that etcd is stopped on {{ node }}
@@ -21,6 +22,7 @@
     - include_tasks: platforms/{{ site.steps }}/prepare-node.yml
       when: node not in seen.voter_nodes
 
+    # Section 6.2.
     - name: Add {{ node }} as a learner
       etcdctl_member:
         name: "{{ node }}"
@@ -45,6 +47,7 @@
 
     - include_tasks: platforms/{{ site.steps }}/finish-joining.yml
 
+    # Section 6.4. The article promotes before 6.5, whose restart then costs a voter.
     - name: Promote {{ node }}
       etcdctl_member: { name: "{{ node }}", peer_url: "{{ peer_url }}", state: voter }
       register: promoted

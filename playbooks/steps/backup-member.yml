@@ -20,6 +20,7 @@
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
     - include_tasks: platforms/{{ site.steps }}/stop-member.yml
 
+# Section 7.1 of the vendor's article, without its copy of the certificates.
 - name: Copy the data of {{ node }}
   block:
     - name: Wait until etcd has stopped on {{ node }}

@@ -33,7 +33,7 @@
       etcd_move_leader: { away_from: "{{ node }}" }
       when: node in seen.voter_nodes
 
-    # Stopping one of two voters stops all writes, and then no member can be removed any more.
+    # The article stops the member first. But stopping one of two voters stops all writes, and then no member can be removed any more.
     - name: Remove {{ node }} before it stops
       etcdctl_member: { name: "{{ node }}", peer_url: "{{ listed_url }}", state: absent }
       when: node in seen.voter_nodes and seen.voters == 2
@@ -45,6 +45,7 @@
       delegate_to: "{{ node }}"
       when: answer is reachable
 
+    # Section 5.2 of the vendor's article. The report of the run keeps the list of members.
     - name: Remove {{ node }}
       etcdctl_member: { name: "{{ node }}", peer_url: "{{ listed_url }}", state: absent }
 

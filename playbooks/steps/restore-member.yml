@@ -1,5 +1,6 @@
 # Puts the data of the stopped voter `node` back from its copy, and starts it. With `on_stale: leave`, a stale copy is not used, and
 # `put_back.stale` says why.
+# Section 7.2 of the vendor's article, which does not check whether the copy is stale.
 - name: Restore {{ node }}
   block:
     - name: Check that etcd is stopped on {{ node }}

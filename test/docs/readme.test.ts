@@ -31,7 +31,7 @@ test('its figures of speed are those that were measured', async () => {
 });
 
 test('its playbook passes lint and its test', async () => {
-  const [playbook, itsTest] = found(readme, /^```yaml\n([^`]*)^```$/gm);
+  const [, playbook, itsTest] = found(readme, /^```yaml\n([^`]*)^```$/gm);
   const here = await project({ 'restart.yml': playbook, 'restart.test.yml': itsTest });
   expect((await here.quorate('lint', '.')).said).toContain('2 files checked: 0 errors, 0 warnings');
   expect((await here.quorate('test')).said).toContain('1 passed, 0 failed');

@@ -17,6 +17,7 @@
   etcd_move_leader: { away_from: "{{ node }}" }
   when: node in seen.voter_nodes and node in site.joining_nodes
 
+# Section 6.5 of the vendor's article. It comes before the promotion of 6.4, because a learner's restart costs nothing.
 - name: Move {{ node }} to the voters' overlay
   cmsh_overlay:
     overlays:

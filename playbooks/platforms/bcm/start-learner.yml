@@ -3,6 +3,7 @@
 - name: Take a snapshot before BCM restarts the voters
   etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", reuse: true }
 
+# Section 6.3 of the vendor's article.
 - name: Start {{ node }} as a learner
   cmsh_overlay:
     overlays:
