@@ -360,7 +360,7 @@ describe('a stop', () => {
     const { verdict } = await judge({
       risk: service('stop', node),
       phases: [[1, sameName]],
-      others: { [node]: { answers: { 'hostname -I': `${address} \n` } } },
+      others: { [node]: { answers: { ...withoutEtcd.answers, 'hostname -I': `${address} \n` } } },
     });
     expect(verdict).toMatchObject({ kind: 'fragile', after: { healthy: 2 } });
   });
