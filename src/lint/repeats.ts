@@ -68,6 +68,8 @@ export function withoutRepeats(findings: readonly Diagnostic[]): readonly Diagno
     if (cause === undefined || alike.length === 1) continue;
     const first = alike.reduce((one, other) => (isAbove(other, one) ? other : one));
     const others = alike.filter(one => one !== first);
+    // Warnings about one place say different things.
+    if (first.span && others.every(({ span }) => span === first.span)) continue;
     for (const other of others) shown.set(other, []);
     shown.set(first, [{ ...first, hint: hintOf(first, others) }]);
   }
