@@ -114,7 +114,7 @@ export interface NodeReport extends NodeLog {
     readonly exists: boolean;
     readonly writable: boolean;
     /** True if the login may not read the directory. Nothing else is then known of the data. */
-    readonly isDenied?: boolean;
+    readonly isDenied?: true | undefined;
     /** The path of the last segment of the write-ahead log. */
     readonly segment?: string | undefined;
     /** The member and cluster that own the data. Absent if there is no readable write-ahead log. */

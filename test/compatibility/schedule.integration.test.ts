@@ -27,6 +27,6 @@ test.each(scheduling)(
 );
 
 test("the schedule of 89a3474f on a member's host is found with its settings", async () => {
-  const schedule = await readSchedule(fixturePath(WITH_HISTORIES, 'stored/systemd/schedule'), 'etcd');
+  const schedule = await readSchedule(fixturePath('../later-releases/89a3474f', 'stored/systemd/schedule'), 'etcd');
   expect(schedule).toMatchObject({ everyHours: 12, keep: 28, directory: '/var/backups/etcd', isActive: true });
 });

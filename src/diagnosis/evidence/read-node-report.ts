@@ -136,7 +136,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       directory: data.get('directory') ?? '/var/lib/etcd',
       exists: data.get('there') === 'yes',
       writable: data.get('writable') !== 'no',
-      isDenied: data.has('denied'),
+      isDenied: data.has('denied') || undefined,
       segment: data.get('segment'),
       writtenMs: Number(data.get('written') ?? 0) * 1000,
       createdMs: member?.createdMs,

@@ -1,0 +1,1 @@
+- debug: { msg: "this is {{ inventory_hostname }}" }
