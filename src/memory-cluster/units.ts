@@ -49,7 +49,7 @@ function directivesIn(text: string): readonly Directive[] {
   const directives: Directive[] = [];
   let section = '';
   for (const line of text
-    .replace(/^\s*[#;].*\n/gm, '')
+    .replace(/^[ \t]*[#;].*\n/gm, '')
     .replaceAll('\\\n', ' ')
     .split('\n')) {
     section = /^\s*\[(.*)\]\s*$/.exec(line)?.[1] ?? section;

@@ -84,6 +84,12 @@ function hasLooseBrackets(text: string, error = ''): boolean {
   return error.includes('sufficiently indented') && text.split(/[[{]/).length === text.split(/[\]}]/).length;
 }
 
+/** Ansible also accepts lines in a quoted text that are not indented, provided that the quotes are closed. */
+function hasLooseQuotes(text: string, error = ''): boolean {
+  const [, quote] = /^Missing closing (['"])quote/.exec(error) ?? [];
+  return quote !== undefined && text.split(quote).length % 2 === 1;
+}
+
 /** The files that no reader may pass over, as the YAML library alone sees them. */
 function brokenIn({ files, paths }: Input): readonly { readonly path: string; readonly why: string }[] {
   return paths.flatMap(path => {
@@ -92,7 +98,8 @@ function brokenIn({ files, paths }: Input): readonly { readonly path: string; re
     if (text.startsWith('$ANSIBLE_VAULT;')) return [];
     const options = { version: '1.2', merge: true, uniqueKeys: false, logLevel: 'silent' } as const;
     const documents = [...parseAllDocuments(text, options)];
-    if (hasLooseBrackets(text, documents[0]?.errors[0]?.message)) return [];
+    const error = documents[0]?.errors[0]?.message;
+    if (hasLooseBrackets(text, error) || hasLooseQuotes(text, error)) return [];
     if (documents.some(({ errors }) => errors.length > 0)) return [{ path, why: 'it is not YAML' }];
     if (documents.length > 1) return [{ path, why: 'it has several documents' }];
     const content = documents[0]?.contents;

@@ -79,6 +79,17 @@ describe('the judge', () => {
     ).toEqual(['a.yml: it is not YAML, and there is no error']);
   });
 
+  test('accepts lines in quotes that are not indented, as Ansible does', async () => {
+    const loose = { files: { 'a.yml': '- name: "a\n  b"\n' }, paths: ['a.yml'] };
+    expect(
+      await judge(
+        async () => [],
+        loose,
+        () => 0,
+      ),
+    ).toEqual([]);
+  });
+
   test('finds what is thrown, what changes and what is slow', async () => {
     const thrown = await judge(
       () => Promise.reject(new Error('oh')),
