@@ -1,5 +1,6 @@
 // Draws a playbook and a disturbance at one of its steps, and judges the run from the in-memory cluster's own state.
 // QUORATE_SEED draws other cases.
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PlatformName } from '../../../src/core/cluster.ts';
@@ -10,6 +11,7 @@ import { MACHINES } from '../../../src/stage/stage.ts';
 import { full } from '../../support/full.ts';
 import { type Inputs, type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { heal } from '../../support/stage/heal.ts';
+import { pathOf, read } from '../maintenance/certificate-site.ts';
 import { said, watch } from '../maintenance/watch.ts';
 import { EFFECTS, type HiddenEffects, tunePlaybook, withHiddenEffects } from './hidden-effects.ts';
 
@@ -50,6 +52,13 @@ const SHIPPED: readonly Job[] = [
     playbook: 'raise-quota',
     isAllOrNothing: true,
     isDoneOn: (node, { cluster }) => cluster.machine(node).server?.settings.quotaBytes === 2 ** 33,
+  },
+  {
+    playbook: 'rotate-authority',
+    inputs: { trust_only: true },
+    platforms: ['systemd', 'kubeadm'],
+    isAllOrNothing: true,
+    isDoneOn: (node, { cluster }) => read(cluster, node, pathOf(cluster, node, 'trusted-ca-file')).length === 2,
   },
   { playbook: 'rolling-restart', isDoneOn: (node, { starts }) => starts.includes(node) },
   {
@@ -127,6 +136,7 @@ async function typeNext(run: MemoryRun, { disturbance, job }: Case): Promise<Mem
 
 async function judge(drawn: Case): Promise<void> {
   const { platform, job, victim } = drawn;
+  fc.pre(job.platforms?.includes(platform) ?? true);
   const cluster = await memoryCluster({ platform, voters: 3 });
   await job.prepare?.(cluster);
   const watched = watch(cluster);
