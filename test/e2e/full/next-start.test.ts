@@ -37,7 +37,7 @@ describeOnLab('files that have changed', () => {
     expect(advice).toMatchObject({ command: null, reason: expect.stringMatching(/node004 systemctl status \d+/) });
   });
 
-  test('a new job that has stopped a member and failed is quoted, without its password', async () => {
+  test('a new job that has stopped a member and failed is named, without its password', async () => {
     const stage = await labStage(lab);
     await stage.status();
     const job = 'export ETCDCTL_USER=root:hunter2\nsystemctl stop etcd\ncp -a /var/lib/etcd /nowhere/copy\n';

@@ -13,7 +13,7 @@ describeOnLab('schedule-snapshots under systemd', () => {
   const schedule = async () =>
     JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json'])).stdout).snapshotSchedule;
 
-  test('it prunes, works without an etcdctl and while a member is down, and status checks every host', async () => {
+  test('it prunes, works without an etcdctl, fails where the member is down, and status checks every host', async () => {
     const run = await runPlaybook(lab, ['schedule-snapshots', '-e', 'keep=1']);
     expect(run.exitCode, run.said).toBe(0);
     const { unit, directory, ...found } = await schedule();
@@ -21,7 +21,12 @@ describeOnLab('schedule-snapshots under systemd', () => {
     const taken = async () => (await sh('node001', `ls ${directory} | grep '[0-9]$'`)).split('\n');
     const before = await taken();
 
-    await sh('node003', `systemctl stop etcd; systemctl start ${unit}`);
+    await sh('node003', `systemctl stop etcd; ! systemctl start ${unit}`);
+    expect(await schedule()).toMatchObject({
+      host: 'node003',
+      failure: { why: expect.stringContaining('the member on this host does not answer') },
+    });
+    await sh('node003', `systemctl reset-failed ${unit}`);
     await sh('node001', `sed -i 's|^etcdctl=.*|etcdctl=/gone/etcdctl|' /usr/local/sbin/${unit}.env`);
     await sh('node001', `systemctl start ${unit}`);
     expect(await taken()).toHaveLength(1);
