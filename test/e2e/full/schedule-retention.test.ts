@@ -43,7 +43,7 @@ describeOnLab('retention of scheduled snapshots', () => {
     expect(await own()).toHaveLength(4);
     expect(await own()).toEqual(expect.arrayContaining(good));
 
-    const [, removal = ''] = /If you no longer need them: (.*)/.exec(stderr) ?? [];
+    const [, removal = ''] = /if you no longer need them: (.*)/.exec(stderr) ?? [];
     await lab.must('headnode', ['sh', '-c', removal]);
     expect((await take()).stderr).toBe('');
   });
