@@ -302,7 +302,11 @@ describe('platforms', () => {
       `\\.platform\\b|platforms/(${names})|\\b(systemd_\\w+|cmsh_\\w+|etcd_unit|etcd_issue_certificates):`,
     );
     const wrong: string[] = [];
-    for (const file of shared) if (named.test(await readFile(join(folder, file), 'utf8'))) wrong.push(file);
+    for (const file of shared) {
+      // The comment at the top of a scenario lists the files of its steps under BCM.
+      const tasks = (await readFile(join(folder, file), 'utf8')).replace(/^(#.*\n)*/, '');
+      if (named.test(tasks)) wrong.push(file);
+    }
     expect(wrong).toEqual([]);
     expect(shared.length).toBeGreaterThan(40);
   });

@@ -91,18 +91,19 @@ describe.each<[PlatformName, string]>([
   });
 
   // BCM writes its files after the task has ended; its failure is in bcm-certificate.test.ts.
-  test.skipIf(platform === 'bcm')('puts the old certificates back if a member cannot use its new key', async () => {
-    const cluster = await expiring();
-    const before = filesOf(cluster);
-    const run = await runOn(
-      cluster,
-      'renew-certificate',
-      {},
-      { at: afterTask(task, () => spoilKey(cluster, 'node003')) },
-    );
-    expect(run.outcome).not.toBe('done');
-    expect(filesOf(cluster)).toEqual(before);
-  });
+  if (platform !== 'bcm')
+    test('puts the old certificates back if a member cannot use its new key', async () => {
+      const cluster = await expiring();
+      const before = filesOf(cluster);
+      const run = await runOn(
+        cluster,
+        'renew-certificate',
+        {},
+        { at: afterTask(task, () => spoilKey(cluster, 'node003')) },
+      );
+      expect(run.outcome).not.toBe('done');
+      expect(filesOf(cluster)).toEqual(before);
+    });
 
   test.each([
     ['had expired before the run', -1, 0],
