@@ -8,11 +8,11 @@ import { attempt } from '../etcd/client/reads.ts';
 import { readNextStart } from '../etcd/client/restart/next-start.ts';
 import { valueIfRead } from '../etcd/model/answer.ts';
 import type { ObservedMember } from '../etcd/model/cluster.ts';
+import { examineNode } from '../facts/host/examine.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { isRepairedSince } from './checks/obstacles.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
-import { examineNode } from './examine.ts';
 
 const EXAMINE_EVERY_MS = 10_000;
 /** BCM starts a new member several times before it has written all its files. */

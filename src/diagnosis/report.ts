@@ -3,7 +3,7 @@ import { withoutUndefined } from '../core/without-undefined.ts';
 import { viewOf } from '../etcd/guards/view.ts';
 import { faultTolerance } from '../etcd/model/quorum-status.ts';
 import { knownFaults, mixedSeries, versionsOf } from '../etcd/model/version.ts';
-import { daysLeft } from './certificate.ts';
+import { daysLeft } from '../facts/certificate.ts';
 import { commandText, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';

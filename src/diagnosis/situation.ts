@@ -7,23 +7,16 @@ import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
 import type { DatabaseSummary } from '../etcd/model/database/database.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
+import type { Certificate } from '../facts/certificate.ts';
+import type { LoginProblem } from '../facts/host/examine.ts';
+import type { NodeReport } from '../facts/host/node-report.ts';
+import type { Surroundings } from '../facts/host/surroundings.ts';
+import type { Backups, Snapshot } from '../facts/snapshots/choose.ts';
+import type { ScheduleFound } from '../facts/snapshots/schedule.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
-import type { Backups, Snapshot } from './backups/choose.ts';
-import type { Certificate } from './certificate.ts';
 import type { KeyCounts } from './evidence/key-counts.ts';
-import type { Surroundings } from './evidence/surroundings.ts';
 import type { Workload } from './evidence/workload.ts';
-import type { NodeReport } from './node-report.ts';
-import type { ScheduleFound } from './snapshot-schedule.ts';
-
-/** The reason why the login is of no use on a node, and how to fix it. */
-export interface LoginProblem {
-  readonly why: string;
-  readonly fix: string;
-  /** True if the login works, but may not read the files of etcd. */
-  readonly lacksRights?: true;
-}
 
 /** The state of a host that runs etcd or could run it. */
 export interface NodeState {

@@ -1,14 +1,14 @@
 // Runs `quorate status` on the in-memory cluster, with the real evidence, checks and planner.
 
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
-import type { Snapshot, SnapshotStore } from '../diagnosis/backups/choose.ts';
-import { digestOfChange } from '../diagnosis/backups/describe.ts';
 import { acceptClusterOn } from '../diagnosis/evidence/accept.ts';
 import type { Records } from '../diagnosis/evidence/history.ts';
 import { acceptedAt, type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
 import { lookAt } from '../diagnosis/look.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
 import { readDatabase } from '../etcd/model/database/database.ts';
+import type { Snapshot, SnapshotStore } from '../facts/snapshots/choose.ts';
+import { digestOfChange } from '../facts/snapshots/describe.ts';
 import { parseRecord } from '../modules/etcd/restore/restore-record.ts';
 import { clustersOf } from '../platforms/clusters.ts';
 import { learnAddresses } from '../platforms/describe.ts';

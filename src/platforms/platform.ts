@@ -44,7 +44,7 @@ export interface Platform extends MemberPlatform {
   recognizeOther?(services: readonly SeenService[]): PlatformName | undefined;
 
   /**
-   * Collects the evidence about a member's host, in the sections that `diagnosis/node-report.ts` parses. `paths` comes
+   * Collects the evidence about a member's host, in the sections that `facts/host/read-node-report.ts` parses. `paths` comes
    * from `examinedPaths`.
    */
   examine(host: Probe, paths: readonly string[]): Promise<string>;

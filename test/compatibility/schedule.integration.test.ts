@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { parseSchedule } from '../../src/diagnosis/snapshot-schedule.ts';
+import { parseSchedule } from '../../src/facts/snapshots/schedule.ts';
 import { SNAPSHOT_SCHEDULE } from '../../src/host/scripts/snapshot-schedule.ts';
 import { fixturePath, laterReleases, releases } from './releases.ts';
 

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { chooseBackups, type Snapshot } from '../../src/diagnosis/backups/choose.ts';
-import { listSnapshotFiles, whyChecksumFails } from '../../src/diagnosis/backups/files.ts';
 import { readDatabase } from '../../src/etcd/model/database/database.ts';
+import { chooseBackups, type Snapshot } from '../../src/facts/snapshots/choose.ts';
+import { listSnapshotFiles, whyChecksumFails } from '../../src/facts/snapshots/files.ts';
 import { randomFrom } from '../campaigns/random.ts';
 
 /** Of etcd 3.5.16. `etcdutl snapshot status` gives it the revision 302. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { runningBreakaway, withoutHearsay } from '../../src/diagnosis/checks/breakaway.ts';
-import type { NodeReport } from '../../src/diagnosis/node-report.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import type { NodeState } from '../../src/diagnosis/situation.ts';
+import type { NodeReport } from '../../src/facts/host/node-report.ts';
 import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
 
 interface Told {

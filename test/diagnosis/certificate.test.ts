@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { certificateFault, readCertificate } from '../../src/diagnosis/certificate.ts';
+import { certificateFault, readCertificate } from '../../src/facts/certificate.ts';
 import { AUTHORITY, EXPIRED, MEMBER } from '../support/certificates.ts';
 
 test.each([

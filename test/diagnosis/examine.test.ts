@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Failure } from '../../src/core/failure.ts';
 import type { Probe } from '../../src/core/host.ts';
-import { examineNodes } from '../../src/diagnosis/examine.ts';
+import { examineNodes } from '../../src/facts/host/examine.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
 test('a node on which sudo wants a password is locked, not slow', async () => {

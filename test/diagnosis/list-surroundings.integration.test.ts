@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseSurroundings } from '../../src/diagnosis/evidence/surroundings.ts';
+import { parseSurroundings } from '../../src/facts/host/surroundings.ts';
 import { LIST_SURROUNDINGS } from '../../src/host/scripts/list-surroundings.ts';
 
 const IPTABLES = `*filter

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listensAt, parseListeners } from '../../src/diagnosis/paths/listeners.ts';
+import { listensAt, parseListeners } from '../../src/facts/host/listeners.ts';
 
 // The first column is the socket's address as /proc/net/tcp and tcp6 have it.
 test.each([

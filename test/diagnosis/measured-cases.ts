@@ -1,11 +1,11 @@
 // Findings that follow from measurements, each as a change of the evidence about node003 of a healthy cluster.
 import type { PlatformName } from '../../src/core/cluster.ts';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
-import type { NodeReport } from '../../src/diagnosis/node-report.ts';
 import type { ApiServerReport, NodeState, Situation } from '../../src/diagnosis/situation.ts';
 import { type Path, parseAttempt } from '../../src/etcd/client/paths/follow.ts';
 import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
 import { findStartObstacles } from '../../src/etcd/model/restart/obstacles.ts';
+import type { NodeReport } from '../../src/facts/host/node-report.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { settingsPrinted } from '../support/settings-printed.ts';
 import { watched } from './watched.ts';

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { presumedCluster } from '../../src/diagnosis/checks/presumed.ts';
-import { readLog } from '../../src/diagnosis/node-log.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { readLog } from '../../src/facts/host/log/node-log.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { settingsPrinted } from '../support/settings-printed.ts';
 import {

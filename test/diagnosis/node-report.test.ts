@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { readNodeReport } from '../../src/diagnosis/evidence/read-node-report.ts';
 import type { HostSettings } from '../../src/etcd/model/settings.ts';
+import { readNodeReport } from '../../src/facts/host/read-node-report.ts';
 import { journalLine } from '../../src/memory-cluster/commands/examine.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { settingsPrinted } from '../support/settings-printed.ts';

@@ -1,8 +1,8 @@
 // How the members answer their own clients, according to two readings of their metrics.
 import { expect, test } from 'vitest';
 import { sparesAmong } from '../../src/diagnosis/evidence/node-states.ts';
-import { readLog } from '../../src/diagnosis/node-log.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { readLog } from '../../src/facts/host/log/node-log.ts';
 import { report } from './measured-cases.ts';
 import { watched } from './watched.ts';
 import { healthySite, NOW_MS, situationOf } from './world.ts';

@@ -1,8 +1,8 @@
 // Faults that affect clients although all members serve.
 import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
-import { readLog } from '../../src/diagnosis/node-log.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { readLog } from '../../src/facts/host/log/node-log.ts';
 import { differing, report, withHistory } from './measured-cases.ts';
 import { DISARM, healthySite, idOf, NOW_MS, situationOf } from './world.ts';
 

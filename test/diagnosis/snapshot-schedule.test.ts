@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isLate, parseSchedule } from '../../src/diagnosis/snapshot-schedule.ts';
+import { isLate, parseSchedule } from '../../src/facts/snapshots/schedule.ts';
 import { type FakeSite, healthySite, reportOn } from './world.ts';
 
 const TAKEN = 'etcd-kube-default-20261223060000';

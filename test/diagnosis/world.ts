@@ -1,7 +1,5 @@
 // A site that can break, as simple as the diagnosis lets it be: what is true of each node, and what each advised command makes of it at best.
 
-import type { Backups } from '../../src/diagnosis/backups/choose.ts';
-import type { NodeReport } from '../../src/diagnosis/node-report.ts';
 import { type StatusReport, statusReport } from '../../src/diagnosis/report.ts';
 import type {
   MemberMetrics,
@@ -17,6 +15,8 @@ import { initialIds } from '../../src/etcd/model/initial-ids.ts';
 import { quorumOf } from '../../src/etcd/model/quorum-status.ts';
 import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
 import type { FoundCluster } from '../../src/etcd/model/survey/clusters.ts';
+import type { NodeReport } from '../../src/facts/host/node-report.ts';
+import type { Backups } from '../../src/facts/snapshots/choose.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 
 export const NOW_MS = Date.UTC(2026, 11, 17, 3);

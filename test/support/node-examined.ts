@@ -1,4 +1,4 @@
-import { examinedPaths } from '../../src/diagnosis/evidence/read-node-report.ts';
+import { examinedPaths } from '../../src/facts/host/read-node-report.ts';
 import { EXAMINE_NODE } from '../../src/host/scripts/examine-node.ts';
 import { journalLine } from '../../src/memory-cluster/commands/examine.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';

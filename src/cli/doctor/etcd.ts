@@ -1,6 +1,6 @@
 import { readMembers } from '../../diagnosis/evidence/read-members.ts';
-import { examineNode } from '../../diagnosis/examine.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
+import { examineNode } from '../../facts/host/examine.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
 import { describeCluster } from '../../platforms/describe.ts';

@@ -1,9 +1,9 @@
 // Builds the entries that `quorate snapshots` lists.
 import type { StampedEvent } from '../../core/event.ts';
 import { isMap, type Json } from '../../core/value.ts';
-import { isOfHosts, newestFirst, ownerInName } from '../../diagnosis/backups/choose.ts';
-import type { ClusterLineage } from '../../diagnosis/backups/lineage.ts';
-import type { PlacedSnapshot } from '../../diagnosis/backups/on-hosts.ts';
+import { isOfHosts, newestFirst, ownerInName } from '../../facts/snapshots/choose.ts';
+import type { ClusterLineage } from '../../facts/snapshots/lineage.ts';
+import type { PlacedSnapshot } from '../../facts/snapshots/on-hosts.ts';
 
 export interface Check {
   /** `restore` means that `test-restore` has started etcd from the snapshot. */

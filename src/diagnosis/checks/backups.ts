@@ -1,8 +1,8 @@
 import { shellCommand } from '../../core/manual-steps.ts';
+import { isLate, type SnapshotSchedule } from '../../facts/snapshots/schedule.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import { isLate, type SnapshotSchedule } from '../snapshot-schedule.ts';
 import { ageOf, timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, isExamined } from './check.ts';
 

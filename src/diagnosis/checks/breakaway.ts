@@ -1,6 +1,6 @@
 // Detects a member that has split off into a cluster of its own. It keeps its member ID and cluster ID, and looks
 // healthy. The survey notices the split only while both clusters serve, but the nodes' data show it at any time.
-import type { NodeReport } from '../node-report.ts';
+import type { NodeReport } from '../../facts/host/node-report.ts';
 import type { NodeState } from '../situation.ts';
 
 interface WithData {

@@ -2,11 +2,11 @@
 
 import { onNode, shellCommand, shellQuote } from '../../core/manual-steps.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
+import { type Certificate, certificateFault, dayOf, expiresWithin, expiryText } from '../../facts/certificate.ts';
+import { hostsOf, type NodeReport } from '../../facts/host/node-report.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { type Certificate, certificateFault, dayOf, expiresWithin, expiryText } from '../certificate.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { NodeReport } from '../node-report.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
 import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
 import { changedTraits } from './clues/changes.ts';
@@ -17,13 +17,6 @@ const SOON_DAYS = 30;
 /** The warning period for an expiring certificate authority is longer, because replacing one takes planning. */
 const AUTHORITY_DAYS = 90;
 const DAY_MS = 86_400_000;
-
-/** Returns the addresses or host names at which other members reach this member. */
-export function hostsOf({ address }: Pick<NodeState, 'address'>, { settings }: NodeReport): readonly string[] {
-  const urls = settings.get('initial-advertise-peer-urls')?.split(',') ?? [];
-  const hosts = urls.flatMap(url => URL.parse(url)?.hostname ?? []);
-  return hosts.length > 0 ? hosts : [address];
-}
 
 interface Shown {
   readonly flag: string;

@@ -1,7 +1,7 @@
 import { isStarted } from '../../etcd/model/cluster.ts';
+import type { NodeReport } from '../../facts/host/node-report.ts';
 import type { SiteInputs } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { NodeReport } from '../node-report.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 
 /** The evidence about the cluster that every check receives. */

@@ -5,11 +5,11 @@ import { isTrue } from '../../etcd/model/new-cluster.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import { effectiveSettings } from '../../etcd/model/settings.ts';
 import { mixedSeries, versionsOf } from '../../etcd/model/version.ts';
+import { isLoopbackHost } from '../../facts/host/listeners.ts';
 import { ETCD_MANIFEST, URL_ANNOTATION } from '../../host/scripts/static-pod.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
-import { isLoopbackHost } from '../paths/listeners.ts';
 import {
   type Check,
   type ClusterEvidence,

@@ -1,8 +1,8 @@
 // Compares the actual members of the cluster with the members that it should have.
 
 import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
+import { isLeftOver } from '../../facts/host/node-report.ts';
 import { effectOf, type Finding } from '../finding.ts';
-import { isLeftOver } from '../node-report.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import {
   about,

@@ -5,11 +5,11 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { describeForcing, removeForcing } from '../../etcd/model/new-cluster.ts';
 import { describeListenClash } from '../../etcd/model/restart/listen-clash.ts';
+import { holderOf, listensAt } from '../../facts/host/listeners.ts';
+import type { FileSystem, NodeReport } from '../../facts/host/node-report.ts';
 import type { LogSign } from '../../host/scripts/log-patterns.ts';
 import { type ManualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { FileSystem, NodeReport } from '../node-report.ts';
-import { holderOf, listensAt } from '../paths/listeners.ts';
 import type { ExaminedNode } from './check.ts';
 import { pendingReload } from './member/process.ts';
 

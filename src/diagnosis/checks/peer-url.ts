@@ -1,9 +1,9 @@
 import type { Member } from '../../etcd/model/cluster.ts';
 import { hasPeerUrl } from '../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
+import { isLoopbackHost } from '../../facts/host/listeners.ts';
 import { manualSteps } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import { isLoopbackHost } from '../paths/listeners.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from './check.ts';
 import { isOddOneOut } from './clues/differences.ts';
 

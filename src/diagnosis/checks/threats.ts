@@ -1,8 +1,8 @@
 import { votersOf } from '../../etcd/model/cluster.ts';
+import { RECENT_MS } from '../../facts/host/log/node-log.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { etcdCommands, manualSteps, onNode } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind } from '../finding.ts';
-import { RECENT_MS } from '../node-log.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { ageOf, timeOf } from '../words.ts';
 import { certificateObstacles } from './certificates.ts';

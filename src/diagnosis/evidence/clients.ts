@@ -7,6 +7,7 @@ import { orNothing } from '../../core/limits/or-nothing.ts';
 import { type Client, openClient, readEtcdctl } from '../../etcd/client/client.ts';
 import { mapIn, parseEtcdJson } from '../../etcd/client/json.ts';
 import { followRoutes, type Path, type Route } from '../../etcd/client/paths/follow.ts';
+import { certificateFault, readCertificate } from '../../facts/certificate.ts';
 import { CERTIFICATES_IN, readCommand } from '../../host/read-command.ts';
 import {
   type ApiServer,
@@ -18,7 +19,6 @@ import {
   readApiServerError,
 } from '../../platforms/kubernetes/api-server.ts';
 import { usesOtherCluster } from '../../platforms/pki/holders.ts';
-import { certificateFault, readCertificate } from '../certificate.ts';
 import type { ApiServerReport, ClientCertificate, NodeState } from '../situation.ts';
 
 /**

@@ -5,10 +5,10 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { within } from '../../core/limits/within.ts';
 import { otherHost } from '../../etcd/client/client.ts';
+import { isFailure, type LogLine, parseLines, plainText } from '../../facts/host/log/lines.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
 import { isExamined } from '../checks/check.ts';
-import { isFailure, type LogLine, parseLines, plainText } from '../log/lines.ts';
 import type { CloserLook, NodeState, Situation } from '../situation.ts';
 
 /** These clues are a help and no check, so the report does not wait long for them. */

@@ -2,9 +2,15 @@
 import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
 import { sameUrl } from '../../etcd/model/cluster.ts';
-import { type Backups, chooseBackups, hostsInUrls, type SnapshotDisks, type SnapshotStore } from '../backups/choose.ts';
+import {
+  type Backups,
+  chooseBackups,
+  hostsInUrls,
+  type SnapshotDisks,
+  type SnapshotStore,
+} from '../../facts/snapshots/choose.ts';
+import type { ScheduleFound } from '../../facts/snapshots/schedule.ts';
 import type { NodeState, PlacedCluster, Sighting, StoppedForBackup, UnfinishedRun } from '../situation.ts';
-import type { ScheduleFound } from '../snapshot-schedule.ts';
 import type { Memory } from './memory.ts';
 
 /** The last member list that a run saw. It may belong to any cluster. */

@@ -3,11 +3,11 @@ import type { Inventory } from '../../core/inventory.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
+import { readDataRevision } from '../../facts/host/data-revision.ts';
+import type { Examination } from '../../facts/host/examine.ts';
+import { isLeftOver } from '../../facts/host/node-report.ts';
 import type { PlatformNodes } from '../../platforms/platform.ts';
-import type { Examination } from '../examine.ts';
-import { isLeftOver } from '../node-report.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
-import { readDataRevision } from './data-revision.ts';
 
 /** Combines the inventory, the examination results and the platform's data into the state of one node. */
 export function nodeState(

@@ -12,19 +12,18 @@ import { compareIdentity } from '../../etcd/client/survey/identity.ts';
 import type { ClusterView } from '../../etcd/client/survey/observe.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
+import { disksOf } from '../../facts/snapshots/on-hosts.ts';
+import { combineSchedules, readSchedule } from '../../facts/snapshots/schedule.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
 import type { LoadedWithInventory, PlatformNodes } from '../../platforms/platform.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { readSurvivorSnapshots } from '../backups/of-survivors.ts';
-import { disksOf } from '../backups/on-hosts.ts';
 import { runningBreakaway } from '../checks/breakaway.ts';
 import { isExamined } from '../checks/check.ts';
 import { whoIsLockedOut } from '../checks/network/clients.ts';
 import { presumedCluster } from '../checks/presumed.ts';
 import { nodesOf } from '../finding.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
-import { combineSchedules, readSchedule } from '../snapshot-schedule.ts';
 import {
   etcdctlCertificate,
   examineApiServers,
@@ -43,6 +42,7 @@ import { Nodes } from './nodes.ts';
 import { compareData, readContents, readLocks } from './read-data.ts';
 import { type ClusterReading, lastKnownMembers, placed, readAgreedMembers, readMembers } from './read-members.ts';
 import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
+import { readSurvivorSnapshots } from './survivor-snapshots.ts';
 import { watchMembers } from './watch-members.ts';
 
 /** How long to wait for the nodes. After that, the members are assessed without the nodes that have not answered. */

@@ -3,9 +3,9 @@
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { isUndelivered, LOOKUP_TIMEOUT, type Path, type PathEnd } from '../../etcd/client/paths/follow.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
+import { listensAt } from '../../facts/host/listeners.ts';
 import type { ClusterEvidence, ExaminedNode } from '../checks/check.ts';
 import { etcdCommands, runCommand } from '../commands.ts';
-import { listensAt } from './listeners.ts';
 export interface PathFault {
   readonly path: Path;
   readonly layer: PathEnd | 'address' | 'listener' | 'source';

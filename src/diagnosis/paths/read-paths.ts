@@ -4,12 +4,12 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { followRoutes, isBroken, isUndelivered, type Path, type Route } from '../../etcd/client/paths/follow.ts';
+import { isLoopbackHost } from '../../facts/host/listeners.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { type ApiServer, etcdFilesOf, etcdServersOf } from '../../platforms/kubernetes/api-server.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { type ExaminedNode, isExamined } from '../checks/check.ts';
 import type { NodeState, PlacedCluster, PlacedMember } from '../situation.ts';
-import { isLoopbackHost } from './listeners.ts';
 
 interface Hosted {
   readonly member: PlacedMember;

@@ -4,8 +4,8 @@ import { formatCommand, type NextRun } from '../../core/commands/next-command.ts
 import { revisionOf } from '../../etcd/model/cluster.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
+import type { Snapshot } from '../../facts/snapshots/choose.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import type { Snapshot } from '../backups/choose.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import { refoundingIn, revisionOn } from '../checks/started-empty.ts';

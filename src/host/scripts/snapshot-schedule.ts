@@ -1,7 +1,7 @@
 /**
  * Runs on a head node and prints the state of the scheduled snapshots of etcd cluster `$1` as `NAME=VALUE` lines. If
  * there is no schedule, it prints only the clock. It reads the files that `playbooks/schedule-snapshots.yml` writes,
- * and `src/diagnosis/snapshot-schedule.ts` parses its output.
+ * and `src/facts/snapshots/schedule.ts` parses its output.
  */
 export const SNAPSHOT_SCHEDULE = String.raw`
 LC_ALL=C; export LC_ALL

@@ -4,7 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { dayOf } from '../../diagnosis/certificate.ts';
+import { dayOf } from '../../facts/certificate.ts';
 import { findUnknownClients } from '../../platforms/pki/connected-clients.ts';
 import { includes, isIssuedBy, listCertificates } from '../../platforms/pki/holders.ts';
 import {

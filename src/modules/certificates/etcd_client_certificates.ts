@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { dayOf, expiresWithin, readCertificate } from '../../diagnosis/certificate.ts';
 import { otherHost } from '../../etcd/client/client.ts';
+import { dayOf, expiresWithin, readCertificate } from '../../facts/certificate.ts';
 import { type Authority, findAuthority } from '../../platforms/pki/authority.ts';
 import { type CertificateFile, findHolders, isIssuedBy } from '../../platforms/pki/holders.ts';
 import { whyNotCopyable } from '../../platforms/pki/request.ts';

@@ -3,7 +3,7 @@ import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { dayOf } from '../../diagnosis/certificate.ts';
+import { dayOf } from '../../facts/certificate.ts';
 import { type Installation, installFilesArgv } from '../../host/install-file.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LIST_BACKUPS } from '../../host/scripts/tls.ts';

@@ -1,9 +1,9 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { dayOf, expiresWithin } from '../../diagnosis/certificate.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { effectiveSettings } from '../../etcd/model/settings.ts';
+import { dayOf, expiresWithin } from '../../facts/certificate.ts';
 import { readHandshakes } from '../../platforms/pki/handshake.ts';
 import { includes, listCertificates } from '../../platforms/pki/holders.ts';
 

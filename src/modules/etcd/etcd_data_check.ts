@@ -1,9 +1,9 @@
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { readDataRevision } from '../../diagnosis/evidence/data-revision.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
+import { readDataRevision } from '../../facts/host/data-revision.ts';
 import { PATH } from '../paths.ts';
 import { modifiedAt } from './written-at.ts';
 

@@ -3,7 +3,7 @@ import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { whatHidesData } from '../../diagnosis/checks/member/hidden-data.ts';
 import { manualSteps } from '../../diagnosis/commands.ts';
-import { examineNode } from '../../diagnosis/examine.ts';
+import { examineNode } from '../../facts/host/examine.ts';
 
 const params = Type.Object(
   {

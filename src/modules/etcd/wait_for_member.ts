@@ -4,7 +4,6 @@ import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { examineNode } from '../../diagnosis/examine.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf, clusterAt } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
@@ -14,6 +13,7 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
+import { examineNode } from '../../facts/host/examine.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { platformOf } from '../../platforms/registry.ts';
 

@@ -4,8 +4,8 @@ import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { certificateFault, expiresWithin, readCertificate } from '../../diagnosis/certificate.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
+import { certificateFault, expiresWithin, readCertificate } from '../../facts/certificate.ts';
 import { installArgv } from '../../host/install-file.ts';
 import { type FileAccess, readAccess, readText } from '../../host/read-file.ts';
 import {

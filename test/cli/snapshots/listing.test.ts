@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { painter } from '../../../src/cli/output/text/paint.ts';
 import { type Check, listSnapshots } from '../../../src/cli/snapshots/listing.ts';
 import { renderSnapshots } from '../../../src/cli/snapshots/render.ts';
-import type { PlacedSnapshot } from '../../../src/diagnosis/backups/on-hosts.ts';
+import type { PlacedSnapshot } from '../../../src/facts/snapshots/on-hosts.ts';
 
 const HOUR_MS = 3_600_000;
 const NOW_MS = Date.UTC(2026, 0, 2);

@@ -1,8 +1,8 @@
 // Compares a member's settings, unit, program and files with those of the other members.
 
 import { MUST_AGREE } from '../../../etcd/model/must-agree.ts';
-import type { Certificate } from '../../certificate.ts';
-import type { NodeReport } from '../../node-report.ts';
+import type { Certificate } from '../../../facts/certificate.ts';
+import type { NodeReport } from '../../../facts/host/node-report.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
 import { errorsOf, type Mention, mentionIn } from './mentions.ts';
 

@@ -1,10 +1,10 @@
 // Collects and ranks the things that may have caused a failure, and that a person can undo.
 
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
+import type { Thing } from '../../../facts/host/surroundings.ts';
 import { MANIFEST } from '../../../host/scripts/find-api-server.ts';
 import { ETCD_MANIFEST } from '../../../host/scripts/static-pod.ts';
 import { writtenSinceHealth } from '../../evidence/closer-look.ts';
-import type { Thing } from '../../evidence/surroundings.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, nodesWhere } from '../check.ts';
 import { type Change, changedFiles, changedTraits, isOfApiServer, isOfCertificate } from './changes.ts';
 import { compareWithOthers, type Difference, suspicionOf } from './differences.ts';

@@ -1,7 +1,7 @@
 // Relates the errors of a member to its settings, by the names and values that they have in common.
 
 import { variableOf } from '../../../etcd/model/settings.ts';
-import type { NodeReport } from '../../node-report.ts';
+import type { NodeReport } from '../../../facts/host/node-report.ts';
 
 /** An error has a property's name or value (`exact`), only a word of its name (`related`), or neither. */
 export type Mention = 'exact' | 'related' | 'none';

@@ -1,8 +1,8 @@
 // Shows what is at the paths and ports that the errors of a finding name, and what else refers to them.
 
+import { holderOf } from '../../../facts/host/listeners.ts';
+import type { NodeReport } from '../../../facts/host/node-report.ts';
 import type { Finding } from '../../finding.ts';
-import type { NodeReport } from '../../node-report.ts';
-import { holderOf } from '../../paths/listeners.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../check.ts';
 import { changedFiles } from './changes.ts';
 import { describeFile } from './files.ts';

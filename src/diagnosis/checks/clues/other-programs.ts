@@ -1,6 +1,6 @@
 // Names the programs beside etcd: a failed unit may be the cause of a malfunction, and a job may say what it did to etcd.
 
-import { withoutNumbers } from '../../log/lines.ts';
+import { withoutNumbers } from '../../../facts/host/log/lines.ts';
 import type { Situation } from '../../situation.ts';
 
 const MOST_NOTES = 4;

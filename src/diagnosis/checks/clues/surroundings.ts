@@ -1,6 +1,6 @@
 // Finds what is unusual around a member: what has come or gone since the last healthy check, and what only its node has.
 
-import { describeThing, onlyIn, type Surroundings, type Thing } from '../../evidence/surroundings.ts';
+import { describeThing, onlyIn, type Surroundings, type Thing } from '../../../facts/host/surroundings.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
 
 export interface Oddity {

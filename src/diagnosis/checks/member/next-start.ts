@@ -2,10 +2,10 @@
 
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { certainSettings, type StartObstacle } from '../../../etcd/model/restart/obstacles.ts';
+import { OWN_SETTING } from '../../../facts/host/node-report.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { etcdCommands, manualSteps, runCommand } from '../../commands.ts';
 import type { Finding, FindingKind } from '../../finding.ts';
-import { OWN_SETTING } from '../../node-report.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { sentence } from '../../words.ts';
 import { certificateObstacles } from '../certificates.ts';

@@ -1,7 +1,7 @@
 // Selects the log lines that explain why a member does not participate in the cluster.
 
+import { withoutNumbers } from '../../../facts/host/log/lines.ts';
 import { onNode } from '../../commands.ts';
-import { withoutNumbers } from '../../log/lines.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
 import { networkAdvice } from '../clues/suspects.ts';

@@ -3,11 +3,11 @@
 import { onNode } from '../../../core/manual-steps.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
 import { quorumOf } from '../../../etcd/model/quorum-status.ts';
+import { OTHER_COMMAND_FAILED } from '../../../facts/host/node-report.ts';
 import { REFUSES_POD } from '../../../host/scripts/kubelet-refusal.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { afterRefusal, etcdCommands, runCommand } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
-import { OTHER_COMMAND_FAILED } from '../../node-report.ts';
 import { endsOf, faultsOf } from '../../paths/faults.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { type ClusterEvidence, type ExaminedNode, labelOf, nodeOfMember, silentLeader } from '../check.ts';

@@ -3,12 +3,12 @@
 import { onNode } from '../../../core/manual-steps.ts';
 import { isBroken, type Path } from '../../../etcd/client/paths/follow.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
-import { certificateFault } from '../../certificate.ts';
+import { certificateFault } from '../../../facts/certificate.ts';
+import { isLoopbackHost } from '../../../facts/host/listeners.ts';
 import { etcdCommands } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { isInNetwork } from '../../paths/explain.ts';
 import { endsOf, faultsOf, pathEvidence, pathGaps, targetOfPath } from '../../paths/faults.ts';
-import { isLoopbackHost } from '../../paths/listeners.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { about, type Check, type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../check.ts';
 import { networkAdvice, withDifferences, withRecentChange } from '../clues/suspects.ts';

@@ -1,11 +1,11 @@
 // Reports the errors that members keep logging although all of them serve, such as the rejection of a client that
 // quorate does not know.
 
+import { withoutNumbers } from '../../../facts/host/log/lines.ts';
+import type { RepeatedError } from '../../../facts/host/log/node-log.ts';
 import { DEFRAGMENTATION } from '../../../host/scripts/log-patterns.ts';
 import { etcdCommands, onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
-import { withoutNumbers } from '../../log/lines.ts';
-import type { RepeatedError } from '../../node-log.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
 
 /** An error that one or more members have logged several times. */

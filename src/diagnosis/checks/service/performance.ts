@@ -1,8 +1,8 @@
 // Checks for signs of an unstable cluster: frequent elections, slow disks and slow peers.
 
 import { NO_RESULT } from '../../../etcd/client/paths/follow.ts';
+import { RECENT_MS } from '../../../facts/host/log/node-log.ts';
 import type { Finding } from '../../finding.ts';
-import { RECENT_MS } from '../../node-log.ts';
 import type { Latency, MemberMetrics, PlacedMember } from '../../situation.ts';
 import { ageOf, timeOf } from '../../words.ts';
 import {

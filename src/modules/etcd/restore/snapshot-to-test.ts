@@ -4,13 +4,13 @@ import { posix } from 'node:path';
 import { commandFor } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
-import { chooseBackups } from '../../../diagnosis/backups/choose.ts';
-import { readLineage } from '../../../diagnosis/backups/lineage.ts';
-import { snapshotsOn } from '../../../diagnosis/backups/on-hosts.ts';
 import { undecidedCluster } from '../../../etcd/client/access.ts';
 import { describeFailure, etcdctlHosts, otherHost } from '../../../etcd/client/client.ts';
 import { nodeOf } from '../../../etcd/client/find-member.ts';
 import type { Cluster } from '../../../etcd/model/cluster.ts';
+import { chooseBackups } from '../../../facts/snapshots/choose.ts';
+import { readLineage } from '../../../facts/snapshots/lineage.ts';
+import { snapshotsOn } from '../../../facts/snapshots/on-hosts.ts';
 import { readCommand } from '../../../host/read-command.ts';
 
 interface Wanted {

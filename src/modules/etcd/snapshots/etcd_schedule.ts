@@ -2,8 +2,8 @@ import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { observe } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
-import { readSchedule, type SnapshotSchedule } from '../../../diagnosis/snapshot-schedule.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
+import { readSchedule, type SnapshotSchedule } from '../../../facts/snapshots/schedule.ts';
 import { readText } from '../../../host/read-file.ts';
 
 const params = Type.Object(

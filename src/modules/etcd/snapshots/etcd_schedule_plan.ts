@@ -3,10 +3,10 @@ import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { observe } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
 import { formatBytes } from '../../../core/units/bytes.ts';
-import { readSchedule, type SnapshotSchedule } from '../../../diagnosis/snapshot-schedule.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
+import { readSchedule, type SnapshotSchedule } from '../../../facts/snapshots/schedule.ts';
 import { directoriesOf } from '../../../platforms/registry.ts';
 
 const params = Type.Object(

@@ -1,8 +1,8 @@
-import type { Probe } from '../core/host.ts';
-import { rethrowUnlessFailure } from '../core/limits/or-nothing.ts';
-import { withoutUndefined } from '../core/without-undefined.ts';
-import { readCommand } from '../host/read-command.ts';
-import { SNAPSHOT_SCHEDULE } from '../host/scripts/snapshot-schedule.ts';
+import type { Probe } from '../../core/host.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
 
 /**
  * The schedule of automatic snapshots on the head nodes or the members' hosts, as set up by `quorate run

@@ -14,9 +14,9 @@ import { foundsClusterAlone } from '../../etcd/model/survey/next-start.ts';
 import { type DataOwner, ownerOfWal } from '../../etcd/model/wal.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
 import { type Certificate, readCertificate } from '../certificate.ts';
-import { readLog } from '../node-log.ts';
-import { type FileSystem, type NodeReport, OTHER_COMMAND_FAILED, OWN_SETTING } from '../node-report.ts';
-import { type Listener, parseListeners } from '../paths/listeners.ts';
+import { type Listener, parseListeners } from './listeners.ts';
+import { readLog } from './log/node-log.ts';
+import { type FileSystem, type NodeReport, OTHER_COMMAND_FAILED, OWN_SETTING } from './node-report.ts';
 import { parseSurroundings } from './surroundings.ts';
 
 /** The settings that help with a diagnosis. Others are left out, because they may be long or secret. */

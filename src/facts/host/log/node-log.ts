@@ -1,6 +1,6 @@
-import { LOG_SIGNS, type LogSign, SYMPTOM, USUAL_WARNING } from '../host/scripts/log-patterns.ts';
-import { byMessage, isFailure, type LogLine, parseLines, plainText } from './log/lines.ts';
-import { readSlowRequests, type SlowRequests } from './log/slow-requests.ts';
+import { LOG_SIGNS, type LogSign, SYMPTOM, USUAL_WARNING } from '../../../host/scripts/log-patterns.ts';
+import { byMessage, isFailure, type LogLine, parseLines, plainText } from './lines.ts';
+import { readSlowRequests, type SlowRequests } from './slow-requests.ts';
 
 /** The facts about etcd extracted from a node's journal. Times are by the node's clock, in ms since the epoch. */
 export interface NodeLog extends SlowRequests {

@@ -4,12 +4,12 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
+import type { Snapshot } from '../../facts/snapshots/choose.ts';
+import { digestOfChange } from '../../facts/snapshots/describe.ts';
 import { isExamined } from '../checks/check.ts';
 import { refoundingIn } from '../checks/started-empty.ts';
 import { evidenceOf } from '../diagnose.ts';
 import type { Situation } from '../situation.ts';
-import type { Snapshot } from './choose.ts';
-import { digestOfChange } from './describe.ts';
 
 /**
  * For each member that still has its old data after the cluster was founded again, finds the newest snapshot of those

@@ -1,12 +1,19 @@
-import { Failure, Unreachable } from '../core/failure.ts';
-import type { Probe } from '../core/host.ts';
-import { rethrowUnlessFailure } from '../core/limits/or-nothing.ts';
-import { valuesWithin } from '../core/limits/within.ts';
-import { readSettings } from '../etcd/client/read-settings.ts';
-import { platformOf } from '../platforms/registry.ts';
-import { examinedPaths, readNodeReport } from './evidence/read-node-report.ts';
+import { Failure, Unreachable } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { valuesWithin } from '../../core/limits/within.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import type { NodeReport } from './node-report.ts';
-import type { LoginProblem } from './situation.ts';
+import { examinedPaths, readNodeReport } from './read-node-report.ts';
+
+/** The reason why the login is of no use on a node, and how to fix it. */
+export interface LoginProblem {
+  readonly why: string;
+  readonly fix: string;
+  /** True if the login works, but may not read the files of etcd. */
+  readonly lacksRights?: true;
+}
 
 /** The report of a node, and the minimum offset of its clock from this machine's. */
 export interface Examined {

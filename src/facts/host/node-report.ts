@@ -1,9 +1,9 @@
-import type { CertificateFiles, HostSettings, Setting } from '../etcd/model/settings.ts';
-import type { DataOwner } from '../etcd/model/wal.ts';
-import type { Certificate } from './certificate.ts';
-import type { Surroundings } from './evidence/surroundings.ts';
-import type { NodeLog } from './node-log.ts';
-import type { Listener } from './paths/listeners.ts';
+import type { CertificateFiles, HostSettings, Setting } from '../../etcd/model/settings.ts';
+import type { DataOwner } from '../../etcd/model/wal.ts';
+import type { Certificate } from '../certificate.ts';
+import type { Listener } from './listeners.ts';
+import type { NodeLog } from './log/node-log.ts';
+import type { Surroundings } from './surroundings.ts';
 
 export interface FileSystem {
   readonly sizeBytes: number;
@@ -167,3 +167,10 @@ export function isLeftOver({ unit, data }: NodeReport, cluster: { readonly id: s
 export const OWN_SETTING = /^(name|initial-cluster.*|auth-token|discovery.*)$|password|secret/;
 
 export const OTHER_COMMAND_FAILED = 'another command of its unit has failed';
+
+/** Returns the addresses or host names at which other members reach this member. */
+export function hostsOf({ address }: { readonly address: string }, { settings }: NodeReport): readonly string[] {
+  const urls = settings.get('initial-advertise-peer-urls')?.split(',') ?? [];
+  const hosts = urls.flatMap(url => URL.parse(url)?.hostname ?? []);
+  return hosts.length > 0 ? hosts : [address];
+}
