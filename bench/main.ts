@@ -1,7 +1,9 @@
 // `npm run bench -- [PART…] [--alone]` prints the tables of docs/performance.md. `--alone` leaves out pdsh and Ansible.
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { siteMissing } from '../test/support/site.ts';
 import { compareGuards } from './guards.ts';
+import { compareInspect } from './inspect.ts';
 import { compareLint } from './lint.ts';
 import { measureLongRun } from './long-run.ts';
 import { kubeadm, systemd } from './procedures/platforms.ts';
@@ -17,6 +19,7 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['systemd', () => compareProcedures([200], procedures, systemd)],
   ['kubeadm', () => compareProcedures([200], kubeadmProcedures, kubeadm)],
   ['status', compareStatus],
+  ['inspect', compareInspect],
   ['runs', compareRuns],
   ['lint', compareLint],
   ['hosts', compareManyHosts],
@@ -32,7 +35,7 @@ if (unknown !== undefined) {
   console.error(`no such benchmark: ${unknown} (there are ${[...parts.keys()].join(', ')})`);
   process.exit(2);
 }
-if (siteMissing && chosen.some(name => name !== 'lint')) {
+if (siteMissing && chosen.some(name => name !== 'lint' && name !== 'inspect')) {
   console.error('simulated hosts need root, and: apt-get install openssh-server clustershell iproute2');
   process.exit(2);
 }

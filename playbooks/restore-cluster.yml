@@ -26,9 +26,9 @@
   params:
     nodes: { type: nodes, minItems: 1, description: The nodes of the restored cluster; an odd number }
     snapshot:
-      description: The snapshot, on a node of the cluster or the head node; if omitted, the newest snapshots are listed
+      description: The snapshot, on a node of the cluster or the head node, or an off-site copy; if omitted, the newest snapshots are listed
       type: string
-      pattern: "^(/[^\\n]*)?$"
+      pattern: "^(/[^\\n]*|[A-Za-z0-9_.-]+:[^\\n]*)?$"
       default: ""
     lost:
       description: Nodes of old members that do not answer, and that you know to be off or lost
@@ -44,7 +44,7 @@
       type: boolean
       default: false
   common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, backup_dir, stable_for, start_timeout, stop_timeout,
-    api_hosts, api_manifests]
+    api_hosts, api_manifests, offsite_key, scratch_dir]
   vars:
     record: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json"
     # Without a head node there may be no shared storage, so each node gets the record.

@@ -3,10 +3,10 @@
 #
 #   quorate run schedule-snapshots -e every=12
 #
-# Running it again changes only the inputs that are given. To run a program with each verified snapshot, such as one that copies it off
-# the site; while it fails, no snapshot is deleted:
+# Running it again changes only the inputs that are given. To send an encrypted copy of each snapshot off the site; while that fails, no
+# snapshot is deleted:
 #
-#   quorate run schedule-snapshots -e command=/usr/local/sbin/etcd-offsite
+#   quorate run schedule-snapshots -e remote=offsite:etcd -e recipient=age1… -e rclone_config=/root/.config/rclone/rclone.conf
 #
 # To end the schedule; the snapshots stay:
 #
@@ -35,6 +35,32 @@
       type: string
       pattern: "^(/[A-Za-z0-9_./+-]+|none)?$"
       default: ""
+    keep_days:
+      description: Also keep the last snapshot of each of this many days. By default as before, or 0
+      type: string
+      default: ""
+    remote:
+      description: The remote of rclone, as NAME:PATH, that gets a compressed and encrypted copy of each snapshot; by default as before; `none` ends that
+      type: string
+      default: ""
+    recipient:
+      description: The public key of age for which the copies are encrypted, or several with commas; by default as before
+      type: string
+      default: ""
+    rclone_config:
+      description: The absolute path of a configuration of rclone on this machine, which the hosts get; by default as before, or root's own on each host
+      type: string
+      pattern: "^(/.*)?$"
+      default: ""
+    remote_keep:
+      description: How many of this cluster's newest copies to keep on the remote, beside `keep_days`; 0 deletes none. By default as before, or 0
+      type: string
+      default: ""
+    kubernetes_files:
+      description: With `true`, the copies also have the authorities, the manifests and the key for encryption at rest. By default as before, or `false`
+      type: string
+      enum: ["", "true", "false"]
+      default: ""
   common_params: [etcd_cluster]
   vars:
     unit: etcd-snapshot-{{ plan.etcd_cluster }}
@@ -45,32 +71,7 @@
     find_all: [find, "{{ wanted.backup_dir }}", -maxdepth, "1", -name, "{{ prefix | basename }}-{{ '[0-9]' * 14 }}"]
     find_recent: "{{ find_all + ['-mmin', '-' ~ wanted.every | int * 60] }}"
   tasks:
-    - name: Check the cluster
-      block:
-        - name: Check that the platform can keep a schedule
-          etcd_preconditions: { of: schedule-snapshots, on_members: true }
-          register: plan
-        - name: Check that the names can be written into a unit
-          assert:
-            that:
-              - backup_dir is match('(/[A-Za-z0-9_./-]+)?$')
-              - plan.etcd_cluster is match('[A-Za-z0-9_.-]+$')
-            fail_msg: backup_dir must be an absolute path; it and etcd_cluster may have only letters, digits and _ . - /
-        - name: Check that the cluster has members
-          assert:
-            that: every == 'never' or groups.etcd | length > 0
-            fail_msg: "no node runs a member of an etcd cluster {{ plan.etcd_cluster }}; to see the clusters: quorate inventory"
-        - name: Find the hosts of the members
-          etcd_site:
-          register: site
-          when: not plan.has_head_node
-        - name: Find out whether {{ item }} answers
-          ping:
-          delegate_to: "{{ item }}"
-          loop: "{{ [] if plan.has_head_node else site.nodes + site.free_nodes }}"
-          loop_control: { parallel: true }
-          ignore_unreachable: true
-          register: asked
+    - import_tasks: steps/check-schedule.yml
 
     - vars:
         answering: "{{ [inventory_hostname] if plan.has_head_node else asked.results | select('reachable') | map(attribute='item') | list }}"

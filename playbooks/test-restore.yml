@@ -7,18 +7,14 @@
   expect_hosts: 1
   params:
     snapshot:
-      description: The path of the snapshot, or its name in `backup_dir`; by default the one with the highest revision
+      description: The path of the snapshot, its name in `backup_dir`, or an off-site copy; by default the one with the highest revision
       type: string
       default: ""
     node:
       description: The host for the test, with the programs of etcd; by default a host of the cluster that has the file
       type: string
       default: ""
-    scratch_dir:
-      description: The directory on that host below which the snapshot is restored
-      type: string
-      default: /var/tmp
-  common_params: [etcd_cluster, backup_dir]
+  common_params: [etcd_cluster, backup_dir, offsite_key, scratch_dir]
   tasks:
     - name: Test a restore
       block:
@@ -26,6 +22,7 @@
           etcd_test_restore:
             snapshot: "{{ snapshot }}"
             directory: "{{ backup_dir }}"
+            offsite_key: "{{ offsite_key }}"
             node: "{{ node }}"
             scratch_dir: "{{ scratch_dir }}"
           register: tested
@@ -36,3 +33,6 @@
               revision {{ tested.revision }}, {{ tested.key_count }} keys; restored, started and read in {{ tested.seconds }} s on {{ tested.host }}
               {% for resource in tested.resources %}{{ resource.name }} {{ resource.key_count }}{{ '' if loop.last else ', ' }}{% else %}no resources of Kubernetes{% endfor %}
           when: not check_mode
+        - name: Report which key its Secrets need
+          debug: { msg: "{{ tested.encryption }}" }
+          when: not check_mode and tested.encryption != '' and tested.missing_keys == []

@@ -6,6 +6,7 @@ import { thisMachine, thisProcess } from '../src/lab/machine.ts';
 import { installMissing, labRequirements, type Missing } from '../src/lab/requirements.ts';
 import { installKubernetes } from './kubernetes.ts';
 import { installPromtool } from './promtool.ts';
+import { installS3Server } from './s3-server.ts';
 
 /** The packages that tests need besides those of the practice cluster, each with a path that shows it is installed. */
 const testPackages = {
@@ -14,6 +15,9 @@ const testPackages = {
   clustershell: '/usr/bin/clush',
   'busybox-static': '/bin/busybox',
   shellcheck: '/usr/bin/shellcheck',
+  // Copies of snapshots off the site.
+  age: '/usr/bin/age',
+  rclone: '/usr/bin/rclone',
   // Shows and prints the report of a run.
   chromium: '/usr/bin/chromium',
   // The manual's lines that show lint's findings in an editor.
@@ -26,9 +30,6 @@ const testPackages = {
 };
 
 const fullPackages = {
-  // The manual's example for copies of snapshots off the site.
-  age: '/usr/bin/age',
-  rclone: '/usr/bin/rclone',
   // Ansible's `synchronize`.
   ansible: '/usr/lib/python3/dist-packages/ansible_collections/ansible/posix',
   rsync: '/usr/bin/rsync',
@@ -50,6 +51,6 @@ const lacking = [
 const mayInstall = process.getuid?.() === 0 && existsSync('/usr/bin/apt-get');
 const missing = mayInstall ? await installMissing(machine, lacking) : lacking;
 if (isFull && mayInstall) await installPromtool(machine);
-if (isFull && mayInstall) missing.push(...(await installKubernetes(machine)));
+if (isFull && mayInstall) missing.push(...(await installKubernetes(machine)), ...(await installS3Server(machine)));
 for (const { what, remedy } of missing) console.log(`setup: ${what} is missing: ${remedy}`);
 if (missing.length > 0) console.log('setup: without it the tests that need it are skipped; under CI=true they fail');

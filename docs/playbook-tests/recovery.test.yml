@@ -82,6 +82,11 @@
     allow: [quorum-lost, unseen, newer-data]
   expect: { healthy: [node001, node002, node003] }
 
+- name: restore-keys puts a deleted key back
+  given: { platform: all, faults: [old-revisions, snapshot, deleted-key] }
+  run: { playbook: restore-keys, inputs: { prefix: key, snapshot: "{{ given.snapshot }}" } }
+  expect: { changes: [Put the keys back], idempotent: true }
+
 - name: start-cluster starts the members with the data that they have
   given: { platform: all, faults: [retired: [node001, node002, node003]] }
   run: { playbook: start-cluster, inputs: { nodes: [node001, node002, node003] } }

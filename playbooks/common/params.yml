@@ -70,3 +70,11 @@ join_config:
   type: string
   pattern: "^(/.*)?$"
   default: ""
+offsite_key:
+  description: The file with the private key of age that decrypts off-site copies, on the head node or else on this machine
+  type: string
+  default: ""
+scratch_dir:
+  description: The directory below which a snapshot is kept or restored while it is read
+  type: string
+  default: /var/tmp

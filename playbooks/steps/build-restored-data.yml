@@ -1,7 +1,7 @@
 # Builds the data of the new members beside the old data, on all nodes at once. etcd_restore later only puts them in place.
 - name: Build the new data on {{ item }}
   etcd_prepare_restore:
-    snapshot: "{{ snapshot }}"
+    snapshot: "{{ file.path }}"
     sha256: "{{ file.sha256 }}"
     name: "{{ site.member_names[item] }}"
     members: "{{ restore.members }}"

@@ -15,6 +15,9 @@
         - "{{ script }}"
         - "{{ script }}.command"
         - "{{ script }}.env"
+        - "{{ script }}.options"
+        - "{{ script }}.offsite"
+        - "{{ script }}.rclone.conf"
         - "{{ prefix }}.nodes"
         - "{{ prefix }}.failed"
       register: removed

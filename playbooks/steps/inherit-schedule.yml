@@ -13,6 +13,9 @@
     - name: Report that the new hosts need the schedule's command
       debug: { msg: "make sure that {{ inherited.command }} works on {{ heirs | difference(inherited.hosts) | join(', ') }}: the schedule runs it with each snapshot" }
       when: inherited.command != 'none' and heirs is not subset(inherited.hosts)
+    - name: Report that the new hosts need age and rclone
+      debug: { msg: "make sure that {{ heirs | difference(inherited.hosts) | join(', ') }} can reach {{ inherited.options.remote }} with rclone, and that age is installed there" }
+      when: inherited.options.remote != '' and heirs is not subset(inherited.hosts)
   rescue:
     - name: Report that the schedule was not passed on
       debug: { msg: "{{ heirs | join(', ') }} may take no scheduled snapshots: {{ ansible_failed_result.msg }}. Run schedule-snapshots again" }

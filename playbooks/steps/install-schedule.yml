@@ -1,5 +1,5 @@
 # Writes the files of a schedule of snapshots, and starts its timer. `schedule` has the inputs of schedule-snapshots. A head node gets the
-# `member_addresses`; on the host of a member, that list is empty. Registers `command_set` and `service_written`.
+# `member_addresses`; on the host of a member, that list is empty. Registers `command_set`, `options_set` and `service_written`.
 - vars:
     unit: etcd-snapshot-{{ schedule.etcd_cluster }}
     units: /etc/systemd/system
@@ -17,6 +17,18 @@
     - name: Remove the command
       file: { path: "{{ script }}.command", state: absent }
       when: schedule.command == 'none'
+    - include_tasks: install-offsite.yml
+      when: schedule.options.remote != ''
+    - name: Set the options
+      copy:
+        dest: "{{ script }}.options"
+        content: "{% for name, value in schedule.options | dictsort %}{{ name }}={{ value }}\n{% endfor %}"
+        mode: "0644"
+      register: options_set
+    - name: Remove the files for copies off the site
+      file: { path: "{{ script }}.{{ item }}", state: absent }
+      loop: [offsite, rclone.conf]
+      when: schedule.options.remote == '' and options_set is changed
     - name: Write the service that starts the script
       copy:
         dest: "{{ units }}/{{ unit }}.service"

@@ -10,9 +10,15 @@
     - name: Check that the nodes can form a cluster
       etcd_preconditions: { of: restore-cluster, nodes: "{{ nodes }}", former_nodes: "{{ lost + earlier.record.fenced }}", site: "{{ site }}" }
       register: plan
+    - name: Fetch the off-site copy
+      etcd_offsite_fetch: { snapshot: "{{ snapshot }}", offsite_key: "{{ offsite_key }}", directory: "{{ backup_dir }}", scratch_dir: "{{ scratch_dir }}" }
+      delegate_to: "{{ nodes[0] }}"
+      check_mode: false
+      register: fetched
+      when: offsite_key != '' or snapshot is not match('/|$') or snapshot.endswith('.tar.gz.age')
     - name: Check the snapshot
       etcd_snapshot_check:
-        path: "{{ snapshot }}"
+        path: "{{ fetched.path | default(snapshot) }}"
         directory: "{{ backup_dir }}"
         without_checksum: "{{ without_checksum }}"
         other_hosts: true

@@ -63,7 +63,7 @@
       when: not restore.builds_ahead
     - name: "{{ ['Restore the snapshot', restore.order_note, '' if restore.record.bumped else restore.revision_note] | select | join('; ') }}"
       etcd_restore:
-        snapshot: "{{ snapshot }}"
+        snapshot: "{{ file.path }}"
         sha256: "{{ file.sha256 }}"
         name: "{{ site.member_names[item] }}"
         members: "{{ restore.members }}"

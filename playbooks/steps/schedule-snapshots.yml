@@ -15,7 +15,7 @@
           when: command is match('/')
         - import_tasks: install-schedule.yml
           vars:
-            schedule: { etcd_cluster: "{{ plan.etcd_cluster }}", every: "{{ wanted.every }}", keep: "{{ wanted.keep }}", backup_dir: "{{ wanted.backup_dir }}", command: "{{ command }}" }
+            schedule: "{{ wanted | combine({'etcd_cluster': plan.etcd_cluster, 'command': command}) }}"
 
     - name: Take the first snapshot
       when: host in takers
@@ -32,7 +32,7 @@
         # Another cluster may use the directory, so a new schedule leaves it to the script to judge the snapshots there.
         - name: Take a snapshot
           command: { argv: "{{ [script, plan.etcd_cluster, wanted.backup_dir, wanted.keep | string] + member_addresses }}", repeatable: true }
-          when: recent.stdout == '' or failure.stat.exists or command_set is changed or service_written is changed
+          when: recent.stdout == '' or failure.stat.exists or command_set is changed or options_set is changed or rclone_config != '' or service_written is changed
           register: first
           failed_when: false
         # The other hosts still get their schedule.

@@ -309,10 +309,35 @@ export function createProgram(argv: readonly string[], io: Io) {
     .option('--directory <folder>', 'look only there (default: where playbooks and the schedule have put them)')
     .addOption(snapshotsIn())
     .option('--verify', 'read each file, and compare it with its checksum')
+    .addOption(
+      new Option(
+        '--remote <remote>',
+        'list only the off-site copies in this remote of rclone; needs no cluster',
+      ).conflicts(['directory', 'snapshotsIn', 'verify']),
+    )
     .option('--json', 'print JSON')
     .action(async options => {
       const { snapshotsCommand } = await import('./commands/snapshots.ts');
       code = await snapshotsCommand(io, options);
+    });
+
+  withOptions(top.command('inspect'), { inventory, ...loginOptions })
+    .description('show what fills a snapshot or the live cluster, or how two of them differ; never shows values')
+    .argument(
+      '[snapshot]',
+      'a file here or on a host, an off-site copy, or `live`, which takes a snapshot for the purpose',
+      'live',
+    )
+    .argument('[later]', 'another one: list the keys that are gone, new or changed in it')
+    .option('--etcd-cluster <name>', 'the etcd cluster, where a site has several')
+    .option('--prefix <prefix>', 'list only the keys that begin with this', '')
+    .option('--top <count>', 'the length of each list', positiveInteger, 10)
+    .option('--offsite-key <file>', 'the private key of age that decrypts off-site copies')
+    .option('--scratch-dir <folder>', 'where a snapshot is kept while it is read', '/var/tmp')
+    .option('--json', 'print JSON')
+    .action(async (snapshot, later, options) => {
+      const { inspectCommand } = await import('./commands/inspect.ts');
+      code = await inspectCommand(io, snapshot, later, options);
     });
 
   withOptions(top.command('inventory'), { inventory })

@@ -13,6 +13,7 @@ import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
 import { READ_SETTINGS } from './scripts/read-settings.ts';
 import { PYTHON_PATH, RUN_ANSIBLE } from './scripts/run-ansible.ts';
 import { SNAPSHOT_SCHEDULE } from './scripts/snapshot-schedule.ts';
+import { LIST_COPIES } from './scripts/snapshots.ts';
 import {
   EXAMINE_POD,
   FIND_IMAGE_PROGRAM,
@@ -189,6 +190,7 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [LIST_BACKUPS, anyArguments],
   [LIST_CERTIFICATES, anyArguments],
   [LIST_CONNECTIONS, anyArguments],
+  [LIST_COPIES, ([remote = '']) => /^\w[\w.-]*:/.test(remote)],
   [READ_HANDSHAKE, anyArguments],
   [SAME_FILE, anyArguments],
   [LOOK_CLOSER, anyArguments],

@@ -42,6 +42,8 @@ import { etcdStatus } from './etcd/etcd_status.ts';
 import { etcdUnitCheck } from './etcd/etcd_unit_check.ts';
 import { etcdVersion } from './etcd/etcd_version.ts';
 import { etcdctlMember } from './etcd/etcdctl_member.ts';
+import { etcdRestoreKeys } from './etcd/keys/etcd_restore_keys.ts';
+import { etcdRestoreKeysPlan } from './etcd/keys/etcd_restore_keys_plan.ts';
 import { etcdDiscardRestore } from './etcd/restore/etcd_discard_restore.ts';
 import { etcdPrepareRestore } from './etcd/restore/etcd_prepare_restore.ts';
 import { etcdRestore } from './etcd/restore/etcd_restore.ts';
@@ -49,6 +51,7 @@ import { etcdRestoreCompare } from './etcd/restore/etcd_restore_compare.ts';
 import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
 import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
 import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
+import { etcdOffsiteFetch } from './etcd/snapshots/etcd_offsite_fetch.ts';
 import { etcdSchedule } from './etcd/snapshots/etcd_schedule.ts';
 import { etcdSchedulePlan } from './etcd/snapshots/etcd_schedule_plan.ts';
 import { etcdctlEnvironment } from './etcd/snapshots/etcdctl_environment.ts';
@@ -135,6 +138,9 @@ export const modules: readonly Module[] = [
   etcdSchedulePlan,
   etcdRestore,
   etcdRestoreCompare,
+  etcdRestoreKeys,
+  etcdRestoreKeysPlan,
+  etcdOffsiteFetch,
   etcdRestorePlan,
   etcdRestoreRecord,
   etcdTestRestore,

@@ -109,6 +109,11 @@ export const namedFaults: Readonly<Record<string, NamedFault>> = {
     platforms: PLATFORM_NAMES,
     strike: saveSnapshot,
   },
+  'deleted-key': {
+    about: 'The key that `old-revisions` has written is deleted.',
+    platforms: PLATFORM_NAMES,
+    strike: stage => etcdctl(stage, FIRST, 'del', 'key'),
+  },
   'newer-etcd-installed': {
     about: 'The hosts have a later etcd than the 3.4 that runs.',
     platforms: UNITS,

@@ -1,7 +1,7 @@
 // The parts of the scenarios that a test file cannot express: checks of files and processes, and the time on a practice cluster.
 import { X509Certificate } from 'node:crypto';
 import { expect } from 'vitest';
-import { bootOf, isActive, leaderNode, must, serves, statusAt } from '../../src/stage/by-hand.ts';
+import { bootOf, etcdctl, isActive, leaderNode, must, serves, statusAt } from '../../src/stage/by-hand.ts';
 import { node, type Stage } from '../../src/stage/stage.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -36,6 +36,10 @@ const BY_PLAYBOOK: Readonly<Record<string, (scenario: Written, named: string) =>
       const listings = await Promise.all(stage.members.map(one => must(stage, one, 'ls', stage.backupDirectory)));
       expect(new Set(listings.join('\n').match(/^etcd-.*\d$/gm)).size).toBe(members);
     },
+  }),
+  'restore-keys': () => ({
+    seconds: 15,
+    after: async stage => expect(await etcdctl(stage, node(1), 'get', 'key', '--print-value-only')).toMatch(/^3\s*$/),
   }),
   'move-leader': () => ({
     seconds: 20,

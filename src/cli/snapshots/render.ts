@@ -1,14 +1,33 @@
 import { basename, dirname } from 'node:path/posix';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { ageOf } from '../../diagnosis/words.ts';
+import type { OffsiteCopy } from '../../etcd/client/offsite/copies.ts';
+import { type Io, wantsColour } from '../io.ts';
 import { fitLines, fittedTable } from '../output/text/columns.ts';
-import type { Paint } from '../output/text/paint.ts';
+import { type Paint, painter } from '../output/text/paint.ts';
 import type { ListedSnapshot } from './listing.ts';
 
 interface Style {
   readonly paint: Paint;
   readonly columns: number;
   readonly nowMs: number;
+}
+
+export const styleFor = ({ out, env, clock }: Io): Style => ({
+  paint: painter(wantsColour(out, env)),
+  columns: out.isTTY ? out.columns || 80 : Number.POSITIVE_INFINITY,
+  nowMs: clock.now(),
+});
+
+/** Renders a table of off-site copies. Ends with a newline. */
+export function renderCopies(copies: readonly OffsiteCopy[], { paint, columns, nowMs }: Style): string {
+  const head = ['OFF THE SITE', 'REVISION', 'AGE', 'SIZE', 'CONTENTS'].map(title => paint('dim', title));
+  const rows = copies.map(({ path, revision, takenMs, sizeBytes, hasKubernetesFiles }) => {
+    const contents = hasKubernetesFiles ? 'snapshot, files' : 'snapshot';
+    const figures = [String(revision ?? '-'), ageOf(nowMs - takenMs), formatBytes(sizeBytes)];
+    return [path, ...figures, revision === null ? paint('yellow', 'no side file') : contents];
+  });
+  return `${fittedTable([head, ...rows], { columns, right: [1, 2, 3], optional: [3, 2] }).join('\n')}\n`;
 }
 
 /** Renders a table of snapshots for each cluster and directory. Ends with a newline. */

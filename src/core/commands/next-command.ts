@@ -23,7 +23,7 @@ export interface NextRun extends AboutSite {
 
 /** A command that reports on the cluster. */
 export interface NextReport extends AboutSite {
-  readonly report: 'status' | 'snapshots';
+  readonly report: 'status' | 'snapshots' | 'inspect';
   readonly options?: readonly string[] | undefined;
 }
 

@@ -36,7 +36,7 @@ export interface SnapshotSchedule {
 export type ScheduleFound = SnapshotSchedule | 'lost' | undefined;
 
 /** The format that playbooks/files/etcd-snapshot names in its header. The first releases named none. */
-const SCRIPT_FORMAT = 3;
+const SCRIPT_FORMAT = 4;
 
 const LIMIT_MS = 10_000;
 const HOUR_MS = 3_600_000;

@@ -45,7 +45,7 @@ export function contentOf(bytes: Uint8Array): Content {
 export function sizeOf(content: Content): number {
   if (!('database' in content)) return bytesOf(content).length;
   const fileBytes = Math.ceil(content.database.fileBytes / PAGE_BYTES) * PAGE_BYTES;
-  return fileBytes + (content.kind === 'snapshot' ? CHECKSUM_BYTES : 0);
+  return content.kind === 'snapshot' ? Math.max(fileBytes, bytesOf(content).length) + CHECKSUM_BYTES : fileBytes;
 }
 
 export function checksumOf(content: Content, algorithm = 'sha256'): string {

@@ -1,5 +1,5 @@
 import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
-import { SNAPSHOT_FAILS, TEST_RESTORE } from '../../../src/host/scripts/test-restore.ts';
+import { SNAPSHOT_FAILS, TEST_RESTORE } from '../../../src/host/scripts/snapshots.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { fileStateAnswer } from '../../support/database-answers.ts';
 import { answersOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';

@@ -30,10 +30,23 @@ export async function snapshotHolder(probe: Probe, path: string, hosts = snapsho
 /** The chunk size for copying a snapshot, which limits how much of it quorate holds in memory. */
 const PART_BYTES = 16 * 2 ** 20;
 
-/** Copies the file to the same path on `host`, through this machine, because hosts need not reach each other by ssh. */
+/** Copies the file to the same path on `host`, unless it is there already. */
 export async function fetchSnapshot(host: Host, path: string, size: number): Promise<void> {
   const holder = otherHost(host, (await snapshotHolder(host, path)).name);
-  if (holder.name === host.name) return;
+  if (holder.name !== host.name) await copySnapshot({ host: holder, path }, { host, path }, size);
+}
+
+interface Place {
+  readonly host: Host;
+  readonly path: string;
+}
+
+/** Copies a file through this machine, because hosts need not reach each other by ssh. */
+export async function copySnapshot(
+  { host: holder, path }: Place,
+  { host, path: dest }: Place,
+  size: number,
+): Promise<void> {
   const run = async (on: Host, script: string, ...words: string[]): Promise<string> => {
     const out = await on.run(['sh', '-ec', `umask 077; ${script}`, 'copy', ...words]);
     if (out.code === 0) return out.stdout.trim();
@@ -47,8 +60,8 @@ export async function fetchSnapshot(host: Host, path: string, size: number): Pro
   };
   // Several hosts fetch the file at the same time, so each needs temporary files of its own, also on the holder.
   const stem = `.${posix.basename(path)}.${encodeURIComponent(host.name)}`;
-  const hidden = (ending: string): string => posix.join(posix.dirname(path), `${stem}.${ending}`);
-  const [sent, received, whole] = [hidden('sent'), hidden('received'), hidden('partial')];
+  const hidden = (beside: string, ending: string): string => posix.join(posix.dirname(beside), `${stem}.${ending}`);
+  const [sent, received, whole] = [hidden(path, 'sent'), hidden(dest, 'received'), hidden(dest, 'partial')];
   await run(host, 'mkdir -p -- "${1%/*}"; : > "$1"', whole);
   for (let part = 0; part * PART_BYTES < size; part += 1) {
     host.progress({
@@ -60,5 +73,5 @@ export async function fetchSnapshot(host: Host, path: string, size: number): Pro
     await run(host, 'cat -- "$1" >> "$2"; rm -- "$1"', received, whole);
   }
   await run(holder, 'rm -f -- "$1"', sent);
-  await run(host, 'mv -T -- "$1" "$2"', whole, path);
+  await run(host, 'mv -T -- "$1" "$2"', whole, dest);
 }

@@ -1,6 +1,7 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { SNAPSHOT_SUMS, WITHOUT_PROXY } from '../../../host/read-command.ts';
+import { CHECK_ROOM } from '../../../host/scripts/snapshots.ts';
 import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
 import type { Client } from '../client.ts';
 import { etcdctlArgv, lastLine } from '../client.ts';
@@ -18,6 +19,7 @@ const SHARED_STORAGE = '/cm/shared';
  * 8.24, `sync` flushes everything instead of one file.
  */
 export const SAVE_SNAPSHOT = [
+  CHECK_ROOM,
   `sums() { ${SNAPSHOT_SUMS}; }`,
   'directory=$1/; to=$1/$2; here=$(uname -n)',
   'partial=$1/.$2.$here.$$.partial',
@@ -30,15 +32,7 @@ export const SAVE_SNAPSHOT = [
   '  [ ! -e "$left" ] || [ -d "/proc/$maker" ] || rm -f -- "$left"',
   'done',
   'find "$directory" -maxdepth 1 -name ".etcd-*.partial*" -mmin +1440 -exec rm -f -- {} +',
-  // If an etcd has its data on this disk, it keeps room for a second database and for two files of its log.
-  'size_mb=$((${SNAPSHOT_BYTES:-0} / 1048576 + 1)); needed_mb=$size_mb',
-  `free_mb=$(df -P -m -- "$directory" | awk 'NR == 2 { print $4 }')`,
-  'for comm in $(grep -lsx etcd /proc/[0-9]*/comm); do',
-  '  ! stat -L -c %d -- "${comm%comm}"fd/* 2> /dev/null | grep -qx "$(stat -c %d -- "$directory")" || needed_mb=$((2 * size_mb + 128))',
-  'done',
-  'if [ "$free_mb" -lt "$needed_mb" ]; then',
-  '  echo "there is no room: $directory has $free_mb MiB free, and needs $needed_mb with what etcd on that disk needs" >&2; exit 1',
-  'fi',
+  'check_room "$directory" "${SNAPSHOT_BYTES:-0}" || exit',
   'trap \'rm -f -- "$partial" "$partial.part"\' EXIT; trap "exit 143" HUP INT TERM',
   '"$@" "$partial" > /dev/null && measured=$(sums "$partial") || exit',
   'printf "%s\\n" "$measured"; set -- $measured',

@@ -32,15 +32,30 @@ const MOST_LEAVES = 16;
 
 type ReadPage = (id: bigint) => Promise<Buffer>;
 
-/** Returns a function that opens the buckets of the file by their names. */
-export async function openBolt(readAt: ReadAt): Promise<(name: string) => Promise<Bucket>> {
-  const first = await readAt(HEADER_BYTES, META_BYTES);
+export interface Header {
+  readonly pageBytes: number;
+  /** The page that lists the buckets. */
+  readonly rootId: bigint;
+  /** The number of pages that were ever used. The file may be longer. */
+  readonly pageCount: number;
+}
+
+/** Reads the newer of the two headers. */
+export async function readHeader(readAt: ReadAt): Promise<Header> {
+  const first = Buffer.from(await readAt(HEADER_BYTES, META_BYTES));
   if (first.length < META_BYTES || first.readUInt32LE(0) !== MAGIC) throw new NoDatabase('it has no header');
   const pageBytes = first.readUInt32LE(8);
   const second = await readWhole(readAt, pageBytes + HEADER_BYTES, META_BYTES);
   const isSecondNewer = second.readUInt32LE(0) === MAGIC && second.readBigUInt64LE(48) > first.readBigUInt64LE(48);
+  const meta = isSecondNewer ? second : first;
+  return { pageBytes, rootId: meta.readBigUInt64LE(16), pageCount: Number(meta.readBigUInt64LE(40)) };
+}
+
+/** Returns a function that opens the buckets of the file by their names. */
+export async function openBolt(readAt: ReadAt): Promise<(name: string) => Promise<Bucket>> {
+  const { pageBytes, rootId } = await readHeader(readAt);
   const readPage = pageReader(readAt, pageBytes);
-  const root = await readPage((isSecondNewer ? second : first).readBigUInt64LE(16));
+  const root = await readPage(rootId);
   const buckets = await bucketAt(root, readPage).entries();
   return async name => {
     const value = buckets.find(({ key }) => key.toString() === name)?.value;
@@ -51,7 +66,7 @@ export async function openBolt(readAt: ReadAt): Promise<(name: string) => Promis
   };
 }
 
-async function readWhole(readAt: ReadAt, position: number, length: number): Promise<Buffer> {
+export async function readWhole(readAt: ReadAt, position: number, length: number): Promise<Buffer> {
   if (length > LARGEST_PAGE_BYTES) throw new RangeError('a page is too large');
   const buffer = position > 2 ** 40 ? Buffer.alloc(0) : await readAt(position, length);
   if (buffer.length < length) throw new RangeError('a page is missing');
@@ -96,26 +111,34 @@ function bucketAt(root: Buffer, readPage: ReadPage): Bucket {
   };
 }
 
-const isLeaf = (page: Buffer): boolean => page.readUInt16LE(8) === LEAF;
+export const isLeaf = (page: Buffer): boolean => page.readUInt16LE(8) === LEAF;
 
 /** Returns the offsets of a page's elements. Throws `RangeError` if the page is not of the expected kind. */
 function elementsOf(page: Buffer, kind: number): readonly number[] {
   if (page.readUInt16LE(8) !== kind) throw new RangeError('a page is damaged');
-  return Array.from({ length: page.readUInt16LE(10) }, (_, i) => HEADER_BYTES + i * ELEMENT_BYTES);
+  const end = HEADER_BYTES + page.readUInt16LE(10) * ELEMENT_BYTES;
+  const offsets: number[] = [];
+  for (let at = HEADER_BYTES; at < end; at += ELEMENT_BYTES) offsets.push(at);
+  return offsets;
 }
 
 /** Returns the child pages of a branch page, each with its first key. */
-function childrenOf(page: Buffer): readonly { readonly key: Buffer; readonly id: bigint }[] {
+export function childrenOf(page: Buffer): readonly { readonly key: Buffer; readonly id: bigint }[] {
   return elementsOf(page, BRANCH).map(at => {
     const start = at + page.readUInt32LE(at);
     return { key: page.subarray(start, start + page.readUInt32LE(at + 4)), id: page.readBigUInt64LE(at + 8) };
   });
 }
 
-function leafEntries(page: Buffer): readonly Entry[] {
+/** Entries follow each other within their page, so reading them all takes no longer than reading the page. */
+export function leafEntries(page: Buffer): readonly Entry[] {
+  let end = 0;
   return elementsOf(page, LEAF).map(at => {
     const start = at + page.readUInt32LE(at + 4);
-    const end = start + page.readUInt32LE(at + 8);
-    return { key: page.subarray(start, end), value: page.subarray(end, end + page.readUInt32LE(at + 12)) };
+    const middle = start + page.readUInt32LE(at + 8);
+    if (start < end) throw new RangeError('a page is damaged');
+    end = middle + page.readUInt32LE(at + 12);
+    if (end > page.length) throw new RangeError('a page is damaged');
+    return { key: page.subarray(start, middle), value: page.subarray(middle, end) };
   });
 }

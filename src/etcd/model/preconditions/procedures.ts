@@ -36,6 +36,7 @@ const procedures = {
   'replace-online-member': { rules: membership.replaceOnlineMember, comparesData: 'always' },
   'restart-api-server': { rules: quorum, apiOnly: true },
   'restore-cluster': { rules: maintenance.restoreCluster, withoutQuorum: true },
+  'restore-keys': { rules: quorum, apiOnly: true },
   'restore-member': { rules: maintenance.restoreMember },
   'rolling-restart': { rules: maintenance.restartMembers },
   'rotate-authority': { rules: maintenance.restartMembers },

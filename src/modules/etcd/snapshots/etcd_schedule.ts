@@ -5,6 +5,7 @@ import { type Static, Type } from '../../../core/schema.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readSchedule, type SnapshotSchedule } from '../../../facts/snapshots/schedule.ts';
 import { readText } from '../../../host/read-file.ts';
+import { NO_OPTIONS, optionFields, readOptions } from './schedule-options.ts';
 
 const params = Type.Object(
   { hosts: Type.Array(Type.String({ minLength: 1 }), { description: 'The hosts to ask, in order of preference.' }) },
@@ -18,11 +19,19 @@ const returns = Type.Object({
   keep: Type.Integer(),
   backup_dir: Type.String(),
   command: Type.String({ description: 'The program that gets each snapshot, or `none`.' }),
+  ...optionFields,
 });
 
 type Inputs = Omit<Static<typeof returns>, 'hosts' | 'etcd_cluster'>;
 
-const NO_SCHEDULE: Inputs = { every: 'never', keep: 0, backup_dir: '', command: 'none' };
+const NO_SCHEDULE: Inputs = {
+  every: 'never',
+  keep: 0,
+  backup_dir: '',
+  command: 'none',
+  options: NO_OPTIONS,
+  rclone_config_on: '',
+};
 const PLAIN_PATH = /^\/[\w./+-]+$/;
 
 export const etcdSchedule = observe<typeof params, typeof returns>({
@@ -63,5 +72,11 @@ async function readInputs(host: Probe, { unit, everyHours, keep, directory }: Sn
         hint: 'install it again: quorate run schedule-snapshots',
       },
     );
-  return { every: String(everyHours), keep, backup_dir: directory, command: command ?? 'none' };
+  return {
+    every: String(everyHours),
+    keep,
+    backup_dir: directory,
+    command: command ?? 'none',
+    ...(await readOptions(host)),
+  };
 }

@@ -6,8 +6,17 @@ import { formatBytes } from '../../../core/units/bytes.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
-import { readSchedule, type SnapshotSchedule } from '../../../facts/snapshots/schedule.ts';
-import { directoriesOf } from '../../../platforms/registry.ts';
+import { readSchedule } from '../../../facts/snapshots/schedule.ts';
+import { describeCluster } from '../../../platforms/describe.ts';
+import { directoriesOf, platformOf } from '../../../platforms/registry.ts';
+import {
+  completeOptions,
+  NO_OPTIONS,
+  type Options,
+  optionFields,
+  optionsParam,
+  readOptions,
+} from './schedule-options.ts';
 
 const params = Type.Object(
   {
@@ -25,6 +34,7 @@ const params = Type.Object(
       default: '',
       description: 'The directory for the snapshots; empty if it is not to change.',
     }),
+    options: optionsParam,
   },
   { additionalProperties: false },
 );
@@ -34,6 +44,8 @@ const returns = Type.Object({
   keep: Type.Integer(),
   backup_dir: Type.String(),
   keeps_fewer: Type.Boolean({ description: 'Whether the schedule may delete snapshots that are kept now.' }),
+  keeps_fewer_copies: Type.Boolean({ description: 'The same for the copies on the remote.' }),
+  ...optionFields,
   summary: Type.String({ description: 'The schedule and the space that it will need, in a sentence.' }),
 });
 
@@ -58,21 +70,43 @@ export const etcdSchedulePlan = observe<typeof params, typeof returns>({
   ],
   async observe(probe, given) {
     const [present, databaseBytes] = await Promise.all([readPresent(probe, given.hosts), readDatabaseBytes(probe)]);
+    const before = present ? await readOptions(otherHost(probe, present.host)) : undefined;
+    const old = before?.options ?? NO_OPTIONS;
+    const options = completeOptions(given.options, old);
     const wanted = {
       every: given.every || String(present?.everyHours ?? DEFAULT_HOURS),
       keep: given.keep || (present?.keep ?? DEFAULT_KEEP),
       backup_dir: given.backup_dir || (present?.directory ?? directoriesOf(probe.cluster).backup_dir),
+      options: { ...options, api_hosts: await apiHostsFor(probe, options) },
     };
-    const keepsAsMany = present?.directory === wanted.backup_dir && present.keep <= wanted.keep;
-    return { ...wanted, keeps_fewer: !keepsAsMany, summary: describe(wanted, databaseBytes) };
+    const keepsDays = Number(options.keep_days) >= Number(old.keep_days);
+    const keepsAsMany = keepsDays && present?.directory === wanted.backup_dir && present.keep <= wanted.keep;
+    return {
+      ...wanted,
+      rclone_config_on: before?.rclone_config_on ?? '',
+      keeps_fewer: !keepsAsMany,
+      keeps_fewer_copies: deletesCopies(options) && !(keepsDays && keepsAsManyCopies(options, old)),
+      summary: describe(wanted, databaseBytes),
+    };
   },
 });
 
+const deletesCopies = ({ remote, remote_keep }: Options): boolean => remote !== '' && remote_keep !== '0';
+
+const keepsAsManyCopies = (wanted: Options, old: Options): boolean =>
+  deletesCopies(old) && old.remote === wanted.remote && Number(old.remote_keep) <= Number(wanted.remote_keep);
+
+/** A head node may have to fetch the files of Kubernetes from another host. A member's host uses its own. */
+async function apiHostsFor(probe: Probe, { kubernetes_files }: Options): Promise<string> {
+  if (kubernetes_files !== 'true' || !platformOf(probe.cluster).traits.has_head_node) return '';
+  return (await describeCluster(probe)).api_hosts.join();
+}
+
 /** The values are written into units, so a schedule with others than the playbook accepts is ignored. */
-async function readPresent(probe: Probe, hosts: readonly string[]): Promise<SnapshotSchedule | undefined> {
+async function readPresent(probe: Probe, hosts: readonly string[]) {
   const found = await Promise.all(hosts.map(host => readSchedule(otherHost(probe, host), probe.cluster.name)));
-  return found
-    .filter(schedule => typeof schedule === 'object')
+  return hosts
+    .flatMap((host, i) => (typeof found[i] === 'object' ? [{ ...found[i], host }] : []))
     .filter(({ directory, keep }) => /^\/[\w./-]+$/.test(directory) && Number.isInteger(keep) && keep > 0)
     .toSorted((a, b) => b.keep - a.keep)[0];
 }
@@ -82,12 +116,16 @@ async function readDatabaseBytes(probe: Probe): Promise<number | undefined> {
   return view && Math.max(0, ...view.cluster.members.map(({ status }) => status?.dbSizeBytes ?? 0));
 }
 
-type Wanted = Pick<Static<typeof returns>, 'every' | 'keep' | 'backup_dir'>;
+type Wanted = Pick<Static<typeof returns>, 'every' | 'keep' | 'backup_dir' | 'options'>;
 
-function describe({ every, keep, backup_dir }: Wanted, databaseBytes: number | undefined): string {
-  const schedule = `a snapshot every ${every} h, of which ${backup_dir} keeps ${keep}`;
+function describe({ every, keep, backup_dir, options }: Wanted, databaseBytes: number | undefined): string {
+  const days = Number(options.keep_days);
+  const daily = days > 0 ? `, and the last of each of ${days} days` : '';
+  const copied = options.remote === '' ? '' : `, with a copy in ${options.remote}`;
+  const schedule = `a snapshot every ${every} h${copied}, of which ${backup_dir} keeps ${keep}${daily}`;
   if (databaseBytes === undefined)
     return `${schedule}. The space that they need is not known, because etcd does not answer`;
   // The oldest snapshot is deleted only after the next one is complete.
-  return `${schedule}. At the present size of the database, they need ${formatBytes((keep + 1) * databaseBytes, ' ')}`;
+  const count = keep + 1 + Math.max(0, days - Math.floor((keep * Number(every)) / 24));
+  return `${schedule}. At the present size of the database, they need ${formatBytes(count * databaseBytes, ' ')}`;
 }

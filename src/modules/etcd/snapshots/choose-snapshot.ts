@@ -1,4 +1,4 @@
-// Chooses the snapshot that `etcd_test_restore` tests, and the host for the test.
+// Chooses the snapshot that a module reads, and finds a host that has it.
 
 import { posix } from 'node:path';
 import { commandFor } from '../../../core/commands/next-command.ts';
@@ -7,7 +7,6 @@ import type { Probe } from '../../../core/host.ts';
 import { undecidedCluster } from '../../../etcd/client/access.ts';
 import { describeFailure, etcdctlHosts, otherHost } from '../../../etcd/client/client.ts';
 import { nodeOf } from '../../../etcd/client/find-member.ts';
-import type { Cluster } from '../../../etcd/model/cluster.ts';
 import { chooseBackups } from '../../../facts/snapshots/choose.ts';
 import { readLineage } from '../../../facts/snapshots/lineage.ts';
 import { snapshotsOn } from '../../../facts/snapshots/on-hosts.ts';
@@ -16,7 +15,6 @@ import { readCommand } from '../../../host/read-command.ts';
 interface Wanted {
   readonly snapshot: string;
   readonly directory: string;
-  readonly node: string;
 }
 
 interface Choice {
@@ -25,18 +23,21 @@ interface Choice {
 }
 
 /**
- * Chooses a snapshot and a host. Throws Failure `task-failed` if there is no snapshot, or if the newest is visibly
+ * Chooses a snapshot, and the first of `hosts` that has it. Throws Failure `task-failed` if there is no snapshot, or if the newest is visibly
  * damaged.
  */
-export async function chooseSnapshot(probe: Probe, { snapshot, directory, node }: Wanted): Promise<Choice> {
+export async function chooseSnapshot(
+  probe: Probe,
+  { snapshot, directory }: Wanted,
+  hosts: readonly string[],
+): Promise<Choice> {
   if (probe.cluster.name === '') throw undecidedCluster(probe);
-  const lineage = await readLineage(probe, probe.cluster);
-  const hosts = node === '' ? followersFirst(probe, lineage.live) : [node];
   if (snapshot !== '') return await whereIs(probe, posix.resolve(directory, snapshot), hosts);
 
+  const lineage = await readLineage(probe, probe.cluster);
   const { snapshots, unasked } = await snapshotsOn(probe, hosts, [directory]);
   const { newest, former, unusable } = await chooseBackups(
-    // Verification is skipped here, because the test restore verifies the chosen snapshot.
+    // Verification is skipped here, because the caller verifies the chosen snapshot.
     { folders: [directory], list: async () => snapshots, verify: async () => undefined },
     lineage,
   );
@@ -56,10 +57,26 @@ export async function chooseSnapshot(probe: Probe, { snapshot, directory, node }
 }
 
 /** Sorts the leader's host last, because a restore loads the disk, and a busy disk on the leader delays all writes. */
-function followersFirst(probe: Probe, cluster: Cluster | undefined): readonly string[] {
+export async function followersFirst(probe: Probe): Promise<readonly string[]> {
+  if (probe.cluster.name === '') throw undecidedCluster(probe);
+  const { live: cluster } = await readLineage(probe, probe.cluster);
   const leader = cluster?.members.find(({ id }) => id === cluster.leaderId);
   const leading = leader && nodeOf(probe, leader);
   return etcdctlHosts(probe, probe.cluster.access).toSorted((a, b) => Number(a === leading) - Number(b === leading));
+}
+
+/** Returns the first of `hosts` that answers. */
+export async function firstAnswering(probe: Probe, hosts: readonly string[]): Promise<string> {
+  const unasked = new Map<string, string>();
+  for (const node of hosts) {
+    try {
+      await otherHost(probe, node).read(readCommand(['test', '-d', '/']));
+      return node;
+    } catch (error) {
+      unasked.set(node, describeFailure(error));
+    }
+  }
+  throw notFound('no host', hosts, unasked, { hint: 'quorate status', next: undefined });
 }
 
 async function whereIs(probe: Probe, path: string, hosts: readonly string[]): Promise<Choice> {

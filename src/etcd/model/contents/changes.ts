@@ -1,0 +1,86 @@
+// Decodes the puts and deletions that an etcd database stores.
+import type { Entry } from '../database/bolt.ts';
+import { type DatabaseFile, scanBucket } from './scan.ts';
+
+/** One stored version of a key. Its buffers are valid only while it is being visited. */
+export interface KeyChange {
+  readonly key: Buffer;
+  readonly value: Buffer;
+  readonly revision: number;
+  /** The position of the change within its transaction. */
+  readonly subRevision: number;
+  /** The number of puts since the key was created. */
+  readonly version: number;
+  readonly isDeletion: boolean;
+  readonly hasLease: boolean;
+}
+
+export interface Scan {
+  /** The revision of the last change. */
+  readonly revision: number;
+  /** The bytes of the pages that are in use. */
+  readonly usedBytes: number;
+}
+
+/** Visits every stored change, in no particular order. Throws `RangeError` if the file is damaged or truncated. */
+export async function scanChanges(file: DatabaseFile, visit: (change: KeyChange) => void): Promise<Scan> {
+  let revision = 0;
+  const usedBytes = await scanBucket(file, 'key', entry => {
+    const change = decode(entry);
+    revision = Math.max(revision, change.revision);
+    // A restore bumps the revision with an entry that has no key.
+    if (change.key.length > 0) visit(change);
+  });
+  return { revision, usedBytes };
+}
+
+type Position = Pick<KeyChange, 'revision' | 'subRevision'>;
+
+export const isLater = (a: Position, b: Position): boolean =>
+  a.revision === b.revision ? a.subRevision > b.subRevision : a.revision > b.revision;
+
+/** The numbers of the fields of `mvccpb.KeyValue`. */
+const FIELD = { key: 1, version: 4, value: 5, lease: 6 } as const;
+const WIRE_TYPE = { varint: 0, bytes: 2 } as const;
+const LONGEST_VARINT = 10;
+/** The length of `REVISION_SUBREVISION`, to which a deletion appends `t`. */
+const REVISION_BYTES = 17;
+const EMPTY: Buffer = Buffer.alloc(0);
+
+const readUint64 = (bytes: Buffer, at: number): number => bytes.readUInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4);
+
+function decode({ key: position, value: record }: Entry): KeyChange {
+  if (position.length < REVISION_BYTES) throw damaged();
+  const change = {
+    key: EMPTY,
+    value: EMPTY,
+    revision: readUint64(position, 0),
+    subRevision: readUint64(position, 9),
+    version: 0,
+    isDeletion: position.length > REVISION_BYTES,
+    hasLease: false,
+  };
+  let at = 0;
+  while (at < record.length) {
+    const tag = record[at++] ?? 0;
+    let number = 0;
+    for (let digits = 0, byte = 0x80; byte >= 0x80; digits += 1) {
+      if (digits === LONGEST_VARINT || at === record.length) throw damaged();
+      byte = record[at++] ?? 0;
+      number += (byte & 0x7f) * 128 ** digits;
+    }
+    const field = tag >> 3;
+    if ((tag & 7) === WIRE_TYPE.varint) {
+      if (field === FIELD.version) change.version = number;
+      if (field === FIELD.lease) change.hasLease = number !== 0;
+      continue;
+    }
+    if ((tag & 7) !== WIRE_TYPE.bytes || at + number > record.length) throw damaged();
+    if (field === FIELD.key) change.key = record.subarray(at, at + number);
+    if (field === FIELD.value) change.value = record.subarray(at, at + number);
+    at += number;
+  }
+  return change;
+}
+
+const damaged = (): RangeError => new RangeError('a stored key is damaged');

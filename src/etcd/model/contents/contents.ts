@@ -1,0 +1,118 @@
+// Sums up what fills an etcd database. The result has the names of keys, but none of their values.
+import { compareTexts } from '../../../core/value.ts';
+import { scanChanges } from './changes.ts';
+import { keyText, objectPlaceOf } from './key-names.ts';
+import { type KeyFigures, KeyTable } from './key-table.ts';
+import type { DatabaseFile } from './scan.ts';
+import { addTo, noUsage, PrefixTree, type PrefixUsage, spaceOf, type Usage } from './usage.ts';
+
+export interface Selection {
+  /** Only keys that begin with it are listed. */
+  readonly prefix: string;
+  /** The length of each list. */
+  readonly top: number;
+}
+
+export interface NamedUsage extends Usage {
+  readonly name: string;
+}
+
+export type ListedKey = Omit<KeyFigures, 'digest'>;
+
+/** `keys`, `bytes` and `historyBytes` are those of the whole database, whatever is selected. */
+export interface Contents extends Usage {
+  readonly revision: number;
+  readonly sizeBytes: number;
+  /** The pages that etcd can reuse, and that a defragmentation gives back. */
+  readonly freeBytes: number;
+  /** The index, the unused ends of pages, and etcd's own records. */
+  readonly overheadBytes: number;
+  readonly prefixes: readonly PrefixUsage[];
+  readonly resources: readonly NamedUsage[];
+  readonly namespaces: readonly NamedUsage[];
+  readonly largest: readonly ListedKey[];
+  readonly mostWritten: readonly ListedKey[];
+}
+
+/** Reads a whole database. Throws `RangeError` if the file is damaged or truncated. */
+export async function readContents(file: DatabaseFile, { prefix, top }: Selection): Promise<Contents> {
+  const table = new KeyTable();
+  const { revision, usedBytes } = await scanChanges(file, change => table.add(change));
+  const total = noUsage();
+  const prefixes = new PrefixTree(prefix);
+  const [resources, namespaces] = [new Groups(), new Groups()];
+  const largest = new Ranking(top, ({ bytes }) => bytes);
+  const mostWritten = new Ranking(top, ({ writes }) => (writes > 1 ? writes : 0));
+  for (const figures of table) {
+    addTo(total, figures);
+    if (!figures.key.startsWith(prefix)) continue;
+    prefixes.add(figures);
+    largest.add(figures);
+    mostWritten.add(figures);
+    const place = objectPlaceOf(figures.key);
+    if (place) resources.add(place.resource, figures);
+    if (place?.namespace) namespaces.add(place.namespace, figures);
+  }
+  // A snapshot ends with a checksum, which is no part of the database.
+  const sizeBytes = file.sizeBytes - (file.sizeBytes % 512);
+  const freeBytes = Math.max(0, sizeBytes - usedBytes);
+  return {
+    revision,
+    sizeBytes,
+    ...total,
+    freeBytes,
+    overheadBytes: sizeBytes - freeBytes - spaceOf(total),
+    prefixes: prefixes.list(top),
+    resources: resources.list(top),
+    namespaces: namespaces.list(top),
+    largest: largest.list(),
+    mostWritten: mostWritten.list(),
+  };
+}
+
+class Groups {
+  readonly #usages = new Map<string, Usage>();
+
+  add(name: string, figures: KeyFigures): void {
+    const usage = this.#usages.get(name) ?? noUsage();
+    this.#usages.set(name, usage);
+    addTo(usage, figures);
+  }
+
+  list(most: number): readonly NamedUsage[] {
+    return [...this.#usages]
+      .sort(([a, ofA], [b, ofB]) => spaceOf(ofB) - spaceOf(ofA) || compareTexts(a, b))
+      .slice(0, most)
+      .map(([name, usage]) => ({ name: keyText(name), ...usage }));
+  }
+}
+
+/** Keeps the keys with the highest scores above zero. */
+class Ranking {
+  readonly #most: number;
+  readonly #score: (figures: KeyFigures) => number;
+  #candidates: KeyFigures[] = [];
+  #leastScore = 1;
+
+  constructor(most: number, score: (figures: KeyFigures) => number) {
+    this.#most = most;
+    this.#score = score;
+  }
+
+  add(figures: KeyFigures): void {
+    if (this.#score(figures) < this.#leastScore) return;
+    this.#candidates.push(figures);
+    if (this.#candidates.length < 2 * this.#most) return;
+    this.#candidates = this.#best();
+    this.#leastScore = this.#score(this.#candidates.at(-1) ?? figures);
+  }
+
+  #best(): KeyFigures[] {
+    const byScore = (a: KeyFigures, b: KeyFigures) => this.#score(b) - this.#score(a) || compareTexts(a.key, b.key);
+    return this.#candidates.sort(byScore).slice(0, this.#most);
+  }
+
+  list(): readonly ListedKey[] {
+    return this.#best().map(({ digest: _digest, ...figures }) => ({ ...figures, key: keyText(figures.key) }));
+  }
+}

@@ -1,0 +1,19 @@
+// The scripts that place, open and read snapshots. Each is described at the top of its file.
+import { loadScript } from './load.ts';
+
+export const CHECK_ROOM = loadScript('check-room');
+export const MAKE_SCRATCH = CHECK_ROOM + loadScript('make-scratch');
+
+export const LIST_COPIES = loadScript('list-copies');
+export const OPEN_COPY = loadScript('open-copy');
+export const TAKE_FROM_COPY = CHECK_ROOM + loadScript('take-from-copy');
+
+const SCRATCH_ETCD = loadScript('scratch-etcd');
+export const TEST_RESTORE = SCRATCH_ETCD + loadScript('test-restore');
+export const EXPORT_OBJECTS = SCRATCH_ETCD + loadScript('export-objects');
+
+/** The identity with which scratch-etcd.sh starts its member. The peer URL is a Unix socket in its own directory. */
+export const SCRATCH = { name: 'scratch', peerUrl: 'unix://peer:0', dataDir: 'data' } as const;
+
+/** The exit status of scratch-etcd.sh if etcd rejects the snapshot, as opposed to a problem with the host. */
+export const SNAPSHOT_FAILS = 3;

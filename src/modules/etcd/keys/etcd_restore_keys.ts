@@ -1,0 +1,79 @@
+import { Failure } from '../../../core/failure.ts';
+import { noRisks } from '../../../core/guard.ts';
+import { act } from '../../../core/module.ts';
+import { Type } from '../../../core/schema.ts';
+import { accessOf } from '../../../etcd/client/access.ts';
+import { type GuardedPut, putUnlessChanged } from '../../../etcd/client/keys/put.ts';
+import { readRange } from '../../../etcd/client/keys/range.ts';
+import { readCluster } from '../../../etcd/client/read-cluster.ts';
+import { keyOfText, keyText } from '../../../etcd/model/contents/key-names.ts';
+import { checkQuota, keyParams, MOST_LISTED, planKeys, readStoredKeys } from './planned-keys.ts';
+
+const params = Type.Object(
+  {
+    ...keyParams,
+    sha256: Type.String({ description: "The snapshot's checksum, from the plan." }),
+    revision: Type.Integer({ minimum: 1, description: 'The revision of the plan.' }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  changed: Type.Boolean(),
+  restored_count: Type.Integer({ description: 'The planned keys that now have the value of the snapshot.' }),
+  kept_count: Type.Integer({ description: 'The planned keys that a client has changed since the plan.' }),
+  kept: Type.Array(Type.String(), { description: `The first ${MOST_LISTED} of those.` }),
+});
+
+export const etcdRestoreKeys = act<typeof params, typeof returns>({
+  name: 'etcd_restore_keys',
+  guarded: false,
+  summary: 'Puts the keys that `etcd_restore_keys_plan` has listed into the running cluster.',
+  description: [
+    'Each key is written in a transaction that requires it to be as it was at the revision of the plan. So a later write is never overwritten, and the task',
+    'can be repeated after an interruption. The keys arrive in batches, not all at once.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    {
+      title: 'After the plan',
+      yaml: [
+        '- etcd_restore_keys:',
+        '    directory: /var/backups/etcd',
+        '    prefix: /app/',
+        '    snapshot: "{{ planned.snapshot }}"',
+        '    sha256: "{{ planned.sha256 }}"',
+        '    revision: "{{ planned.revision }}"',
+      ].join('\n'),
+    },
+  ],
+  repeat: () => 'safe',
+  risks: noRisks,
+  async apply(host, given) {
+    const stored = await readStoredKeys(host, given);
+    if (stored.sha256 !== given.sha256)
+      throw new Failure('task-failed', `${stored.name} is another file than in the plan`, { againWith: '' });
+    const view = await readCluster(host, accessOf(host));
+    const { puts } = await planKeys(view, stored, given);
+    const readNow = async (withValues: boolean) =>
+      (await readRange(view.client, keyOfText(given.prefix), { withValues })).keys;
+
+    // An interrupted attempt may have put some of the keys already.
+    const before = await readNow(false);
+    const isAsPlanned = ({ key, revision }: GuardedPut): boolean => (before.get(key)?.revision ?? 0) === revision;
+    const pending = puts.filter(isAsPlanned);
+    await checkQuota(view, pending);
+    const rejected = await putUnlessChanged(host, view.client, pending);
+
+    const doubtful = [...puts.filter(put => !isAsPlanned(put)), ...rejected];
+    const after = doubtful.length === 0 ? undefined : await readNow(true);
+    const kept = doubtful.filter(({ key, value }) => !after?.get(key)?.value.equals(value));
+    return {
+      changed: kept.length < puts.length,
+      restored_count: puts.length - kept.length,
+      kept_count: kept.length,
+      kept: kept.slice(0, MOST_LISTED).map(({ key }) => keyText(key)),
+    };
+  },
+});

@@ -1,0 +1,94 @@
+// Gives a module the snapshot that its parameters name, whether it is on a host or off the site.
+import { posix } from 'node:path';
+import { Failure } from '../../../core/failure.ts';
+import type { Host } from '../../../core/host.ts';
+import { type Static, Type } from '../../../core/schema.ts';
+import { otherHost } from '../../../etcd/client/client.ts';
+import { type CopiedFiles, findCopy, isOffsite, openCopy } from '../../../etcd/client/offsite/open.ts';
+import { type CheckedSnapshot, checkSnapshot } from '../../../etcd/client/snapshot/check.ts';
+import { copySnapshot } from '../../../etcd/client/snapshot/copy.ts';
+import { withScratch } from '../../../etcd/client/snapshot/scratch.ts';
+import { absolutePath } from '../../../host/host-path.ts';
+import { PATH } from '../../paths.ts';
+import { chooseSnapshot } from './choose-snapshot.ts';
+
+export const sourceParams = Type.Object({
+  snapshot: Type.String({
+    pattern: '^[^\\n\\r]*$',
+    default: '',
+    description:
+      "A path, the name of a file in `directory`, or an off-site copy. Default: the cluster's snapshot with the highest revision.",
+  }),
+  directory: Type.String({ ...PATH, description: 'The directory of snapshots.' }),
+  offsite_key: Type.String({ default: '', description: 'The file with the private key of age.' }),
+  scratch_dir: Type.String({ ...PATH, default: '/var/tmp', description: 'The directory for temporary files.' }),
+});
+
+export type Source = Static<typeof sourceParams>;
+
+/** A verified snapshot that a host can read. */
+export interface OpenSnapshot extends CheckedSnapshot {
+  /** Its lasting place, which `snapshot` accepts. */
+  readonly name: string;
+  readonly host: Host;
+  readonly path: string;
+  /** The other files of an off-site copy. */
+  readonly files?: CopiedFiles | undefined;
+}
+
+type Work<T> = (snapshot: OpenSnapshot) => Promise<T>;
+
+/** The head node, or else this machine. The key of the off-site copies is needed only there. */
+export const controlHostOf = (host: Host): Host => otherHost(host, host.platform.controlHosts(host)[0] ?? host.name);
+
+/** Runs `work` with the snapshot on the first of `hosts` that has it, or with an off-site copy on the control host. */
+export async function withSnapshot<T>(from: Host, source: Source, hosts: readonly string[], work: Work<T>): Promise<T> {
+  if (isOffsite(source.snapshot, source.offsite_key)) return await withCopy(from, source, work);
+  const { path, node } = await chooseSnapshot(from, source, hosts);
+  return await work(await verified({ name: path, host: otherHost(from, node), path }));
+}
+
+/** Runs `work` with a decrypted off-site copy, and removes that afterwards. */
+export async function withCopy<T>(from: Host, source: Omit<Source, 'directory'>, work: Work<T>): Promise<T> {
+  const host = controlHostOf(from);
+  const name = await findCopy(host, source.snapshot);
+  const key = source.offsite_key && (await absolutePath(source.offsite_key, host));
+  return await withScratch(host, { parent: source.scratch_dir, bytes: 0 }, async directory => {
+    const path = posix.join(directory, 'snapshot');
+    const files = await openCopy(host, name, key, path);
+    return await work(await verified({ name, host, path, files }));
+  });
+}
+
+/** Runs `work` with the snapshot on `host`, which gets a temporary copy if it has none. */
+export async function withSnapshotOn<T>(host: Host, snapshot: OpenSnapshot, parent: string, work: Work<T>): Promise<T> {
+  if (snapshot.host.name === host.name) return await work(snapshot);
+  return await withScratch(host, { parent, bytes: snapshot.size }, async directory => {
+    const place = { host, path: posix.join(directory, 'snapshot') };
+    await copySnapshot(snapshot, place, snapshot.size);
+    return await work({ ...snapshot, ...place });
+  });
+}
+
+async function verified(place: Omit<OpenSnapshot, keyof CheckedSnapshot>): Promise<OpenSnapshot> {
+  const { name, host, path } = place;
+  host.progress({ text: `verifying ${name} on ${host.name}` });
+  try {
+    return { ...place, ...(await checkSnapshot(host, path, false)) };
+  } catch (error) {
+    if (!(error instanceof Failure) || error.code !== 'task-failed') throw error;
+    throw unusable(name, error.message.replace(path, name));
+  }
+}
+
+/**
+ * Builds the failure for an unusable snapshot. Its result includes the path, so that `quorate snapshots` can find the
+ * failed check in the journal.
+ */
+export function unusable(path: string, message: string): Failure {
+  return new Failure('task-failed', message, {
+    hint: 'to see the other snapshots: quorate snapshots',
+    next: [{ report: 'snapshots' }],
+    result: { path },
+  });
+}
