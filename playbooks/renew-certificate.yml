@@ -1,6 +1,6 @@
 # Gets new certificates for the members whose certificate is wrong, has expired or expires soon. The old files are kept next to the new ones,
 # and are put back if the member does not serve with the new ones. Where the key of the authority is at hand, it also renews the certificates
-# of etcdctl and of the API servers.
+# of etcdctl and of the API servers. Under kubeadm, it names the certificates of Kubernetes that are due, and renews them with `control_plane`.
 #
 # One member after the other, the leader last; each must be healthy before the next is stopped. Without quorum, all are renewed at the same
 # time, because none can join the others before these have valid certificates too.
@@ -17,6 +17,7 @@
       type: integer
       minimum: 0
       default: 30
+    control_plane: { type: boolean, default: false, description: "Under kubeadm: renew those of Kubernetes too, and restart what uses them" }
     start_timeout:
       description: Timeout in seconds for the certificate to be issued, and again for the member to be healthy
       type: number
@@ -31,6 +32,9 @@
         - name: Check that the nodes run etcd
           etcd_preconditions: { of: renew-certificate, nodes: "{{ node }}" }
           register: plan
+        - name: Check that the control plane is on these nodes
+          assert: { that: plan.local_api_servers, fail_msg: "only a control plane of kubeadm can be renewed; leave out -e control_plane=true" }
+          when: control_plane
         - name: Check the certificate of {{ item }}
           etcd_certificate: { address: "{{ hostvars[item].address }}", days: "{{ days }}" }
           delegate_to: "{{ item }}"
@@ -87,3 +91,6 @@
             that: clients.left_in_use == []
             fail_msg: "the members' certificates are valid, but these are not renewed: {{ clients.left_in_use | join('; ') }}. Have new ones issued"
           when: not check_mode
+
+    - include_tasks: platforms/{{ plan.steps }}/renew-control-plane.yml
+      when: plan.local_api_servers

@@ -333,6 +333,7 @@ describe('platforms', () => {
         ...(await readdir(join(folder, 'platforms', steps))),
         ...unused,
         ...(traits.stores_options ? [] : ['store-options.yml']),
+        ...(traits.local_api_servers ? [] : ['renew-control-plane.yml']),
       ]);
       expect([...included.difference(present)], steps).toEqual([]);
     }

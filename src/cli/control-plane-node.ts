@@ -1,8 +1,8 @@
 // On a control-plane node of kubeadm, quorate needs no inventory to work with the node's own member.
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { CONTROL_PLANE_GROUP } from '../core/cluster.ts';
-import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../host/scripts/static-pod.ts';
+import { CONTROL_PLANE_GROUP, ETCD_GROUP } from '../core/cluster.ts';
+import { ETCD_MANIFEST, KUBELET_CONF, STOPPED_ETCD_MANIFEST } from '../host/scripts/static-pod.ts';
 import type { ParsedInventory } from '../language/inventory/parsed-inventory.ts';
 
 export const isControlPlaneNode = (): boolean => [ETCD_MANIFEST, STOPPED_ETCD_MANIFEST].some(path => existsSync(path));
@@ -16,7 +16,8 @@ export function thisControlPlaneNode(): ParsedInventory {
     hosts: new Map([[name, { reached: { connection: 'local' }, vars: new Map() }]]),
     groups: new Map([
       ['all', group],
-      [CONTROL_PLANE_GROUP, group],
+      // A host of kubeadm's external etcd is not a node of Kubernetes.
+      [existsSync(KUBELET_CONF) ? CONTROL_PLANE_GROUP : ETCD_GROUP, group],
     ]),
   };
 }

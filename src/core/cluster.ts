@@ -2,6 +2,9 @@
 export const PLATFORM_NAMES = ['bcm', 'systemd', 'kubeadm', 'local', 'external'] as const;
 export type PlatformName = (typeof PLATFORM_NAMES)[number];
 
+/** A platform, or a variant of one that is recognized on the hosts and never named in an inventory. */
+export type PlatformVariant = PlatformName | 'kubeadm-external';
+
 /** The inventory variables that configure how etcd is run and reached on a host, on platforms other than BCM. */
 export const ETCD_VARIABLES = [
   'etcd_platform',
@@ -43,7 +46,7 @@ export interface ClusterAccess {
 export interface EtcdCluster {
   /** Empty if the site has several clusters and none of them was selected. */
   readonly name: string;
-  readonly platform: PlatformName;
+  readonly platform: PlatformVariant;
   /** The inventory group of the hosts that run its members. */
   readonly group: string;
   readonly access: ClusterAccess;

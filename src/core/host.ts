@@ -279,8 +279,14 @@ export interface MemberPlatform {
    * etcd.
    */
   findEtcdctl(host: Probe, program: string | undefined): Promise<string>;
-  /** Returns the path of etcdutl, on a platform that does not keep it beside etcdctl. */
-  findEtcdutl?(host: Probe): Promise<string | undefined>;
+  /** Set on a platform whose hosts have etcd's programs only in a container image. */
+  readonly imagePrograms?: {
+    /** Returns the path of a program of the member's image, or undefined if it cannot be had. */
+    find(host: Probe, name: string): Promise<string | undefined>;
+    /** Explains why neither the image nor the host would provide a program while the member is stopped. */
+    whyUnavailable(host: Probe, name: string): Promise<string | undefined>;
+    howToProvide(name: string): string;
+  };
   /** The unit that must be enabled for etcd to start at boot. Undefined if the platform handles this itself. */
   readonly bootUnit?: string | undefined;
   /** True if the platform issues a new certificate to a member that starts without one. */

@@ -120,6 +120,7 @@ export const KINDS = {
   // be removed after that.
   'data-deleted': error('replace the member on NODES'),
   'data-differ': error('replace the member with the wrong data'),
+  'kubernetes-certificate-expired': error('renew the certificates of Kubernetes', { outlastsRestore }),
   'not-examined': warning('make it possible to examine NODES', { outlastsRestore }),
   'keys-deleted': warning('restore the deleted keys, or accept their loss', { isMalfunction: true }),
   'learner-wanted': warning('promote the learner on NODES'),
@@ -128,6 +129,7 @@ export const KINDS = {
   'snapshot-unusable': error('take a snapshot', { outlastsRestore }),
   'api-server-stopped': warning('start the API servers'),
   'api-server-denied': warning('give the API server on NODES full access to etcd'),
+  'manifest-copied': warning('move the copy of the manifest on NODES away', { outlastsRestore }),
   'annotation-outdated': warning('correct the annotation of the pod on NODES'),
   'outside-unit': warning('hand etcd on NODES back to its unit or pod'),
   'not-enabled': warning('have etcd on NODES start at boot'),
@@ -147,6 +149,8 @@ export const KINDS = {
   'certificate-expires': warning('renew the certificates', { outlastsRestore }),
   'authority-expires': warning('renew the certificate authority', { outlastsRestore }),
   'client-certificate-expires': warning('renew the certificate of the client', { outlastsRestore }),
+  'kubernetes-certificate-expires': warning('renew the certificates of Kubernetes', { outlastsRestore }),
+  'kubernetes-authority-expires': warning('replace the authority of Kubernetes', { outlastsRestore }),
   'disk-slow': warning('relieve the disk of NODES', { outlastsRestore, isSymptom }),
   'requests-fail': warning('remove what makes the requests of clients fail', { isSymptom, mayBeNetwork }),
   'errors-logged': warning('remove the cause of the logged error', { isSymptom }),
@@ -159,6 +163,7 @@ export const KINDS = {
   'schedule-outdated': warning('update the schedule of snapshots'),
   'peers-slow': warning('find out why the peers of NODES are slow', { outlastsRestore, isSymptom, mayBeNetwork }),
   'backup-missing': warning('take a snapshot'),
+  'restore-tool-missing': warning('install the program for a restore on NODES'),
 } satisfies Record<string, Kind>;
 
 export type FindingKind = keyof typeof KINDS;

@@ -15,6 +15,7 @@ import type { Backups, Snapshot } from '../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../facts/snapshots/schedule.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
+import type { Provisions } from './evidence/control-plane.ts';
 import type { KeyCounts } from './evidence/key-counts.ts';
 import type { Workload } from './evidence/workload.ts';
 
@@ -237,6 +238,7 @@ export interface Situation {
   readonly paths?: readonly Path[] | undefined;
   /** The location of the record of an unfinished CA rotation, and the playbook inputs that continue it. */
   readonly rotation?: { readonly host: string; readonly path: string; readonly inputs?: NextInputs } | undefined;
+  readonly provisions?: readonly Provisions[] | undefined;
   readonly clientCertificates?: readonly ClientCertificate[] | undefined;
   /** The earlier observations of the cluster since its last restore. */
   readonly sightings?: readonly Sighting[] | undefined;

@@ -114,14 +114,17 @@ export function certificateFault(
   if (wanted !== undefined) return `was issued by ${issuer}, not by ${wanted}`;
   if (nowMs > validToMs) return `expired on ${dayOf(validToMs)}`;
   if (nowMs < validFromMs) return `is not valid before ${dayOf(validFromMs)}`;
-  // IPv6 addresses are not compared, because they can be written in several ways.
-  const wrong = hosts.find(host => !host.includes(':') && !names.some(name => isFor(name, host)));
+  const wrong = hosts.find(host => !isValidFor({ names }, host));
   if (wrong === undefined) return undefined;
   const listed = names.join(', ');
   return listed
     ? `is for ${listed}, not for ${wrong}`
     : `has no subject alternative names, so it is not valid for ${wrong}`;
 }
+
+/** IPv6 addresses are not compared, because they can be written in several ways. */
+export const isValidFor = ({ names }: Pick<Certificate, 'names'>, host: string): boolean =>
+  host.includes(':') || names.some(name => isFor(name, host));
 
 /** True if a certificate with the alternative name `name` is valid for `host`. Case does not matter in host names. */
 function isFor(name: string, host: string): boolean {

@@ -1,6 +1,7 @@
 import type { ReadCommand, RunOptions } from '../core/host.ts';
 import { INPUT_FILE } from '../core/host.ts';
 import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
+import { FAILING_KUBELET, PREVIEW_MANIFESTS, READ_CONTROL_PLANE, READ_MANIFESTS } from './scripts/control-plane.ts';
 import { EXAMINE_NODE } from './scripts/examine-node.ts';
 import { API_SERVER_ERROR, FIND_API_SERVER } from './scripts/find-api-server.ts';
 import { FOLLOW_PATHS } from './scripts/follow-paths.ts';
@@ -9,6 +10,7 @@ import { INSPECT_START } from './scripts/inspect-start.ts';
 import { LIST_CERTIFICATES } from './scripts/list-certificates.ts';
 import { LOOK_CLOSER } from './scripts/look-closer.ts';
 import { OLD_DATA } from './scripts/old-data.ts';
+import { LIST_OWN_PIDS, LIST_PIDS_OUTSIDE_PODS } from './scripts/own-pids.ts';
 import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
 import { READ_SETTINGS } from './scripts/read-settings.ts';
 import { PYTHON_PATH, RUN_ANSIBLE } from './scripts/run-ansible.ts';
@@ -181,6 +183,10 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [READ_POD_DATA, anyArguments],
   [READ_POD_LOG, anyArguments],
   [READ_STATIC_POD, anyArguments],
+  [FAILING_KUBELET, anyArguments],
+  [PREVIEW_MANIFESTS, anyArguments],
+  [READ_CONTROL_PLANE, anyArguments],
+  [READ_MANIFESTS, anyArguments],
   [FILE_BYTES, anyArguments],
   [API_SERVER_ERROR, anyArguments],
   [FIND_API_SERVER, anyArguments],
@@ -191,6 +197,8 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [LIST_CERTIFICATES, anyArguments],
   [LIST_CONNECTIONS, anyArguments],
   [LIST_COPIES, ([remote = '']) => /^\w[\w.-]*:/.test(remote)],
+  [LIST_OWN_PIDS, anyArguments],
+  [LIST_PIDS_OUTSIDE_PODS, anyArguments],
   [READ_HANDSHAKE, anyArguments],
   [SAME_FILE, anyArguments],
   [LOOK_CLOSER, anyArguments],

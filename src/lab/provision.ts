@@ -66,7 +66,7 @@ function platformFiles(plan: HostPlan): HostFile[] {
   if (!plan.kubeadm) return bcmFiles(plan);
   if (isHeadNode(host)) return kubeadmHeadFiles(hosts);
   return [
-    ...kubeadmNodeFiles(),
+    ...kubeadmNodeFiles(plan.kubeadm.stack),
     { path: '/usr/local/bin/quorate', text: wrapper('/opt/quorate/dist/quorate.js'), mode: 0o755 },
   ];
 }

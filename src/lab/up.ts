@@ -7,6 +7,7 @@ import { type EtcdChoice, withEtcd } from './image/etcd.ts';
 import { ensureImage } from './image/image.ts';
 import { ANSIBLE_PACKAGES } from './image/recipe.ts';
 import { installControlPlane } from './kubeadm/install.ts';
+import type { StackName } from './kubeadm/layout.ts';
 import { ensureInstallation } from './kubeadm/programs.ts';
 import { withFileLock } from './lock.ts';
 import type { Machine } from './machine.ts';
@@ -40,6 +41,8 @@ export interface UpOptions {
   readonly systemd?: SystemdInstallation | undefined;
   /** Set for a control plane of kubeadm instead of BCM. */
   readonly isKubeadm?: boolean;
+  /** The version of that control plane, if it is not the usual one. */
+  readonly kubernetes?: StackName | undefined;
   /** Set if the hosts need ansible-core and a whole Python. */
   readonly ansible?: true;
   /** Keep the hosts if the lab does not come up. */
@@ -132,7 +135,9 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
   const phase = phases(machine);
   const own = await ensureImage(machine, options.name, options.ansible ? ANSIBLE_PACKAGES : []);
   const image = options.etcd === undefined ? own : await withEtcd(machine, options.name, own, options.etcd);
-  const kubeadm = options.isKubeadm ? await ensureInstallation(machine, options.name, image) : undefined;
+  const kubeadm = options.isKubeadm
+    ? await ensureInstallation(machine, options.name, image, options.kubernetes)
+    : undefined;
   await phase('image');
   const problem = watchersProblem(await readWatchers(), options.nodes.length + options.heads);
   if (problem !== undefined) throw problem;

@@ -5,7 +5,8 @@ export const API_SERVER_UNIT = 'kube-apiserver.service';
 
 /** Returns the etcd servers listed in the unit of this machine's API server. */
 export function etcdServersOn(machine: Machine): readonly string[] {
-  return machine.unit(API_SERVER_UNIT)?.command.at(-1)?.replace('--etcd-servers=', '').split(',') ?? [];
+  const option = machine.unit(API_SERVER_UNIT)?.command.findLast(word => word.startsWith('--etcd-servers='));
+  return option?.replace('--etcd-servers=', '').split(',') ?? [];
 }
 
 /** Writes and enables the unit. A process that runs is not restarted. */

@@ -78,6 +78,7 @@ import { systemdCheck } from './hosts/systemd_check.ts';
 import { systemdService } from './hosts/systemd_service.ts';
 import { waitFor } from './hosts/wait_for.ts';
 import { waitForConnection } from './hosts/wait_for_connection.ts';
+import { controlPlaneCertificates } from './kubeadm/control_plane_certificates.ts';
 import { etcdPod } from './kubeadm/etcd_pod.ts';
 import { etcdStopPods } from './kubeadm/etcd_stop_pods.ts';
 import { kubeadmCertificates } from './kubeadm/kubeadm_certificates.ts';
@@ -164,6 +165,7 @@ export const modules: readonly Module[] = [
   groupBy,
   includeVars,
   kubeadmEtcdOptions,
+  controlPlaneCertificates,
   kubeadmCertificates,
   kubeadmJoin,
   kubeadmPreflight,

@@ -1,4 +1,4 @@
-import type { EtcdCluster, PlatformName } from '../core/cluster.ts';
+import type { EtcdCluster, PlatformVariant } from '../core/cluster.ts';
 import { inputTexts, nameToRepeat } from '../core/commands/next-command.ts';
 import { shellQuote } from '../core/manual-steps.ts';
 import { type Static, Type } from '../core/schema.ts';
@@ -96,7 +96,7 @@ export const clusterDescription = Type.Object({
 export type ClusterDescription = Static<typeof clusterDescription>;
 
 /** The part of a description that a platform reads. It may name another platform that turns out to run the cluster. */
-export type Layout = Omit<ClusterDescription, 'platform' | 'steps' | 'traits'> & { readonly platform: PlatformName };
+export type Layout = Omit<ClusterDescription, 'platform' | 'steps' | 'traits'> & { readonly platform: PlatformVariant };
 
 /** Values from the user that override those read from the platform. An empty value counts as absent. */
 export interface Overrides {

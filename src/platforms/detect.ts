@@ -1,6 +1,7 @@
-// Inspects the hosts to detect whether the kubelet runs a cluster for which the inventory names no platform.
+// Inspects the hosts to detect whether the kubelet runs a cluster for which the inventory names no platform, and
+// whether these hosts are nodes of Kubernetes.
 
-import type { Clusters } from '../core/cluster.ts';
+import { type Clusters, CONTROL_PLANE_GROUP, type PlatformVariant } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
 import { valuesWithin } from '../core/limits/within.ts';
 import { otherHost } from '../etcd/client/client.ts';
@@ -17,6 +18,11 @@ import { platformOf } from './registry.ts';
  */
 const LIMIT_MS = 5000;
 
+const PLATFORMS_FOUND: ReadonlyMap<string | undefined, PlatformVariant> = new Map([
+  ['manifest', 'kubeadm'],
+  ['standalone', 'kubeadm-external'],
+]);
+
 /**
  * Returns the probe's clusters, with the target cluster's platform as detected on its hosts. The first host that
  * reports an etcd manifest or a running unit determines the platform.
@@ -28,7 +34,8 @@ export async function detectPlatform(probe: Probe): Promise<{ clusters: Clusters
 
 async function detectClusters(probe: Probe): Promise<Clusters> {
   const [cluster, ...others] = probe.clusters;
-  if (!cluster.isPlatformAssumed) return probe.clusters;
+  const isApart = !probe.group(cluster.group).some(host => probe.group(CONTROL_PLANE_GROUP).includes(host));
+  if (!cluster.isPlatformAssumed && !(cluster.platform === 'kubeadm' && isApart)) return probe.clusters;
   const ask = async (name: string): Promise<string | undefined> => {
     const answer = await attempt(async () => ({
       value: await otherHost(probe, name).read(readCommand(['sh', '-c', FIND_PLATFORM], { timeoutMs: LIMIT_MS })),
@@ -37,9 +44,10 @@ async function detectClusters(probe: Probe): Promise<Clusters> {
   };
   const first = firstAnswer(probe.group(cluster.group).map(ask));
   const found = await valuesWithin(probe, LIMIT_MS, new Map([['platform', first]]));
-  if (found.get('platform') !== 'manifest') return probe.clusters;
+  const platform = PLATFORMS_FOUND.get(found.get('platform'));
+  if (platform === undefined) return probe.clusters;
   const { isPlatformAssumed: _, ...confirmed } = cluster;
-  return [{ ...confirmed, platform: 'kubeadm' }, ...others];
+  return [{ ...confirmed, platform }, ...others];
 }
 
 /** Resolves with the first value that is defined, or with undefined once it is clear that there is none. */

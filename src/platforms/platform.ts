@@ -83,6 +83,8 @@ export interface PlatformAdvice {
   correctAddress(node: string, address: string): string;
   /** Returns the shell command that creates a member's certificate, if a renewal needs the old one on this platform. */
   createCertificate?(path: string, address: string): string | undefined;
+  /** Returns the shell command that creates all of a member's certificates for an address, if a renewal keeps their names. */
+  createCertificates?(address: string): string;
   /** Returns instructions for running a shell command on every Kubernetes node. */
   onAllNodes(line: string): string;
 }

@@ -1,16 +1,26 @@
 // The platforms by name. No code outside this folder branches on the platform.
 
-import { type EtcdCluster, PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
+import { type EtcdCluster, PLATFORM_NAMES, type PlatformName, type PlatformVariant } from '../core/cluster.ts';
 import type { Procedure } from '../etcd/model/preconditions/procedures.ts';
 import { BCM_DIRECTORIES } from './bcm/cluster.ts';
 import { bcm } from './bcm/platform.ts';
 import { external } from './external/platform.ts';
+import { kubeadmExternal } from './kubeadm/external-etcd.ts';
 import { kubeadm } from './kubeadm/platform.ts';
 import { local } from './local/platform.ts';
 import type { Platform } from './platform.ts';
 import { systemd } from './systemd/platform.ts';
 
-const platforms: Readonly<Record<PlatformName, Platform>> = { bcm, systemd, kubeadm, local, external };
+const platforms: Readonly<Record<PlatformVariant, Platform>> = {
+  bcm,
+  systemd,
+  kubeadm,
+  'kubeadm-external': kubeadmExternal,
+  local,
+  external,
+};
+
+const isKnown = (name: string): name is PlatformVariant => Object.hasOwn(platforms, name);
 
 /** The platform of a site about which nothing else is known. */
 export const USUAL_PLATFORM: PlatformName = 'bcm';
@@ -21,7 +31,7 @@ export const USUAL_PLATFORM: PlatformName = 'bcm';
  */
 export function platformOf(cluster: { readonly platform?: string } | undefined): Platform {
   const wanted = cluster?.platform ?? USUAL_PLATFORM;
-  return platforms[PLATFORM_NAMES.find(name => name === wanted) ?? 'external'];
+  return platforms[isKnown(wanted) ? wanted : 'external'];
 }
 
 /** Explains why a shipped playbook cannot be run on a platform; undefined if it can. */

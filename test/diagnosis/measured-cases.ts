@@ -1,5 +1,7 @@
 // Findings that follow from measurements, each as a change of the evidence about node003 of a healthy cluster.
+
 import type { PlatformName } from '../../src/core/cluster.ts';
+import type { Provisions } from '../../src/diagnosis/evidence/control-plane.ts';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
 import type { ApiServerReport, NodeState, Situation } from '../../src/diagnosis/situation.ts';
 import { type Path, parseAttempt } from '../../src/etcd/client/paths/follow.ts';
@@ -9,7 +11,7 @@ import type { NodeReport } from '../../src/facts/host/node-report.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { settingsPrinted } from '../support/settings-printed.ts';
 import { watched } from './watched.ts';
-import { clusterOn, idOf } from './world.ts';
+import { clusterOn, idOf, NOW_MS } from './world.ts';
 
 export type Edit = (situation: Situation) => Situation;
 
@@ -38,6 +40,15 @@ export const member =
     },
   });
 export const silent = member(() => ({ health: 'unhealthy', status: undefined }));
+
+const provisions =
+  (fields: Partial<Provisions>): Edit =>
+  situation => ({ ...situation, provisions: [{ node: NODE, ...fields }] });
+
+function endingIn(days: number, name: string): Partial<Provisions> {
+  const validToMs = NOW_MS + days * 86_400_000;
+  return { certificates: { value: [{ name, isAuthority: name === 'ca', validFromMs: 0, validToMs }] } };
+}
 
 export const paths =
   (isMeant: (path: Path) => boolean, fields: Partial<Path>): Edit =>
@@ -1059,5 +1070,35 @@ export const measuredCases: readonly {
       crashedWith('open /pki/ca.crt: no such file or directory'),
       differing({ '/pki/ca.crt': 'a link to /srv/ca.crt' }, { '/pki/ca.crt': 'owner root, mode 644' }),
     ],
+  },
+  {
+    cause: 'kubernetes-certificate-expires',
+    says: '-e control_plane=true',
+    platform: 'kubeadm',
+    edits: [provisions(endingIn(10, 'apiserver'))],
+  },
+  {
+    cause: 'kubernetes-certificate-expired',
+    says: 'certificates of Kubernetes on node003 expired',
+    platform: 'kubeadm',
+    edits: [provisions(endingIn(-1, 'admin.conf'))],
+  },
+  {
+    cause: 'kubernetes-authority-expires',
+    says: 'Manual Rotation of CA Certificates',
+    platform: 'kubeadm',
+    edits: [provisions(endingIn(60, 'ca'))],
+  },
+  {
+    cause: 'manifest-copied',
+    says: 'mv /etc/kubernetes/manifests/api.bak /root/',
+    platform: 'kubeadm',
+    edits: [provisions({ manifestCopies: ['/etc/kubernetes/manifests/api.bak'] })],
+  },
+  {
+    cause: 'restore-tool-missing',
+    says: 'the image has no etcdutl',
+    platform: 'kubeadm',
+    edits: [provisions({ missingRestoreTool: { why: 'the image has no etcdutl', hint: 'install it' } })],
   },
 ];

@@ -1,10 +1,12 @@
 // Which processes count as the node's own, with real namespaces and mounts in place of pods.
+
 import { once } from 'node:events';
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { OWN_PIDS } from '../../src/host/scripts/own-pids.ts';
+import { LIST_PIDS_OUTSIDE_PODS, OWN_PIDS, signalArgv } from '../../src/host/scripts/own-pids.ts';
+import { etcdPodService } from '../../src/platforms/kubeadm/service.ts';
 
 const NAME = `own-${process.pid}`;
 const STATIC_POD = '5c3f0a0c9d0e4b7e8a1f2d3c4b5a6978';
@@ -37,5 +39,26 @@ describe.skipIf(process.getuid?.() !== 0)('among processes of the same name', ()
     const own = [await start({ pod: STATIC_POD }), await start({})];
     const { stdout } = await execa('setpriv', [...user, 'sh', '-c', `${OWN_PIDS}\nown_pids ${NAME}`], { cwd: '/' });
     expect(stdout.split('\n').toSorted()).toEqual(own.toSorted());
+  });
+
+  test('a guard also counts a container outside of any pod', async () => {
+    await start({ pod: ORDINARY_POD });
+    const container = await start({ hasOwnNetwork: true });
+    expect((await execa('sh', ['-c', LIST_PIDS_OUTSIDE_PODS, 'pids', NAME])).stdout).toBe(container);
+  });
+
+  test('only an own process gets a signal', async () => {
+    const signal = async (pid: string) =>
+      (await execa('sh', signalArgv(NAME, Number(pid), 'TERM').slice(1), { reject: false })).exitCode;
+    expect(await signal(await start({ pod: ORDINARY_POD }))).toBe(1);
+    expect(await signal(await start({ pod: STATIC_POD }))).toBe(0);
+  });
+
+  test('the command for a person finds only that of the static pod', async () => {
+    await start({ pod: ORDINARY_POD });
+    const member = await start({ pod: STATIC_POD });
+    // The process 1 of a test machine may be in another network.
+    const command = etcdPodService.commands.isActive.replace('--ns 1', '--ns $$$$').replace('etcd', NAME);
+    expect((await execa('sh', ['-c', command])).stdout).toBe(member);
   });
 });

@@ -4,7 +4,7 @@ import { FIND_IMAGE_PROGRAM, READ_STATIC_POD, STOPPED_ETCD_MANIFEST } from '../.
 import { extraArgsOf, withExtraArgs } from '../../src/platforms/kubeadm/extra-args.ts';
 import { withFlags } from '../../src/platforms/kubeadm/manifest.ts';
 import { kubeadm } from '../../src/platforms/kubeadm/platform.ts';
-import { findImageProgram } from '../../src/platforms/kubeadm/programs.ts';
+import { imagePrograms } from '../../src/platforms/kubeadm/programs.ts';
 import { hostSettingsOf, parsePodState } from '../../src/platforms/kubeadm/read-pod.ts';
 import { whyUnsupported } from '../../src/platforms/registry.ts';
 import { clusterConfiguration, FLAGS, manifest, podOutput } from '../support/kubeadm-node.ts';
@@ -93,10 +93,10 @@ test('the tasks of a dry run share the settings of a node, and real tasks do not
 
 test('the image of a stopped member is searched for etcdctl again only if the file is gone', async () => {
   const { node, probe } = stoppedNode();
-  await findImageProgram(probe, 'etcdctl');
-  expect([await findImageProgram(probe, 'etcdctl'), node.searches]).toEqual(['/layers/1/etcdctl', 1]);
+  await imagePrograms.find(probe, 'etcdctl');
+  expect([await imagePrograms.find(probe, 'etcdctl'), node.searches]).toEqual(['/layers/1/etcdctl', 1]);
   node.layer = '/layers/2';
-  expect([await findImageProgram(probe, 'etcdctl'), node.searches]).toEqual(['/layers/2/etcdctl', 2]);
+  expect([await imagePrograms.find(probe, 'etcdctl'), node.searches]).toEqual(['/layers/2/etcdctl', 2]);
 });
 
 test.each([
@@ -105,8 +105,8 @@ test.each([
   ['etcd itself', 'etcd', {}],
 ])('the search is repeated for %s', async (_, name, pod) => {
   const { node, probe } = stoppedNode();
-  await findImageProgram(probe, name);
+  await imagePrograms.find(probe, name);
   node.pod = { ...node.pod, ...pod };
-  await findImageProgram(probe, name);
+  await imagePrograms.find(probe, name);
   expect(node.searches).toBe(2);
 });

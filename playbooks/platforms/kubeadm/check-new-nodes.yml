@@ -7,6 +7,13 @@
   check_mode: true
   changed_when: false
 
+- name: Check that the API server on {{ item }} can be stopped
+  api_server: { state: stopped }
+  delegate_to: "{{ item }}"
+  loop: "{{ api.hosts | default([]) if new_members is defined else [] }}"
+  check_mode: true
+  changed_when: false
+
 - name: Check that {{ item }} can join the control plane
   kubeadm_preflight:
     peer_url: "{{ site.peer_urls[item] }}"

@@ -17,4 +17,4 @@
     msg: >-
       {{ node }} leaves etcd, and its API server cannot serve without it. Unless the node is to get a member again, take it out of the load
       balancer, delete its Node object with `kubectl delete node`, and run `kubeadm reset` there before it is used for anything else
-  when: node not in plan.to_add | default([])
+  when: site.traits.local_api_servers and node not in plan.to_add | default([])

@@ -15,6 +15,7 @@ import { type Lab, leaderOf } from '../../lab/hosts.ts';
 import type { EtcdChoice } from '../../lab/image/etcd.ts';
 import { installEtcd } from '../../lab/image/install-etcd.ts';
 import { inHostArgv } from '../../lab/in-host.ts';
+import { STACK_NAMES } from '../../lab/kubeadm/layout.ts';
 import { type Machine, signalStatus, thisMachine, thisProcess } from '../../lab/machine.ts';
 import { checkCheckpointName, checkLabName, nodeNames, readNodes } from '../../lab/names.ts';
 import { labPaths } from '../../lab/paths.ts';
@@ -124,6 +125,11 @@ export function labProgram(io: Io, stop: AbortSignal) {
         '--settings <form>',
         'with --platform systemd: where etcd has its settings (default: environment)',
       ).choices(settingsForms),
+    )
+    .addOption(
+      new Option('--kubernetes <version>', 'with --platform kubeadm: version of Kubernetes (default: 1.34)').choices(
+        STACK_NAMES,
+      ),
     )
     .option('--no-tls', 'with --platform systemd: etcd uses no certificates')
     .option('--ansible', 'install ansible-core and Python on the hosts, for playbooks that use modules of Ansible')
@@ -271,6 +277,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
 const PLATFORM_OPTIONS = {
   bcm: ['--head-nodes', '--profile', '--realtime', '--scale', '--bcm', '--site', '--kube-apiserver'],
   systemd: ['--settings', '--no-tls'],
+  kubeadm: ['--kubernetes'],
 };
 
 function refuseOptionsOfOtherPlatform(platform: string, command: CommandUnknownOpts): void {

@@ -82,6 +82,8 @@ export interface StartConditions {
   readonly harmfulHook?: string | undefined;
   /** The name of a stopped unit that must be running for etcd to be started. */
   readonly stoppedStarter?: string | undefined;
+  /** True if the platform has set up nothing on the host, as after a reinstallation. */
+  readonly isBlank?: boolean | undefined;
   /** The client URLs that the annotation of a pod gives to kubeadm. */
   readonly annotatedUrls?: string | undefined;
 }

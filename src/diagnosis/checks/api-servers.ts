@@ -6,6 +6,7 @@ import { onNode } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
 import type { ApiServerReport } from '../situation.ts';
 import { type Check, type ClusterEvidence, silentLeader, WITHOUT_QUORUM } from './check.ts';
+import { apiServerCopies } from './control-plane.ts';
 import { cutOffApiServers } from './network/clients.ts';
 import { hiddenFailure, quote, whyFailing } from './service/api-server-faults.ts';
 
@@ -15,7 +16,7 @@ const RECONNECTING_MS = 60_000;
 export const checkApiServers: Check = evidence => {
   const { cluster, hangingApiServers = [], apiServers = [] } = evidence;
   const proof = 'no running API server is waiting for etcd';
-  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
+  if (!cluster.linearizable) return { findings: apiServerCopies(evidence), gaps: [WITHOUT_QUORUM], proof };
   const waiting = new Set([...hangingApiServers, ...cutOffApiServers(evidence)]);
   const stopped = apiServers.filter(({ host, isRunning }) => !isRunning && !waiting.has(host));
   const failing = apiServers.filter(({ host, isRunning }) => !isRunning || hangingApiServers.includes(host));
@@ -35,6 +36,7 @@ export const checkApiServers: Check = evidence => {
       ...noneRuns(stopped, evidence),
       ...leftStopped(evidence),
       ...disagreements(evidence),
+      ...apiServerCopies(evidence),
     ],
     gaps: [...waiting].map(host => `the API server on ${host} gets no answer from etcd`),
     remarks: stopped.filter(({ host }) => ![...nodesOf(explained), ...down].includes(host)).map(describeStopped),

@@ -4,27 +4,36 @@ import { platformOf } from '../../platforms/registry.ts';
 import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { ageOf, timeOf } from '../words.ts';
-import { type Check, type ClusterEvidence, isExamined } from './check.ts';
+import { type Check, type ClusterEvidence, isExamined, unexamined } from './check.ts';
+import { missingRestoreTools } from './control-plane.ts';
 
 export const checkBackups: Check = evidence => {
   const { backups, nowMs } = evidence;
   const scheduled = [...outdatedScript(evidence), ...aboutSchedule(evidence)];
-  if (!backups) return { findings: scheduled, gaps: ['no folder with snapshots is known on this machine'], proof: '' };
+  const ofTools = missingRestoreTools(evidence);
+  if (!backups)
+    return {
+      findings: [...scheduled, ...ofTools],
+      gaps: ['no folder with snapshots is known on this machine'],
+      proof: '',
+    };
   const { newest, unusable, folders } = backups;
-  const findings = [...scheduled, ...notShared(evidence)];
+  const findings = [...scheduled, ...notShared(evidence), ...ofTools];
+  // Without shared storage, the snapshots are on the members' own disks.
+  const gaps = newest || platformOf(evidence.site.cluster).traits.has_head_node ? [] : unexamined(evidence);
   if (unusable)
     findings.push({
       kind: 'snapshot-unusable',
       text: `the newest snapshot, ${unusable.path}, can't be restored: ${unusable.why}. ${newest ? `The last usable one was taken at ${timeOf(newest.takenMs)}` : 'There is no usable one'}`,
     });
-  else if (!newest && scheduled.length === 0)
+  else if (!newest && scheduled.length === 0 && gaps.length === 0)
     findings.push({
       kind: 'backup-missing',
       text: `there is no snapshot of this cluster in ${folders.join(' or ')}`,
       hint: howToTake(evidence),
     });
   const age = ageOf(nowMs - (newest?.takenMs ?? 0));
-  return { findings, proof: `${newest?.path} is intact, has revision ${newest?.revision}, and is ${age} old` };
+  return { findings, gaps, proof: `${newest?.path} is intact, has revision ${newest?.revision}, and is ${age} old` };
 };
 
 function howToTake({ site }: ClusterEvidence): string {

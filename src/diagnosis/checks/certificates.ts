@@ -2,7 +2,14 @@
 
 import { onNode, shellCommand, shellQuote } from '../../core/manual-steps.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
-import { type Certificate, certificateFault, dayOf, expiresWithin, expiryText } from '../../facts/certificate.ts';
+import {
+  type Certificate,
+  certificateFault,
+  dayOf,
+  expiresWithin,
+  expiryText,
+  isValidFor,
+} from '../../facts/certificate.ts';
 import { hostsOf, type NodeReport } from '../../facts/host/node-report.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, runCommand } from '../commands.ts';
@@ -11,6 +18,7 @@ import type { ClientCertificate, NodeState } from '../situation.ts';
 import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
 import { changedTraits } from './clues/changes.ts';
 import { compareWithOthers, differencesOf } from './clues/differences.ts';
+import { kubernetesCertificates, unreadKubernetesCertificates } from './control-plane.ts';
 
 const URGENT_DAYS = 7;
 const SOON_DAYS = 30;
@@ -62,9 +70,31 @@ export function certificateObstacles(node: ExaminedNode, evidence: ClusterEviden
     if (!fault) return [];
     const text = `${label} ${fault}`;
     const ofSetting = certificate.keyFits === false ? wrongFileSetting(text, node, evidence) : undefined;
-    return [ofSetting ?? { kind: 'certificate-wrong', text }];
+    return [ofSetting ?? withOtherNames(text, certificate, node, evidence) ?? { kind: 'certificate-wrong', text }];
   });
   return faults.slice(0, 1);
+}
+
+/** If a renewal keeps the names of a certificate, one that lacks the member's address must be created anew. */
+function withOtherNames(
+  text: string,
+  certificate: Certificate,
+  node: ExaminedNode,
+  { site }: ClusterEvidence,
+): Finding | undefined {
+  const address = hostsOf(node, node.report).find(host => !isValidFor(certificate, host));
+  const create = address && platformOf(site.cluster).advice.createCertificates?.(address);
+  if (!create) return undefined;
+  return { kind: 'cannot-start', text, command: onNode(node, create), hint: 'A renewal would keep the old names' };
+}
+
+/**
+ * True if quorate can issue certificates on this platform. It cannot if the platform issues them itself, because the
+ * platform then also keeps the CA's key.
+ */
+export function issuesCertificates({ site }: Pick<ClusterEvidence, 'site'>): boolean {
+  const { traits, procedures } = platformOf(site.cluster);
+  return procedures.includes('renew-certificate') && !traits.writes_settings;
 }
 
 /** True if clients have an authority of their own, and the server certificate comes from the one that the peers trust. */
@@ -164,8 +194,13 @@ export const checkCertificates: Check = evidence => {
   const all = [...members.flatMap(({ node }) => certificatesOf(node)), ...clients];
   const ends = all.flatMap(({ certificate }) => [certificate?.validToMs ?? [], certificate?.authorityValidToMs ?? []]);
   return {
-    findings: [...own, ...unfinishedRotation(evidence), ...clients.flatMap(client => ofClient(client, evidence.nowMs))],
-    gaps: unexamined(evidence),
+    findings: [
+      ...own,
+      ...unfinishedRotation(evidence),
+      ...clients.flatMap(client => ofClient(client, evidence)),
+      ...kubernetesCertificates(evidence),
+    ],
+    gaps: [...unexamined(evidence), ...unreadKubernetesCertificates(evidence)],
     proof:
       all.length === 0
         ? 'etcd uses no certificates'
@@ -191,10 +226,14 @@ function expiring(node: ExaminedNode, evidence: ClusterEvidence): readonly Findi
   return [...new Map(found.map(finding => [finding.kind, finding])).values()];
 }
 
-function ofClient({ client, node, certificate }: ClientCertificate, nowMs: number): readonly Finding[] {
+function ofClient(
+  { client, node, certificate }: ClientCertificate,
+  { nowMs, site }: ClusterEvidence,
+): readonly Finding[] {
   const label = `the certificate with which ${client} on ${node} logs in to etcd (${certificate.file})`;
   const fault = certificateFault(certificate, [], nowMs);
-  const hint = `Without the key of the authority, have a new one issued, then restart ${client} if it runs`;
+  // If the playbook turns out to lack the key of the authority, it says so itself.
+  const hint = issuesCertificates({ site }) ? undefined : `Have a new one issued, then restart ${client} if it runs`;
   if (fault !== undefined) return [{ kind: 'client-certificate-wrong', text: `${label} ${fault}`, hint }];
   if (!expiresWithin(certificate, SOON_DAYS, nowMs)) return [];
   return [{ kind: 'client-certificate-expires', text: `${label} ${expiryText(certificate, nowMs)}`, hint }];

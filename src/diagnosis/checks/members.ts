@@ -19,6 +19,7 @@ import {
   unexamined,
 } from './check.ts';
 import { differencesOf } from './clues/differences.ts';
+import { reinstalled } from './control-plane.ts';
 import { lostSettings, maskWithoutData, whatHidesData } from './member/hidden-data.ts';
 import { whyNotJoined } from './member/joining.ts';
 import { startFindings } from './member/next-start.ts';
@@ -64,6 +65,8 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Cl
   if (!isExamined(node)) return [whyUnexamined(node)];
   const mixUp = wrongMachine(node, evidence);
   if (mixUp) return [mixUp];
+  const blank = isStarted(member) ? reinstalled(node) : undefined;
+  if (blank) return [blank];
   // Without a process or a unit, the member's data directory is unknown.
   if (!platformOf(evidence.site.cluster).traits.starts_members && !node.report.unit.hasProcess)
     return [{ ...notRunning([node.name]), shared: notRunning }];

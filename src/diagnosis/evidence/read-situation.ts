@@ -33,6 +33,7 @@ import {
   readAuthentication,
   whyCannotAsk,
 } from './clients.ts';
+import { readProvisions } from './control-plane.ts';
 import { type Records, readHistory } from './history.ts';
 import { inBackground } from './in-background.ts';
 import { findRotation, readPaths, withNextStart } from './measure.ts';
@@ -151,6 +152,9 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
       watchMembers(view?.client.probe ?? probe, measured, states, { readings, samples: memory.samples }),
     ]),
   );
+  const versionOn = (host: Probe) => cluster?.members.find(({ node }) => node === host.name)?.status?.version;
+  const voters = nodesOf(measured.members).filter(node => states.some(one => one.name === node && one.report));
+  const provisions = inBackground(nodes.onEach(voters, host => readProvisions(host, versionOn(host))));
   const lock = locks?.lock ?? records.runningRun;
   const keepers = states.filter(node => node.report && ownNodes.includes(node.name)).map(node => node.name);
   const readOnMember = async (host: Probe) => [host.name, await readSchedule(host, name)] as const;
@@ -187,6 +191,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     nodes: inspected,
     paths,
     rotation,
+    provisions: await provisions,
     workloads,
     platformProblem,
     description,

@@ -56,7 +56,10 @@ function aboutRestart({ restartsVoters }: Proposal, { site, cluster }: ClusterEv
 }
 
 function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Finding; proposal: Proposal } | undefined {
-  for (const finding of inOrder(state.open)) {
+  // A single control plane is often a deliberate choice, so everything else comes before adding to it.
+  const isSingle = platformOf(evidence.site.cluster).traits.local_api_servers && evidence.cluster.members.length === 1;
+  const waits = ({ kind }: Finding): number => Number(isSingle && kind === 'voters-few');
+  for (const finding of inOrder(state.open).toSorted((a, b) => waits(a) - waits(b))) {
     const proposal = proposalsFor(finding, state, evidence).find(one => whyRefused(one, state, evidence) === undefined);
     if (proposal) return { finding, proposal };
   }

@@ -1,7 +1,8 @@
 // Remedies that keep all members and their data.
+
 import { votersOf } from '../../etcd/model/cluster.ts';
-import { platformOf } from '../../platforms/registry.ts';
 import { hasOnlyStaleAlarms, isFullOfData, isNear, spaceOf } from '../checks/alarms.ts';
+import { issuesCertificates } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { isLinkDown } from '../checks/network/links.ts';
 import { manualSteps, runCommand } from '../commands.ts';
@@ -89,32 +90,31 @@ const renewWrong: Remedy = {
   },
 };
 
+const OF_CLIENTS: readonly FindingKind[] = ['client-certificate-wrong', 'client-certificate-expires'];
+const OF_KUBERNETES: readonly FindingKind[] = ['kubernetes-certificate-expired', 'kubernetes-certificate-expires'];
+
+/** One run renews everything that is due, as far as the members may be restarted for it. */
+function renewal(kinds: readonly FindingKind[], { open }: PlanState): Proposal {
+  const cures = open.filter(({ kind }) => kinds.includes(kind));
+  const inputs = cures.some(({ kind }) => OF_KUBERNETES.includes(kind)) ? { control_plane: true } : undefined;
+  const action = cures.every(({ kind }) => OF_CLIENTS.includes(kind))
+    ? 'renew the certificates of the clients'
+    : 'renew the certificates';
+  return { action, run: { playbook: 'renew-certificate', ...(inputs && { inputs }) }, cures };
+}
+
 const renewAll: Remedy = {
   cures: ['certificate-expires'],
-  propose: ({ kind }, state) => ({
-    action: 'renew the certificates',
-    run: { playbook: 'renew-certificate' },
+  propose: ({ kind }, state, evidence) => ({
+    ...renewal([kind, ...OF_KUBERNETES, ...(issuesCertificates(evidence) ? OF_CLIENTS : [])], state),
     change: { kind: 'restart', ids: allVoters(state), together: false },
-    cures: state.open.filter(finding => finding.kind === kind),
   }),
 };
 
-/**
- * True if quorate can issue certificates on this platform. It cannot if the platform issues them itself, because the
- * platform then also keeps the CA's key.
- */
-function issuesCertificates({ site }: ClusterEvidence): boolean {
-  const { starts_members, writes_settings } = platformOf(site.cluster).traits;
-  return starts_members && !writes_settings;
-}
-
 const renewClients: Remedy = {
   isAvailable: issuesCertificates,
-  cures: ['client-certificate-wrong', 'client-certificate-expires'],
-  propose({ kind, hint }, state) {
-    const cures = state.open.filter(finding => finding.kind === kind);
-    return { action: 'renew the certificates of the clients', hint, run: { playbook: 'renew-certificate' }, cures };
-  },
+  cures: [...OF_CLIENTS, ...OF_KUBERNETES],
+  propose: (_finding, state) => renewal([...OF_CLIENTS, ...OF_KUBERNETES], state),
 };
 
 const renewAuthority: Remedy = {

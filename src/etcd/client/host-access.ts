@@ -36,9 +36,12 @@ export async function readHostAccess(probe: Probe): Promise<HostAccess> {
     ...given,
     etcdctl,
   };
-  if (host.running) cache.set(probe.name, access);
+  if (host.running && !endsWithProcess(etcdctl)) cache.set(probe.name, access);
   return access;
 }
+
+/** True for a path into a container. Once that has ended, the path may lead into the next process with its ID. */
+export const endsWithProcess = (path: string): boolean => path.startsWith('/proc/');
 
 export function notPermitted(host: string, files: readonly string[]): Failure {
   return new Failure('task-failed', `${host}: the user may not read the settings of etcd in ${files.join(', ')}`, {

@@ -3,6 +3,7 @@ import type { ClusterAccess, Refusal } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { addressesIn } from '../../core/survey/placement.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { LIST_PIDS_OUTSIDE_PODS } from '../../host/scripts/own-pids.ts';
 import { etcdctlHosts, otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { attempt } from '../client/reads.ts';
@@ -67,10 +68,9 @@ async function membersAt(
 /** Returns false only if none of the hosts has an etcd process and the run has not started one so far. */
 export async function mayRunEtcd(probe: Probe, hosts: readonly string[]): Promise<boolean> {
   if (probe.assumed.some(({ kind }) => kind === 'start' || kind === 'membership')) return true;
-  const command = readCommand(['pgrep', '-x', 'etcd'], { timeoutMs: 10_000 });
+  const command = readCommand(['sh', '-c', LIST_PIDS_OUTSIDE_PODS, 'pids', 'etcd'], { timeoutMs: 10_000 });
   const found = await Promise.all(hosts.map(host => otherHost(probe, host).read(command)));
-  // pgrep exits with 1 if there is no such process. With any other status, etcd may be running.
-  return found.some(({ code }) => code !== 1);
+  return found.some(({ code, stdout }) => code !== 0 || stdout !== '');
 }
 
 /** Returns the hosts on which no command can be run. */

@@ -1,5 +1,6 @@
 import { KUBELET_REFUSAL } from './kubelet-refusal.ts';
 import { OWN_PIDS, ownPid } from './own-pids.ts';
+import { AS_CRI } from './pod-log.ts';
 
 /**
  * Where the kubelet finds the manifest of the API server, and where quorate puts it while the API server must not run.
@@ -11,7 +12,8 @@ export const UNIT = 'kube-apiserver.service';
 
 /**
  * Prints how the Kubernetes API server runs on a host: `pid=` and `age-ms=` for its process, then `file=` with its
- * manifest's path or else its unit's properties, and then its options. Nothing but the options is printed from a manifest.
+ * manifest's path and `copy=` for each copy of it, or else its unit's properties, and then its options. Nothing but the
+ * options is printed from a manifest.
  */
 export const FIND_API_SERVER = `${OWN_PIDS}
 pid=${ownPid('kube-apiserver')}
@@ -20,6 +22,7 @@ echo "pid=$pid"
 for file in ${MANIFEST} ${STOPPED_MANIFEST}; do
   [ -f "$file" ] || continue
   echo "file=$file"
+  grep -lsE '^ *component: *"?kube-apiserver"?$' "$(dirname ${MANIFEST})"/* | grep -vx ${MANIFEST} | sed 's/^/copy=/'
   grep -o -e '--[a-z].*' -- "$file"
   exit 0
 done
@@ -40,9 +43,10 @@ export const DENIED = 'etcdserver: permission denied';
  */
 export const API_SERVER_ERROR = `${OWN_PIDS}
 ${KUBELET_REFUSAL}
+${AS_CRI}
 [ -n "$(own_pids kube-apiserver)" ] || ! kubelet_refusal kube-apiserver ${MANIFEST} || exit 0
-log=$(ls -t /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log 2>/dev/null | head -n 1)
-if [ -n "$log" ]; then tail -n 300 -- "$log" |
+log=$(ls -tL /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log 2>/dev/null | head -n 1)
+if [ -n "$log" ]; then tail -n 300 -- "$log" | as_cri |
   awk -v since="$(date -d -2min +%FT%T)" -v lately="$(date -d -6min +%FT%T)" '
     ($1 >= since || !/${UNDECODABLE}/) && ($1 >= lately || !/${DENIED}/)' | cut -d ' ' -f 4-
 else timeout 2 journalctl --unit=${UNIT} --since=-2min --lines=300 --no-pager --output=cat; fi 2>/dev/null | awk '

@@ -6,12 +6,16 @@
 # has dashes, unlike that of a static pod, and shows in the control group and in the mount of /etc/hosts. The node may
 # itself run in a pod, which does not count. Any user may read all of this.
 pods_of() { grep -ohsE 'pod[0-9a-f]{8}[-_][0-9a-f_-]{27}|/pods/[0-9a-f-]{36}/etc-hosts' "$1/cgroup" "$1/mountinfo"; }
-own_pids() {
+pids_outside_pods() {
   grep -lsxF -- "$1" /proc/[0-9]*/comm | while IFS=/ read -r _ _ candidate _; do
-    # Each network namespace has its own inodes there. The shells of all supported systems have -ef.
-    # shellcheck disable=SC3013
-    [ "/proc/$candidate/net/dev" -ef /proc/self/net/dev ] || continue
     pods=$(pods_of "/proc/$candidate") && printf '%s\n' "$pods" | grep -qvxF -e "$(pods_of /proc/self)" && continue
     echo "$candidate"
+  done
+}
+own_pids() {
+  for candidate in $(pids_outside_pods "$1"); do
+    # Each network namespace has its own inodes there. The shells of all supported systems have -ef.
+    # shellcheck disable=SC3013
+    if [ "/proc/$candidate/net/dev" -ef /proc/self/net/dev ]; then echo "$candidate"; fi
   done
 }

@@ -4,6 +4,7 @@ import { examineScript } from './examine-node.ts';
 import { MANIFEST as API_SERVER, STOPPED_MANIFEST as STOPPED_API_SERVER } from './find-api-server.ts';
 import { KUBELET_REFUSAL } from './kubelet-refusal.ts';
 import { OWN_PIDS, ownPid } from './own-pids.ts';
+import { AS_CRI } from './pod-log.ts';
 import { memberDataScript } from './read-member-data.ts';
 import { IS_PROXY } from './read-settings.ts';
 
@@ -26,8 +27,12 @@ export const POD_LOGS = '/var/log/pods/kube-system_etcd-*/etcd/*.log';
 export const SAVED_LOG = '/var/log/etcd-stopped.log';
 export const KUBELET_CONF = '/etc/kubernetes/kubelet.conf';
 
-/** Prints `manifest` if the kubelet runs etcd on the host, `unit` if systemd does, and otherwise nothing. */
-export const FIND_PLATFORM = `if [ -e ${ETCD_MANIFEST} ] || [ -e ${STOPPED_ETCD_MANIFEST} ]; then echo manifest
+/**
+ * Prints `manifest` if the kubelet runs etcd on a node of Kubernetes, `standalone` if it does so on another host, `unit`
+ * if systemd runs etcd, and otherwise nothing.
+ */
+export const FIND_PLATFORM = `if [ -e ${ETCD_MANIFEST} ] || [ -e ${STOPPED_ETCD_MANIFEST} ]; then
+  if [ -e ${KUBELET_CONF} ] || [ -e ${API_SERVER} ] || [ -e ${STOPPED_API_SERVER} ]; then echo manifest; else echo standalone; fi
 elif systemctl is-active --quiet etcd; then echo unit; fi`;
 
 /** Prints the IDs of the node's own etcd processes that are no proxies. */
@@ -36,8 +41,16 @@ etcd_pids() {
   for pid in $(own_pids etcd); do ${IS_PROXY} "/proc/$pid/cmdline" || echo "$pid"; done
 }`;
 
-/** Prints the paths of the pod's logs, the oldest first, or else the path of the saved log. */
-const LOG_FILES = `log_files() { ls -tr ${POD_LOGS} 2>/dev/null || ls ${SAVED_LOG} 2>/dev/null; }`;
+/**
+ * Defines `log_files`, which prints the paths of the pod's logs, the oldest first, or else the path of the saved log.
+ * That counts only if the manifest has not moved since the stop that saved it, because etcd may have run again.
+ */
+const LOG_FILES = `${AS_CRI}
+log_files() {
+  ls -trL ${POD_LOGS} 2>/dev/null && return
+  saved=$(stat -c %Y ${SAVED_LOG} 2>/dev/null) && moved=$(stat -c %Z ${STOPPED_ETCD_MANIFEST} 2>/dev/null) &&
+    [ "$moved" -le "$((saved + 60))" ] && echo ${SAVED_LOG}
+}`;
 
 /**
  * Prints the manifest of etcd, the state of the kubelet, and every etcd process. A section begins with `== KIND NAME`,
@@ -67,20 +80,20 @@ echo '== end'
 
 /** Prints the last `$1` lines of the pod's log, each with the time, the stream and a tag before it. */
 export const READ_POD_LOG = `${LOG_FILES}
-log_files | xargs -r tail -q -n "$1" | tail -n "$1"`;
+log_files | xargs -r tail -q -n "$1" | tail -n "$1" | as_cri`;
 
 /** Saves the end of the pod's log, if there is one. */
 export const SAVE_POD_LOG = `umask 077
-logs=$(ls -tr ${POD_LOGS} 2>/dev/null) || exit 0
+logs=$(ls -trL ${POD_LOGS} 2>/dev/null) || exit 0
 tail -q -n 2000 $logs > ${SAVED_LOG}`;
 
 /**
  * Restarts the kubelet and prints `restarted`, if it has not reached an API server since its start. Its log shows that,
- * unless the beginning of the log is gone or was not written yet.
+ * unless the beginning of the log is gone or was not written yet. A kubelet that belongs to no cluster waits for none.
  */
 export const RESTART_WAITING_KUBELET = `${OWN_PIDS}
 pid=${ownPid('kubelet')}
-[ -n "$pid" ] || exit 0
+[ -n "$pid" ] && [ -e ${KUBELET_CONF} ] || exit 0
 is_young=$(awk 'NR == 1 { up = $1 } NR == 2 { print (up - $22 / 100 < 10) }' /proc/uptime "/proc/$pid/stat")
 journalctl --boot "_PID=$pid" --no-pager --output=cat 2>/dev/null | awk -v waits="$is_young" '
   /Waiting for node sync/ { waits = 1 }
@@ -119,9 +132,10 @@ fi
 `;
 
 /** Prints the beginning of the pod logs that were begun around the time `$created`. Every container start has its own. */
-const FIRST_START = `for log in ${POD_LOGS}; do
-      began=$(date -d "$(head -n 1 -- "$log" | cut -d ' ' -f 1)" +%s)
-      [ "$began" -lt "$((created - 60))" ] || [ "$began" -gt "$((created + 60))" ] || head -n 100 -- "$log"
+const FIRST_START = `${AS_CRI}
+    for log in ${POD_LOGS}; do
+      began=$(date -d "$(head -n 1 -- "$log" | as_cri | cut -d ' ' -f 1)" +%s)
+      [ "$began" -lt "$((created - 60))" ] || [ "$began" -gt "$((created + 60))" ] || head -n 100 -- "$log" | as_cri
     done 2>/dev/null`;
 
 export const READ_POD_DATA = memberDataScript(FIRST_START);
@@ -141,7 +155,7 @@ load=not-found state=inactive changed= variables=
 [ -z "$file" ] || load=loaded
 [ -z "$pid" ] || state=active
 [ -z "$pid" ] && [ "$file" = ${ETCD_MANIFEST} ] && state=activating
-newest=$(ls -t ${POD_LOGS} 2>/dev/null | head -n 1)
+newest=$(ls -tL ${POD_LOGS} 2>/dev/null | head -n 1)
 has_failed() { [ "$1" != ${SAVED_LOG} ] && [ "$1$state" != "$newest"active ] && ! tail -n 200 -- "$1" | grep -q 'received signal'; }
 section unit
 printf 'LoadState=%s\nActiveState=%s\nMainPID=%s\nfile=%s\n' "$load" "$state" "$pid" "$file"
@@ -154,9 +168,9 @@ fi
 # The kubelet logs no failed probe by default. Its trace is a young container that got a signal while the manifest stayed the same
 # and this kubelet ran. It counts until the next container has lasted twice as long.
 ended=$newest
-[ "$state" != active ] || [ -z "$newest" ] || ended=$(ls -t "$(dirname -- "$newest")"/*.log | sed -n 2p)
+[ "$state" != active ] || [ -z "$newest" ] || ended=$(ls -tL "$(dirname -- "$newest")"/*.log | sed -n 2p)
 if [ "$state" != inactive ] && [ -n "$ended" ] && [ -n "$kubelet" ] && tail -n 200 -- "$ended" | grep -q 'received signal'; then
-  { date -d "$(head -n 1 -- "$ended" | cut -d ' ' -f 1)" +%s; stat -c %Y -- "$ended"; stat -c %Z -- "$file"; date +%s; echo "${'$'}{uptime% *}"; cut -d ' ' -f 22 "/proc/$kubelet/stat"; } | tr '\n' ' ' |
+  { date -d "$(head -n 1 -- "$ended" | as_cri | cut -d ' ' -f 1)" +%s; stat -L -c %Y -- "$ended"; stat -c %Z -- "$file"; date +%s; echo "${'$'}{uptime% *}"; cut -d ' ' -f 22 "/proc/$kubelet/stat"; } | tr '\n' ' ' |
     awk '{ lasted = $2 - $1; age = $4 - $2; watched = $5 - $6 / 100 }
       $3 <= $1 && lasted < 600 && age < 600 && age < 2 * lasted + 60 && age + 10 < watched { print "ended-after=" lasted }'
 fi 2>/dev/null
@@ -222,12 +236,12 @@ esac
 journal() {
   case $1 in --lines=????) most=$(($(echo "$1" | tr -dc 0-9) - 200)) ;; *) return ;; esac
   for log in $(log_files); do
-    head -n 1 -- "$log" | sed 's/ .*/ kubelet F Starting etcd/'
+    head -n 1 -- "$log" | as_cri | sed 's/ .*/ kubelet F Starting etcd/'
     # The beginning names the members and the data directory.
     [ "$(wc -l <"$log")" -le "$most" ] || head -n 200 -- "$log"
     tail -n "$most" -- "$log"
-    ! has_failed "$log" || tail -n 1 -- "$log" | sed 's/ .*/ kubelet F Failed with result unknown/'
-  done 2>/dev/null
+    ! has_failed "$log" || tail -n 1 -- "$log" | as_cri | sed 's/ .*/ kubelet F Failed with result unknown/'
+  done 2>/dev/null | as_cri
 }`;
 
 export const EXAMINE_POD = examineScript({ service: POD, firstStart: FIRST_START });

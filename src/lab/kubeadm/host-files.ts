@@ -3,7 +3,7 @@
 import { CURRENT_ETCD } from '../image/files.ts';
 import { type HostName, isHeadNode } from '../names.ts';
 import type { HostFile } from '../site/host-file.ts';
-import { IMAGES_IN_HOST, PAUSE_IMAGE, PROGRAMS_IN_HOST, REGISTRY } from './layout.ts';
+import { IMAGES_IN_HOST, PROGRAMS_IN_HOST, REGISTRY, type StackName, stackOf } from './layout.ts';
 
 const UNITS = '/etc/systemd/system';
 const RUNC = '/usr/local/bin/runc-without-cgroups';
@@ -31,22 +31,23 @@ export function kubeadmHeadFiles(hosts: readonly HostName[]): HostFile[] {
 }
 
 /** Returns the files of a kubeadm node. Like a real one, it has neither etcd nor etcdctl. */
-export function kubeadmNodeFiles(): HostFile[] {
+export function kubeadmNodeFiles(stack: StackName | undefined): HostFile[] {
   return [
     ...linked(['kubeadm', 'kubectl']),
     ...kubeletFiles(
       '$KUBELET_KUBEADM_ARGS --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf',
+      stack,
     ),
   ];
 }
 
 /** Returns the files of a real kubelet that is started with `options`, and of its container runtime. */
-export function kubeletFiles(options: string): HostFile[] {
+export function kubeletFiles(options: string, stack?: StackName): HostFile[] {
   return [
     ...linked(['kubelet', 'containerd', 'containerd-shim-runc-v2', 'ctr', 'runc']),
     // The control groups of a host are read-only, so runc is told to go on without them.
     { path: RUNC, text: '#!/bin/sh\nexec /usr/local/bin/runc --rootless=true "$@"\n', mode: 0o755 },
-    { path: '/etc/containerd/config.toml', text: CONTAINERD_CONFIG },
+    { path: '/etc/containerd/config.toml', text: containerdConfig(stackOf(stack).pauseImage) },
     ...enabled('containerd.service', CONTAINERD_UNIT),
     { path: '/etc/kubelet-sysctl/1', text: '1\n' },
     { path: '/etc/kubelet-sysctl/10', text: '10\n' },
@@ -54,9 +55,9 @@ export function kubeletFiles(options: string): HostFile[] {
   ];
 }
 
-const CONTAINERD_CONFIG = `version = 2
+const containerdConfig = (pauseImage: string): string => `version = 2
 [plugins."io.containerd.grpc.v1.cri"]
-sandbox_image = "${REGISTRY}/${PAUSE_IMAGE}"
+sandbox_image = "${REGISTRY}/${pauseImage}"
 disable_cgroup = true
 disable_apparmor = true
 restrict_oom_score_adj = true

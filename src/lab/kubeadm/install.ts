@@ -6,11 +6,12 @@ import { headOf } from '../head-nodes.ts';
 import { type Lab, mustIn } from '../hosts.ts';
 import type { HostRecord } from '../record.ts';
 import { KUBELET_CONFIGURATION } from './host-files.ts';
-import { CONTROL_PLANE_NAME, ETCD_CLIENT, KUBERNETES_VERSION, REGISTRY } from './layout.ts';
+import { CONTROL_PLANE_NAME, ETCD_CLIENT, REGISTRY, stackOf } from './layout.ts';
 
-const API_VERSION = 'kubeadm.k8s.io/v1beta4';
 const ENDPOINT = `${CONTROL_PLANE_NAME}:6443`;
 const ADMIN_CONF = '/etc/kubernetes/admin.conf';
+
+const apiVersionIn = ({ record }: Lab): string => `kubeadm.k8s.io/${stackOf(record.kubeadm?.stack).format}`;
 
 /** Creates the initial members. Their hosts must be running. */
 export async function installControlPlane(lab: Lab): Promise<void> {
@@ -20,7 +21,7 @@ export async function installControlPlane(lab: Lab): Promise<void> {
   const token = `${hex(3)}.${hex(8)}`;
   const certificateKey = hex(32);
   const init = {
-    apiVersion: API_VERSION,
+    apiVersion: apiVersionIn(lab),
     kind: 'InitConfiguration',
     localAPIEndpoint: { advertiseAddress: first.ip },
     bootstrapTokens: [{ token }],
@@ -32,7 +33,7 @@ export async function installControlPlane(lab: Lab): Promise<void> {
   await copyCredentials(lab, first);
   for (const host of others) {
     const join = {
-      apiVersion: API_VERSION,
+      apiVersion: apiVersionIn(lab),
       kind: 'JoinConfiguration',
       discovery: { bootstrapToken: { apiServerEndpoint: ENDPOINT, token, unsafeSkipCAVerification: true } },
       controlPlane: { localAPIEndpoint: { advertiseAddress: host.ip }, certificateKey },
@@ -41,20 +42,22 @@ export async function installControlPlane(lab: Lab): Promise<void> {
   }
 }
 
-function clusterConfiguration({ record }: Lab): object {
+function clusterConfiguration(lab: Lab): object {
+  const { record } = lab;
+  const { version, format } = stackOf(record.kubeadm?.stack);
   // Several control planes share the machine's few cores, where leader elections would time out and restart their
   // components.
-  const patient = {
-    extraArgs: [
-      { name: 'leader-elect-lease-duration', value: '120s' },
-      { name: 'leader-elect-renew-deadline', value: '100s' },
-      { name: 'leader-elect-retry-period', value: '5s' },
-    ],
+  const flags = {
+    'leader-elect-lease-duration': '120s',
+    'leader-elect-renew-deadline': '100s',
+    'leader-elect-retry-period': '5s',
   };
+  const listed = Object.entries(flags).map(([name, value]) => ({ name, value }));
+  const patient = { extraArgs: format === 'v1beta3' ? flags : listed };
   return {
-    apiVersion: API_VERSION,
+    apiVersion: apiVersionIn(lab),
     kind: 'ClusterConfiguration',
-    kubernetesVersion: `v${KUBERNETES_VERSION}`,
+    kubernetesVersion: `v${version}`,
     controlPlaneEndpoint: ENDPOINT,
     imageRepository: REGISTRY,
     etcd: { local: { imageTag: record.etcdVersion } },

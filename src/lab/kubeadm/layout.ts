@@ -6,11 +6,32 @@ export interface KubeadmInstallation {
   readonly programs: string;
   /** The container images, as archives. */
   readonly images: string;
+  /** The minor version of Kubernetes. It is absent in labs of earlier releases, which have the usual one. */
+  readonly stack?: StackName | undefined;
 }
 
-export const KUBERNETES_VERSION = '1.34.3';
-/** The sandbox image that kubeadm expects. It warns if the container runtime uses a different one. */
-export const PAUSE_IMAGE = 'pause:3.10.1';
+/** A version of Kubernetes, and the container runtime that the lab combines it with. */
+export interface Stack {
+  readonly version: string;
+  /** The version of kubeadm's configuration format. */
+  readonly format: 'v1beta3' | 'v1beta4';
+  /** The sandbox image that kubeadm expects. It warns if the container runtime uses a different one. */
+  readonly pauseImage: string;
+  /** The suite of Debian from which containerd comes, if it is not this machine's own. */
+  readonly runtimeSuite?: string;
+}
+
+export const STACK_NAMES = ['1.34', '1.30'] as const;
+export type StackName = (typeof STACK_NAMES)[number];
+
+const STACKS: Readonly<Record<StackName, Stack>> = {
+  '1.34': { version: '1.34.3', format: 'v1beta4', pauseImage: 'pause:3.10.1' },
+  '1.30': { version: '1.30.3', format: 'v1beta3', pauseImage: 'pause:3.9', runtimeSuite: 'sid' },
+};
+
+export const stackOf = (name: StackName = '1.34'): Stack => STACKS[name];
+
+export const KUBERNETES_VERSION = stackOf().version;
 /** No image is ever pulled from this registry: each node imports them all when it first boots. */
 export const REGISTRY = 'localhost';
 

@@ -1,57 +1,67 @@
 // Fetches the programs of a control plane, and packs them into container images. Both are kept for the next lab.
+
 import { existsSync } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { type Image, imageLock, partialMark } from '../image/image.ts';
+import { sourcesMovedTo } from '../image/etcd.ts';
+import { aptSources, debianSuite, type Image, imageLock, partialMark } from '../image/image.ts';
 import { withFileLock } from '../lock.ts';
 import { type Machine, must } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
-import { KUBERNETES_VERSION, type KubeadmInstallation, PAUSE_IMAGE, REGISTRY } from './layout.ts';
+import { type KubeadmInstallation, REGISTRY, type Stack, type StackName, stackOf } from './layout.ts';
 
 const CONTROL_PLANE = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 const FROM_CONDA = ['kubeadm', 'kubelet', 'kubectl', ...CONTROL_PLANE];
 const FROM_DEBIAN = ['usr/bin/containerd', 'usr/bin/containerd-shim-runc-v2', 'usr/bin/ctr', 'usr/sbin/runc'];
 
-export const programsDirectory = (cacheDir: string): string => join(cacheDir, `kubernetes-${KUBERNETES_VERSION}`);
+export const programsDirectory = (cacheDir: string, { version } = stackOf()): string =>
+  join(cacheDir, `kubernetes-${version}`);
 
 /** Returns the programs and the images for a lab with the etcd of `image`, and makes those that are missing. */
-export async function ensureInstallation(machine: Machine, lab: string, image: Image): Promise<KubeadmInstallation> {
+export async function ensureInstallation(
+  machine: Machine,
+  lab: string,
+  image: Image,
+  stack?: StackName,
+): Promise<KubeadmInstallation> {
+  const { version, pauseImage } = stackOf(stack);
   const { etcdPrograms, etcdVersion } = image;
   if (etcdPrograms === undefined || etcdVersion.startsWith('3.4.'))
-    throw new LabProblem('usage', `kubeadm ${KUBERNETES_VERSION} needs etcd 3.5 or later, not ${etcdVersion}`);
-  const programs = await ensurePrograms(machine);
-  const images = `${programs}-images-${basename(etcdPrograms)}`;
-  const etcd = ['etcd', 'etcdctl', 'etcdutl'].map(name => join(etcdPrograms, 'bin', name));
+    throw new LabProblem('usage', `kubeadm ${version} needs etcd 3.5 or later, not ${etcdVersion}`);
+  const programs = await ensurePrograms(machine, stackOf(stack));
+  const images = `${programs}-archives-${basename(etcdPrograms)}`;
+  // Most of the images that Kubernetes has built for etcd have no etcdutl.
+  const etcd = ['etcd', 'etcdctl'].map(name => join(etcdPrograms, 'bin', name));
   await makeOnce(machine, images, async directory => {
     machine.say('making the container images (once, about 5 s)');
     const pack = (tag: string, entrypoint: readonly string[], files: readonly string[]) =>
       must(machine, ['sh', '-ec', PACK, 'pack', directory, REGISTRY, tag, JSON.stringify(entrypoint), ...files], {
         lab,
       });
-    await pack(PAUSE_IMAGE, ['sleep', 'infinity'], ['/usr/bin/sleep']);
+    await pack(pauseImage, ['sleep', 'infinity'], ['/usr/bin/sleep']);
     await pack(`etcd:${etcdVersion}`, ['etcd'], etcd);
-    for (const name of CONTROL_PLANE) await pack(`${name}:v${KUBERNETES_VERSION}`, [name], [join(programs, name)]);
+    for (const name of CONTROL_PLANE) await pack(`${name}:v${version}`, [name], [join(programs, name)]);
   });
-  return { programs, images };
+  return { programs, images, stack };
 }
 
 /**
  * Returns the directory with the programs of Kubernetes and containerd. They are only unpacked, not installed on the
  * machine.
  */
-export async function ensurePrograms(machine: Machine): Promise<string> {
-  const programs = programsDirectory(machine.cacheDir);
+export async function ensurePrograms(machine: Machine, stack: Stack = stackOf()): Promise<string> {
+  const { version, runtimeSuite } = stack;
+  const programs = programsDirectory(machine.cacheDir, stack);
   await makeOnce(machine, programs, async directory => {
     if (!(await hasMicromamba(machine))) throw new LabProblem('missing', NO_MICROMAMBA.what, NO_MICROMAMBA.remedy);
-    machine.say(
-      `fetching Kubernetes ${KUBERNETES_VERSION} from conda-forge and containerd from Debian (once, about 30 s)`,
-    );
+    machine.say(`fetching Kubernetes ${version} from conda-forge and containerd from Debian (once, about 30 s)`);
     const work = join(directory, 'work');
-    const packages = ['server', 'client'].map(part => `kubernetes-${part}=${KUBERNETES_VERSION}`);
+    const packages = ['server', 'client'].map(part => `kubernetes-${part}=${version}`);
     const channel = ['--override-channels', '--channel', 'conda-forge'];
     const create = ['micromamba', 'create', '--quiet', '--yes', '--prefix', work, ...channel, ...packages];
     await must(machine, create, { cancellable: true });
-    await must(machine, ['sh', '-ec', UNPACK_RUNTIME, 'unpack', work], { cancellable: true });
+    await unpackFromDebian(machine, work, 'runc');
+    await unpackFromDebian(machine, work, 'containerd', runtimeSuite);
     const files = [...FROM_CONDA.map(name => `bin/${name}`), ...FROM_DEBIAN].map(path => join(work, path));
     await must(machine, ['cp', '--dereference', ...files, directory]);
     await rm(work, { recursive: true });
@@ -88,14 +98,30 @@ async function makeOnce(machine: Machine, directory: string, fill: (partial: str
   });
 }
 
-/**
- * A script that downloads and unpacks containerd and runc. It runs `apt-get update` if needed, because a new machine
- * may have no package lists.
- */
-const UNPACK_RUNTIME = `cd "$1"
-download() { apt-get --quiet download containerd runc; }
-download || { apt-get --quiet update && download; }
-for package in *.deb; do dpkg-deb --extract "$package" .; done`;
+/** Unpacks a package into `directory`. It comes from the machine's own suite of Debian, unless `suite` names another. */
+async function unpackFromDebian(machine: Machine, directory: string, name: string, suite?: string): Promise<void> {
+  const options: string[] = [];
+  if (suite !== undefined) {
+    const apt = join(directory, suite);
+    await mkdir(join(apt, 'lists/partial'), { recursive: true });
+    await writeFile(join(apt, 'suite.sources'), sourcesMovedTo(await aptSources(), await debianSuite(), suite));
+    const places = [
+      'Etc::sourcelist=/dev/null',
+      `Etc::sourceparts=${apt}`,
+      `State::lists=${apt}/lists`,
+      `Cache=${apt}`,
+    ];
+    options.push(...places.map(place => `--option=Dir::${place}`));
+  }
+  await must(machine, ['sh', '-ec', UNPACK, 'unpack', directory, name, ...options], { cancellable: true });
+}
+
+/** Downloads and unpacks a package. It runs `apt-get update` if needed, because there may be no package lists yet. */
+const UNPACK = `cd "$1"
+name=$2
+shift 2
+apt-get --quiet "$@" download "$name" || { apt-get --quiet "$@" update && apt-get --quiet "$@" download "$name"; }
+dpkg-deb --extract "$name"_*.deb .`;
 
 /** Writes an image in Docker's archive format. Like the official images, it has no shell. */
 const PACK = String.raw`directory=$1 registry=$2 tag=$3 entrypoint=$4

@@ -18,6 +18,7 @@ import { API_SERVER_ERROR, FIND_API_SERVER } from '../../host/scripts/find-api-s
 import { FOLLOW_PATHS } from '../../host/scripts/follow-paths.ts';
 import { INSPECT_START } from '../../host/scripts/inspect-start.ts';
 import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
+import { LIST_PIDS_OUTSIDE_PODS } from '../../host/scripts/own-pids.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
@@ -162,6 +163,7 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [LOOK_CLOSER, () => ''],
   [READ_MEMBER_DATA, readMemberData],
   [READ_SETTINGS, readSettings],
+  [LIST_PIDS_OUTSIDE_PODS, (_, { machine }) => (machine.server ? `${machine.pids.get(machine.etcdUnit)}\n` : '')],
   [FIND_PLATFORM, (_, { machine }) => (machine.pids.has(machine.etcdUnit) ? 'unit\n' : '')],
   [CERTIFICATES_IN, ([path = ''], { machine }) => machine.disk.text(path) ?? ''],
   [SNAPSHOT_SCHEDULE, readSchedule],

@@ -17,6 +17,7 @@ export const hasEtcdutl = ({ installedVersion }: Machine): boolean => isAtLeast(
 
 export const etcdutl: Program = (words, shell) => {
   if (!hasEtcdutl(shell.machine)) return failed(127, 'etcdutl: No such file or directory');
+  if (words[0] === 'version') return `etcdutl version: ${shell.machine.installedVersion}\n`;
   const { flags, operands } = optionsOf(words, `write-out= ${RESTORE_OPTIONS}`);
   return snapshotTool(operands, flags, shell);
 };

@@ -1,6 +1,14 @@
 // Simulates the commands and scripts that behave differently on kubeadm hosts, or that only kubeadm hosts receive.
+
 import { posix } from 'node:path';
+import {
+  FAILING_KUBELET,
+  PREVIEW_MANIFESTS,
+  READ_CONTROL_PLANE,
+  READ_MANIFESTS,
+} from '../../host/scripts/control-plane.ts';
 import { FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
+import { LIST_OWN_PIDS, SIGNAL_OWN_PROCESS } from '../../host/scripts/own-pids.ts';
 import {
   EXAMINE_POD,
   FIND_IMAGE_PROGRAM,
@@ -16,15 +24,13 @@ import { examineNode, readMemberData } from '../commands/examine.ts';
 import { failed, lines, type Program, succeedsIf } from '../commands/program.ts';
 import { etcdLog, systemctl } from '../commands/systemd.ts';
 import type { Machine } from '../machine.ts';
-import { KUBEADM_PROCESS, runJoin } from './join.ts';
+import { manifestFiles, previewManifests, readControlPlane, readManifests, section } from './control-plane.ts';
+import { runJoin } from './join.ts';
 import { kubeletOn } from './kubelet.ts';
-import { IMAGE_PROGRAMS, KUBELET_CONF } from './node-files.ts';
+import { CTR, IMAGE_PROGRAMS, KUBELET_CONF } from './node-files.ts';
 import { balancedNode, ENDPOINT_HOST } from './objects.ts';
 import { findManifest, POD_NAMES, processName } from './pods.ts';
 import { kubeadm, kubectl } from './programs.ts';
-
-const section = (title: string, body: readonly string[] = []): string =>
-  `== ${title}\n${lines(body.map(line => `|${line}`))}`;
 
 function manifestSection(machine: Machine): string {
   const path = findManifest(machine.disk, 'etcd');
@@ -55,7 +61,22 @@ const findApiServer: Program = (_, { machine }) => {
   const name = processName('kube-apiserver');
   const pod = machine.unit(name);
   const process = `pid=${machine.pids.get(name) ?? ''}`;
-  return lines(pod ? [process, `file=${pod.path}`, ...pod.command] : [process]);
+  const isCopy = (path: string): boolean =>
+    path !== pod?.path && !!machine.disk.text(path)?.includes('component: kube-apiserver');
+  const copies = manifestFiles(machine)
+    .filter(isCopy)
+    .map(path => `copy=${path}`);
+  return lines(pod ? [process, `file=${pod.path}`, ...copies, ...pod.command] : [process]);
+};
+
+const findImageProgram: Program = ([name, , pid], { machine: { disk } }) => {
+  const path = `${IMAGE_PROGRAMS}/${name}`;
+  return (pid || disk.find(CTR)) && disk.find(path) ? `${path}\n` : '';
+};
+
+const findPlatform: Program = (_, { machine: { disk } }) => {
+  if (!findManifest(disk, 'etcd')) return '';
+  return disk.find(KUBELET_CONF) ? 'manifest\n' : 'standalone\n';
 };
 
 const readPodLog: Program = (_, { machine, cluster }) => {
@@ -68,6 +89,13 @@ const savePodLog: Program = (_, { machine }) => {
   return '';
 };
 
+const signalProcess: Program = ([name, pid], { machine }) => {
+  const process = `${name}.service`;
+  if (String(machine.pids.get(process)) !== pid) return failed(1);
+  machine.stop(process);
+  return '';
+};
+
 const joinAndRecord: Program = (_, shell) => {
   const { disk } = shell.machine;
   return runJoin(shell, () => disk.writeText(JOIN_RECORD, `${disk.text(JOIN_RECORD) ?? ''}joined\n`, 0o600));
@@ -76,12 +104,18 @@ const joinAndRecord: Program = (_, shell) => {
 const scripts: readonly (readonly [text: string, Program])[] = [
   [READ_STATIC_POD, readStaticPod],
   [FIND_API_SERVER, findApiServer],
-  [FIND_PLATFORM, (_, { machine }) => (findManifest(machine.disk, 'etcd') ? 'manifest\n' : '')],
-  [FIND_IMAGE_PROGRAM, ([name]) => `${IMAGE_PROGRAMS}/${name}\n`],
+  [FIND_PLATFORM, findPlatform],
+  [FIND_IMAGE_PROGRAM, findImageProgram],
+  [READ_MANIFESTS, readManifests],
+  [PREVIEW_MANIFESTS, previewManifests],
+  [READ_CONTROL_PLANE, readControlPlane],
+  [FAILING_KUBELET, () => failed(1)],
   [EXAMINE_POD, examineNode],
   [READ_POD_DATA, readMemberData],
   [READ_POD_LOG, readPodLog],
   [SAVE_POD_LOG, savePodLog],
+  [SIGNAL_OWN_PROCESS, signalProcess],
+  [LIST_OWN_PIDS, ([name = ''], { machine }) => lines([machine.pids.get(name) ?? []].flat().map(String))],
   // The simulated kubelet needs no API server to remove a pod.
   [RESTART_WAITING_KUBELET, () => ''],
   ['kubeadm join --config', joinAndRecord],
@@ -121,13 +155,13 @@ export function findKubeadmCommand([path = '', ...words]: readonly string[], { d
       return words.at(-1)?.endsWith('/readyz') ? askApiServer : undefined;
     case 'timeout':
       return words.includes(ENDPOINT_HOST) ? (_, { cluster }) => succeedsIf(!!balancedNode(cluster)) : undefined;
-    case 'pgrep':
-      return words.includes('kubeadm') ? (_, { machine }) => succeedsIf(machine.pids.has(KUBEADM_PROCESS)) : undefined;
     case 'etcd':
     case 'etcdctl':
     case 'etcdutl':
       // Only the image has these programs, unless a test has installed them.
-      return disk.find(posix.resolve('/usr/bin', path)) ? undefined : () => failed(127, `${name}: not found`);
+      return ['/usr/bin', '/usr/local/bin'].some(folder => disk.find(posix.resolve(folder, path)))
+        ? undefined
+        : () => failed(127, `${name}: not found`);
     default:
       return undefined;
   }

@@ -1,4 +1,5 @@
 // Simulates `kubeadm join --control-plane`, phase by phase.
+
 import { parse } from 'yaml';
 import { type Exit, failed, type Shell } from '../commands/program.ts';
 import { isAtLeast } from '../commands/snapshots.ts';
@@ -7,6 +8,7 @@ import type { Machine } from '../machine.ts';
 import { addMember, promoteMember } from '../membership.ts';
 import type { MemoryCluster } from '../model.ts';
 import { initialClusterFor } from '../platforms/installed.ts';
+import { extraFlagsIn } from './control-plane.ts';
 import {
   DATA_DIRECTORY,
   type FlagValues,
@@ -18,7 +20,7 @@ import {
 } from './node-files.ts';
 import { CONFIGURATION, KubernetesApi, UPLOAD } from './objects.ts';
 
-export const KUBEADM_PROCESS = 'kubeadm';
+const KUBEADM_PROCESS = 'kubeadm';
 
 const STEP_MS = 2000;
 const MOST_TRIES = 60;
@@ -46,14 +48,13 @@ function* phases(cluster: MemoryCluster, machine: Machine, configuration: string
   if (api.get(UPLOAD) === undefined) throw new EtcdError('Secret "kubeadm-certs" was not found');
   if (cluster.etcd.peersOf(api.member).length < api.member.data.log.members.length)
     throw new EtcdError('check-etcd: etcd cluster is not healthy');
-  const extraArgs: { name: string; value: string }[] = parse(api.get(CONFIGURATION) ?? '').etcd.local.extraArgs ?? [];
+  const stored = extraFlagsIn(api.get(CONFIGURATION) ?? '');
   prepareNode(machine, api.node);
   const isLearner = isAtLeast(machine.disk.text(KUBEADM) ?? '', '1.29');
   const id = yield* retried(() =>
     addMember(cluster.etcd, new KubernetesApi(cluster).member, [peerUrlOn(machine)], isLearner),
   );
-  const stored = Object.fromEntries(extraArgs.map(({ name, value }) => [name, value]));
-  writeManifests(machine, { ...stored, ...joiningFlags(cluster, machine) });
+  writeManifests(machine, { ...stored.etcd, ...joiningFlags(cluster, machine) }, stored.apiServer);
   if (isLearner) yield* retried(() => promoteMember(cluster.etcd, new KubernetesApi(cluster).member, id));
   yield;
 }

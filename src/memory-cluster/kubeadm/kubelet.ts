@@ -22,6 +22,7 @@ interface Pod {
 export class Kubelet {
   /** The copy of etcd's log that is left when the kubelet has deleted the pod's own. */
   savedLog: readonly JournalEntry[] = [];
+  apiServerStartedAtMs = 0;
   readonly #machine: Machine;
   /** The pods, keyed by their manifest's text, so that a pod's back-off survives moving the file away and back. */
   readonly #podsByText = new Map<string, Pod>();
@@ -63,6 +64,7 @@ export class Kubelet {
       pod.dueAtMs = undefined;
       pod.starts += 1;
       machine.start(process);
+      if (name === 'kube-apiserver') this.apiServerStartedAtMs = machine.uptimeMs;
     }
     if (name === 'etcd') machine.isRestarting = !machine.pids.has(process);
   }

@@ -1,5 +1,13 @@
 // The files that kubeadm writes on a control-plane node.
-import { AUTHORITY, AUTHORITY_KEY, DAY_MS, issueCertificate, MEMBER_KEY, OTHER_AUTHORITY } from '../certificates.ts';
+import {
+  AUTHORITY,
+  AUTHORITY_KEY,
+  DAY_MS,
+  issueCertificate,
+  MEMBER_KEY,
+  newPrivateKey,
+  OTHER_AUTHORITY,
+} from '../certificates.ts';
 import type { Machine } from '../machine.ts';
 import { KUBELET_UNIT } from './kubelet.ts';
 import { KUBERNETES, manifestPath } from './pods.ts';
@@ -9,6 +17,8 @@ export const DATA_DIRECTORY = '/var/lib/etcd';
 export const KUBELET_CONF = `${KUBERNETES}/kubelet.conf`;
 /** The folder of the unpacked image that has etcd's programs. */
 export const IMAGE_PROGRAMS = '/var/lib/containerd/snapshots/1/fs/usr/local/bin';
+
+export const CTR = '/usr/bin/ctr';
 
 /** In the model, this file contains only the version of the program. */
 export const KUBEADM = '/usr/bin/kubeadm';
@@ -22,6 +32,20 @@ export const CERTIFICATES: Readonly<Record<string, string>> = {
   'etcd-healthcheck-client': `${PKI}/etcd/healthcheck-client`,
   'apiserver-etcd-client': `${PKI}/apiserver-etcd-client`,
 };
+
+/** The files with the certificates of Kubernetes itself, by the same names. */
+export const KUBERNETES_CERTIFICATES: Readonly<Record<string, string>> = {
+  apiserver: `${PKI}/apiserver.crt`,
+  'admin.conf': `${KUBERNETES}/admin.conf`,
+};
+
+const KUBERNETES_KEY = newPrivateKey();
+
+export function writeKubernetesCertificate({ disk, name, uptimeMs }: Machine, path: string, daysLeft = 365): void {
+  const toMs = uptimeMs + daysLeft * DAY_MS;
+  const request = { commonName: 'kubernetes', names: [name], fromMs: toMs - 366 * DAY_MS, toMs };
+  disk.writeText(path, issueCertificate(request, KUBERNETES_KEY), 0o600);
+}
 
 export const peerUrlOn = ({ address }: Machine): string => `https://${address}:2380`;
 
@@ -42,7 +66,9 @@ export function prepareNode(machine: Machine, source = machine): void {
   disk.writeText(`${PKI}/etcd/ca.crt`, source.disk.text(`${PKI}/etcd/ca.crt`) ?? AUTHORITY);
   disk.writeText(`${PKI}/etcd/ca.key`, source.disk.text(`${PKI}/etcd/ca.key`) ?? AUTHORITY_KEY, 0o600);
   for (const path of Object.values(CERTIFICATES)) writeCertificate(machine, path);
-  for (const path of [KUBELET_CONF, `${KUBERNETES}/admin.conf`]) disk.writeText(path, 'kind: Config\n', 0o600);
+  disk.writeText(`${PKI}/ca.key`, KUBERNETES_KEY, 0o600);
+  for (const path of Object.values(KUBERNETES_CERTIFICATES)) writeKubernetesCertificate(machine, path);
+  disk.writeText(KUBELET_CONF, 'kind: Config\n', 0o600);
   disk.makeDirectory(DATA_DIRECTORY, 0o700);
   machine.enabledUnits.add(KUBELET_UNIT);
   machine.start(KUBELET_UNIT);
@@ -53,13 +79,13 @@ const flagLines = (flags: FlagValues): string =>
     .map(([name, value]) => `    - --${name}=${value}`)
     .join('\n');
 
-/** Writes the manifests of etcd and of the API server. `flags` are added to etcd's own. */
-export function writeManifests(machine: Machine, flags: FlagValues): void {
+/** Writes the manifests of etcd and of the API server. The flags are added to their own. */
+export function writeManifests(machine: Machine, flags: FlagValues, ofApiServer: FlagValues = {}): void {
   machine.disk.writeText(manifestPath('etcd'), etcdManifest(machine, flags), 0o600);
-  machine.disk.writeText(manifestPath('kube-apiserver'), apiServerManifest(machine), 0o600);
+  machine.disk.writeText(manifestPath('kube-apiserver'), apiServerManifest(machine, ofApiServer), 0o600);
 }
 
-function etcdManifest(machine: Machine, more: FlagValues): string {
+export function etcdManifest(machine: Machine, more: FlagValues): string {
   const clientUrl = `https://${machine.address}:2379`;
   const flags = {
     'advertise-client-urls': clientUrl,
@@ -109,7 +135,7 @@ ${flagLines(flags)}
 `;
 }
 
-function apiServerManifest({ address }: Machine): string {
+export function apiServerManifest({ address }: Machine, more: FlagValues): string {
   const flags = {
     'advertise-address': address,
     'client-ca-file': `${PKI}/ca.crt`,
@@ -117,10 +143,13 @@ function apiServerManifest({ address }: Machine): string {
     'etcd-certfile': `${PKI}/apiserver-etcd-client.crt`,
     'etcd-keyfile': `${PKI}/apiserver-etcd-client.key`,
     'etcd-servers': 'https://127.0.0.1:2379',
+    ...more,
   };
   return `apiVersion: v1
 kind: Pod
 metadata:
+  labels:
+    component: kube-apiserver
   name: kube-apiserver
 spec:
   containers:

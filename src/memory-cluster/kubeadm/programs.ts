@@ -3,7 +3,15 @@ import { failed, optionsOf, type Program, unknown } from '../commands/program.ts
 import { EtcdError } from '../database.ts';
 import { checkPreflight } from './join.ts';
 import { KUBELET_UNIT, kubeletOn } from './kubelet.ts';
-import { CERTIFICATES, KUBEADM, KUBELET_CONF, PKI, writeCertificate } from './node-files.ts';
+import {
+  CERTIFICATES,
+  KUBEADM,
+  KUBELET_CONF,
+  KUBERNETES_CERTIFICATES,
+  PKI,
+  writeCertificate,
+  writeKubernetesCertificate,
+} from './node-files.ts';
 import { CONFIGURATION, KubernetesApi, UPLOAD } from './objects.ts';
 import { KUBERNETES } from './pods.ts';
 
@@ -24,7 +32,9 @@ const commands: Readonly<Record<string, Program>> = {
   'token create': (_, { cluster }) => `${new KubernetesApi(cluster).createToken()}.0123456789abcdef\n`,
   'certs certificate-key': () => `${'0123456789abcdef'.repeat(4)}\n`,
   'certs renew': ([, , name = ''], { machine }) => {
-    writeCertificate(machine, CERTIFICATES[name] ?? unknown('certificate'));
+    const ofKubernetes = KUBERNETES_CERTIFICATES[name];
+    if (ofKubernetes) writeKubernetesCertificate(machine, ofKubernetes);
+    else writeCertificate(machine, CERTIFICATES[name] ?? unknown('certificate'));
     return '';
   },
   'init phase upload-certs': (_, { cluster }) => {

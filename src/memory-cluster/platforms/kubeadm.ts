@@ -1,13 +1,19 @@
 // The platform `kubeadm`: node001 has run `kubeadm init`, and the other members have joined it.
 
+import type { EtcdCluster } from '../../core/cluster.ts';
+import type { Inventory } from '../../core/inventory.ts';
+import { isAtLeast } from '../commands/snapshots.ts';
 import { findKubeadmCommand } from '../kubeadm/commands.ts';
 import { joiningFlags } from '../kubeadm/join.ts';
 import { KUBELET_UNIT, kubeletOn } from '../kubeadm/kubelet.ts';
 import {
+  apiServerManifest,
+  CTR,
   DATA_DIRECTORY,
   type FlagValues,
   IMAGE_PROGRAMS,
   KUBEADM,
+  KUBELET_CONF,
   peerUrlOn,
   prepareNode,
   writeManifests,
@@ -21,6 +27,7 @@ import { enabledMembers, inventoryFrom } from './installed.ts';
 import { type ClusterOptions, HEAD_NODE, NODE_HOSTS } from './platform.ts';
 
 const SYNC_MS = 1000;
+const SEPARATE_CONTROL_PLANE = 'node005';
 
 const INVENTORY = `[kube_control_plane]\n${NODE_HOSTS.map(one => `${one.name} ansible_host=${one.address}\n`).join('')}`;
 
@@ -39,12 +46,15 @@ function startControlPlane(machine: Machine, flags: FlagValues): void {
   restartPods(machine);
 }
 
-function install(cluster: MemoryCluster, { voters, kubernetes = '1.34.3' }: ClusterOptions): void {
+function install(cluster: MemoryCluster, { voters, kubernetes = '1.34.3', externalEtcd }: ClusterOptions): void {
   const { nodes, etcd, clock } = cluster;
-  for (const { disk } of nodes) {
+  for (const { disk, installedVersion } of nodes) {
+    // Only from 3.6.5 on does Kubernetes use etcd's own image, which has etcdutl.
+    const programs = ['etcd', 'etcdctl', ...(isAtLeast(installedVersion, '3.6.5') ? ['etcdutl'] : [])];
     disk.writeText(KUBEADM, kubernetes, 0o755);
     disk.writeText(`/usr/lib/systemd/system/${KUBELET_UNIT}`, '[Service]\nExecStart=/usr/bin/kubelet\n');
-    for (const name of ['etcd', 'etcdctl', 'etcdutl']) disk.writeText(`${IMAGE_PROGRAMS}/${name}`, 'a program', 0o755);
+    disk.writeText(CTR, 'a program', 0o755);
+    for (const name of programs) disk.writeText(`${IMAGE_PROGRAMS}/${name}`, 'a program', 0o755);
   }
   startControlPlane(cluster.machine('node001'), {});
   const api = new KubernetesApi(cluster);
@@ -56,11 +66,37 @@ function install(cluster: MemoryCluster, { voters, kubernetes = '1.34.3' }: Clus
     startControlPlane(machine, joiningFlags(cluster, machine));
     promoteMember(etcd, api.member, id);
   }
+  if (externalEtcd) separateControlPlane(cluster, nodes.slice(0, voters), cluster.machine(SEPARATE_CONTROL_PLANE));
   const syncAll = (): void => {
     for (const machine of nodes) kubeletOn(machine).sync();
     clock.after(SYNC_MS, syncAll);
   };
   syncAll();
+}
+
+/** Turns the members' nodes into hosts that run only etcd, and gives `controlPlane` an API server that uses them. */
+function separateControlPlane(cluster: MemoryCluster, members: readonly Machine[], controlPlane: Machine): void {
+  for (const machine of members) {
+    writeManifests(machine, joiningFlags(cluster, machine));
+    for (const path of [manifestPath('kube-apiserver'), KUBELET_CONF]) machine.disk.remove(path);
+    restartPods(machine);
+  }
+  prepareNode(controlPlane);
+  const servers = members.map(({ address }) => `https://${address}:2379`).join(',');
+  controlPlane.disk.writeText(
+    manifestPath('kube-apiserver'),
+    apiServerManifest(controlPlane, { 'etcd-servers': servers }),
+  );
+}
+
+/** The inventory as it is once the platform has been detected on the hosts. */
+function externalInventory(): Inventory {
+  const hosts = NODE_HOSTS.map(({ name, address }) => `${name} ansible_host=${address}\n`);
+  const inventory = inventoryFrom(`[etcd]\n${hosts.slice(0, -1).join('')}[kube_control_plane]\n${hosts.at(-1)}`);
+  const clusters = inventory.clusters?.map(
+    ({ isPlatformAssumed: _, ...cluster }): EtcdCluster => ({ ...cluster, platform: 'kubeadm-external' }),
+  );
+  return { ...inventory, ...(clusters && { clusters }) };
 }
 
 async function moveManifestAway(_: MemoryCluster, machine: Machine): Promise<void> {
@@ -76,13 +112,13 @@ export function kubeadmPlatform(options: ClusterOptions): MemoryPlatform {
     sharedPrefix: '/cm/shared/',
     scheme: 'https',
     backupDirectory: '/var/backups/etcd',
-    apiHost: 'node001',
+    apiHost: options.externalEtcd ? SEPARATE_CONTROL_PLANE : 'node001',
     usualVersion: '3.5.24',
     etcdctl: `${IMAGE_PROGRAMS}/etcdctl`,
     findCommand: findKubeadmCommand,
     install: cluster => install(cluster, options),
     dataDirectory: () => DATA_DIRECTORY,
-    inventory: () => inventoryFrom(INVENTORY),
+    inventory: options.externalEtcd ? externalInventory : () => inventoryFrom(INVENTORY),
     configured: enabledMembers,
     async startLearner(cluster, machine) {
       const quota = cluster.nodes.find(({ server }) => server)?.etcdFlags.get('quota-backend-bytes');

@@ -13,6 +13,8 @@ export interface ClusterOptions {
   readonly version?: string | undefined;
   /** For `kubeadm`: the version of Kubernetes; by default 1.34.3. */
   readonly kubernetes?: string | undefined;
+  /** For `kubeadm`: the members run on hosts of their own, and node005 is the control plane. */
+  readonly externalEtcd?: boolean | undefined;
   /**
    * The form of etcd's settings on `systemd` and `external`. The default is `environment`, in which members are called
    * etcd1 and so on.

@@ -43,7 +43,7 @@ const returns = Type.Object({
   size: Type.Integer({ description: 'Bytes.' }),
   sha256: Type.String({ description: 'The checksum of the database, in hex, as at the end of the file.' }),
   has_checksum: Type.Boolean({ description: 'False for a bare copy of a database.' }),
-  revision: Type.Integer({ description: '0 if no tool on the host can read it.' }),
+  revision: Type.Integer({ description: '0 if it cannot be read.' }),
   written_at: Type.String({ description: 'When the file was last written, such as 2026-04-01 08:30:00 UTC.' }),
   checked_at: Type.String({
     description: 'The time of this check, such as 20260401T083000Z; can be used for a new cluster token.',

@@ -13,9 +13,9 @@ import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
 import { describeFile } from '../describe-file.ts';
 import { joiningFlags, joinParams } from '../etcd/joining-flags.ts';
-import { startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
+import { startApiServer } from '../kubernetes/switch-api-server.ts';
 import { FLAGS, flagsOf } from './flags-param.ts';
-import { checkKubelet, startPod, stopPod } from './switch-pod.ts';
+import { checkKubelet, startPod, stopPod, withoutApiServer } from './switch-pod.ts';
 
 const params = Type.Object(
   {
@@ -83,7 +83,7 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
       given.state === 'stopped' ? await planStop(probe, pod) : await planStart(probe, pod, given, applied);
     const state = { host: probe.name, pid: pod.running?.pid ?? 0, ...steps };
     if (changes.length === 0) return { kind: 'same', state, result };
-    if (state.starts || pod.running) checkKubelet(probe, pod);
+    if (state.starts || pod.running) await checkKubelet(probe, pod);
     return { kind: 'differs', state, changes };
   },
   risks({ options }, { host, pid, stops, starts, isJoining }) {
@@ -102,9 +102,11 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
   },
   async apply(host, given, { stops, starts }) {
     const manifest = starts ? await wantedManifest(host, await readPod(host), given) : undefined;
-    if (stops || starts || given.state === 'stopped') await stopApiServer(host, given.timeout);
-    if (stops) await stopPod(host, given.timeout);
-    if (manifest) await startPod(host, manifest.text, given.timeout);
+    if (stops || starts || given.state === 'stopped')
+      await withoutApiServer(host, given.timeout, async () => {
+        if (stops) await stopPod(host, given.timeout);
+        if (manifest) await startPod(host, manifest.text, given.timeout);
+      });
     if (given.state !== 'stopped' && given.api_server) await startApiServer(host);
     return undefined;
   },
@@ -186,10 +188,7 @@ async function wantedManifest(
   pod: PodState,
   given: Params,
 ): Promise<Manifest & Partial<DerivedManifest>> {
-  if (!pod.isControlPlane)
-    throw new Failure('task-failed', `${probe.name} is not a control-plane node`, {
-      hint: `a node becomes one when it is added to a cluster that has a quorum: quorate run add-member -e node=${probe.name}`,
-    });
+  if (!pod.isControlPlane && !pod.isStandalone) throw notSetUp(probe);
   const manifest = pod.manifest ?? (listsMembers(given) ? await deriveManifest(probe) : undefined);
   const parsed = manifest && parsePod(manifest);
   if (!manifest || !parsed)
@@ -200,4 +199,14 @@ async function wantedManifest(
     ? {}
     : await joiningFlags(probe, given, settingsOnHost(parsed.launch, parsed.mounts));
   return { ...manifest, text: withFlags(manifest, { ...flagsOf(given.options), ...joining }) };
+}
+
+function notSetUp({ name, cluster }: Probe): Failure {
+  if (cluster.platform !== 'kubeadm-external')
+    return new Failure('task-failed', `${name} is not a control-plane node`, {
+      hint: `a node becomes one when it is added to a cluster that has a quorum: quorate run add-member -e node=${name}`,
+    });
+  return new Failure('task-failed', `${name} has no manifest of etcd`, {
+    hint: `give it a kubelet and certificates as in kubeadm's guide "Set up a High Availability etcd Cluster", and put the manifest from \`kubeadm init phase etcd local --dry-run\` at ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped`,
+  });
 }

@@ -70,6 +70,6 @@ export const etcdStopPods = converge<typeof params, typeof returns, readonly Mem
 
 async function readMember(host: Probe): Promise<MemberToStop> {
   const pod = await readPod(host);
-  if (pod.running) checkKubelet(host, pod);
+  if (pod.running) await checkKubelet(host, pod);
   return { node: host.name, runs: pod.running !== undefined, isEnabled: pod.isEnabled };
 }

@@ -8,8 +8,7 @@ export const kubeadmJoinParams = Type.Object(
     }),
     config: Type.String({
       default: '',
-      description:
-        "The text of the site's own `JoinConfiguration`. Its discovery and its certificate key are replaced.",
+      description: "The text of the site's own `JoinConfiguration`. Its token and its certificate key are replaced.",
     }),
   },
   { additionalProperties: false },

@@ -1,4 +1,5 @@
 import { etcdFileRisk } from '../../core/guard.ts';
+import type { Host } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -15,8 +16,15 @@ const params = Type.Object(
 const returns = Type.Object({});
 
 const RENEWALS = ['etcd-server', 'etcd-peer'].map(name => ['kubeadm', 'certs', 'renew', name]);
-/** Installing a file over itself leaves a backup. */
-const backUp = (path: string): readonly string[] => installFilesArgv([{ path, from: path }]);
+
+/** Copies those of the files that exist to `FILE.~N~`, because kubeadm overwrites them. */
+export async function backUpFiles(host: Host, paths: readonly string[]): Promise<void> {
+  for (const path of new Set(paths)) {
+    if ((await host.read(readCommand(['test', '-e', path]))).code !== 0) continue;
+    // Installing a file over itself leaves a backup.
+    await runChecked(host, installFilesArgv([{ path, from: path }]));
+  }
+}
 
 export const kubeadmCertificates = act<typeof params, typeof returns>({
   name: 'kubeadm_certificates',
@@ -49,8 +57,10 @@ export const kubeadmCertificates = act<typeof params, typeof returns>({
     ),
   ],
   async apply(host, { pairs }) {
-    for (const path of new Set(pairs.flatMap(({ certificate, key }) => [certificate, key])))
-      if ((await host.read(readCommand(['test', '-e', path]))).code === 0) await runChecked(host, backUp(path));
+    await backUpFiles(
+      host,
+      pairs.flatMap(({ certificate, key }) => [certificate, key]),
+    );
     for (const argv of RENEWALS) await runChecked(host, argv);
     return {};
   },

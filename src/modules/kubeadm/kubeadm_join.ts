@@ -1,28 +1,29 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { type Host, INPUT_FILE, type Out, type Probe } from '../../core/host.ts';
-import { valuesWithin } from '../../core/limits/within.ts';
-import { converge } from '../../core/module.ts';
+import { type Change, converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { removeMember } from '../../etcd/client/change.ts';
-import { describeFailure } from '../../etcd/client/client.ts';
-import { readCluster } from '../../etcd/client/read-cluster.ts';
-import { hasPeerUrl, isStarted, type Member } from '../../etcd/model/cluster.ts';
+import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { LIST_OWN_PIDS } from '../../host/scripts/own-pids.ts';
 import { MANIFESTS, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
+import { compareWithOthers } from '../../platforms/kubeadm/join/differences.ts';
 import { checkNodeIsEmpty, type Join, planJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
 import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
 import type { Flags } from '../../platforms/kubeadm/manifest.ts';
 import { readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { etcdPodService } from '../../platforms/kubeadm/service.ts';
+import { fieldOf } from '../../platforms/kubernetes/manifest.ts';
 import { runChecked } from '../run-checked.ts';
 import { kubeadmJoinParams } from './join-params.ts';
 import { JOIN_RECORD, type JoinRecord, readJoinRecord, writeJoinRecord } from './join-record.ts';
 import { changesOfStoring, readCommonLimits, storeFlags } from './stored-options.ts';
+import { readMember, watchJoin } from './watch-join.ts';
 
 const returns = Type.Object({});
 
@@ -38,8 +39,6 @@ interface State {
   readonly limits?: Flags | undefined;
 }
 
-const WATCH_MS = 3000;
-
 export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, State>({
   name: 'kubeadm_join',
   summary: 'Makes a host a control-plane node with `kubeadm join`, which also adds its member to etcd.',
@@ -47,6 +46,7 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
     'Does nothing on a host that is a control-plane node already. The guard judges the addition and the promotion before kubeadm starts.',
     'Before Kubernetes 1.29, kubeadm adds a voter at once, and the guard judges that instead. Limits and timeouts that',
     "all running members share are stored in kubeadm's configuration first, so that the new member gets them too.",
+    'The plan names every other way in which the new node will differ from the others.',
     '',
     'The token and the certificate key are created for this join, passed in private files, and revoked afterwards. If the join fails',
     'before the member has its vote, the node is reset and the learner is removed. Only a node that had no data can join, so no data are lost.',
@@ -87,6 +87,8 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
         after: 'a control-plane node with a voter of etcd',
       },
       { what: `the manifests in ${MANIFESTS}`, before: 'absent', after: 'written by kubeadm join' },
+      ...unusedMemberName(probe, join),
+      ...(await compareWithOthers(probe, join, Object.keys(common))),
     ];
     return { kind: 'differs', state: { host, join, record, leftover: member, isToJoin: true, limits }, changes };
   },
@@ -131,19 +133,25 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
   settleMs: () => 0,
 });
 
+/** kubeadm names the member after the Node. kubespray's inventories give members other names, which must not rename it. */
+function unusedMemberName(probe: Probe, { siteConfiguration }: Join): readonly Change[] {
+  const wanted = probe.setting('etcd_member_name');
+  const node = ['nodeRegistration', 'name'].reduce<unknown>(fieldOf, siteConfiguration) ?? probe.name;
+  if (wanted === undefined || wanted === node) return [];
+  return [
+    { what: `the name of the member on ${probe.name}`, after: `that of its Node, not the etcd_member_name ${wanted}` },
+  ];
+}
+
 /** Reads the join record once kubeadm has exited, because the kubeadm of a killed run may still be working. */
 async function settledRecord(probe: Probe): Promise<JoinRecord | undefined> {
   return await poll(probe, 1000, async () => {
     if (!(await readJoinRecord(probe))) return undefined;
-    if ((await probe.read(readCommand(['pgrep', '-x', 'kubeadm']))).code !== 0) return await readJoinRecord(probe);
+    const { stdout: pids } = await probe.read(readCommand(['sh', '-c', LIST_OWN_PIDS, 'pids', 'kubeadm']));
+    if (pids === '') return await readJoinRecord(probe);
     probe.progress({ text: `an earlier kubeadm join still runs on ${probe.name}` });
     return AGAIN;
   });
-}
-
-async function readMember(probe: Probe, peerUrl: string): Promise<Member | undefined> {
-  const { cluster } = await readCluster(probe, accessOf(probe));
-  return cluster.members.find(member => hasPeerUrl(member, peerUrl));
 }
 
 /**
@@ -152,11 +160,18 @@ async function readMember(probe: Probe, peerUrl: string): Promise<Member | undef
  */
 const JOIN = `kubeadm join --config "$1" && echo joined >> ${JOIN_RECORD}`;
 
-async function runJoin(host: Host, join: Join, secrets: Secrets, peerUrl: string): Promise<Out> {
+async function runJoin(
+  host: Host,
+  join: Join,
+  secrets: Secrets,
+  peerUrl: string,
+): Promise<Pick<Out, 'code' | 'stderr'>> {
   const created = await secrets.create(host.name);
   await secrets.upload(created, made => writeJoinRecord(host, { secrets: made, hasJoined: false }));
-  const input = joinConfiguration(join, created, host.setting('etcd_member_name'));
-  return await watchLearner(host, peerUrl, host.run(['sh', '-c', JOIN, 'join', INPUT_FILE], { input }));
+  const input = joinConfiguration(join, created);
+  return await watchJoin(host, peerUrl, stop =>
+    host.run(['sh', '-c', JOIN, 'join', INPUT_FILE], { input, stop, showsOutput: true }),
+  );
 }
 
 /** Cleans up after a join that has failed, and returns the error to report. */
@@ -176,25 +191,6 @@ async function undoJoin(host: Host, join: Join, peerUrl: string, stderr: string)
   return new Failure('task-failed', `${failed}${lastWords ? `. etcd's log ended with: ${lastWords}` : ''}`, {
     hint: `${host.name} was reset, and etcd has its earlier members. Remove the cause and any Node object of ${host.name}, and run the playbook again`,
   });
-}
-
-/** kubeadm prints nothing while it waits for the learner, so the state of that member is shown until kubeadm ends. */
-async function watchLearner(host: Host, peerUrl: string, joining: Promise<Out>): Promise<Out> {
-  for (;;) {
-    const ended = (await valuesWithin(host, WATCH_MS, new Map([['join', joining]]))).get('join');
-    if (ended) return ended;
-    if (host.signal.aborted) return await joining;
-    const text = await readMember(host, peerUrl).then(describeMember, describeFailure);
-    host.progress({ text: `kubeadm join on ${host.name}: ${text}` });
-  }
-}
-
-function describeMember(member: Member | undefined): string {
-  if (!member) return 'preparing the node';
-  if (!isStarted(member)) return 'its member is added, and has not started yet';
-  return member.role === 'learner'
-    ? 'its learner is catching up'
-    : 'its member is a voter; waiting for the control plane';
 }
 
 /**

@@ -3,7 +3,8 @@ import { INPUT_FILE, type Probe } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
-import { checkNodeIsEmpty, planJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
+import { compareWithOthers } from '../../platforms/kubeadm/join/differences.ts';
+import { checkNodeIsEmpty, type Join, planJoin, type WantedJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
 import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
 import { readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { kubeadmJoinParams } from './join-params.ts';
@@ -21,6 +22,8 @@ export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
     "The host needs kubeadm in the cluster's minor version, a connection to the `controlPlaneEndpoint`, and an empty data directory, and it",
     "must not belong to a cluster. Outside of check mode, kubeadm's own preflight checks follow, which also pull the images. They need a",
     'token, which is revoked afterwards. Unlike the join, they pass while a member of etcd is dead.',
+    '',
+    'The task also fails if the new API server would store objects differently from the others, or lacks a file that its options name.',
   ].join('\n'),
   params: kubeadmJoinParams,
   returns,
@@ -36,16 +39,15 @@ export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
   done: async probe => ((await needsNoChecks(probe)) ? { changed: false, joins: false } : undefined),
   async foresee(probe, given) {
     if (await needsNoChecks(probe)) return { changed: false, joins: false };
-    await checkNodeIsEmpty(probe, await planJoin(probe, given));
+    await checkJoin(probe, given);
     // The checks of kubeadm are left for the real run.
     return undefined;
   },
   async apply(host, given) {
-    const join = await planJoin(host, given);
-    await checkNodeIsEmpty(host, join);
+    const join = await checkJoin(host, given);
     const secrets = new Secrets(host, join);
     try {
-      const input = joinConfiguration(join, await secrets.create(host.name), host.setting('etcd_member_name'));
+      const input = joinConfiguration(join, await secrets.create(host.name));
       const argv = ['kubeadm', 'join', 'phase', 'preflight', '--config', INPUT_FILE];
       const { code, stderr } = await host.run(argv, { input, showsOutput: true });
       if (code === 0) return { changed: false, joins: true };
@@ -57,6 +59,13 @@ export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
     }
   },
 });
+
+async function checkJoin(probe: Probe, given: WantedJoin): Promise<Join> {
+  const join = await planJoin(probe, given);
+  await checkNodeIsEmpty(probe, join);
+  await compareWithOthers(probe, join);
+  return join;
+}
 
 const needsNoChecks = async (probe: Probe): Promise<boolean> =>
   (await readPod(probe)).isControlPlane || (await readJoinRecord(probe)) !== undefined;

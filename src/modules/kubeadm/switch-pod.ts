@@ -1,32 +1,56 @@
-// Stops and starts etcd's static pod by moving its manifest. The API server of the node must be stopped.
-import { Failure } from '../../core/failure.ts';
+// Stops and starts etcd's static pod by moving its manifest. The API server of the node must be stopped meanwhile.
+
+import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
-import { ETCD_MANIFEST, MANIFESTS, SAVE_POD_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { signalArgv } from '../../host/scripts/own-pids.ts';
+import { ETCD_MANIFEST, SAVE_POD_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
-import { restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
+import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
+import { checkNoCopies, startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
 import { runChecked } from '../run-checked.ts';
 
 const POLL_MS = 250;
 
 /**
- * Throws if moving the manifest would not start or stop etcd, because the kubelet is down or the manifest has copies.
+ * Throws if moving the manifests would not start or stop etcd and the API server, because the kubelet is down or a
+ * manifest has copies.
  */
-export function checkKubelet({ name }: Probe, { hasKubelet, copies }: PodState): void {
-  if (copies.length > 0)
-    throw new Failure(
-      'task-failed',
-      `the kubelet on ${name} may run etcd from ${copies.join(' or ')}, which is a copy of its manifest`,
-      {
-        hint: `move the copy out of ${MANIFESTS}: ${shellCommand(['ssh', name, 'mv', ...copies, '/root/'])}`,
-      },
-    );
+export async function checkKubelet(probe: Probe, { hasKubelet, copies }: PodState): Promise<void> {
+  const { name } = probe;
+  refuseCopies(name, 'etcd', copies);
+  checkNoCopies(probe, await readApiServer(probe));
   if (!hasKubelet)
     throw new Failure('task-failed', `the kubelet does not run on ${name}, so nothing would start or stop etcd there`, {
       hint: `start it: ssh ${name} systemctl start kubelet`,
     });
+}
+
+/**
+ * Stops the node's API server for `work` on its member. If that fails with etcd's manifest in place, the kubelet goes on
+ * trying to run etcd, so the API server is handed back to it too. Otherwise the failure says that both are left stopped.
+ */
+export async function withoutApiServer(host: Host, timeoutS: number, work: () => Promise<void>): Promise<void> {
+  const wasEnabled = (await readApiServer(host))?.isEnabled;
+  try {
+    await stopApiServer(host, timeoutS);
+    await work();
+  } catch (error) {
+    if (!wasEnabled || !(error instanceof Failure) || error instanceof Unreachable) throw error;
+    if ((await readPod(host)).isEnabled) {
+      await startApiServer(host);
+      throw error;
+    }
+    throw new Failure(
+      error.code,
+      `${error.message}. The manifests of etcd and of the API server there are moved away`,
+      {
+        hint: `${error.hint ?? 'remove the cause'}. To start both again: quorate run start-member -e node=${host.name}`,
+      },
+    );
+  }
 }
 
 export async function stopPod(host: Host, timeoutS: number): Promise<void> {
@@ -35,7 +59,7 @@ export async function stopPod(host: Host, timeoutS: number): Promise<void> {
   if ((await readPod(host)).isEnabled) await runChecked(host, ['mv', '--', ETCD_MANIFEST, STOPPED_ETCD_MANIFEST]);
   const orphan = (await restartWaitingKubelet(host)) ? (await readPod(host)).running : undefined;
   // The signal fails if the process has just exited, which the wait detects.
-  if (orphan) await host.run(['sh', '-c', 'kill -TERM "$1"', 'kill', String(orphan.pid)]);
+  if (orphan) await host.run(signalArgv('etcd', orphan.pid, 'TERM'));
   await waitForKubelet(host, 'stop', timeoutS, ({ running }) => running === undefined);
 }
 

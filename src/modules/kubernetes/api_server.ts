@@ -4,7 +4,7 @@ import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { startApiServer, stopApiServer } from './switch-api-server.ts';
+import { checkNoCopies, startApiServer, stopApiServer } from './switch-api-server.ts';
 
 const params = Type.Object(
   {
@@ -63,6 +63,7 @@ export const apiServer = converge<typeof params, typeof returns, State>({
     const changes = changesOf(server, given, applied);
     const state = { pid: server.pid ?? 0 };
     if (changes.length > 0) {
+      if (given.state !== 'started') checkNoCopies(probe, server);
       const isLocal = platformOf(probe.cluster).traits.local_api_servers;
       return { kind: 'differs', state, changes: [...changes, ...manifestChanges(server, given, isLocal)] };
     }

@@ -1,10 +1,12 @@
 // Stops and starts the API server of a host, for the modules `api_server` and `etcd_pod`.
+
 import { Failure } from '../../core/failure.ts';
-import type { Host } from '../../core/host.ts';
+import type { Host, Probe } from '../../core/host.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
-import { commandsToSwitch, readApiServer } from '../../platforms/kubernetes/api-server.ts';
-import { restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
+import { signalArgv } from '../../host/scripts/own-pids.ts';
+import { type ApiServer, commandsToSwitch, readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { runChecked } from '../run-checked.ts';
 
@@ -17,8 +19,9 @@ const POLL_MS = 100;
  */
 const GRACE_MS = 2000;
 
-/** Kills a process only if it uses the host's network, so that an API server in an ordinary pod is spared. */
-const KILL = '[ "$(readlink "/proc/$1/ns/net")" = "$(readlink /proc/self/ns/net)" ] && kill -KILL "$1"';
+export function checkNoCopies({ name }: Probe, server: ApiServer | undefined): void {
+  refuseCopies(name, 'the API server', server?.copies);
+}
 
 /** Stops the API server and waits for its process to exit, because the manifest must not be put back before that. */
 export async function stopApiServer(host: Host, timeoutS: number): Promise<void> {
@@ -31,10 +34,12 @@ export async function stopApiServer(host: Host, timeoutS: number): Promise<void>
     if (server.pid === undefined) return undefined;
     const waitedMs = host.clock.now() - startMs;
     if (waitedMs > timeoutS * 1000)
-      throw new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`);
+      throw new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`, {
+        hint: 'it is no longer set to run. To start it again: quorate run start-api-servers',
+      });
     host.progress({ text: `the API server on ${host.name} is stopping` });
     // The kill fails if the process has already exited, which the next poll detects.
-    if (mayKill && waitedMs > GRACE_MS) await host.run(['sh', '-c', KILL, 'kill', String(server.pid)]);
+    if (mayKill && waitedMs > GRACE_MS) await host.run(signalArgv('kube-apiserver', server.pid, 'KILL'));
     return AGAIN;
   });
 }

@@ -5,9 +5,24 @@ import type { Probe } from '../../core/host.ts';
 import { reachableHosts } from '../../etcd/client/ask-hosts.ts';
 import { describeFailure, lastLine, otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { readApiServer, urlOf } from '../kubernetes/api-server.ts';
+import { type ApiServer, readApiServer, urlOf } from '../kubernetes/api-server.ts';
 
 export const ADMIN_CONF = '/etc/kubernetes/admin.conf';
+
+export const GET_CONFIGURATION = [
+  'get',
+  'configmap',
+  'kubeadm-config',
+  '--namespace=kube-system',
+  '--output=jsonpath={.data.ClusterConfiguration}',
+];
+
+export const kubectlFor = (server: ApiServer): readonly string[] => [
+  'kubectl',
+  `--kubeconfig=${ADMIN_CONF}`,
+  `--server=${urlOf(server)}`,
+  '--request-timeout=10s',
+];
 
 export interface ControlPlane {
   /** The node on which kubectl and kubeadm can be run. */
@@ -43,15 +58,10 @@ export async function findControlPlane(probe: Probe, except?: string): Promise<C
 async function readThrough(host: Probe): Promise<ControlPlane | undefined> {
   const server = await readApiServer(host);
   if (server?.pid === undefined) return undefined;
-  const kubectl = ['kubectl', `--kubeconfig=${ADMIN_CONF}`, `--server=${urlOf(server)}`, '--request-timeout=10s'];
-  const get = [
-    'get',
-    'configmap',
-    'kubeadm-config',
-    '--namespace=kube-system',
-    '--output=jsonpath={.data.ClusterConfiguration}',
-  ];
-  const { code, stdout, stderr } = await host.read(readCommand([...kubectl, ...get], { timeoutMs: 15_000 }));
+  const kubectl = kubectlFor(server);
+  const { code, stdout, stderr } = await host.read(
+    readCommand([...kubectl, ...GET_CONFIGURATION], { timeoutMs: 15_000 }),
+  );
   if (code !== 0) throw new Failure('command-failed', lastLine(stderr));
   return { host: host.name, kubectl, text: stdout, configuration: parse(stdout) };
 }

@@ -12,8 +12,13 @@ import { findTemplate } from '../systemd/survey.ts';
 import { type Manifest, parsePod, settingsOnHost } from './manifest.ts';
 import { readPod } from './read-pod.ts';
 
-export const readNode = (probe: Probe): Promise<EtcdHost> =>
-  readHost(probe, async (_host, settings) => (await settings).unit.file === ETCD_MANIFEST);
+async function readNode(probe: Probe): Promise<EtcdHost> {
+  const host = await readHost(probe, async (_host, settings) => (await settings).unit.file === ETCD_MANIFEST);
+  const { wanted, addresses } = host.identity;
+  // kubespray's `ip` is the address at which the services of a node listen. Other inventories may mean something else by it.
+  const address = wanted.address ?? addresses.find(own => own === probe.setting('ip'));
+  return { ...host, identity: { ...host.identity, wanted: { ...wanted, address } } };
+}
 
 export async function describeControlPlane(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout> {
   const layout = await describeHosts(probe, cluster, overrides, {
@@ -22,7 +27,7 @@ export async function describeControlPlane(probe: Probe, cluster: EtcdCluster, o
     noEtcd: (_cluster, hosts) => noManifest([...hosts.keys()]),
   });
   // An API server uses only the etcd member on its own node, so it cannot serve clients on a node without a member.
-  const isDiscovered = layout.platform === cluster.platform && !overrides.api_hosts?.length;
+  const isDiscovered = layout.platform === 'kubeadm' && !overrides.api_hosts?.length;
   if (!isDiscovered) return layout;
   // While no member is set up to run, as in the middle of a restore, a stopped API server may be on any host.
   return { ...layout, api_hosts: layout.nodes.length > 0 ? layout.nodes : [...probe.group(cluster.group)] };

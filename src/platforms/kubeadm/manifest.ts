@@ -114,17 +114,19 @@ export function whyMalformed({ path, text }: Manifest): string {
   return `${path} does not describe a pod with a command`;
 }
 
+/** Translates a path in the container. One outside of all mounts is returned as it is. */
+export function pathOnHost(path: string, mounts: readonly Mount[]): string {
+  const mount = mounts.find(({ inContainer }) => `${path}/`.startsWith(posix.join(inContainer, '/')));
+  return mount ? posix.resolve(mount.onHost, posix.relative(mount.inContainer, path)) : path;
+}
+
 /**
  * Resolves etcd's settings, translating container paths to host paths. Common guides restore a snapshot into a new
  * directory and change only the volume, so `--data-dir` alone would point to the old data.
  */
 export function settingsOnHost(launch: Launch, mounts: readonly Mount[]): EtcdSettings {
-  const onHost = (path: string): string => {
-    const mount = mounts.find(({ inContainer }) => `${path}/`.startsWith(posix.join(inContainer, '/')));
-    return mount ? posix.resolve(mount.onHost, posix.relative(mount.inContainer, path)) : path;
-  };
   const translate = ({ value, file }: Sourced): Sourced => ({
-    value: value.replace(/(?<=^|^--?[\w-]+=)\/.*$/s, onHost),
+    value: value.replace(/(?<=^|^--?[\w-]+=)\/.*$/s, path => pathOnHost(path, mounts)),
     file,
   });
   const environment = new Map([...launch.environment].map(([name, value]) => [name, translate(value)]));

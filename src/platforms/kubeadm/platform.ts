@@ -7,7 +7,7 @@ import type { Platform } from '../platform.ts';
 import { systemd } from '../systemd/platform.ts';
 import { describeControlPlane } from './describe.ts';
 import { createCertificates, kubeadmSteps } from './manual-steps.ts';
-import { findImageProgram } from './programs.ts';
+import { findEtcd, findEtcdctl, imagePrograms } from './programs.ts';
 import { hostSettingsOf, readSharedPod } from './read-pod.ts';
 import { etcdPodService } from './service.ts';
 
@@ -45,9 +45,9 @@ export const kubeadm: Platform = {
     return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
   },
 
-  findEtcd: host => findImageProgram(host, 'etcd'),
-  findEtcdctl: async (host, program) => (program && (await findImageProgram(host, 'etcdctl'))) ?? 'etcdctl',
-  findEtcdutl: host => findImageProgram(host, 'etcdutl'),
+  findEtcd,
+  findEtcdctl,
+  imagePrograms,
   spareEtcdctl: 'etcdctl',
   mayHaveModules: false,
 
@@ -66,6 +66,7 @@ export const kubeadm: Platform = {
       const [, use] = /^\/etc\/kubernetes\/pki\/etcd\/(server|peer)\.crt$/.exec(path) ?? [];
       return use && createCertificates([use], address);
     },
+    createCertificates: address => createCertificates(['server', 'peer'], address),
     onAllNodes: systemd.advice.onAllNodes,
   },
 };

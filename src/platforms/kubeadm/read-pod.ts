@@ -40,6 +40,8 @@ export interface PodState {
   /** True if the host has joined a cluster of Kubernetes, in whatever role. */
   readonly isNode: boolean;
   readonly isControlPlane: boolean;
+  /** True if the host has etcd's manifest and no other part of Kubernetes, as in kubeadm's external etcd. */
+  readonly isStandalone: boolean;
   readonly unreadable: readonly string[];
 }
 
@@ -103,6 +105,7 @@ export function parsePodState(output: string): PodState | undefined {
     hasKubelet: find('kubelet') !== undefined,
     isNode: find('node') !== undefined,
     isControlPlane: find('node') !== undefined && find('api-server') !== undefined,
+    isStandalone: manifest !== undefined && !find('node') && !find('api-server'),
     unreadable: [find('unreadable')?.name ?? []].flat(),
   };
 }
@@ -141,7 +144,7 @@ export function hostSettingsOf(state: PodState): HostSettings {
   };
 }
 
-function startConditionsOf({ manifest, pod, running, hasKubelet }: PodState): StartConditions {
+function startConditionsOf({ manifest, pod, running, hasKubelet, isNode, unreadable }: PodState): StartConditions {
   return {
     pid: running?.pid ?? 0,
     user: '',
@@ -151,6 +154,7 @@ function startConditionsOf({ manifest, pod, running, hasKubelet }: PodState): St
     settingsFiles: manifest ? [manifest.path] : [],
     defect: manifest && !pod ? whyMalformed(manifest) : pod?.defect,
     annotatedUrls: pod?.annotatedUrls,
+    isBlank: !manifest && !running && !isNode && unreadable.length === 0,
     stoppedStarter: hasKubelet || !manifest ? undefined : 'kubelet',
   };
 }

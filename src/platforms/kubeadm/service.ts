@@ -4,8 +4,9 @@ import { readCommand } from '../../host/read-command.ts';
 import { ETCD_MANIFEST, POD_LOGS, READ_POD_LOG } from '../../host/scripts/static-pod.ts';
 import { readPod, stateOf } from './read-pod.ts';
 
-/** In the commands for a person, this leaves out every etcd in a pod with a network of its own. */
-const ETCD_OF_NODE = '--ns 1 --nslist net -x etcd';
+const IN_NETWORK_OF_NODE = '--ns 1 --nslist net -x etcd';
+/** The rule of `own_pids` in a form that a person can type: only the ID of a static pod has no dashes. */
+const MEMBER_PIDS = `pgrep ${IN_NETWORK_OF_NODE} | xargs -I PID grep -lE "/pods/[0-9a-f]{32}/" /proc/PID/mountinfo | cut -d/ -f3`;
 
 /**
  * etcd's static pod as a service. It is read from the host, because the API server reports a stopped pod as running for
@@ -29,11 +30,11 @@ export const etcdPodService: Service = {
   readLog,
   supervisor: 'kubelet',
   commands: {
-    status: `pgrep -a ${ETCD_OF_NODE}`,
-    isActive: `pgrep ${ETCD_OF_NODE}`,
+    status: `pgrep -a ${IN_NETWORK_OF_NODE}`,
+    isActive: `${MEMBER_PIDS} | grep .`,
     log: `tail -n 50 ${POD_LOGS}`,
     settings: `cat ${ETCD_MANIFEST}`,
-    restart: `pkill -KILL ${ETCD_OF_NODE}`,
+    restart: `${MEMBER_PIDS} | xargs -r kill -KILL`,
   },
 };
 

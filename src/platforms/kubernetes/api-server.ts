@@ -17,6 +17,8 @@ export interface ApiServer {
   readonly runsAs: 'systemd unit' | 'static pod';
   /** False if the API server is a static pod whose manifest was moved away. */
   readonly isEnabled: boolean;
+  /** Other files in the kubelet's folder that describe its pod. The kubelet may run one of them instead of the manifest. */
+  readonly copies?: readonly string[] | undefined;
   /** Absent if the API server is not running. */
   readonly pid?: number | undefined;
   /** How long its process has run. */
@@ -47,6 +49,7 @@ export function parseApiServer(text: string): ApiServer | undefined {
   return {
     runsAs: file === undefined ? 'systemd unit' : 'static pod',
     isEnabled: file !== STOPPED_MANIFEST,
+    copies: text.match(/(?<=^copy=).+$/gm) ?? undefined,
     pid: pid > 0 ? pid : undefined,
     ageMs: Number(/^age-ms=(\d+)$/m.exec(text)?.[1]) || undefined,
     options: new Map([...found].map(([, name = '', value = '']) => [name, value.replaceAll(/["']/g, '')])),

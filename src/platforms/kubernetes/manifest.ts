@@ -25,10 +25,26 @@ interface Setting {
   readonly text: string;
 }
 
-function settingsOf(manifest: string): readonly Setting[] {
+function specOf(manifest: string): unknown {
   const document = parseDocument(manifest);
-  const pod: unknown = document.errors.length === 0 ? document.toJS() : undefined;
-  return listAt(fieldOf(pod, 'spec'), 'containers').flatMap(container => {
+  return fieldOf(document.errors.length === 0 ? document.toJS() : undefined, 'spec');
+}
+
+/** Returns the values of a manifest's options, by their names with the leading dashes. */
+export function optionsIn(manifest: string): ReadonlyMap<string, string> {
+  const options = settingsOf(manifest).filter(({ name }) => name.startsWith('-'));
+  return new Map(options.map(({ name, text }) => [name, text.slice(name.length + 1)]));
+}
+
+/** Returns the paths on the host without which the kubelet does not start the pod. */
+export function requiredHostPaths(manifest: string): readonly string[] {
+  const volumes = listAt(specOf(manifest), 'volumes').map(volume => fieldOf(volume, 'hostPath'));
+  const required = volumes.filter(one => ['File', 'Directory', 'Socket'].includes(String(fieldOf(one, 'type'))));
+  return required.map(one => String(fieldOf(one, 'path')));
+}
+
+function settingsOf(manifest: string): readonly Setting[] {
+  return listAt(specOf(manifest), 'containers').flatMap(container => {
     const words = [...listAt(container, 'command'), ...listAt(container, 'args')].map(String);
     return [
       ...optionsAmong(words),

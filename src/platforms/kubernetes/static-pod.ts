@@ -1,10 +1,12 @@
 // Starts and stops static pods on a control-plane node whose API server uses only the node's own member of etcd.
+
 import { parseDocument, Scalar } from 'yaml';
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { installFilesArgv } from '../../host/install-file.ts';
-import { RESTART_WAITING_KUBELET } from '../../host/scripts/static-pod.ts';
+import { MANIFESTS, RESTART_WAITING_KUBELET } from '../../host/scripts/static-pod.ts';
 import { MANIFEST_STYLE } from './manifest.ts';
 
 const START_ANNOTATION = 'quorate/started-at';
@@ -17,6 +19,18 @@ export const startMarkIn = (path: string): Change => ({
   what: `${path}: annotation ${START_ANNOTATION}`,
   after: 'the time of this start',
 });
+
+/** Throws if the kubelet may run a pod from copies of its manifest, because moving the manifest would not stop it. */
+export function refuseCopies(host: string, pod: string, copies: readonly string[] = []): void {
+  if (copies.length === 0) return;
+  throw new Failure(
+    'task-failed',
+    `the kubelet on ${host} may run ${pod} from ${copies.join(' or ')}, which is a copy of its manifest`,
+    {
+      hint: `move the copy out of ${MANIFESTS}: ${shellCommand(['ssh', host, 'mv', ...copies, '/root/'])}`,
+    },
+  );
+}
 
 /**
  * Writes a manifest, annotated with the current time, to the path `stopped` outside the kubelet's folder. After a crash

@@ -1,4 +1,5 @@
 import { installFilesArgv } from '../../../src/host/install-file.ts';
+import { signalArgv } from '../../../src/host/scripts/own-pids.ts';
 import {
   ETCD_MANIFEST,
   RESTART_WAITING_KUBELET,
@@ -13,7 +14,7 @@ const stopped = podOutput({ path: STOPPED_ETCD_MANIFEST });
 const MOVE_AWAY = `mv -- ${ETCD_MANIFEST} ${STOPPED_ETCD_MANIFEST}`;
 const MOVE_BACK = `mv -- ${STOPPED_ETCD_MANIFEST} ${ETCD_MANIFEST}`;
 const WAKE = `sh -c ${RESTART_WAITING_KUBELET}`;
-const TERMINATE = 'sh -c kill -TERM "$1" kill 40';
+const TERMINATE = signalArgv('etcd', 40, 'TERM').join(' ');
 
 const node = (first: string, ...later: string[]) => ({
   node001: {

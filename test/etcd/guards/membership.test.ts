@@ -3,6 +3,7 @@ import { Unreachable } from '../../../src/core/failure.ts';
 import type { Evidence, KnownMembership, MembershipRisk, Risk, ServiceRisk } from '../../../src/core/guard.ts';
 import type { Host } from '../../../src/core/host.ts';
 import { membershipGuard } from '../../../src/etcd/guards/membership.ts';
+import { LIST_PIDS_OUTSIDE_PODS } from '../../../src/host/scripts/own-pids.ts';
 import type { ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 import type { FakeCluster } from '../../support/etcd-answers.ts';
@@ -136,19 +137,22 @@ describe('what a command says only in part', () => {
 
 describe('a package that restarts etcd', () => {
   const risk = { ...service('restart', 'node002'), ifRunning: true as const };
-  const on = (code: number) => ({ node002: { answers: { ...withoutEtcd.answers, 'pgrep -x etcd': { code } } } });
+  const list = `sh -c ${LIST_PIDS_OUTSIDE_PODS} pids etcd`;
+  const on = (out: { code?: number; stdout?: string }) => ({
+    node002: { answers: { ...withoutEtcd.answers, [list]: out } },
+  });
 
   test('is safe on a host without etcd, also if no cluster can be seen', async () => {
-    const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on(1) } });
+    const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on({}) } });
     expect(verdict).toMatchObject({ kind: 'safe', reason: 'no etcd runs on node002' });
   });
 
   test.each([
-    ['where etcd runs', 0, []],
-    ['where that cannot be told', 127, []],
-    ['where the run will have started it', 1, [{ kind: 'start', hosts: ['node002'] }]],
-  ] as const)('counts %s', async (_, code, assumed) => {
-    const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on(code) }, assumed });
+    ['where etcd runs', { stdout: '40\n' }, []],
+    ['where that cannot be told', { code: 127 }, []],
+    ['where the run will have started it', {}, [{ kind: 'start', hosts: ['node002'] }]],
+  ] as const)('counts %s', async (_, out, assumed) => {
+    const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on(out) }, assumed });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
   });
 });

@@ -56,6 +56,14 @@ describe('the driver', () => {
     expect(await channel.request('run j1 3 cat', input)).toMatchObject({ code: 0, stdout: input });
   });
 
+  test("adds /usr/local/bin to the PATH, which RHEL's sudo leaves out", async () => {
+    const start = (command: string) => startChild('sh', ['-c', command], { PATH: '/sbin:/bin:/usr/sbin:/usr/bin' });
+    const channel = await Channel.open(start, { run, host: 'rhel' }, 500, realClock);
+    channels.push(channel);
+    const stdout = Buffer.from('/sbin:/bin:/usr/sbin:/usr/bin:/usr/local/bin\n');
+    expect(await channel.request('run j1 0 printenv PATH')).toMatchObject({ code: 0, stdout });
+  });
+
   test('reads the input of a job that it does not begin', async () => {
     const channel = await open();
     await channel.request('end j1');

@@ -2,10 +2,15 @@
 
 import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
+import { readerOn } from '../../../host/read-bytes.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';
+import { valueIfRead } from '../../model/answer.ts';
+import { readHeader } from '../../model/database/bolt.ts';
 import { type Client, otherHost } from '../client.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
+import { readDatabaseOn } from '../stored-database.ts';
 import { snapshotHolder } from './copy.ts';
+import { findEtcdutl } from './restore-tool.ts';
 
 export interface SnapshotSums {
   /** The file size in bytes. */
@@ -114,8 +119,9 @@ interface Contents {
 }
 
 /**
- * Returns the revision and the number of keys in a snapshot, or zeros if no tool on the host can read it. Up to etcd
- * 3.5, etcdctl reads it. From 3.6 on only etcdutl does, and etcdctl prints its usage and exits with 0.
+ * Returns the revision and the number of keys in a snapshot, or zeros if it cannot be read. Up to etcd 3.5, etcdctl
+ * reads it. From 3.6 on only etcdutl does, and etcdctl prints its usage and exits with 0. Without etcdutl, quorate
+ * reads a few pages itself, and does not count the keys.
  */
 export async function snapshotContents(
   client: Client,
@@ -130,15 +136,8 @@ export async function snapshotContents(
     // Up to 3.5, `totalKey` also counts etcd's own entries, so it is above 0 even if no key was ever written.
     return { revision, keys: revision === 0 ? 0 : numberIn(status.totalKey), size: numberIn(status.totalSize) };
   }
-  return { revision: 0, keys: 0, size: 0 };
-}
-
-/**
- * Returns the path of etcdutl. It is assumed to be next to etcdctl, unless the platform provides it and the inventory
- * sets no `etcdctl_path`.
- */
-export async function findEtcdutl({ etcdctl, probe }: Pick<Client, 'etcdctl' | 'probe'>): Promise<string> {
-  const ofPlatform =
-    probe.setting('etcdctl_path') === undefined ? await probe.platform.findEtcdutl?.(probe) : undefined;
-  return ofPlatform ?? etcdctl.replace(/etcdctl$/, 'etcdutl');
+  const database = valueIfRead(await readDatabaseOn(client.probe, path));
+  if (!database) return { revision: 0, keys: 0, size: 0 };
+  const { pageBytes, pageCount } = await readHeader(readerOn(client.probe, path));
+  return { revision: database.revision, keys: 0, size: pageBytes * pageCount };
 }

@@ -5,11 +5,12 @@ import type { Host, Probe } from '../../../core/host.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { fetchSnapshot } from '../../../etcd/client/snapshot/copy.ts';
+import { BUMP_VERSIONS, findRestoreTool } from '../../../etcd/client/snapshot/restore-tool.ts';
 import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
 import { type Listing, list } from '../../files/rsync_dir-compare.ts';
 import { runChecked } from '../../run-checked.ts';
 import { identityIn, type NewMember, newIdentity } from './new-member.ts';
-import { BUMP_VERSIONS, findRestoreTool, restoreWords } from './restore-command.ts';
+import { restoreWords } from './restore-command.ts';
 import { TEMPORARY } from './restore-target.ts';
 
 /** The snapshot as read on a host, and the program that restores it there. */

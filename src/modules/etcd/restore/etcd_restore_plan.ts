@@ -6,6 +6,7 @@ import { accessOf } from '../../../etcd/client/access.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
+import { BUMP_VERSIONS, findLastingRestoreTool, type RestoreTool } from '../../../etcd/client/snapshot/restore-tool.ts';
 import { initialIds, initialMember } from '../../../etcd/model/initial-ids.ts';
 import { separateWalDir } from '../../../etcd/model/settings.ts';
 import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
@@ -13,7 +14,6 @@ import { platformOf } from '../../../platforms/registry.ts';
 import { plainPath } from '../../paths.ts';
 import { findDataAtStake, NOTHING_AT_STAKE } from './data-at-stake.ts';
 import { orderOfWork, STOP_FIRST } from './order-of-work.ts';
-import { BUMP_VERSIONS, findRestoreTool, type RestoreTool } from './restore-command.ts';
 import { dataDirOf, type Params, params, returns } from './restore-plan-schema.ts';
 import { RECORD_FORMAT, type RestoreRecord, refillOverlay } from './restore-record.ts';
 import { readTarget } from './restore-target.ts';
@@ -243,7 +243,7 @@ async function checkNode(node: Probe, { snapshot, site, environment_module }: Pa
     dataDir,
     plainPath(site.wal_dirs?.[node.name] ?? site.wal_dir) || separateWalDir(nextStart, dataDir),
   );
-  return await findRestoreTool(node, accessOf(node, { environment_module }));
+  return await findLastingRestoreTool(node, accessOf(node, { environment_module }));
 }
 
 /** True if an earlier run began to restore the same snapshot. */

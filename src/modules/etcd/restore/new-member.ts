@@ -6,12 +6,12 @@ import type { ModuleFinding } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
 import type { Json } from '../../../core/value.ts';
 import { accessParams } from '../../../etcd/client/schemas.ts';
+import { BUMP_VERSIONS } from '../../../etcd/client/snapshot/restore-tool.ts';
 import { initialIds, initialMember } from '../../../etcd/model/initial-ids.ts';
 import { type DataOwner, lastSegment, ownerOfWal, readWal } from '../../../etcd/model/wal.ts';
 import { readBytes } from '../../../host/read-bytes.ts';
 import { type Listing, segmentOf } from '../../files/rsync_dir-compare.ts';
 import { PATH, pathRefusal, plainPath } from '../../paths.ts';
-import { BUMP_VERSIONS } from './restore-command.ts';
 
 export const newMemberParams = Type.Object(
   {

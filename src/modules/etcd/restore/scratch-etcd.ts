@@ -6,11 +6,12 @@ import { NEEDS_LOGIN } from '../../../etcd/client/ask-hosts.ts';
 import { lastLine, openClient } from '../../../etcd/client/client.ts';
 import { loginVariables } from '../../../etcd/client/host-access.ts';
 import { readSettings } from '../../../etcd/client/read-settings.ts';
+import { findRestoreTool } from '../../../etcd/client/snapshot/restore-tool.ts';
 import { WITHOUT_PROXY } from '../../../host/read-command.ts';
 import { SCRATCH, SNAPSHOT_FAILS } from '../../../host/scripts/snapshots.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { type OpenSnapshot, unusable } from '../snapshots/snapshot-source.ts';
-import { findRestoreTool, restoreWords } from './restore-command.ts';
+import { restoreWords } from './restore-command.ts';
 
 /**
  * Extra disk space to require, for the scratch etcd's write-ahead log and so that a member on the same disk does not

@@ -13,45 +13,52 @@ const apiVersionOf = ({ controlPlane }: Join): unknown => fieldOf(controlPlane.c
 
 const toYaml = (value: object): string => stringify(value, { version: '1.1' });
 
-/**
- * Builds the `JoinConfiguration` on top of the site's own. `name` overrides the node's name, which defaults to its host
- * name.
- */
-export function joinConfiguration(
-  join: Join,
-  { token, certificateKey }: JoinSecrets,
-  name: string | undefined,
-): string {
-  const { siteConfiguration: site, endpoint, address, authority } = join;
-  const merged = (path: readonly string[], own: object): object =>
-    Object.assign({}, path.reduce<unknown>(fieldOf, site), own);
-  const { X509Certificate, hash } = process.getBuiltinModule('node:crypto');
-  const publicKey = new X509Certificate(authority).publicKey.export({ type: 'spki', format: 'der' });
+/** Builds the `JoinConfiguration` on top of the site's own. */
+export function joinConfiguration(join: Join, { token, certificateKey }: JoinSecrets): string {
+  const { siteConfiguration: site, address } = join;
   return toYaml({
     apiVersion: apiVersionOf(join),
     kind: 'JoinConfiguration',
     ...site,
-    discovery: {
-      bootstrapToken: { apiServerEndpoint: endpoint, token, caCertHashes: [`sha256:${hash('sha256', publicKey)}`] },
-    },
+    discovery: discoveryOf(join, token),
     controlPlane: {
-      localAPIEndpoint: merged(['controlPlane', 'localAPIEndpoint'], { advertiseAddress: address }),
+      localAPIEndpoint: { ...siteSection(join, 'controlPlane', 'localAPIEndpoint'), advertiseAddress: address },
       certificateKey,
     },
-    nodeRegistration: merged(['nodeRegistration'], name === undefined ? {} : { name }),
   });
 }
 
+const siteSection = ({ siteConfiguration }: Join, ...path: readonly string[]): object =>
+  Object.assign({}, path.reduce<unknown>(fieldOf, siteConfiguration));
+
+/** The site may choose how the node finds and trusts the cluster. The token is always that of this join. */
+function discoveryOf(join: Join, token: string): object {
+  const discovery = { ...siteSection(join, 'discovery'), tlsBootstrapToken: token };
+  if ('file' in discovery) return discovery;
+  const { X509Certificate, hash } = process.getBuiltinModule('node:crypto');
+  const publicKey = new X509Certificate(join.authority).publicKey.export({ type: 'spki', format: 'der' });
+  const usual = { apiServerEndpoint: join.endpoint, caCertHashes: [`sha256:${hash('sha256', publicKey)}`] };
+  return { ...discovery, bootstrapToken: { ...usual, ...siteSection(join, 'discovery', 'bootstrapToken'), token } };
+}
+
 /**
- * Builds the configuration for `upload-certs`. It includes the cluster's own, because kubeadm would otherwise assume
- * its defaults and look up a version on the Internet.
+ * Builds a configuration for a phase of `kubeadm init`. It includes the cluster's own, because kubeadm would otherwise
+ * assume its defaults and look up a version on the Internet.
  */
-export function uploadConfiguration(join: Join, certificateKey: string): string {
-  const init = {
-    apiVersion: apiVersionOf(join),
-    kind: 'InitConfiguration',
-    localAPIEndpoint: { advertiseAddress: join.address },
-    certificateKey,
-  };
+function initConfiguration(join: Join, fields: object): string {
+  const localAPIEndpoint = { ...siteSection(join, 'controlPlane', 'localAPIEndpoint'), advertiseAddress: join.address };
+  const init = { apiVersion: apiVersionOf(join), kind: 'InitConfiguration', localAPIEndpoint, ...fields };
   return `${toYaml(init)}---\n${join.controlPlane.text}`;
+}
+
+export const uploadConfiguration = (join: Join, certificateKey: string): string =>
+  initConfiguration(join, { certificateKey });
+
+/** Builds the configuration with which `kubeadm init` writes the same manifests as the join will. */
+export function previewConfiguration(join: Join): string {
+  const criSocket = fieldOf(siteSection(join, 'nodeRegistration'), 'criSocket');
+  return initConfiguration(join, {
+    nodeRegistration: { criSocket },
+    patches: fieldOf(join.siteConfiguration, 'patches'),
+  });
 }

@@ -1,10 +1,10 @@
 // Joins on the in-memory cluster: those of older versions of kubeadm, and kills at exact moments.
 import { describe, expect, test } from 'vitest';
-import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { KubernetesApi, UPLOAD } from '../../src/memory-cluster/kubeadm/objects.ts';
-import type { AtMoment } from '../../src/memory-cluster/process.ts';
-import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
-import { said } from './maintenance/watch.ts';
+import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { KubernetesApi, UPLOAD } from '../../../src/memory-cluster/kubeadm/objects.ts';
+import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import { type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
+import { said } from '../maintenance/watch.ts';
 
 const MIGRATION = { from: 'node003', to: 'node004' };
 

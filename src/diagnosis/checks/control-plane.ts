@@ -1,0 +1,87 @@
+// Checks what a control plane of kubeadm needs besides a working etcd.
+import { shellCommand } from '../../core/manual-steps.ts';
+import { valueIfRead } from '../../etcd/model/answer.ts';
+import { dayOf, expiresWithin } from '../../facts/certificate.ts';
+import { onNode } from '../commands.ts';
+import type { KubernetesCertificate } from '../evidence/control-plane.ts';
+import type { Finding } from '../finding.ts';
+import { sentence } from '../words.ts';
+import type { ClusterEvidence, ExaminedNode } from './check.ts';
+
+const SOON_DAYS = 30;
+/** Replacing an authority takes planning. */
+const AUTHORITY_DAYS = 90;
+
+export function kubernetesCertificates({ provisions = [], nowMs }: ClusterEvidence): readonly Finding[] {
+  return provisions.flatMap(({ node, certificates }) => {
+    const all = (certificates && valueIfRead(certificates)) ?? [];
+    const due = all.filter(one => expiresWithin(one, one.isAuthority ? AUTHORITY_DAYS : SOON_DAYS, nowMs));
+    const [leaves, authorities] = [false, true].map(wanted => due.filter(({ isAuthority }) => isAuthority === wanted));
+    return [...aboutLeaves(node, leaves ?? [], nowMs), ...aboutAuthorities(node, authorities ?? [], nowMs)];
+  });
+}
+
+export const unreadKubernetesCertificates = ({ provisions = [] }: ClusterEvidence): readonly string[] =>
+  provisions.flatMap(({ node, certificates }) =>
+    certificates && 'why' in certificates
+      ? [`the certificates of Kubernetes on ${node} were not read: ${certificates.why}`]
+      : [],
+  );
+
+const firstEndOf = (certificates: readonly KubernetesCertificate[]): number =>
+  Math.min(...certificates.map(({ validToMs }) => validToMs));
+
+function describeEnd(certificates: readonly KubernetesCertificate[], nowMs: number): string {
+  const endMs = firstEndOf(certificates);
+  return `${endMs < nowMs ? 'expired' : 'expire'} on ${dayOf(endMs)}: ${certificates.map(({ name }) => name).join(', ')}`;
+}
+
+function aboutLeaves(node: string, due: readonly KubernetesCertificate[], nowMs: number): readonly Finding[] {
+  if (due.length === 0) return [];
+  const kind = firstEndOf(due) < nowMs ? 'kubernetes-certificate-expired' : 'kubernetes-certificate-expires';
+  return [{ kind, node, text: `certificates of Kubernetes on ${node} ${describeEnd(due, nowMs)}` }];
+}
+
+function aboutAuthorities(node: string, due: readonly KubernetesCertificate[], nowMs: number): readonly Finding[] {
+  if (due.length === 0) return [];
+  const text = `authorities of Kubernetes on ${node} ${describeEnd(due, nowMs)}`;
+  const hint =
+    'Neither kubeadm nor quorate renews these. Follow "Manual Rotation of CA Certificates" in the manual of Kubernetes';
+  return [{ kind: 'kubernetes-authority-expires', node, text, hint }];
+}
+
+export function apiServerCopies({ provisions = [], nodes }: ClusterEvidence): readonly Finding[] {
+  return provisions.flatMap(({ node, manifestCopies = [] }) =>
+    manifestCopies.map(
+      (copy): Finding => ({
+        kind: 'manifest-copied',
+        node,
+        text: `the kubelet on ${node} may run the API server from ${copy}, because it takes every file in that folder for a manifest`,
+        command: onNode(
+          nodes.find(({ name }) => name === node) ?? { name: node },
+          shellCommand(['mv', copy, '/root/']),
+        ),
+      }),
+    ),
+  );
+}
+
+export function missingRestoreTools({ provisions = [] }: ClusterEvidence): readonly Finding[] {
+  return provisions.flatMap(({ node, missingRestoreTool: missing }): readonly Finding[] => {
+    if (!missing) return [];
+    const text = `a snapshot could not be restored on ${node} in an outage: ${missing.why}`;
+    return [{ kind: 'restore-tool-missing', node, text, hint: sentence(missing.hint) }];
+  });
+}
+
+/** Recognizes a member's host on which nothing is left of the member. Its kubelet exits, as on any node that has not joined. */
+export function reinstalled({ name, report }: ExaminedNode): Finding | undefined {
+  const { owner, elsewhere, unmounted, covered, isDenied } = report.data;
+  const mayHaveData = owner || elsewhere.size > 0 || unmounted !== undefined || covered || isDenied;
+  if (!report.host?.conditions?.isBlank || mayHaveData) return undefined;
+  return {
+    kind: 'data-gone',
+    text: `the member on ${name} is gone with its data and its manifest, as after a reinstallation or kubeadm reset`,
+    evidence: [],
+  };
+}

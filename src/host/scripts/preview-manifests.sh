@@ -1,0 +1,11 @@
+# shellcheck shell=sh
+# Prints the manifests that kubeadm would write on this node with the configuration on standard input. kubeadm's dry run
+# puts them into a temporary folder, and changes nothing else. It needs read-manifests.sh.
+work=$(mktemp -d) || exit
+trap 'rm -rf -- "$work"' EXIT
+cat > "$work/configuration"
+mkdir "$work/manifests"
+preview() {
+  KUBEADM_INIT_DRYRUN_DIR=$work/manifests kubeadm init phase "$@" --dry-run --config "$work/configuration" > /dev/null
+}
+preview control-plane all && preview etcd local && print_manifests "$work/manifests"

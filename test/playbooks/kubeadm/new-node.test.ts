@@ -1,0 +1,114 @@
+// A new node must become like the others.
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { CONFIGURATION, firstConfiguration, KubernetesApi } from '../../../src/memory-cluster/kubeadm/objects.ts';
+import { KUBERNETES } from '../../../src/memory-cluster/kubeadm/pods.ts';
+import { inventoryFrom } from '../../../src/memory-cluster/platforms/installed.ts';
+import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+import { said } from '../maintenance/watch.ts';
+import { changesOf, controlPlane, editApiServers } from './sites.ts';
+
+const KEY_FILE = '/etc/kubernetes/enc/enc.yaml';
+const ENCRYPTION = { 'encryption-provider-config': KEY_FILE };
+
+const migrate = (cluster: MemoryCluster, options = {}) =>
+  runOn(cluster, 'migrate-member', { from: 'node003', to: 'node004' }, options);
+
+function store(cluster: MemoryCluster, part: string): void {
+  new KubernetesApi(cluster).put(CONFIGURATION, `${firstConfiguration('1.34.3')}${part}\n`);
+}
+
+const storeFlags = (cluster: MemoryCluster, flags: Record<string, string>): void =>
+  store(
+    cluster,
+    `apiServer: ${JSON.stringify({ extraArgs: Object.entries(flags).map(([name, value]) => ({ name, value })) })}`,
+  );
+
+async function expectRefusal(cluster: MemoryCluster, reason: string): Promise<void> {
+  const run = await migrate(cluster);
+  expect(said(run)).toContain(reason);
+  expect(changesOf(run)).toEqual([]);
+}
+
+describe('a difference that affects stored data', () => {
+  test('encryption at rest is refused until the configuration and the file are as on the others', async () => {
+    const cluster = await controlPlane(3);
+    for (const { disk } of cluster.nodes.slice(0, 3)) disk.writeText(KEY_FILE, 'the key');
+    await editApiServers(cluster, ENCRYPTION);
+    await expectRefusal(cluster, 'node004 no --encryption-provider-config');
+    storeFlags(cluster, ENCRYPTION);
+    await expectRefusal(cluster, `node004 has no ${KEY_FILE}`);
+    cluster.machine('node004').disk.writeText(KEY_FILE, 'another key');
+    await expectRefusal(cluster, `${KEY_FILE} on node004 differs`);
+    cluster.machine('node004').disk.writeText(KEY_FILE, 'the key');
+    expect(said(await migrate(cluster))).toBe('');
+  });
+
+  test('encryption that only the new node would have is refused', async () => {
+    const cluster = await controlPlane(3);
+    storeFlags(cluster, ENCRYPTION);
+    await expectRefusal(cluster, 'has no --encryption-provider-config');
+  });
+
+  test('a dead member is not removed before the refusal', async () => {
+    const cluster = await controlPlane(3);
+    await editApiServers(cluster, { 'etcd-prefix': '/other' });
+    cluster.machine('node003').powerOff();
+    await cluster.pass(10);
+    const run = await runOn(cluster, 'replace-failed-member', { node: 'node003', replacement: 'node004' });
+    expect(said(run)).toContain('--etcd-prefix=/other');
+    expect(changesOf(run)).toEqual([]);
+  });
+
+  test('a default that is spelt out is no such difference', async () => {
+    const cluster = await controlPlane(3);
+    await editApiServers(cluster, { 'etcd-prefix': '/registry' });
+    expect(said(await migrate(cluster))).toBe('');
+  });
+});
+
+describe('the plan', () => {
+  const differences = async (cluster: MemoryCluster) =>
+    changesOf(await migrate(cluster)).filter(({ after }) => after?.startsWith('not as on'));
+
+  test('names nothing on a stock control plane', async () => {
+    expect(await differences(await controlPlane(3))).toEqual([]);
+  });
+
+  test('names other options without their values, and further static pods', async () => {
+    const cluster = await controlPlane(3);
+    await editApiServers(cluster, { 'oidc-client-id': 'private' });
+    cluster.machine('node002').disk.writeText(`${KUBERNETES}/manifests/kube-vip.yaml`, 'kind: Pod\n');
+    expect(await differences(cluster)).toEqual([
+      { what: '--oidc-client-id in kube-apiserver.yaml on node004', after: 'not as on node001, node002, node003' },
+      { what: expect.stringContaining('kube-vip.yaml'), after: 'not as on node002' },
+    ]);
+  });
+});
+
+test('a join whose etcd keeps exiting is ended early, and undone', async () => {
+  const cluster = await controlPlane(3);
+  store(cluster, '    extraArgs: [{ name: no-such-flag, value: "1" }]');
+  expect(said(await migrate(cluster))).toContain('kubeadm join failed on node004: etcd keeps exiting');
+  await cluster.pass(200);
+  expect(cluster.machine('node001').server?.data.log.members).toHaveLength(3);
+});
+
+test("kubespray's etcd_member_name does not rename the Node, and the plan says so", async () => {
+  const cluster = await controlPlane(3);
+  const hosts = cluster.nodes.map(
+    ({ name, address }, i) => `${name} ansible_host=${address} etcd_member_name=etcd${i + 1}`,
+  );
+  Object.assign(cluster.platform, { inventory: () => inventoryFrom(`[kube_control_plane]\n${hosts.join('\n')}\n`) });
+  const inputs: string[] = [];
+  const at: AtMoment = moment => {
+    if ('job' in moment && moment.job.input?.includes('JoinConfiguration')) inputs.push(moment.job.input);
+    return undefined;
+  };
+  const run = await migrate(cluster, { at });
+  expect(said(run)).toBe('');
+  expect(inputs.map(input => parse(input).nodeRegistration)).toEqual([undefined, undefined]);
+  expect(JSON.stringify(changesOf(run))).toContain('not the etcd_member_name etcd4');
+});
