@@ -3,8 +3,9 @@
 #
 # Every member of `nodes` is restored from the same file, with a new cluster token. etcd derives its IDs from URLs and token, so members with
 # data of the old cluster cannot join the new one. The old members are fenced: they are no longer set up to run etcd, etcd is confirmed to be
-# stopped on every node that answers, and old data is moved aside, never deleted. Members that do not answer must be named in `lost`: if they
-# were only cut off, they could still have a quorum and serve clients.
+# stopped on every node that answers, and old data is moved aside. BCM may delete it there at the next boot, so data that the snapshot lacks
+# are also saved in `backup_dir`/replaced. Members that do not answer must be named in `lost`: if they were only cut off, they could still
+# have a quorum and serve clients.
 #
 # All API servers of Kubernetes are stopped meanwhile, because they remember revisions that the new cluster does not have. Where the
 # installed etcd can, the revision is bumped and marked compacted, so that all other watchers list their keys again.

@@ -14,6 +14,8 @@
         - name: Check that etcd is stopped on {{ node }}
           wait_for_etcd: { state: inactive, timeout: 0 }
           delegate_to: "{{ node }}"
+        - import_tasks: save-old-data.yml
+          vars: { holders: ["{{ node }}"], kept_by: { cluster_id: "{{ seen.cluster_id }}" } }
         - name: Move old data on {{ node }} aside
           directory: { path: "{{ site.data_dirs[node] }}", state: empty, keep: "{{ keep }}", mode: "0700", unless_active: etcd }
           delegate_to: "{{ node }}"

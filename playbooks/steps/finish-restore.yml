@@ -27,6 +27,8 @@
       register: fenced
     - vars: { answering: "{{ fenced.results | select('reachable') | map(attribute='item') | list }}" }
       block:
+        - import_tasks: save-old-data.yml
+          vars: { holders: "{{ answering }}", kept_by: { snapshot: "{{ snapshot }}" } }
         - name: Move the data of {{ item }} aside
           directory: { path: "{{ site.data_dirs[item] }}", state: empty, mode: "0700", unless_active: etcd, via: "{{ restore.voters }}" }
           delegate_to: "{{ item }}"

@@ -1,6 +1,8 @@
 # Stops the old cluster, and gives `nodes` the data of a new one, as plan-restore.yml has planned it.
 - name: Prepare the nodes
   block:
+    - import_tasks: save-old-data.yml
+      vars: { holders: "{{ plan.answering }}", kept_by: { snapshot: "{{ snapshot }}" } }
     - name: Create the directory for the record
       directory: { path: "{{ backup_dir }}" }
       delegate_to: "{{ item }}"
@@ -43,6 +45,9 @@
       when: plan.has_quorum and 'newer-data' not in allowed_risks and not check_mode
     - include_tasks: give-up-restore.yml
       when: compared is not skipped and compared.newer_node != ''
+    - import_tasks: save-old-data.yml
+      vars: { holders: "{{ plan.answering }}", kept_by: { snapshot: "{{ snapshot }}" } }
+      when: not check_mode
     # `--allow newer-data` covers the writes up to this stop, so a resumed run must not take them for a change by somebody else.
     - name: Note the last revision on {{ item }}
       etcd_data_check: { data_dir: "{{ site.data_dirs[item] }}" }

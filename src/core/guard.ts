@@ -71,8 +71,6 @@ export interface GuardContext {
   readonly restoredClusters?: ReadonlySet<string>;
   /** The hosts whose members the run is going to remove. */
   readonly leavingHosts?: ReadonlySet<string>;
-  /** True if the change is known to reboot its host. */
-  readonly isReboot?: boolean;
   /** True if the change takes an earlier one back. */
   readonly isUndo?: boolean;
   /** True if the run has just seen the member on this host connect anew with each of its peers. */

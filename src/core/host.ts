@@ -3,6 +3,7 @@ import type { Clusters, EtcdCluster } from './cluster.ts';
 import type { Caller } from './commands/next-command.ts';
 import type { Risk } from './events/risks.ts';
 import type { InventoryHost } from './inventory.ts';
+import type { BootObstacle } from './platform/provisioning.ts';
 import type { LogRange, ServiceCommands, ServiceProcess } from './platform/service.ts';
 import type { HostSettings } from './platform/settings.ts';
 import type { ClusterMemory } from './survey/cluster-memory.ts';
@@ -289,6 +290,8 @@ export interface MemberPlatform {
   };
   /** The unit that must be enabled for etcd to start at boot. Undefined if the platform handles this itself. */
   readonly bootUnit?: string | undefined;
+  /** Set if the platform installs its nodes from an image, and deletes what that does not have. */
+  readonly provisioner?: Provisioner | undefined;
   /** True if the platform issues a new certificate to a member that starts without one. */
   readonly reissuesCertificates?: true;
   /** False if the platform's hosts cannot have an environment module for etcd, so quorate does not search for one. */
@@ -301,4 +304,14 @@ export interface MemberPlatform {
   readonly sharedStorage?: string;
   /** The default of the input `backup_dir` for a cluster that has no directories of its own. */
   readonly backupDirectory: string;
+}
+
+/** The part of a platform that installs its nodes. */
+export interface Provisioner {
+  /** Names the occasions on which files are deleted, as the subject of a sentence. */
+  readonly deletion: string;
+  /** Explains why a path on a host may be deleted on those occasions. Returns undefined if it is safe. */
+  whyMayDelete(host: Probe, path: string): Promise<string | undefined>;
+  /** Finds what would keep a member from surviving a reboot. Throws Failure if that cannot be read. */
+  findBootObstacles(host: Probe): Promise<readonly BootObstacle[]>;
 }

@@ -5,6 +5,7 @@ import type { Risk } from './guard.ts';
 import type { Host, LocalFiles, Probe } from './host.ts';
 import type { ManualStep, ManualStepContext } from './manual-steps.ts';
 import type { Validate } from './parameters/schema-error.ts';
+import type { KeptFile } from './platform/provisioning.ts';
 import type { Static, TObject, TSchema } from './schema.ts';
 import type { Evidence } from './survey/evidence.ts';
 import type { Json } from './value.ts';
@@ -173,6 +174,11 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
   observe(probe: Probe, params: Static<P>, applied?: S): Promise<Observation<S, Static<R>>>;
   risks(params: Static<P>, state: S): readonly Risk[];
   /**
+   * Returns the files that the change keeps for later. The plan warns if the platform may delete them. `state` is absent
+   * if it depends on changes that check mode has skipped.
+   */
+  keeps?(params: Static<P>, host: string, state?: S): readonly KeptFile[];
+  /**
    * Returns the risks that lint can infer from the parameters alone, without side effects. A parameter that contains an
    * expression is passed as a string that is not one of its allowed values.
    */
@@ -211,6 +217,8 @@ export interface ActModule<P extends TObject = TObject, R extends TSchema = TSch
   foresee?(probe: Probe, params: Static<P>, isAsked: boolean): Promise<Static<R> | undefined>;
   /** Returns the risks of the action. `host` is the task's host, or the host that the task is delegated to. */
   risks(params: Static<P>, host: string, files: LocalFiles): readonly Risk[];
+  /** Returns the files that the action keeps for later. The plan warns if the platform may delete them. */
+  keeps?(params: Static<P>, host: string, probe: Probe): readonly KeptFile[];
   /**
    * Returns, for lint, the commands that the action would run, as far as the parameters reveal them. Each is an
    * argument list. It has no side effects.

@@ -31,7 +31,8 @@ export const risks = {
   'only-copy': {
     summary:
       'A member that may have the only copy of some writes would be wiped, removed, or started into another history.',
-    explanation: 'These writes would be lost for good. `quorate status` shows how to recover them.',
+    explanation:
+      'These writes would be lost for good. `quorate status` shows how to recover them. Under BCM, old data that are moved aside are also at risk if they cannot be saved in `backup_dir`.',
     page: 'identity.md#a-cluster-that-came-back-empty',
   },
   'shared-data': {

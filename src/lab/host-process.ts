@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readFile, readlink } from 'node:fs/promises';
-import { etcdBinDirectory } from './image/files.ts';
+import { etcdBinDirectory, NODE_IMAGE } from './image/files.ts';
 import type { Image } from './image/image.ts';
 import { CONTAINERD_ROOT, IMAGES_IN_HOST, type KubeadmInstallation, PROGRAMS_IN_HOST } from './kubeadm/layout.ts';
 import type { Machine } from './machine.ts';
@@ -40,6 +40,8 @@ export interface BootPlan {
   readonly nodeBinary: string;
   /** Set if the host runs an API server as a static pod. It is a real one if `program` is given. */
   readonly controlPlane?: { readonly program: string | undefined } | undefined;
+  /** Set if BCM synchronizes the host with the image. */
+  readonly seesImage?: boolean;
   /** Set if the host can run a real kubelet. */
   readonly kubernetes?: KubeadmInstallation | undefined;
 }
@@ -75,6 +77,7 @@ export function nspawnArgv(plan: BootPlan): string[] {
     ...[...plan.common].map(([there, here]) => `--bind=${escaped(here)}:${there}`),
     ...(programs === undefined ? [] : [`--bind-ro=${escaped(`${programs}/bin`)}:${escaped(bin)}`]),
     ...(isHeadNode({ name: host }) || plan.controlPlane || plan.kubernetes ? software : []),
+    ...(plan.seesImage ? [`--bind-ro=${escaped(image.root)}:${NODE_IMAGE}`] : []),
     ...(plan.kubernetes ? kubernetesBinds(plan.kubernetes, paths) : []),
     ...(plan.controlPlane?.program ? [`--bind-ro=${escaped(plan.controlPlane.program)}:${API_SERVER_PROGRAM}`] : []),
   ];

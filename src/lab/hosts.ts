@@ -4,14 +4,16 @@ import { hostProcesses } from './cleanup.ts';
 import { commonDirectories, headNodes } from './head-nodes.ts';
 import { boot, findLeader, isAlive } from './host-process.ts';
 import { readIdentities } from './identity.ts';
-import { etcdHome } from './image/files.ts';
+import { etcdHome, INSTALLED_FILES } from './image/files.ts';
 import { inHostArgv } from './in-host.ts';
 import { type Finished, type Machine, must, type RunOptions } from './machine.ts';
+import { isHeadNode } from './names.ts';
 import { connectHost, disconnectHost, prepareForKubernetes } from './network.ts';
 import { hostPaths, type LabPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { hostFiles, provision } from './provision.ts';
-import { type HostRecord, type LabRecord, nameOption, writeRecord } from './record.ts';
+import { type HostRecord, hasBcm, type LabRecord, nameOption, writeRecord } from './record.ts';
+import type { HostFile } from './site/host-file.ts';
 import { lacksEtcd } from './site/traits.ts';
 import { hideImageUnits } from './systemd/host-files.ts';
 
@@ -32,10 +34,18 @@ export async function provisionHost(lab: Lab, host: HostRecord): Promise<void> {
     lab.paths,
     hosts.map(one => one.name),
   );
-  await provision(paths.upper, hostFiles({ ...lab.record, lab: name, host, hosts, identities }));
+  const files = hostFiles({ ...lab.record, lab: name, host, hosts, identities });
+  await provision(paths.upper, isProvisionedByBcm(lab.record, host) ? [...files, listOf(files)] : files);
   if (lab.record.systemd) await hideImageUnits(lab.machine, lab.record.systemd, paths.upper);
   if (lab.record.kubeadm) await hideImageUnits(lab.machine, { settings: 'flags' }, paths.upper);
   if (lacksEtcd(lab.record, host)) await hideFromImage(lab, join(paths.upper, etcdHome));
+}
+
+const isProvisionedByBcm = (record: LabRecord, host: HostRecord): boolean => hasBcm(record) && !isHeadNode(host);
+
+function listOf(files: readonly HostFile[]): HostFile {
+  const lines = files.flatMap(file => ('directory' in file ? [] : [`${file.path}\n`]));
+  return { path: INSTALLED_FILES, text: lines.join('') };
 }
 
 /** Hides a path of the image by creating a whiteout (the device 0:0) in the overlay's upper directory. */
@@ -65,6 +75,7 @@ export async function powerOn(lab: Lab, hosts: readonly HostRecord[]): Promise<v
       packageRoot: machine.packageRoot,
       controlPlane: record.controlPlane.includes(host.name) ? { program: record.apiServerProgram } : undefined,
       kubernetes: record.kubeadm,
+      seesImage: isProvisionedByBcm(record, host),
       nodeBinary: machine.nodeBinary,
     });
   }

@@ -50,6 +50,7 @@ import { etcdRestore } from './etcd/restore/etcd_restore.ts';
 import { etcdRestoreCompare } from './etcd/restore/etcd_restore_compare.ts';
 import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
 import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
+import { etcdSaveData } from './etcd/restore/etcd_save_data.ts';
 import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
 import { etcdOffsiteFetch } from './etcd/snapshots/etcd_offsite_fetch.ts';
 import { etcdSchedule } from './etcd/snapshots/etcd_schedule.ts';
@@ -144,6 +145,7 @@ export const modules: readonly Module[] = [
   etcdOffsiteFetch,
   etcdRestorePlan,
   etcdRestoreRecord,
+  etcdSaveData,
   etcdTestRestore,
   etcdSettings,
   etcdSite,

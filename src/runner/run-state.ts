@@ -13,6 +13,7 @@ import type { Connections } from './connections.ts';
 import { Confirmations } from './dry-run/confirmations.ts';
 import { type DryRunRecorder, type SkippedChange, withStartedLearners } from './dry-run/dry-run-recorder.ts';
 import { ExpectedOverlays } from './dry-run/expected-overlays.ts';
+import { KeptFiles } from './dry-run/kept-files.ts';
 import { type Fault, faultOf, haltsRun } from './fault.ts';
 import { ClusterHistory } from './history/cluster-history.ts';
 import { Locks } from './locks.ts';
@@ -89,6 +90,7 @@ export class RunState implements RunContext {
   /** Check mode: the executions whose changes were skipped. */
   readonly assumedAt: Where[] = [];
   readonly expectedOverlays = new ExpectedOverlays();
+  readonly keptFiles = new KeptFiles();
   readonly locks: Locks;
   /** Completed changes, for the summary of a run that stops early. */
   readonly changed = new Executions(RECENT);

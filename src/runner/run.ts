@@ -110,6 +110,7 @@ async function finishJobs(runState: RunState): Promise<void> {
 /** Checks what the plays have done to the cluster, or in check mode what they would do. */
 async function checkResult(plan: Plan, runState: RunState, before: MembershipView | undefined): Promise<void> {
   if (runState.check) {
+    for (const message of runState.keptFiles.warnings) runState.emit({ type: 'warning', message });
     await announceIdentity(runState.plannedChanges, runState);
     showPlannedChanges(plan, runState.plannedChanges, runState);
     await predictLoss(plan, runState, before);

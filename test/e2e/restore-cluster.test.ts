@@ -111,6 +111,8 @@ describeOnLab('restore-cluster', () => {
 
   testInFull('a straggler with the old data does not join, and the next run moves them aside', async () => {
     const members = await lab.etcdctl('node001', 'member list');
+    // This site's exclude list keeps the unit and the data of a node without the role.
+    await lab.must('headnode', ['cmsh', '-c', 'device; use node003; set excludelistsyncinstall "- /*"; commit']);
     succeeded(await lab.lab('fault', 'power-on', 'node003'));
     // BCM does not start it. Somebody does.
     await lab.must('node003', ['systemctl', 'start', '--no-block', 'etcd']);

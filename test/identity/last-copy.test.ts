@@ -1,4 +1,5 @@
 // Retention and restores judge snapshots and data by their contents, so that the last copy of any data survives.
+
 import { describe, expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
@@ -6,6 +7,7 @@ import { compacted, type Database, withKey } from '../../src/memory-cluster/data
 import { bringBack, emptyDisk, startEtcd, takeAway } from '../../src/memory-cluster/events.ts';
 import { forgetCluster, statusOn } from '../../src/memory-cluster/status.ts';
 import { copiesIn, destroyedWrites, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
+import { exclude } from '../playbooks/bcm/site.ts';
 import { databaseAt } from '../support/database-answers.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
@@ -189,6 +191,8 @@ describe.each(['bcm', 'systemd'] as const)('a restore on %s', platform => {
 
   test('that is typed again retires a returning member, and leaves one alone that has joined the new cluster', async () => {
     const { cluster, database, restore } = await withoutMajority();
+    // Otherwise BCM would empty the nodes as they boot.
+    if (platform === 'bcm') await exclude(cluster, '/var/lib/etcd/*');
     const newest = addFile(cluster, '20990101000000', database);
     expect(ending(await restore(newest))).toBe('done: ');
     bringBack(cluster, 'node002');

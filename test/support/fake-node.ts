@@ -16,6 +16,8 @@ export class FakeNode implements ManagedNode {
   unit: string | undefined;
   certificate = false;
   bootId = 'first';
+  /** The exclude list of the last synchronization with the image. */
+  excludes: readonly string[] | undefined;
 
   constructor(name: string) {
     this.name = name;
@@ -57,6 +59,11 @@ export class FakeNode implements ManagedNode {
     this.done.push(how);
     this.reachable = false;
     this.running = false;
+  }
+
+  async synchronize(excludes: readonly string[]): Promise<boolean> {
+    this.excludes = excludes;
+    return this.reachable;
   }
 
   async wipe(): Promise<boolean> {

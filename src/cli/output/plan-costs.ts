@@ -27,7 +27,7 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
         case 'wipe':
           return `the data of ${risk.hosts.join(', ')} is moved aside, and cannot be used again once the cluster has changed without it`;
         case 'restore':
-          return `what was written after the snapshot is not in the new cluster; the old data of ${risk.hosts.join(', ')} is moved aside and kept`;
+          return `what was written after the snapshot is not in the new cluster; the old data of ${risk.hosts.join(', ')} is moved aside`;
         case 'stop':
         case 'restart':
           return undefined;

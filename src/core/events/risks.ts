@@ -65,6 +65,7 @@ const risks = {
       text('For a wipe on one host: the path that looks like the data of a member. It may be a mere copy.'),
     ),
     keepsProcess: mark('For a restart: the process only stops answering for a while, as in a defragmentation.'),
+    reboots: mark('For a restart: the whole host boots again.'),
     changesSettings: mark('For a restart: the same change gives etcd other settings.'),
     roleOptions,
     together: Type.Boolean({ description: 'True if the members stop at the same moment.' }),

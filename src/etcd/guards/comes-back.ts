@@ -26,7 +26,7 @@ export async function comeBackRefusals(
   { cluster, step, assessment }: AssessedChange,
   context: GuardContext,
 ): Promise<readonly Refusal[]> {
-  const { probe, hasSkippedChanges, isReboot, leavingHosts } = context;
+  const { probe, hasSkippedChanges, leavingHosts } = context;
   if (risk.keepsProcess || (step.kind !== 'stop' && step.kind !== 'restart')) return [];
   // A stop that loses the quorum already has its own refusal. A restore makes such a stop in order to replace the
   // members.
@@ -41,7 +41,9 @@ export async function comeBackRefusals(
     const [found, cutOff] = await Promise.all([
       attempt(async () => {
         const on = otherHost(probe, host);
-        return { value: [...(await obstaclesOf(on, member, cluster)), ...(isReboot ? await bootObstacles(on) : [])] };
+        return {
+          value: [...(await obstaclesOf(on, member, cluster)), ...(risk.reboots ? await bootObstacles(on) : [])],
+        };
       }),
       connectionRefusals(risk, { host, peers }, context),
     ]);
@@ -79,7 +81,8 @@ async function obstaclesOf(
 }
 
 async function bootObstacles(probe: Probe): Promise<readonly StartObstacle[]> {
-  const unit = probe.platform.bootUnit;
+  const { provisioner, bootUnit: unit } = probe.platform;
+  if (provisioner) return (await provisioner.findBootObstacles(probe)).map(found => ({ kind: 'starter', ...found }));
   if (unit === undefined || !(await isDisabled(probe, unit))) return [];
   return [{ kind: 'starter', why: `the unit ${unit} is not enabled`, fix: 'enable it' }];
 }

@@ -24,6 +24,8 @@ export interface ServiceEffect {
   readonly hosts?: Hosts;
   /** True if all hosts are affected at the same time. */
   readonly together?: true;
+  /** True for a restart of the whole host. */
+  readonly reboots?: true;
 }
 
 /** A stopped etcd is started. */
@@ -64,4 +66,5 @@ export type Judge = (call: Call) => Meaning;
 export const stops: readonly Effect[] = [{ kind: 'service', effect: 'stop' }];
 export const starts: readonly Effect[] = [{ kind: 'start' }];
 export const restarts: readonly Effect[] = [{ kind: 'service', effect: 'restart' }];
+export const reboots: readonly Effect[] = [{ kind: 'service', effect: 'restart', reboots: true }];
 export const wipes: readonly Effect[] = [{ kind: 'service', effect: 'wipe' }];

@@ -64,6 +64,11 @@ export const bashrc = `[ -z "$PS1" ] || PS1='[\\u@\\h \\W]\\$ '
 const profile = `[ -n "$BASH" ] && [ -f ~/.bashrc ] && . ~/.bashrc
 `;
 
+/** A node's view of the image, with which CMDaemon compares it. */
+export const NODE_IMAGE = '/cm/images/default-image';
+/** The list of the files that a node gets besides the image, and that count as part of it. */
+export const INSTALLED_FILES = '/var/spool/installed-files';
+
 export const etcdHome = '/cm/local/apps/etcd';
 
 /**

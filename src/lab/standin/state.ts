@@ -70,8 +70,8 @@ export interface Faults {
 export interface BootRecord {
   /** The kernel's ID of the last boot that finished provisioning, or '' if there was none yet. */
   provisionedBoot: string;
-  /** A reboot that cmsh asked for and that was not begun yet. */
-  wanted: '' | 'reboot' | 'reset';
+  /** A reboot or an image update that cmsh asked for and that is still pending. */
+  wanted: '' | 'reboot' | 'reset' | 'imageupdate';
   /** The state of the confirmation that a FULL install of a data node requires. */
   installer: '' | 'waiting' | 'confirmed' | 'denied';
 }

@@ -49,6 +49,7 @@ function formatStatus(format: string, disk: Disk, path: string): string {
     G: groupOf(entry),
     u: 0,
     g: 0,
+    T: 'ext2/ext3',
     i: 1,
     d: 1,
     h: 1,
@@ -243,5 +244,7 @@ export const filePrograms: Readonly<Record<string, Program>> = {
   rm: forEachPath('r f one-file-system', (disk, path) => disk.remove(path)),
   sha1sum: forEachPath('', (disk, path) => `${checksumOf(disk.get(path), 'sha1')}  ${path}`),
   sha256sum: forEachPath('', (disk, path) => `${checksumOf(disk.get(path))}  ${path}`),
-  stat: forEachPath('L format=', (disk, path, flags) => formatStatus(flags.get('format') ?? '', disk, path)),
+  stat: forEachPath('L file-system format=', (disk, path, flags) =>
+    formatStatus(flags.get('format') ?? '', disk, path),
+  ),
 };

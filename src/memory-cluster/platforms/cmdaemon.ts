@@ -1,5 +1,6 @@
 // Simulates BCM by running the practice cluster's CMDaemon stand-in on in-memory machines, with the delays from the
 // vendor's article.
+
 import { CURRENT_ETCD } from '../../lab/image/files.ts';
 import type { ApiServer } from '../../lab/standin/cmdaemon/api-server.ts';
 import { environmentModules } from '../../lab/standin/cmdaemon/environment-module.ts';
@@ -9,9 +10,11 @@ import type { NodeFile } from '../../lab/standin/cmdaemon/node-file.ts';
 import { Reconciler } from '../../lab/standin/cmdaemon/reconciler.ts';
 import { ETCD_CLUSTER } from '../../lab/standin/state.ts';
 import type { Store } from '../../lab/standin/store.ts';
+import { type ExcludeList, isExcluded, parseExcludeList } from '../../platforms/bcm/exclude-list.ts';
 import { API_SERVER_UNIT, etcdServersOn, installApiServer } from '../api-server.ts';
 import { AUTHORITY, certificateOfHost, MEMBER_KEY } from '../certificates.ts';
 import type { ClusterClock } from '../clock.ts';
+import type { Disk } from '../disk.ts';
 import { ETCD_UNIT, type Machine } from '../machine.ts';
 
 const MONITOR_EVERY_MS = 1000;
@@ -45,6 +48,7 @@ export function startCmDaemon(store: Store, machines: readonly [Machine, ...Mach
 
 function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
   const { name, disk } = machine;
+  const image = new Set(disk.below('/').keys());
   const ifReachable = async (action: () => void): Promise<boolean> => {
     if (!machine.isReachable) return false;
     action();
@@ -76,6 +80,11 @@ function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
     reboot: async () => {
       if (await ifReachable(() => machine.powerOff())) clock.after(REBOOT_MS, () => machine.powerOn());
     },
+    synchronize: excludes =>
+      ifReachable(() => {
+        deleteSurplus(disk, image, parseExcludeList(excludes));
+        machine.reloadUnits();
+      }),
     wipe: () =>
       ifReachable(() => {
         machine.stop(ETCD_UNIT);
@@ -84,6 +93,16 @@ function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
         installImage(machine);
       }),
   };
+}
+
+/** Deletes what is neither in the image nor excluded. A directory stays if something in it does. */
+function deleteSurplus(disk: Disk, image: ReadonlySet<string>, excludes: ExcludeList): void {
+  for (const [name, { kind }] of [...disk.below('/')].toReversed()) {
+    const path = `/${name}`;
+    const isDirectory = kind === 'directory';
+    const stays = image.has(name) || isExcluded(excludes, isDirectory ? `${path}/` : path);
+    if (!stays && (!isDirectory || disk.names(path).length === 0)) disk.remove(path);
+  }
 }
 
 /** Installs the nodes' software image, which has etcd, its environment module and the certificate directory. */

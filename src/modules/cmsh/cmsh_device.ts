@@ -8,6 +8,7 @@ import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
+import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
 import { command } from '../../platforms/bcm/script.ts';
 import { change, readDevices, readProvisioning, Unreadable } from '../../platforms/bcm/session.ts';
 import { type Params, params, type Result, returns } from './cmsh_device-schema.ts';
@@ -92,8 +93,8 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
       throw error;
     }
   },
-  risks(given, { provision }): readonly Risk[] {
-    if (provision === undefined) return [];
+  risks(given, { provision, device }): readonly Risk[] {
+    if (provision === undefined) return changeOfModes(given, device);
     const effect = given.provision === 'FULL' ? 'wipe' : 'restart';
     const access = givenAccess(given);
     return [{ kind: 'service', effect, hosts: [given.node], together: false, access }];
@@ -130,6 +131,17 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
   remembersState: given => given.provision !== undefined,
   settleMs: given => (given.provision === undefined ? 30_000 : given.timeout * 1000),
 });
+
+/** Records a change of the install modes, so that a later reboot is judged by them in check mode too. */
+function changeOfModes({ node, install_mode, next_install_mode }: Params, device: Provisioning): readonly Risk[] {
+  if (install_mode === undefined && next_install_mode === undefined) return [];
+  const becomes: InstallModes = {
+    installMode: install_mode ?? device.installMode,
+    nextInstallMode: next_install_mode ?? device.nextInstallMode,
+  };
+  const summary = becomes.nextInstallMode || becomes.installMode || 'the mode of its category';
+  return [{ kind: 'configuration', overlay: installModesOf(node), becomes, summary }];
+}
 
 /** True if the task only sets `data_node` and targets a head node, which the installer never provisions. */
 async function isOnlyForNodes(probe: Probe, given: Params): Promise<boolean> {

@@ -61,6 +61,10 @@ export const etcdDiscardCertificate = act<typeof params, typeof returns>({
       access: givenAccess({ environment_module: given.environment_module }),
     },
   ],
+  keeps: (given, host) =>
+    pathsOf(given)
+      .slice(0, 1)
+      .map(path => ({ host, path: `${path}.old`, what: 'the old certificate, which an undo needs' })),
   async apply(host, given) {
     const paths = pathsOf(given);
     if (paths.length === 0)

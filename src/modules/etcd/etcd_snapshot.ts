@@ -45,6 +45,8 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
   warning: snapshotWarning,
   repeat: () => 'safe',
   risks: noRisks,
+  keeps: ({ directory }, _host, probe) =>
+    probe.group(probe.cluster.group).map(host => ({ host, path: `${directory}/`, what: 'the snapshots' })),
   lint: ({ without_quorum, member }) =>
     without_quorum === true && member === undefined
       ? [{ at: [], severity: 'error', message: '`without_quorum` needs `member`, the member whose data to save' }]

@@ -112,6 +112,10 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     const access = givenAccess(given);
     return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
   },
+  keeps(given, host, found) {
+    const moves = found ? movesContents(found, given) : given.state === 'empty';
+    return moves ? [{ host, path: `${asideOf(given)}/`, what: 'the old data' }] : [];
+  },
   async apply(host, given, found) {
     const { path } = given;
     if (!found.exists) await runChecked(host, ['mkdir', '-p', '--', path]);

@@ -61,6 +61,8 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   ].join('\n'),
   params,
   returns,
+  keeps: ({ marker, dest }, host) =>
+    marker === 'write' ? [{ host, path: `${dest}/`, what: "the copy of the member's data" }] : [],
   leaves: ({ copies = [] }, host) => copies.map(path => ({ host, path })),
   examples: [
     {

@@ -17,7 +17,8 @@ export const reboot = act({
   summary: 'Restarts the host, and waits until it is back.',
   description: [
     'The guards treat it like a restart of the member of etcd on that host: it is refused if the cluster would lose its quorum, and several hosts',
-    'restart one after the other.',
+    'restart one after the other. Under BCM it is also refused if the install mode or the exclude lists would cost the member its data, or keep the',
+    'node at the installer.',
   ].join('\n'),
   params: Type.Object(
     {

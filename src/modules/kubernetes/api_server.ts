@@ -1,6 +1,6 @@
 import { type Change, converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { MANIFEST, STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -32,6 +32,8 @@ type Params = Static<typeof params>;
 /** The process ID, which a restart must change. It is recorded for `remembersState`. */
 interface State {
   readonly pid: number;
+  /** Absent in the journals of earlier releases. */
+  readonly isStaticPod?: boolean;
 }
 
 export const apiServer = converge<typeof params, typeof returns, State>({
@@ -61,7 +63,7 @@ export const apiServer = converge<typeof params, typeof returns, State>({
     if (server === undefined)
       return { kind: 'unknown', why: `${probe.name} has neither a unit kube-apiserver nor a static pod of that name` };
     const changes = changesOf(server, given, applied);
-    const state = { pid: server.pid ?? 0 };
+    const state = { pid: server.pid ?? 0, isStaticPod: server.runsAs === 'static pod' };
     if (changes.length > 0) {
       if (given.state !== 'started') checkNoCopies(probe, server);
       const isLocal = platformOf(probe.cluster).traits.local_api_servers;
@@ -72,6 +74,11 @@ export const apiServer = converge<typeof params, typeof returns, State>({
     return { kind: 'same', state, result };
   },
   risks: () => [],
+  keeps({ state }, host, server) {
+    const what =
+      "the manifest of the stopped API server, which BCM's cm-kubeadm-manage update_apiserver can write again";
+    return state === 'stopped' && server?.isStaticPod ? [{ host, path: STOPPED_MANIFEST, what }] : [];
+  },
   async apply(host, given) {
     if (given.state !== 'started') await stopApiServer(host, given.timeout);
     if (given.state !== 'stopped') await startApiServer(host, given.etcd_servers);

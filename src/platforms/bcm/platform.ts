@@ -8,6 +8,7 @@ import { devicesByAddress } from './etcd-network.ts';
 import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
 import { requireKubeadmManage } from './kubeadm-manage.ts';
 import { bcmSteps } from './manual-steps.ts';
+import { findBootObstacles, whyBcmMayDelete } from './provisioning.ts';
 import { readBcmSite } from './site.ts';
 
 /** Bright Cluster Manager writes the unit `etcd` on the nodes that have the role Etcd::Host, and starts it. */
@@ -36,6 +37,7 @@ export const bcm: Platform = {
     return head === undefined ? site : { ...site, apiHosts: [head, ...site.apiHosts] };
   },
   controlHosts: probe => probe.group('headnode'),
+  provisioner: { deletion: 'a reboot or `imageupdate -w`', whyMayDelete: whyBcmMayDelete, findBootObstacles },
   reissuesCertificates: true,
   mayHaveModules: true,
   placeOfSetting: file =>

@@ -30,6 +30,10 @@ export function devicePath(name: string): ObjectPath {
   return { enter: ['device', command(['use', name])], name, nameProperty: 'hostname' };
 }
 
+export function categoryPath(name: string): ObjectPath {
+  return { enter: ['category', command(['use', name])], name, nameProperty: 'name' };
+}
+
 /** Commands that read all `properties` in one process; `parseTogether` reads the answer. */
 export function readTogether({ enter, nameProperty }: ObjectPath, properties: readonly string[]): string[] {
   const mark = command(['get', nameProperty]);

@@ -83,6 +83,7 @@ export async function dryRun(plan: Plan, realRun: RunState): Promise<DryRunResul
   if (before?.view) runState.emit({ type: 'membership', moment: 'before', view: before.view });
   await runPlays(plan, runState);
   if (skippedNothing(runState)) return { runState, events };
+  for (const message of runState.keptFiles.warnings) deps.emit({ type: 'warning', message });
 
   const faults = [...runState.failedHosts.values()];
   throwUnreachable(faults);

@@ -152,11 +152,9 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
     });
     const hasSkippedChanges = (host: string): boolean => runState.assumedAt.some(({ on }) => on === host);
     const { evidence, restoredClusters, leavingHosts } = runState;
-    const isReboot = attempt.task.module.name === 'reboot';
     const context = {
       probe,
       evidence,
-      isReboot,
       nowMs: clock.now(),
       isUndo: runState.undo.isTakingBack,
       hasProvenConnections: (host: string) => hasProvenConnections(host, runState),

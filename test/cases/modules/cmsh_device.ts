@@ -74,7 +74,14 @@ export const cases: readonly ModuleCase[] = [
         { what: 'node003: installmode', before: 'AUTO', after: 'NOSYNC' },
         { what: 'node003: nextinstallmode', before: 'FULL', after: 'none' },
       ],
-      risks: [],
+      risks: [
+        {
+          kind: 'configuration',
+          overlay: 'install modes of node003',
+          becomes: { installMode: 'NOSYNC', nextInstallMode: '' },
+          summary: 'NOSYNC',
+        },
+      ],
       runs: [`headnode: ${cmsh(...NODE, 'set installmode NOSYNC', 'clear nextinstallmode', 'commit')}`],
       result: { install_mode: 'NOSYNC', next_install_mode: '' },
     },

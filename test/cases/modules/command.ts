@@ -312,9 +312,13 @@ export const cases: readonly ModuleCase[] = [
   risking('a name is set where one could only be asked for', ['hostname', 'node004'], [opaque('hostname node004')]),
   risking('the time is set', ['date', '-s', '12:00'], [opaque('date -s 12:00')]),
   risking('etcd is killed', ['pkill', '-9', 'etcd'], [onNode003('stop')]),
-  risking('the host is restarted', ['systemctl', 'reboot'], [onNode003('restart')]),
+  risking('the host is restarted', ['systemctl', 'reboot'], [{ ...onNode003('restart'), reboots: true }]),
   risking('the host is switched off', ['shutdown', '-h', 'now'], [onNode003('stop')]),
-  risking('the host is shut down and comes back', ['shutdown', '-r', 'now'], [onNode003('restart')]),
+  risking(
+    'the host is shut down and comes back',
+    ['shutdown', '-r', 'now'],
+    [{ ...onNode003('restart'), reboots: true }],
+  ),
   risking('the spool is removed', ['rm', '-rf', '/var/lib/etcd/member'], [onNode003('wipe')]),
   risking('all around the spool is removed', ['rm', '-rf', '/var/lib/*'], [onNode003('wipe')]),
   risking(

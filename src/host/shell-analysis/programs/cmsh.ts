@@ -1,4 +1,4 @@
-import { type Effect, type Judge, type Meaning, restarts, stops } from '../effects.ts';
+import { type Effect, type Judge, type Meaning, reboots, restarts, stops } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
 import { type CmshPlace, effectOfEdit } from './cmsh-edits.ts';
@@ -8,7 +8,7 @@ const OPTIONS = `-c: -f: -x --echo -q --quit -Q --noquitconfirmation -n --norc -
 
 const MODES = /^(configurationoverlay|device|category|etcd|kubernetes|partition|main|softwareimage|network)$/;
 const LOOKS =
-  /^(use|get|show|list|status|interfaces|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
+  /^(use|get|show|list|status|interfaces|excludelist|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
 
 /** Analyses a cmsh script, given either after `-c` or on stdin. */
 export const cmsh: Judge = ({ args, input }) => {
@@ -52,8 +52,8 @@ function effectOf(verb: string, words: readonly string[], at: readonly string[])
     effects.map(effect => ({ ...effect, hosts: readHosts(named), together: true }));
   const nodes = flag < 0 ? at : words.slice(flag + 1, flag + 2);
   if (verb === 'power' && /^(off|reset|cycle)$/.test(words[0] ?? ''))
-    return on(words[0] === 'off' ? stops : restarts, nodes);
-  if (verb === 'reboot') return on(restarts, nodes);
+    return on(words[0] === 'off' ? stops : reboots, nodes);
+  if (verb === 'reboot') return on(reboots, nodes);
   if (verb === 'shutdown') return on(stops, nodes);
   if (words[0] !== 'etcd') return undefined;
   if (verb === 'stop') return on(stops, nodes);

@@ -1,4 +1,4 @@
-import { type Effect, type Judge, type Meaning, restarts, starts, stops } from '../effects.ts';
+import { type Effect, type Judge, type Meaning, reboots, restarts, starts, stops } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
 import { heldBy } from '../paths.ts';
@@ -22,7 +22,8 @@ const HARMLESS = new Set(
 
 /** The effects of the systemctl verbs that act on the whole host, regardless of the units named. */
 const HOST_VERBS: Readonly<Record<string, readonly Effect[]>> = {
-  ...Object.fromEntries('reboot kexec soft-reboot'.split(' ').map(verb => [verb, restarts])),
+  ...Object.fromEntries('kexec soft-reboot'.split(' ').map(verb => [verb, restarts])),
+  reboot: reboots,
   ...Object.fromEntries(
     'poweroff halt rescue emergency isolate exit suspend hibernate hybrid-sleep suspend-then-hibernate sleep'
       .split(' ')
@@ -61,7 +62,7 @@ export const systemctl: Judge = ({ args }) => {
   if (verb === 'enable' && given.has('--now') && units.some(isEtcd)) return on(starts);
   if (given.has('--help') || given.has('--version')) return understood ? 'looks' : undefined;
   const target = /^(start|restart|isolate|enable)$/.test(verb) ? units.find(unit => TARGETS.test(unit)) : undefined;
-  if (target !== undefined && verb !== 'enable') return on(/^(reboot|kexec|soft-)/.test(target) ? restarts : stops);
+  if (target !== undefined && verb !== 'enable') return on(HOST_VERBS[target.replace('.target', '')] ?? stops);
   if (HARMLESS.has(verb)) return understood ? 'harmless' : 'changes';
   if (LOOKS.has(verb)) return understood ? 'looks' : undefined;
   return UNIT_VERBS[verb] ? 'changes' : undefined;
@@ -122,15 +123,15 @@ function matchesEtcd(pattern: string): boolean {
 export const power: Judge = ({ program, args }) => {
   if (args.some(word => /^(--help|--version)$/.test(word))) return 'looks';
   if (program === 'kexec') return args.some(word => /^(-e|--exec)$/.test(word)) ? restarts : 'changes';
-  if (program === 'reboot') return restarts;
+  if (program === 'reboot') return reboots;
   if (program === 'shutdown') {
     if (args.some(word => /^-[hPHr]*[ck]$/.test(word))) return 'harmless';
-    return args.some(word => /^(-[a-zA-Z]*r[a-zA-Z]*|--reboot)$/.test(word)) ? restarts : stops;
+    return args.some(word => /^(-[a-zA-Z]*r[a-zA-Z]*|--reboot)$/.test(word)) ? reboots : stops;
   }
   if (program !== 'init' && program !== 'telinit') return stops;
   const level = args.find(word => !word.startsWith('-')) ?? '';
   if (/^[qQuU]?$/.test(level)) return 'harmless';
-  return level === '6' ? restarts : stops;
+  return level === '6' ? reboots : stops;
 };
 
 /** Classifies docker, podman, nerdctl and crictl. A container is assumed to run etcd if its name contains "etcd". */

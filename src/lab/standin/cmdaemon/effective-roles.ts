@@ -51,3 +51,6 @@ function appliesTo(overlay: CmObject, device: CmObject): boolean {
   if (allheadnodes === true && device.values.type === 'HeadNode') return true;
   return Array.isArray(categories) && categories.some(name => name === device.values.category);
 }
+
+export const categoryOf = (state: State, device: CmObject): CmObject | undefined =>
+  state.objects.category.find(candidate => candidate.name === device.values.category);

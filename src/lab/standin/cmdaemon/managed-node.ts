@@ -30,6 +30,8 @@ export interface ManagedNode {
   stop(): Promise<boolean>;
   /** Reboots the node cleanly or with a hard reset. Resolves once the reboot has begun. */
   reboot(how: 'reboot' | 'reset'): Promise<void>;
+  /** Deletes the files that are neither in the software image nor covered by `excludes`, which are rules of rsync. */
+  synchronize(excludes: readonly string[]): Promise<boolean>;
   /**
    * Removes what a FULL install erases: certificates, units and etcd's data. `spool` names a non-default data
    * directory.

@@ -1,10 +1,14 @@
-// Simulates the node installer at boot. Only the install mode FULL has an effect: it erases the files that the node
-// created, after a confirmation if it is a data node. The vendor's article gives no times, so these were chosen, and
+// Simulates the node installer. A boot in mode AUTO and `imageupdate -w` delete what is neither in the software image
+// nor in an exclude list. FULL erases the files that the node created, after a confirmation if it is a data node. MAIN
+// leaves the node in the installer, and NOSYNC and SKIP change nothing. The vendor's article gives no times, so these were chosen, and
 // are multiplied by the lab's scale: 5 s until the question (10 real seconds at a site with a late installer, as in the
 // manual), 20 s for the disk, and 5 s until init is called.
 
+import type { NewEvent } from '../events.ts';
 import type { BootRecord, CmObject, State } from '../state.ts';
+import { categoryOf } from './effective-roles.ts';
 import { desiredUnits } from './etcd-unit.ts';
+import { excludeListOf } from './exclude-lists.ts';
 import type { NodeRecord } from './node-record.ts';
 
 const NEVER_BOOTED: BootRecord = { provisionedBoot: '', wanted: '', installer: '' };
@@ -16,6 +20,7 @@ const LATE_QUESTION_MS = 10_000;
 export interface ProvisioningContext {
   load(): Promise<State>;
   update(change: (state: State) => void): Promise<void>;
+  log(event: NewEvent): Promise<void>;
   /** Waits for `seconds` multiplied by the lab's scale, but at least `leastMs`. */
   pause(seconds: number, leastMs?: number): Promise<void>;
 }
@@ -26,9 +31,6 @@ export function bootOf(state: State, node: string): BootRecord {
   state.boots[node] = found;
   return found;
 }
-
-export const categoryOf = (state: State, device: CmObject): CmObject | undefined =>
-  state.objects.category.find(candidate => candidate.name === device.values.category);
 
 const isDataNode = (state: State, device: CmObject): boolean =>
   device.values.datanode === true || categoryOf(state, device)?.values.datanode === true;
@@ -47,17 +49,30 @@ export class Provisioning {
     this.#context = context;
   }
 
-  /** Performs the reboots that were requested through cmsh. */
-  async rebootWanted(records: Iterable<NodeRecord>): Promise<void> {
-    const { boots } = await this.#context.load();
+  /** Performs the reboots and image updates that were requested through cmsh. */
+  async performWanted(records: Iterable<NodeRecord>): Promise<void> {
+    const state = await this.#context.load();
     for (const record of records) {
-      const wanted = boots[record.node.name]?.wanted ?? '';
-      if (wanted === '') continue;
+      const wanted = state.boots[record.node.name]?.wanted ?? '';
+      const device = state.objects.device.find(candidate => candidate.name === record.node.name);
+      if (wanted === '' || !device) continue;
+      if (wanted === 'imageupdate') await this.#updateImage(record, excludeListOf(state, device, 'update'));
       await this.#change(record, boot => {
         boot.wanted = '';
       });
-      await record.node.reboot(wanted);
+      if (wanted !== 'imageupdate') await record.node.reboot(wanted);
     }
+  }
+
+  async #updateImage(record: NodeRecord, excludes: readonly string[]): Promise<void> {
+    const { name } = record.node;
+    const found = (await record.node.synchronize(excludes)) ? await record.node.inspect() : undefined;
+    if (found) Object.assign(record, { unit: found.unit, certificate: found.certificate });
+    await this.#context.log({
+      level: 'notice',
+      host: name,
+      text: `Provisioning ${found ? 'completed' : 'failed'} on node ${name}`,
+    });
   }
 
   /**
@@ -72,14 +87,16 @@ export class Provisioning {
     const before = bootOf(state, record.node.name).provisionedBoot;
     if (device === undefined || before === bootId) return current();
     // Skip provisioning at the first boot, because the lab has just created the disks.
-    const install = before !== '' && installModeOf(state, device) === 'FULL';
-    if (install && !(await this.#install(record, isDataNode(state, device), current))) return false;
+    const mode = before === '' || device.values.type === 'HeadNode' ? 'SKIP' : installModeOf(state, device);
+    if (mode === 'FULL' && !(await this.#install(record, isDataNode(state, device), current))) return false;
+    if (mode === 'AUTO' && !(await record.node.synchronize(excludeListOf(state, device, 'sync')))) return false;
+    if (mode === 'MAIN') await this.#setStatus(record, 'INSTALLING');
     await this.#change(record, (boot, booted) => {
       boot.provisionedBoot = bootId;
       boot.installer = '';
       if (before !== '') booted.values.nextinstallmode = '';
     });
-    return current();
+    return mode !== 'MAIN' && current();
   }
 
   async #install(record: NodeRecord, asks: boolean, current: () => boolean): Promise<boolean> {

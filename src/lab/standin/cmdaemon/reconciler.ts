@@ -58,6 +58,7 @@ export class Reconciler {
     this.#provisioning = new Provisioning({
       load: () => store.load(),
       update: change => this.#update(change),
+      log: event => this.#log(event),
       pause: (seconds, leastMs) => this.#afterSeconds(seconds, async () => undefined, leastMs),
     });
     this.#gain = new Gain({
@@ -82,7 +83,7 @@ export class Reconciler {
     try {
       while (this.#again) {
         this.#again = false;
-        await this.#provisioning.rebootWanted(this.#records.values());
+        await this.#provisioning.performWanted(this.#records.values());
         await this.#reconcile();
       }
     } finally {

@@ -1,3 +1,4 @@
+import { INSTALLED_FILES, NODE_IMAGE } from '../../image/files.ts';
 import { CERTIFICATE_DIR, type EtcdUnit, UNIT_PATH, UNIT_RECORD } from './etcd-unit.ts';
 import type { ManagedNode } from './managed-node.ts';
 import type { NodeFile } from './node-file.ts';
@@ -5,6 +6,7 @@ import { runScript } from './remote-shell.ts';
 
 const SPOOL = '/var/lib/etcd';
 const QUICK_MS = 10_000;
+const SYNC_MS = 60_000;
 /** If etcd is still waiting for a quorum after this time, its start counts as successful. */
 const START_WAIT_S = 15;
 
@@ -36,6 +38,7 @@ export function sshNode(name: string): ManagedNode {
       // The result is ignored, because a reset breaks the connection.
       await runScript(name, how === 'reset' ? 'systemctl reboot --force --force' : 'systemctl reboot', QUICK_MS);
     },
+    synchronize: async excludes => (await runScript(name, syncScript(excludes), SYNC_MS)).status === 0,
     wipe: spool => succeeds(wipeScript(spool ?? SPOOL)),
   };
 }
@@ -59,6 +62,22 @@ status=$?
 [ $status = 124 ] && exit 0
 exit $status
 `;
+
+/**
+ * Deletes with rsync, as BCM does, but copies nothing: a changed file keeps its contents. Mounts are left alone.
+ * rsync's status 24 means that
+ * a file has vanished meanwhile. A node of a lab from an earlier release has no image, and is left as it is.
+ */
+function syncScript(excludes: readonly string[]): string {
+  const rules = excludes.map(line => line.replace(/^no-new-files:\s*/, '')).join('\n');
+  return `[ -f ${INSTALLED_FILES} ] && [ -d ${NODE_IMAGE}/usr ] || exit 0
+{ findmnt --list --noheadings --output TARGET | grep -vx /; echo ${Buffer.from(`${rules}\n`).toString('base64')} | base64 -d; } |
+  rsync --quiet --recursive --delete --existing --ignore-existing \\
+    --exclude-from=${INSTALLED_FILES} --exclude-from=- ${NODE_IMAGE}/ / || [ $? = 24 ] || exit
+[ -d ${SPOOL} ] || install -d -m 0700 ${SPOOL}
+systemctl daemon-reload
+`;
+}
 
 // Imitates a FULL install by deleting the few places where a node keeps its own files. Host keys and root's
 // authorized_keys stay, because BCM would restore them.

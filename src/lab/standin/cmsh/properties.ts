@@ -1,6 +1,8 @@
 // Defines the kinds of objects, their properties with cmsh's labels and defaults, and how values are parsed and
 // printed. A property's key is its label in lower case without spaces.
+
 import { formatNodeList, parseNodeList } from '../../../host/node-list.ts';
+import { DEFAULT_EXCLUDE_LIST } from '../cmdaemon/exclude-lists.ts';
 import type { CmObject, ObjectKind, Role, Value } from '../state.ts';
 
 /** The kind of an object or role: `role` stands for Etcd::Host, and `kubernetes` for any other role. */
@@ -39,6 +41,13 @@ const number = (label: string, fallback: number): Property => ({ label, type: 'n
 const readonly = (label: string): Property => ({ label, type: 'readonly', default: '' });
 const fixed = (label: string, shown: string): Property => ({ ...readonly(label), fixed: shown });
 
+/** The real cmsh edits these in an editor. Here, each line is one value of a list. */
+const excludeLists = (fallback: readonly string[]): readonly Property[] => [
+  list('Exclude list sync install', fallback),
+  list('Exclude list update', fallback),
+  text('Exclude list manipulate script'),
+];
+
 export const KINDS: Record<Kind, KindDescription> = {
   device: {
     typeName: 'Device',
@@ -51,6 +60,7 @@ export const KINDS: Record<Kind, KindDescription> = {
       text('Install mode'),
       text('Next install mode'),
       yesno('Data node', false),
+      ...excludeLists([]),
       readonly('Status'),
       fixed('Roles', '<submode>'),
     ],
@@ -65,7 +75,12 @@ export const KINDS: Record<Kind, KindDescription> = {
   category: {
     typeName: 'Category',
     nameLabel: 'Name',
-    properties: [text('Install mode', 'AUTO'), yesno('Data node', false), fixed('Roles', '<submode>')],
+    properties: [
+      text('Install mode', 'AUTO'),
+      yesno('Data node', false),
+      ...excludeLists(DEFAULT_EXCLUDE_LIST),
+      fixed('Roles', '<submode>'),
+    ],
     columns: [['installmode', 16]],
   },
   configurationoverlay: {

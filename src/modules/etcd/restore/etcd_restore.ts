@@ -63,7 +63,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
     'cluster cannot join the new one. Once etcd has a data directory, it ignores a different token in its options.',
     '',
     'The snapshot is verified, restored next to the old data, read back, and then put in place. The old contents of `dest` are moved to',
-    '`<dest>.aside`, into a directory named by the time, and never deleted; those of `wal_dir` likewise. Leftovers of an interrupted run do no harm. Nothing is done if `dest` already',
+    '`<dest>.aside`, into a directory named by the time, where quorate never deletes them; those of `wal_dir` likewise. Leftovers of an interrupted run do no harm. Nothing is done if `dest` already',
     'contains this member of this cluster, without any entries since the restore. Data that `etcd_prepare_restore` has built with the same',
     'parameters are only put in place.',
     '',
@@ -138,6 +138,8 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
       ...(given.lost.length > 0 ? { lost: given.lost } : {}),
     },
   ],
+  keeps: ({ dest }, host, state) =>
+    (state?.occupied ?? [dest]).map(path => ({ host, path: `${asideOf(path)}/`, what: 'the old data' })),
   async apply(host, given, { walDir, occupied, source, isBuilt }) {
     const { dest, ids } = newIdentity(given);
     if (source && !isBuilt) await buildData(host, given, source);

@@ -163,6 +163,7 @@ async function assumeAction(
   const context = manualStepContext(attempt);
   await predictCommand(risks, attempt);
   await predictVerdicts(risks, attempt);
+  await runState.keptFiles.note(attempt.probe, module.keeps?.(params, where.on, attempt.probe) ?? []);
   runState.noteManualSteps(where, withTaskUser(module.byHand?.(params, context) ?? [], attempt.connectionOptions));
   if (module.proves) {
     assumeSnapshot(attempt);

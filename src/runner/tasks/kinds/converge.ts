@@ -4,6 +4,7 @@ import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
 import type { ConvergeModule, Differs, Same } from '../../../core/module.ts';
 import { Unknown } from '../../../core/value.ts';
 import { AGAIN, pollEagerly } from '../../../host/retry.ts';
+import { backupsOf } from '../../dry-run/kept-files.ts';
 import { faultOf } from '../../fault.ts';
 import { jsonOf, resultMap } from '../../values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
@@ -75,6 +76,7 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     const isForeseen = error instanceof MemberConflict && where.phase !== undefined;
     const isConclusive = runState.skippedChanges === 0 || isForeseen;
     if (isConclusive || error.code === 'unreachable') throw error;
+    await runState.keptFiles.note(attempt.probe, module.keeps?.(attempt.params, where.on) ?? []);
     const because = new Unknown(describeResult(where));
     return { kind: 'unknown', because, changes: [], text: `cannot be predicted: ${error.message}` };
   }
@@ -86,6 +88,8 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
   const risks = await locateRisks(module.risks(attempt.params, observation.state), attempt);
   await predictCommand(risks, attempt);
   await predictVerdicts(risks, attempt);
+  const kept = module.keeps?.(attempt.params, where.on, observation.state) ?? [];
+  await runState.keptFiles.note(attempt.probe, [...kept, ...backupsOf(risks)]);
   runState.noteManualSteps(where, module.byHand?.(attempt.params, context, observation.state) ?? []);
   runState.assumeChange({
     where,

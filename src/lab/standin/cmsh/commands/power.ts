@@ -1,6 +1,7 @@
-// The cmsh commands that act on nodes rather than on objects: rebooting them, and answering a waiting installer.
+// The cmsh commands that act on nodes rather than on objects: rebooting and provisioning them.
 
 import { parseNodeList } from '../../../../host/node-list.ts';
+import { excludeListOf } from '../../cmdaemon/exclude-lists.ts';
 import { bootOf } from '../../cmdaemon/provisioning.ts';
 import type { BootRecord } from '../../state.ts';
 import { type Answer, answer, failure, notFound, type Session } from '../session.ts';
@@ -33,6 +34,35 @@ export const powerCommands: readonly CommandDescription[] = [
       if ('failed' in nodes) return nodes;
       await wantBoots(session, nodes.names, 'reset');
       return answer(nodes.names.map(name => `custom ${'.'.repeat(17)} [  RESET   ] ${name}`).join('\n'));
+    },
+  },
+  {
+    names: ['imageupdate'],
+    usage: 'imageupdate [-w] [-n nodes | node ...]',
+    summary: 'Synchronize running nodes with their image; without -w, change nothing',
+    levels: ['mode', 'object'],
+    modes: ['device'],
+    run: async (session, words) => {
+      const rest = texts(words).filter(word => word !== '-w' && word !== '--write');
+      const nodes = nodesOf(session, rest);
+      if ('failed' in nodes) return nodes;
+      if (rest.length === words.length) return answer('Performing dry run (pass -w to perform real update)...');
+      await wantBoots(session, nodes.names, 'imageupdate');
+      return answer(nodes.names.map(name => `Provisioning started on node ${name}`).join('\n'));
+    },
+  },
+  {
+    names: ['excludelist'],
+    usage: 'excludelist get sync|update /',
+    summary: "A node's exclude list, with the entries of its roles",
+    levels: ['object'],
+    modes: ['device'],
+    run: ({ state, location }, words) => {
+      const [verb, mode, path] = texts(words);
+      const device = state.objects.device.find(({ name }) => name === location.object);
+      if (!device || verb !== 'get' || (mode !== 'sync' && mode !== 'update') || path !== '/')
+        return failure('Usage: excludelist get sync|update /');
+      return answer(excludeListOf(state, device, mode).join('\n'));
     },
   },
   {
@@ -80,7 +110,7 @@ async function waitingAmong(session: Session, names: readonly string[]): Promise
   return names.filter(name => boots[name]?.installer === 'waiting');
 }
 
-function wantBoots(session: Session, names: readonly string[], wanted: 'reboot' | 'reset'): Promise<void> {
+function wantBoots(session: Session, names: readonly string[], wanted: BootRecord['wanted']): Promise<void> {
   return changeBoots(session, names, boot => {
     boot.wanted = wanted;
   });

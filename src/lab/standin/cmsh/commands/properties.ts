@@ -1,4 +1,4 @@
-import { categoryOf } from '../../cmdaemon/provisioning.ts';
+import { categoryOf } from '../../cmdaemon/effective-roles.ts';
 import type { Value } from '../../state.ts';
 import {
   findProperty,

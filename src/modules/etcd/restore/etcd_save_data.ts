@@ -1,0 +1,146 @@
+import { posix } from 'node:path';
+import { Failure } from '../../../core/failure.ts';
+import { noRisks } from '../../../core/guard.ts';
+import type { Host, Probe } from '../../../core/host.ts';
+import { converge } from '../../../core/module.ts';
+import { type Static, Type } from '../../../core/schema.ts';
+import { describeFailure, openClient, otherHost } from '../../../etcd/client/client.ts';
+import { readSettings } from '../../../etcd/client/read-settings.ts';
+import { readStatus } from '../../../etcd/client/reads.ts';
+import { saveSnapshot } from '../../../etcd/client/snapshot/save.ts';
+import { databaseIn } from '../../../etcd/client/stored-database.ts';
+import { freeMegabytes } from '../../../host/disk-usage.ts';
+import { PATH, plainPath, timeName } from '../../paths.ts';
+import { runChecked } from '../../run-checked.ts';
+import { findOnlyCopies, type OnlyCopy } from './only-copies.ts';
+
+const params = Type.Object(
+  {
+    hosts: Type.Array(Type.String(), { description: 'The hosts whose data are about to be given up.' }),
+    data_dirs: Type.Record(Type.String(), Type.String(), { description: '`data_dirs` of `etcd_site`.' }),
+    directory: Type.String({ ...PATH, description: 'The directory for the copies, on shared storage.' }),
+    snapshot: Type.String({ default: '', description: 'Data that this snapshot has need no copy.' }),
+    cluster_id: Type.String({ default: '', description: 'Data of this running cluster need no copy.' }),
+    required: Type.Boolean({ default: true, description: 'Whether to fail if no copy can be made.' }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  hosts: Type.Array(Type.String(), { description: 'The hosts whose data are copied.' }),
+  saved: Type.Array(Type.Object({ host: Type.String(), path: Type.String() })),
+  unsaved: Type.Array(Type.String(), { description: 'Without `required`: which data have no copy, and why.' }),
+});
+
+type Params = Static<typeof params>;
+
+interface State {
+  readonly copies: readonly OnlyCopy[];
+  readonly unsaved: readonly string[];
+}
+
+export const etcdSaveData = converge<typeof params, typeof returns, State>({
+  name: 'etcd_save_data',
+  summary: 'Saves data that exist only on nodes on which the platform may delete them.',
+  description: [
+    'BCM deletes at each boot what no exclude list covers, so data that are moved aside may not last. This module saves them as a snapshot,',
+    'from which `restore-cluster` can restore them. It saves no data that `snapshot`, an earlier copy in `directory` or the copy of another host has.',
+    'A damaged database is copied with its whole directory. On the other platforms, and on head nodes, it does nothing.',
+  ].join('\n'),
+  params,
+  returns,
+  leaves: ({ saved }) => saved,
+  warning: ({ unsaved }) => unsaved.join('\n') || undefined,
+  examples: [
+    {
+      title: 'Before the data of node003 are moved aside',
+      yaml: [
+        '- etcd_save_data:',
+        '    hosts: [node003]',
+        '    data_dirs: { node003: /var/lib/etcd }',
+        '    directory: /cm/shared/backup/etcd/replaced',
+      ].join('\n'),
+    },
+  ],
+  guarded: false,
+  async observe(probe, given, applied) {
+    // A running etcd may have newer data again by now, and each snapshot was verified when it was saved.
+    if (applied) return { kind: 'same', state: applied, result: resultOf(applied) };
+    const state = await plan(probe, given);
+    if (state.copies.length === 0) return { kind: 'same', state, result: resultOf(state) };
+    const after = `saved in ${given.directory}`;
+    const changes = state.copies.map(({ host, dataDir }) => ({ what: `${dataDir} on ${host}`, after }));
+    return { kind: 'differs', state, changes, foreseen: resultOf(state) };
+  },
+  risks: noRisks,
+  async apply(probe, given, state) {
+    const saved: Static<typeof returns>['saved'] = [];
+    const unsaved = [...state.unsaved];
+    for (const copy of state.copies) {
+      try {
+        saved.push({ host: copy.host, path: await save(otherHost(probe, copy.host), copy, given.directory) });
+      } catch (error) {
+        unsaved.push(acceptLoss(copy, describeFailure(error), given));
+      }
+    }
+    return { saved, unsaved };
+  },
+  settleMs: () => 0,
+});
+
+const resultOf = ({ copies, unsaved }: State): Static<typeof returns> => ({
+  hosts: copies.map(({ host }) => host),
+  saved: [],
+  unsaved: [...unsaved],
+});
+
+async function plan(probe: Probe, given: Params): Promise<State> {
+  const { hosts, data_dirs, directory, snapshot, cluster_id: clusterId } = given;
+  const dataDirs = new Map(
+    Object.entries(data_dirs).flatMap(([host, path]) => (hosts.includes(host) ? [[host, plainPath(path)]] : [])),
+  );
+  const copies: OnlyCopy[] = [];
+  const unsaved: string[] = [];
+  for (const copy of await findOnlyCopies(probe, { dataDirs, directory, snapshot, clusterId })) {
+    const why = await whyUnfit(otherHost(probe, copy.host), directory, copy.bytes);
+    if (why === undefined) copies.push(copy);
+    else unsaved.push(acceptLoss(copy, why, given));
+  }
+  return { copies, unsaved };
+}
+
+/** Explains why a directory cannot take a lasting copy of this size. Returns undefined if it can. */
+async function whyUnfit(host: Probe, directory: string, bytes: number): Promise<string | undefined> {
+  const threat = await host.platform.provisioner?.whyMayDelete(host, `${directory}/`);
+  if (threat !== undefined) return `${directory} may be deleted there too, because ${threat}`;
+  const [freeMb, neededMb] = [await freeMegabytes(host, directory), Math.ceil(bytes / 2 ** 20)];
+  return freeMb < neededMb ? `${directory} has ${freeMb} MB free, and needs ${neededMb} MB` : undefined;
+}
+
+/** Returns the warning about data that get no copy, or throws Failure `task-failed` if the copy is required. */
+function acceptLoss({ host, dataDir }: OnlyCopy, why: string, { required }: Params): string {
+  const message = `${dataDir} on ${host} may hold the only copy of some data, which the next boot may delete, and no copy can be made: ${why}`;
+  if (!required) return message;
+  throw new Failure('task-failed', message, {
+    hint: 'name a directory on shared storage with -e backup_dir=DIRECTORY. Only if you accept losing these data: --allow only-copy',
+  });
+}
+
+async function save(host: Host, { dataDir, bytes, damagedName }: OnlyCopy, directory: string): Promise<string> {
+  if (damagedName !== undefined) return await copyDirectory(host, dataDir, posix.join(directory, damagedName));
+  const client = await openClient(host, host.cluster.access);
+  const [endpoint = ''] = client.endpoints;
+  const answers = (await readSettings(host)).running && 'value' in (await readStatus(client, [endpoint]));
+  const from = answers ? { endpoint } : { database: databaseIn(dataDir) };
+  const name = `etcd-${host.name}-${timeName(host.clock.now())}`;
+  return (await saveSnapshot(host, client, { from, bytes, directory, name })).path;
+}
+
+async function copyDirectory(host: Host, dataDir: string, path: string): Promise<string> {
+  const partial = `${path}.partial`;
+  await runChecked(host, ['mkdir', '-p', '-m', '0700', '--', posix.dirname(path)]);
+  await runChecked(host, ['rm', '-rf', '--', partial]);
+  await runChecked(host, ['cp', '-R', '--', posix.join(dataDir, 'member'), partial]);
+  await runChecked(host, ['mv', '-T', '--', partial, path]);
+  return path;
+}

@@ -1,0 +1,97 @@
+// Finds the data that exist only on the disks of nodes on which the platform may delete them.
+import { posix } from 'node:path';
+import type { Probe } from '../../../core/host.ts';
+import { otherHost } from '../../../etcd/client/client.ts';
+import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
+import { databaseIn, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
+import { readInstallation } from '../../../etcd/client/survey/member-data.ts';
+import { valueIfRead } from '../../../etcd/model/answer.ts';
+import type { Database } from '../../../etcd/model/database/database.ts';
+import { readCommand } from '../../../host/read-command.ts';
+
+export interface OnlyCopy {
+  readonly host: string;
+  readonly dataDir: string;
+  readonly bytes: number;
+  /** Set if the database is damaged: the name for a copy of the whole directory, which is the same for the same data. */
+  readonly damagedName?: string | undefined;
+}
+
+export interface Search {
+  readonly dataDirs: ReadonlyMap<string, string>;
+  /** The directory with the copies that were saved earlier. */
+  readonly directory: string;
+  /** A snapshot whose data need no copy, or an empty string. */
+  readonly snapshot: string;
+  /** The ID of a running cluster whose data need no copy, or an empty string. */
+  readonly clusterId: string;
+}
+
+/** Only the latest copies are compared, because older ones belong to earlier restores. */
+const MOST_COPIES = 6;
+
+/** Returns as few hosts as possible whose data, together with the existing copies, include those of all hosts. */
+export async function findOnlyCopies(probe: Probe, search: Search): Promise<readonly OnlyCopy[]> {
+  const read = [...search.dataDirs].map(([host, dataDir]) => readEndangered(otherHost(probe, host), dataDir, search));
+  const endangered = (await Promise.all(read)).filter(data => data !== undefined);
+  if (endangered.length === 0) return [];
+  const snapshot = await readSnapshot(probe, search.snapshot);
+  const chosen: Endangered[] = [];
+  for (const data of endangered.toSorted((a, b) => (b.database?.revision ?? 0) - (a.database?.revision ?? 0))) {
+    const others = [snapshot, ...chosen.map(({ database }) => database)];
+    if (!(await hasCopy(otherHost(probe, data.copy.host), data, others, search.directory))) chosen.push(data);
+  }
+  return chosen.map(({ copy }) => copy);
+}
+
+interface Endangered {
+  readonly copy: OnlyCopy;
+  /** Undefined if it cannot be read. */
+  readonly database: Database | undefined;
+}
+
+async function readEndangered(host: Probe, dataDir: string, { clusterId }: Search): Promise<Endangered | undefined> {
+  const { provisioner } = host.platform;
+  if (!provisioner) return undefined;
+  const path = databaseIn(dataDir);
+  const { code, stdout } = await host.read(readCommand(['stat', '--format=%s %Y', '--', path]));
+  if (code !== 0) return undefined;
+  const places = [path, `${dataDir}.aside/`];
+  const threats = await Promise.all(places.map(place => provisioner.whyMayDelete(host, place)));
+  if (threats.every(why => why === undefined) || (await belongsTo(host, dataDir, clusterId))) return undefined;
+  const [bytes = 0, modified = 0] = stdout.split(' ').map(Number);
+  const database = valueIfRead(await readDatabaseOn(host, path));
+  const damagedName = database ? undefined : `damaged-${host.name}-${modified}`;
+  return { copy: { host: host.name, dataDir, bytes, damagedName }, database };
+}
+
+async function belongsTo(host: Probe, dataDir: string, clusterId: string): Promise<boolean> {
+  if (clusterId === '') return false;
+  const installation = await readInstallation(host, { dataDir, walDir: posix.join(dataDir, 'member/wal') });
+  return valueIfRead(installation)?.data?.clusterId === clusterId;
+}
+
+async function readSnapshot(probe: Probe, path: string): Promise<Database | undefined> {
+  return path === '' ? undefined : valueIfRead(await readDatabaseOn(await snapshotHolder(probe, path), path));
+}
+
+async function hasCopy(
+  host: Probe,
+  { copy, database }: Endangered,
+  others: readonly (Database | undefined)[],
+  directory: string,
+): Promise<boolean> {
+  for (const other of others) if (database && other && (await covers(other, database))) return true;
+  const names = (await host.read(readCommand(['ls', '-t', '-1', '--', directory]))).stdout.split('\n');
+  if (!database) return names.includes(copy.damagedName ?? '');
+  for (const name of names.filter(one => one.startsWith('etcd-')).slice(0, MOST_COPIES)) {
+    const saved = valueIfRead(await readDatabaseOn(host, posix.join(directory, name)));
+    if (saved && (await covers(saved, database))) return true;
+  }
+  return false;
+}
+
+async function covers(copy: Database, data: Database): Promise<boolean> {
+  const kind = valueIfRead(await readCoverage(data, copy))?.kind;
+  return (kind === 'covered' || kind === 'empty') && valueIfRead(await readNewerAccounts(data, copy))?.length === 0;
+}
