@@ -24,6 +24,7 @@ const endToEndFiles: Readonly<Record<string, string[]>> = {
   ci: inCi,
   full: [...inCi, 'test/e2e/full/**/*.test.ts', ...inMemory],
   every: ['test/e2e/playbooks/*.test.ts', 'test/e2e/full/kubeadm-stage.test.ts'],
+  record: ['test/e2e/record/*.test.ts'],
   bench: ['test/e2e/bench/*.test.ts'],
 };
 

@@ -279,7 +279,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .description('show the cluster: its members, what is wrong and why, and the next command to type')
     .option('--etcd-cluster <name>', 'name of the etcd cluster, if the site has several')
     .option('-w, --watch', 'refresh every two seconds until Ctrl-C')
-    .option('-v, --details', 'show each check, and known bugs of the running versions')
+    .option('-v, --details', 'show each check, all evidence and notes, and known bugs of the running versions')
     .option('--json', 'print JSON; with --watch, one line per refresh')
     .addOption(
       new Option('--format <format>', 'print the report for people, as JSON, or for a monitoring system')
@@ -297,6 +297,13 @@ export function createProgram(argv: readonly string[], io: Io) {
         '--accept [host]',
         'take the cluster as it is for the right one; of several clusters, the one on this host',
       ).conflicts('watch'),
+    )
+    .addOption(new Option('--record <file>', 'write the report and all its evidence to this file').conflicts('watch'))
+    .option('--anonymize', 'with --record: replace the names and addresses in that file')
+    .addOption(
+      new Option('--from <file>', 'diagnose this recording instead of the cluster').conflicts([
+        ...['watch', 'accept', 'timeLimit', 'snapshotsIn', 'etcdCluster'],
+      ]),
     )
     .action(async options => {
       const { statusCommand } = await import('./commands/status.ts');

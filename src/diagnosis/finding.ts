@@ -189,6 +189,8 @@ export interface Finding {
    * cause.
    */
   readonly isImplied?: true;
+  /** The time of the first earlier check that had this finding too. */
+  readonly sinceMs?: number | undefined;
   /** True if the plan ends with its manual step, because that changes what is known about the cluster. */
   readonly isLast?: true;
   /**

@@ -52,7 +52,7 @@ interface Problem {
 }
 
 async function lastingProblem(host: Probe, members: readonly ObservedMember[]): Promise<Problem | undefined> {
-  const report = (await examineNode(host))?.report;
+  const report = (await examineNode(host, 'log', 'properties'))?.report;
   if (!report?.host) return undefined;
   const { host: settings, unit, lastFailure } = report;
   if (!unit.hasProcess) {

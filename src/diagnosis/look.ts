@@ -1,50 +1,60 @@
 // Runs one status check of a cluster, from gathering the evidence to updating the stored record.
 
+import { Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
 import { healthyStateOf } from './checks/clues/changes.ts';
 import { disputeAfter } from './checks/data.ts';
 import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
-import { type Diagnosis, diagnose } from './diagnose.ts';
+import { diagnose } from './diagnose.ts';
 import { lookCloser } from './evidence/closer-look.ts';
 import type { Memory } from './evidence/memory.ts';
 import { samplesToKeep } from './evidence/metrics.ts';
 import { type Gathered, readSituation, type Surroundings } from './evidence/read-situation.ts';
 import { isMalfunction } from './finding.ts';
+import type { Recording } from './recording/recording.ts';
 import { reportOf, type StatusReport } from './report.ts';
 import type { NodeState, PlacedCluster, Situation } from './situation.ts';
 
 export interface Look extends Pick<Gathered, 'failure'> {
+  readonly recording: Recording;
   readonly report: StatusReport;
   /** The record to store for the next status check. */
   readonly memory: Memory;
+  /** True if that record has the present state of the cluster, which needs a quorum and no doubt about the data. */
+  readonly isSettled: boolean;
 }
 
 export async function lookAt(probe: Probe, surroundings: Surroundings, site: SiteInputs): Promise<Look> {
   const askedMs = probe.clock.now();
-  const { situation, readings, bcmVersion, failure } = await readSituation(probe, surroundings);
-  const otherClusters = probe.clusters.slice(1).map(({ name }) => name);
-  const diagnosis = await diagnoseClosely(probe, situation, site);
-  const report = reportOf(diagnosis, situation, site, { bcmVersion, otherClusters });
+  const { situation: gathered, readings, failure } = await readSituation(probe, surroundings);
+  const atMs = probe.clock.now();
+  const first = diagnose(gathered, site, atMs);
+  const isHealthy = !first.findings.some(isMalfunction);
+  // A healthy cluster is spared the search for further clues.
+  const situation = isHealthy ? gathered : { ...gathered, closerLooks: await lookCloser(probe, gathered) };
+  const diagnosis = isHealthy ? first : diagnose(situation, site, atMs);
+  const why = failure && (failure instanceof Unreachable ? 'unreachable' : 'failed');
+  const recording: Recording = { situation, site, atMs, failure: why };
+  const looked = { recording, report: reportOf(diagnosis, situation, site), failure };
+
   const { memory } = await surroundings.records;
   const { cluster } = situation;
+  const present = healthyStateOf(situation, askedMs);
+  const course = {
+    firstSeen: diagnosis.findings.map(({ kind, node, sinceMs = askedMs }) => ({ kind, node, atMs: sinceMs })),
+    onset: isHealthy ? undefined : (memory.onset ?? present),
+  };
   // After a data loss, keep the record of the original data, however often the damaged cluster is checked.
-  if (diagnosis.loss) return { report, failure, memory: { ...memory, loss: diagnosis.loss } };
-  const isDoubted = report.causes.some(({ kind }) => DOUBTS.includes(kind));
-  if (!cluster?.linearizable || isDoubted) return { report, failure, memory };
-  const isHealthy = !diagnosis.findings.some(isMalfunction);
+  if (diagnosis.loss) return { ...looked, memory: { ...memory, ...course, loss: diagnosis.loss }, isSettled: true };
+  const isDoubted = diagnosis.findings.some(({ kind }) => DOUBTS.includes(kind));
+  if (!cluster?.linearizable || isDoubted) return { ...looked, memory: { ...memory, ...course }, isSettled: false };
   const samples = readings.flatMap(reading => samplesToKeep(reading, memory.samples, isHealthy));
-  const lastHealthy = isHealthy ? healthyStateOf(situation, askedMs) : memory.lastHealthy;
-  return { report, memory: { ...soundMemory(memory, { ...situation, cluster }, askedMs), samples, lastHealthy } };
-}
-
-/** Looks for further clues if the first diagnosis finds a malfunction. A healthy cluster is spared that work. */
-async function diagnoseClosely(probe: Probe, situation: Situation, site: SiteInputs): Promise<Diagnosis> {
-  const nowMs = probe.clock.now();
-  const first = diagnose(situation, site, nowMs);
-  if (!first.findings.some(isMalfunction)) return first;
-  return diagnose({ ...situation, closerLooks: await lookCloser(probe, situation) }, site, nowMs);
+  const isWhole = situation.nodes.every(({ unread = [] }) => unread.length === 0);
+  const lastHealthy = isHealthy && isWhole ? present : memory.lastHealthy;
+  const sound = soundMemory(memory, { ...situation, cluster }, askedMs);
+  return { ...looked, memory: { ...sound, ...course, samples, lastHealthy }, isSettled: true };
 }
 
 const DOUBTS: readonly string[] = ['started-empty', 'empty-members-run', 'cluster-undecided'];

@@ -6,6 +6,7 @@ import { knownFaults, mixedSeries, versionsOf } from '../etcd/model/version.ts';
 import { daysLeft } from '../facts/certificate.ts';
 import { commandText, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
+import { withoutRepeatedAdvice } from './failed-advice.ts';
 import { effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';
 import { impactWithQuorum } from './impact.ts';
 import type { RepairStep } from './plan/planner.ts';
@@ -14,18 +15,13 @@ import type { NodeState, PlacedCluster, PlacedMember, Situation } from './situat
 
 export type { StatusReport };
 
-interface About {
-  readonly otherClusters?: readonly string[];
-  readonly bcmVersion?: string | undefined;
+export function statusReport(situation: Situation, site: SiteInputs, nowMs: number): StatusReport {
+  return reportOf(diagnose(situation, site, nowMs), situation, site);
 }
 
-export function statusReport(situation: Situation, site: SiteInputs, nowMs: number, about: About = {}): StatusReport {
-  return reportOf(diagnose(situation, site, nowMs), situation, site, about);
-}
-
-export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteInputs, about: About): StatusReport {
+export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteInputs): StatusReport {
   const { cluster, lock, snapshotSchedule, backups } = situation;
-  const { otherClusters = [], bcmVersion } = about;
+  const { otherClusters = [], exposedKeys = [], bcmVersion } = situation;
   const tabulated = cluster ?? situation.storedCluster;
   const { impact, checks, steps, fallback } = diagnosis;
   const backup = backups?.newest;
@@ -33,7 +29,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
     action: step.action,
     ...instructions(step, site),
   });
-  return {
+  const report: StatusReport = {
     cluster: site.cluster?.name ?? '',
     impact,
     advice: adviceOf(diagnosis, cluster, site),
@@ -52,8 +48,9 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
     notes: cluster ? aboutVersions(cluster).map(note => completeCommands(note, site)) : [],
     ...(bcmVersion !== undefined && { bcmVersion }),
     otherClusters: [...otherClusters],
-    exposedKeys: [],
+    exposedKeys: [...exposedKeys],
   };
+  return withoutRepeatedAdvice(report, situation.failedRun);
 }
 
 /** The first part of a status report: the impact, the members and the quorum. */

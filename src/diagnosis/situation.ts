@@ -9,6 +9,7 @@ import type { DatabaseSummary } from '../etcd/model/database/database.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
 import type { Certificate } from '../facts/certificate.ts';
 import type { LoginProblem } from '../facts/host/examine.ts';
+import type { ReportFact } from '../facts/host/host-facts.ts';
 import type { NodeReport } from '../facts/host/node-report.ts';
 import type { Surroundings } from '../facts/host/surroundings.ts';
 import type { Backups, Snapshot } from '../facts/snapshots/choose.ts';
@@ -27,6 +28,8 @@ export interface NodeState {
   readonly isLocal?: true | undefined;
   /** The result of examining the node. Absent if the node did not answer in time. */
   readonly report?: NodeReport | undefined;
+  /** The facts that the node has not delivered in time, or that a recording lacks. */
+  readonly unread?: readonly HostFact[] | undefined;
   /** True if the node is reachable but had not answered by the time ssh would have given up on an unreachable one. */
   readonly isSlow?: true | undefined;
   /** Whether etcd would start on this node. Absent if that could not be inspected. */
@@ -51,6 +54,26 @@ export interface NodeState {
    * The source of the node's etcd role in BCM. It is null if the node has no such role, and absent if that is unknown.
    */
   readonly role?: EtcdRoleSource | null | undefined;
+}
+
+/** The facts about a node besides those of its report. */
+export type NodeFact = Exclude<keyof NodeState, 'name' | 'address' | 'isLocal' | 'report' | 'unread'>;
+export type HostFact = ReportFact | NodeFact;
+
+/** The last run, if it has just failed without changing anything. */
+export interface FailedRun {
+  readonly playbook: string;
+  /** Each input as it is written after `-e NAME=`. */
+  readonly inputs: ReadonlyMap<string, string>;
+  readonly allow: readonly string[];
+  readonly why: string;
+}
+
+/** The time of the first check that had a finding, since when every check has had it. */
+export interface FirstSeen {
+  readonly kind: string;
+  readonly node?: string | undefined;
+  readonly atMs: number;
 }
 
 /** A playbook run that made changes but did not finish. */
@@ -93,13 +116,13 @@ export interface HealthyState {
   }[];
 }
 
-/** The clues that a second look at a host has found. Their texts may hold secrets. */
+/** The clues that a second look at a host has found. Other files and programs may hold passwords, so they are only named. */
 export interface CloserLook {
-  /** The lines of each file that was asked for and may be compared, or null if the host lacks it. */
-  readonly files: ReadonlyMap<string, readonly string[] | null>;
-  /** The other units that have failed since the last healthy check, each with its last error. */
+  /** The files that were written since the last healthy check, and mention etcd or what runs it. */
+  readonly relatedFiles: readonly string[];
+  /** The other units that have failed since then. Only that of etcd has its last error. */
   readonly failedUnits: ReadonlyMap<string, string>;
-  /** The other programs that have logged something about etcd since then, each with its decisive line. */
+  /** The other programs that have logged something about etcd. Only those that kill processes have their line. */
   readonly mentions: ReadonlyMap<string, string>;
 }
 
@@ -179,8 +202,8 @@ export interface ApiServerReport {
 }
 
 /**
- * All the evidence gathered about a cluster. It is plain data, so the diagnosis is a pure function of it. An absent
- * field was not examined.
+ * All the evidence gathered about a cluster. It is plain data without secrets, so the diagnosis is a pure function of
+ * it, and it can be recorded. An absent field was not examined, or has nothing to report.
  */
 export interface Situation {
   /** The live cluster. Absent if no member returned a member list. */
@@ -201,6 +224,17 @@ export interface Situation {
   /** The hosts that had members at the previous status check. */
   readonly lastHosts?: readonly string[] | undefined;
   readonly lastHealthy?: HealthyState | undefined;
+  /** The properties of the hosts at the first check that found the present trouble. Later changes have not caused it. */
+  readonly onset?: HealthyState | undefined;
+  readonly firstSeen?: readonly FirstSeen[] | undefined;
+  readonly failedRun?: FailedRun | undefined;
+  readonly bcmVersion?: string | undefined;
+  /** The names of the site's other etcd clusters. */
+  readonly otherClusters?: readonly string[] | undefined;
+  /** The folders in which earlier releases have left private keys of etcd. */
+  readonly exposedKeys?: readonly string[] | undefined;
+  /** The facts that a recording lacks. */
+  readonly unread?: readonly ClusterFact[] | undefined;
   /** What a second look at each host has found. It is taken only if the cluster does not work as it should. */
   readonly closerLooks?: ReadonlyMap<string, CloserLook> | undefined;
   /** The nodes that are up and not used for etcd. The nodes most similar to the current members come first. */
@@ -269,3 +303,5 @@ export interface Situation {
   /** The API servers that use this cluster. */
   readonly apiServers?: readonly ApiServerReport[];
 }
+
+export type ClusterFact = Exclude<keyof Situation, 'nodes' | 'unread'>;

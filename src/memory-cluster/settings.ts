@@ -1,9 +1,10 @@
 // Simulates how etcd reads its flags, variables and configuration file, and where it keeps its data.
 import { parse } from 'yaml';
+import { normalValue } from '../etcd/model/flags.ts';
 import type { Data, InitialCluster } from './database.ts';
 import type { Disk } from './disk.ts';
 import type { Settings } from './etcd.ts';
-import { type Flags, normalValue } from './flags.ts';
+import type { Flags } from './flags.ts';
 import type { Launch } from './units.ts';
 
 const DEFAULT_QUOTA_BYTES = 2 ** 31;

@@ -1,6 +1,6 @@
 // Compares files, keys and the settings of the running members with `expect`. It reads them with plain commands, and
 // never relies on what quorate reports.
-import { normalValue } from '../memory-cluster/flags.ts';
+import { normalValue } from '../etcd/model/flags.ts';
 import { etcdctl, serves } from '../stage/by-hand.ts';
 import type { Stage } from '../stage/stage.ts';
 import type { Problem } from './problem.ts';

@@ -1,5 +1,6 @@
 import type { Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
+import { FLAG_VALUES, isFlag } from '../etcd/model/flags.ts';
 import { validateTests } from '../generated/test-validator.js';
 import { didYouMean } from '../language/hints/did-you-mean.ts';
 import { explain, nodeAt } from '../language/schemas/schema-errors.ts';
@@ -7,7 +8,6 @@ import { type Node, startOf } from '../language/syntax/document.ts';
 import { Findings } from '../language/syntax/findings.ts';
 import { toJson } from '../language/syntax/to-json.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
-import { FLAG_VALUES, isFlag } from '../memory-cluster/flags.ts';
 import { namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
 import { faultsOf, isShipped, platformsOf, playbookOf, sizesOf } from './cases.ts';

@@ -78,7 +78,7 @@ describe.each(releases)('of %s', release => {
   test('status --json has all fields', () => {
     const lock = { run: 'r', who: 'root', sinceMs: 0, process: 'p', cluster: 'c' };
     const printed = (site: FakeSite): object => {
-      const found = statusReport(situationOf(site), {}, NOW_MS, { bcmVersion: '9.1' });
+      const found = statusReport({ ...situationOf(site), bcmVersion: '9.1' }, {}, NOW_MS);
       const report: StatusReport = { ...found, lock, notes: ['a known bug'] };
       return withFormerStatusFields(report);
     };

@@ -59,7 +59,7 @@ async function examineUnit(unit: string): Promise<NodeReport | undefined> {
   const settings = parseSettings((await execa('sh', ['-c', READ_SETTINGS, 'settings', 'etcd'], options)).stdout);
   if (!settings) return undefined;
   const { stdout } = await execa('sh', ['-c', EXAMINE_NODE, 'examine', ...examinedPaths(settings)], options);
-  return readNodeReport(stdout, settings);
+  return readNodeReport(stdout, settings)?.report;
 }
 
 const certificateOptions = (certificate: string, key = certificate): readonly string[] => [

@@ -1,6 +1,6 @@
 import { examinedPaths } from '../../src/facts/host/read-node-report.ts';
 import { EXAMINE_NODE } from '../../src/host/scripts/examine-node.ts';
-import { journalLine } from '../../src/memory-cluster/commands/examine.ts';
+import { journalLine, wholeExamination } from '../../src/memory-cluster/commands/examine.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
 
@@ -35,11 +35,8 @@ export function nodeExamined(o: {
     ...(o.authority === undefined ? {} : { 'server-authority': o.authority }),
     ...(o.publicKey === undefined ? {} : { 'server-key': o.publicKey }),
     errors: o.errors === undefined ? '' : journalLine(seconds * 1000, `etcd[12]: ${o.errors}`),
-    end: '',
   };
-  const printed = Object.entries(sections)
-    .map(([name, text]) => `\n== ${name}\n${text}\n`)
-    .join('');
+  const printed = wholeExamination(sections);
   const settings = settingsPrinted({ state: 'failed', flags: (o.settings ?? []).map(setting => `--${setting}`) });
   const parsed = parseSettings(settings);
   const paths = parsed ? examinedPaths(parsed) : [];

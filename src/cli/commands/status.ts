@@ -2,7 +2,7 @@ import { resolve } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
 import { withFormerStatusFields } from '../../compatibility/status.ts';
 import { commandFor, STATUS } from '../../core/commands/next-command.ts';
-import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
+import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { acceptClusterOn } from '../../diagnosis/evidence/accept.ts';
 import { inBackground } from '../../diagnosis/evidence/in-background.ts';
@@ -11,10 +11,10 @@ import type { Surroundings } from '../../diagnosis/evidence/read-situation.ts';
 import { type Look, lookAt } from '../../diagnosis/look.ts';
 import { overviewOf } from '../../diagnosis/report.ts';
 import type { PlacedCluster } from '../../diagnosis/situation.ts';
+import { timeOf } from '../../diagnosis/words.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
-import { directoriesOf, platformOf } from '../../platforms/registry.ts';
-import { callerOf } from '../command-line.ts';
-import { readMemory, writeMemory } from '../history/cluster-memory.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { changeMemory, readMemory } from '../history/cluster-memory.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';
@@ -23,11 +23,10 @@ import { withLogin } from '../load/read-conventions.ts';
 import { type Paint, painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
-import { foldersWithKeys } from '../status/exposed-keys.ts';
-import { withoutRepeatedAdvice } from '../status/failed-advice.ts';
 import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '../status/monitoring.ts';
 import { runAsPlugin } from '../status/plugin.ts';
-import { foldersGiven, readRecords, recentRuns } from '../status/records.ts';
+import { replay, writeRecording } from '../status/recordings.ts';
+import { readRecords, recentRuns } from '../status/records.ts';
 import { loadSite, type StatusSite, type Wanted, withProbe } from '../status/site.ts';
 import { renderOverview, renderStatus } from '../status/status-report.ts';
 
@@ -41,6 +40,11 @@ export interface StatusOptions extends Wanted {
   readonly snapshotsIn?: readonly string[];
   /** The time limit of the check in seconds. It applies only to the format `nagios`. */
   readonly timeLimit?: number;
+  /** The file to which the report and its evidence are written. */
+  readonly record?: string;
+  readonly anonymize?: true;
+  /** A recording to diagnose instead of the cluster. */
+  readonly from?: string;
 }
 
 const REDRAW_MS = 2000;
@@ -57,8 +61,44 @@ export async function statusCommand(io: Io, given: StatusOptions): Promise<numbe
     io.err.write('error: --time-limit is only for one check with --format nagios\n');
     return exit.usage;
   }
+  if (options.anonymize && options.record === undefined) {
+    io.err.write('error: --anonymize changes only the file that --record FILE writes\n');
+    return exit.usage;
+  }
+  if (options.from !== undefined) return await reportRecording(io, options.from, options);
   if (options.format !== 'nagios' || options.watch) return await reportStatus(io, options);
   return await runAsPlugin(io, options.timeLimit, (limited, over) => reportStatus(limited, options, over));
+}
+
+async function reportRecording(io: Io, file: string, options: StatusOptions): Promise<number> {
+  const replayed = await replay(io, file);
+  if ('why' in replayed) {
+    const why = withVisibleText(`${file} cannot be diagnosed: ${replayed.why}`);
+    io.err.write(`error: ${why}\n  → give --from a file that quorate status --record FILE has written\n`);
+    return options.format === 'nagios' ? print(io, nagiosResult('UNKNOWN', why)) : exit.invalid;
+  }
+  const { atMs } = replayed.value.recording;
+  io.err.write(`quorate: this is the cluster as it was at ${timeOf(atMs)}; run quorate status there before you act\n`);
+  return await recordAndShow(io, options, replayed.value, []);
+}
+
+/** `hosts` are the names in the inventory. The report is shown even if its recording cannot be written. */
+async function recordAndShow(
+  io: Io,
+  options: StatusOptions,
+  shown: Shown,
+  hosts: readonly string[],
+  begun = '',
+): Promise<number> {
+  const code = show(io, options, shown, begun);
+  try {
+    if (options.record !== undefined) await writeRecording(io, options.record, shown, options.anonymize && hosts);
+    return code;
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    printFailure(io, error);
+    return exit.invalid;
+  }
 }
 
 async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSignal): Promise<number> {
@@ -86,7 +126,8 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
         begun = renderOverview(withVisibleText(overviewOf(cluster)), paintOf(io), columnsOf(io));
         io.out.write(begun);
       };
-      if (!options.watch) return show(io, options, await lookFromHere(site, begin), begun);
+      const hosts = [...site.inventory.hosts.keys()];
+      if (!options.watch) return await recordAndShow(io, options, await lookFromHere(site, begin), hosts, begun);
       for (;;) {
         const looked = await lookFromHere({ ...site, roles: undefined });
         if (io.out.isTTY && format !== 'json') io.out.write(CLEAR);
@@ -117,7 +158,13 @@ async function look(
   const { inventory, roles, platformProblem, onQuorum } = site;
   const { cluster } = probe;
   const cmsh = platformOf(cluster).traits.has_head_node ? await findCmsh(io) : undefined;
-  const subject = { ...probe.caller, cluster, inventory: options.inventory, isHeadNode: cmsh !== undefined };
+  const subject = {
+    ...probe.caller,
+    cluster,
+    inventory: options.inventory,
+    hosts: inventory.hosts,
+    isHeadNode: cmsh !== undefined,
+  };
   const runs = recentRuns(stateDirectory(io));
   const memory = site.accepted ?? (await readMemory(io, subject));
   const furtherFolders = (options.snapshotsIn ?? []).map(folder => resolve(io.cwd, folder));
@@ -129,10 +176,11 @@ async function look(
   const surroundings = { inventory, roles, platformProblem, records, takesConnections, onQuorum };
   const isAskable = platformProblem === undefined && inventory.hosts.values().some(host => host.connection === 'local');
   const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject);
-  const isNew = looked.memory !== memory || typeof options.accept === 'string';
   // A run or an `--accept` that has changed the record during this check knows better.
-  const isOvertaken = !site.accepted && !isDeepStrictEqual(await readMemory(io, subject), memory);
-  const isStored = isNew && !isOvertaken && (await writeMemory(io, subject, looked.memory));
+  const isCurrent = (stored: Memory): boolean => site.accepted !== undefined || isDeepStrictEqual(stored, memory);
+  const mayStore = options.accept !== true || looked.isSettled;
+  const isStored =
+    mayStore && (await changeMemory(io, subject, stored => (isCurrent(stored) ? looked.memory : undefined)));
   if (options.accept && !isStored)
     throw new Failure(
       'journal-failed',
@@ -141,13 +189,7 @@ async function look(
         hint: `see what is wrong: ${commandFor(probe, STATUS)}`,
       },
     );
-  const exposedKeys = [
-    ...(await foldersWithKeys([directoriesOf(cluster).copies_dir, ...foldersGiven(await runs, 'copies_dir')])),
-  ];
-  return {
-    ...looked,
-    report: withoutRepeatedAdvice({ ...looked.report, exposedKeys }, (await runs)[0], io.clock.now()),
-  };
+  return looked;
 }
 
 /** Adapts the commands in the report's advice so that they work on this passive head node. */
@@ -163,26 +205,28 @@ async function onPassiveHead(looking: Promise<Look>, active: string, connecting:
 const paintOf = (io: Io): Paint => painter(wantsColour(io.out, io.env));
 const columnsOf = ({ out }: Io): number | undefined => (out.isTTY ? out.columns : undefined);
 
+type Shown = Pick<Look, 'recording' | 'report' | 'failure'>;
+
 /** Prints the report and returns the exit code. `begun` holds any first lines that were already printed. */
-function show(io: Io, options: StatusOptions, { report, failure }: Look, begun = ''): number {
+function show(io: Io, options: StatusOptions, { recording, report, failure }: Shown, begun = ''): number {
   const { format = 'text', watch, details } = options;
   switch (format) {
     case 'nagios':
       return print(io, nagiosReport(withVisibleText(report)));
     case 'prometheus':
-      io.out.write(prometheusText(report, io.clock.now()));
+      io.out.write(prometheusText(report, recording.atMs));
       return exit.done;
     case 'json':
       io.out.write(`${JSON.stringify(withFormerStatusFields(report), undefined, watch ? undefined : 2)}\n`);
       break;
     case 'text': {
-      const text = renderStatus(withVisibleText(report), paintOf(io), details, columnsOf(io), callerOf(options));
+      const text = renderStatus(withVisibleText(report), paintOf(io), details, columnsOf(io), recording.site);
       io.out.write(text.startsWith(begun) ? text.slice(begun.length) : text);
       break;
     }
   }
   if (failure && details) io.err.write(`quorate: ${withVisibleText(failure.message)}\n`);
-  if (failure) return failure instanceof Unreachable ? exit.unreachable : exit.failed;
+  if (recording.failure) return recording.failure === 'unreachable' ? exit.unreachable : exit.failed;
   return report.causes.some(({ severity }) => severity === 'error') ? exit.failed : exit.done;
 }
 

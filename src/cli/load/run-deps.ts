@@ -86,7 +86,11 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
         : undefined,
     learnAddresses,
     readDataPaths,
-    memory: clusterMemory(io, { cluster: clusters[0], inventory: shared.options.inventory }),
+    memory: clusterMemory(io, {
+      cluster: clusters[0],
+      inventory: shared.options.inventory,
+      hosts: shared.inventory.hosts,
+    }),
     identity: io.env.QUORATE_IDENTITY === 'off' ? undefined : identityWriter(io.random(16)),
     caller,
     undo: undoCommands(io, caller),

@@ -19,6 +19,8 @@ import { isDead } from '../history/lock-owner.ts';
 import { earlierRuns } from '../history/recorded-runs.ts';
 import { isAbandoned, runningRun, stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
+import { foldersWithKeys } from './exposed-keys.ts';
+import { failedRunIn } from './failed-run.ts';
 
 const RECENT_RUNS = 10;
 
@@ -62,8 +64,14 @@ export async function readRecords(
   const recorded = await Promise.all(
     folders.map(folder => restoreIn(join(folder, `${subject.cluster.name}.restored.json`))),
   );
+  const [lastRun] = runs;
   return {
     memory,
+    failedRun: lastRun && failedRunIn(lastRun, io.clock.now()),
+    exposedKeys: await foldersWithKeys([
+      directoriesOf(subject.cluster).copies_dir,
+      ...foldersGiven(runs, 'copies_dir'),
+    ]),
     views,
     restores: [
       ...recorded.flat(),

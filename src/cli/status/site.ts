@@ -18,7 +18,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import { callerOf } from '../command-line.ts';
-import { readMemory, rememberedClusters, writeMemory } from '../history/cluster-memory.ts';
+import { changeMemory, readMemory, rememberedClusters } from '../history/cluster-memory.ts';
 import type { Io } from '../io.ts';
 import { connector } from '../load/connector.ts';
 import { withLoginDefaults } from '../load/conventions.ts';
@@ -58,14 +58,16 @@ export async function loadSite(
   const name = clusterToShow(hosts, wanted.etcdCluster);
   const inventory = withLoginDefaults(io, inventoryForCluster(hosts, name));
   const clusters = clustersOf(inventory, { name });
-  const memory = readOnly(() => readMemory(io, { cluster: clusters[0], inventory: wanted.inventory }));
+  const memory = readOnly(() =>
+    readMemory(io, { cluster: clusters[0], inventory: wanted.inventory, hosts: inventory.hosts }),
+  );
   return { site: { inventory, clusters, caller, memory, roles }, diagnostics };
 }
 
 /** Discards the records of an earlier cluster after a new one has been created in its place. */
 export async function forgetEarlierCluster(io: Io, inventory: string): Promise<void> {
   const { value: hosts } = await loadInventory(io, inventory);
-  if (hosts) await writeMemory(io, { cluster: clustersOf(hosts)[0], inventory }, acceptedAt(io.clock.now()));
+  if (hosts) await changeMemory(io, { cluster: clustersOf(hosts)[0], inventory }, () => acceptedAt(io.clock.now()));
 }
 
 async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal): Promise<StatusSite | undefined> {

@@ -8,6 +8,7 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { isFailure, type LogLine, parseLines, plainText } from '../../facts/host/log/lines.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
+import { parseSections } from '../../host/sections.ts';
 import { isExamined } from '../checks/check.ts';
 import type { CloserLook, NodeState, Situation } from '../situation.ts';
 
@@ -19,8 +20,10 @@ const LONGEST_MS = 3_600_000;
 /** Somebody may have tried to set up a member on a spare node. Those most like the members come first. */
 const MOST_SPARES = 2;
 
-/** Such a file is not even compared, so its contents stay on its host. */
-const mayHoldSecret = (path: string): boolean => /pass|secret|token|cred|shadow|key\b/i.test(path);
+/** These programs kill processes, and their logs have a known form. */
+const QUOTED_PROGRAMS = new Set(['kernel', 'earlyoom', 'nohang', 'oomd', 'systemd-oomd']);
+
+export const ETCD_UNIT = 'etcd.service';
 
 /** Lists the files that were written on a node since the last healthy check, the newest first. */
 export function writtenSinceHealth(node: NodeState, { lastHealthy }: Situation): readonly string[] {
@@ -33,7 +36,7 @@ export async function lookCloser(probe: Probe, situation: Situation): Promise<Re
   const { nodes, lastHealthy, spares, apiServers = [] } = situation;
   const nowMs = probe.clock.now();
   const seconds = Math.ceil(Math.min(LONGEST_MS, nowMs - (lastHealthy?.atMs ?? 0)) / 1000);
-  const written = nodes.flatMap(node => writtenSinceHealth(node, situation)).filter(path => !mayHoldSecret(path));
+  const written = nodes.flatMap(node => writtenSinceHealth(node, situation));
   const command = readCommand(['sh', '-c', LOOK_CLOSER, 'closer', String(Math.max(1, seconds)), ...new Set(written)]);
   const examined = nodes.filter(isExamined).map(({ name }) => name);
   const hosts = new Set([...examined, ...apiServers.map(({ host }) => host), ...spares.slice(0, MOST_SPARES)]);
@@ -47,21 +50,21 @@ export async function lookCloser(probe: Probe, situation: Situation): Promise<Re
 
 /** Parses the output of `LOOK_CLOSER`. */
 export function parseCloserLook(output: string, nowMs: number): CloserLook {
-  const sections = output.split(/^== /m).map(section => {
-    const [heading = '', ...lines] = section.split('\n');
-    const [kind, ...name] = heading.split(' ');
-    return { kind, name: name.join(' '), lines: lines.filter(line => line !== '').map(line => line.slice(1)) };
-  });
-  const ofKind = (wanted: string) => sections.filter(({ kind }) => kind === wanted);
-  const logOf = (lines: readonly string[]): readonly LogLine[] => parseLines(lines.join('\n'), nowMs);
-  const mentions = Map.groupBy(logOf(ofKind('mentions')[0]?.lines ?? []), ({ program }) => program);
+  const sections = parseSections(output);
+  const textOf = (wanted: string): string => sections.find(({ kind }) => kind === wanted)?.text ?? '';
+  const failed = sections.filter(({ kind }) => kind === 'failed');
+  const mentions = [...Map.groupBy(parseLines(textOf('mentions'), nowMs), ({ program }) => program)];
+  const isOfFailedUnit = (program: string): boolean => failed.some(({ text }) => text.includes(` ${program}[`));
   return {
-    files: new Map([
-      ...ofKind('absent').map(({ name }) => [name, null] as const),
-      ...ofKind('file').map(({ name, lines }) => [name, lines] as const),
-    ]),
-    failedUnits: new Map(ofKind('failed').map(({ name, lines }) => [name, whyFailed(logOf(lines))])),
-    mentions: new Map([...mentions].map(([program, lines]) => [program, quote(lastWords(lines))])),
+    relatedFiles: textOf('files').split('\n').filter(Boolean),
+    failedUnits: new Map(
+      failed.map(({ name, text }) => [name, name === ETCD_UNIT ? whyFailed(parseLines(text, nowMs)) : '']),
+    ),
+    mentions: new Map(
+      mentions
+        .filter(([program]) => !isOfFailedUnit(program))
+        .map(([program, lines]) => [program, QUOTED_PROGRAMS.has(program) ? quote(lastWords(lines)) : '']),
+    ),
   };
 }
 

@@ -1,4 +1,5 @@
 // Gathers the cluster's history from the previous status check, the journals of runs, and snapshots.
+
 import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
 import { sameUrl } from '../../etcd/model/cluster.ts';
@@ -10,7 +11,7 @@ import {
   type SnapshotStore,
 } from '../../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../../facts/snapshots/schedule.ts';
-import type { NodeState, PlacedCluster, Sighting, StoppedForBackup, UnfinishedRun } from '../situation.ts';
+import type { NodeState, PlacedCluster, Sighting, Situation, StoppedForBackup, UnfinishedRun } from '../situation.ts';
 import type { Memory } from './memory.ts';
 
 /** The last member list that a run saw. It may belong to any cluster. */
@@ -21,7 +22,7 @@ export interface RecordedView {
 }
 
 /** The records kept on the machine that runs quorate. */
-export interface Records {
+export interface Records extends Pick<Situation, 'failedRun' | 'exposedKeys'> {
   readonly memory: Memory;
   readonly views: readonly RecordedView[];
   /** The IDs of the clusters that were created by restores, each with the time of the restore. */

@@ -2,22 +2,28 @@
 import type { ClusterMemory, KnownCluster } from '../../core/survey/cluster-memory.ts';
 import type { Json } from '../../core/value.ts';
 import { listIn, mapIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
-import type { Dispute, HealthyState, Latency } from '../situation.ts';
+import { shownValue } from '../../facts/host/secrets.ts';
+import type { Dispute, FirstSeen, HealthyState, Latency } from '../situation.ts';
 import type { Sample } from './metrics.ts';
 
 /**
  * The version of the record's format. Version 1 lacks `dispute`; version 2 lacks `verifiedMs`, `identity`,
  * `restore` and `loss`; version 3 lacks `lastHealthy`; version 4 lacks the `pastTroubles` of the samples;
- * version 5 lacks the `surroundings` of the hosts and the `delays` of the samples; and version 6 lacks their `pastKeys`.
+ * version 5 lacks the `surroundings` of the hosts and the `delays` of the samples; version 6 lacks their `pastKeys`;
+ * and version 7 lacks `inventory`, `onset` and `firstSeen`.
  */
-const FORMAT = 7;
-const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, FORMAT];
+const FORMAT = 8;
+const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, FORMAT];
 
 export interface Memory extends KnownCluster {
   readonly samples: readonly Sample[];
   /** A data mismatch between voters. It is kept until all voters hold the same data again. */
   readonly dispute?: Dispute | undefined;
   readonly lastHealthy?: HealthyState | undefined;
+  readonly onset?: HealthyState | undefined;
+  readonly firstSeen?: readonly FirstSeen[] | undefined;
+  /** The absolute path of the inventory, by which the record is found again after that file has moved. */
+  readonly inventory?: string | undefined;
 }
 
 /** Returns an empty record of a cluster that was accepted at the given time. */
@@ -52,7 +58,15 @@ export function parseMemory(text: string): Memory {
     restore: restoreIn(fields.restore),
     loss: lossIn(fields.loss),
     lastHealthy: healthyStateIn(fields.lastHealthy),
+    onset: healthyStateIn(fields.onset),
+    firstSeen: fields.firstSeen === undefined ? undefined : listIn(fields.firstSeen).map(firstSeenIn),
+    inventory: textIn(fields.inventory) || undefined,
   };
+}
+
+function firstSeenIn(stored: Json): FirstSeen {
+  const { kind, node, atMs } = mapIn(stored);
+  return { kind: textIn(kind), node: textIn(node) || undefined, atMs: numberIn(atMs) };
 }
 
 function identityIn(stored: Json | undefined): Memory['identity'] {
@@ -87,7 +101,9 @@ function healthyStateIn(stored: Json | undefined): HealthyState | undefined {
       .map(mapIn)
       .map(({ name, traits, surroundings }) => ({
         name: textIn(name),
-        traits: pairsIn(traits).filter(([trait]) => !NOW_SURROUNDINGS.includes(trait)),
+        traits: pairsIn(traits)
+          .filter(([trait]) => !NOW_SURROUNDINGS.includes(trait))
+          .map(([trait, value]) => [trait, shownValue(trait, value)]),
         surroundings: listsIn(surroundings),
       })),
   };

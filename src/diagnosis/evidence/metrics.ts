@@ -8,7 +8,7 @@ import { metricIn } from '../../etcd/model/metric.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LATENCY_LIMITS } from '../checks/service/performance.ts';
 import type { Latency, MemberMetrics, NodeState, PlacedCluster } from '../situation.ts';
-import { isFailure, MANY, parseRequests, type RequestCounters, totalOf } from './requests.ts';
+import { COMMITS, isFailure, LOG_WRITES, MANY, parseRequests, type RequestCounters, totalOf } from './requests.ts';
 
 /** The counters of one process of etcd at one time. */
 export interface Sample {
@@ -61,8 +61,8 @@ export function parseMetrics(page: string, memberId: string, atMs: number): Read
     line => [/Remote="(\w+)"/.exec(line)?.[1] ?? '', numberOf(line) > 0] as const,
   );
   const latencies = {
-    fsync: latency('etcd_disk_wal_fsync_duration_seconds', LATENCY_LIMITS.fsync),
-    commit: latency('etcd_disk_backend_commit_duration_seconds', LATENCY_LIMITS.commit),
+    fsync: latency(LOG_WRITES, LATENCY_LIMITS.fsync),
+    commit: latency(COMMITS, LATENCY_LIMITS.commit),
     peer: latency('etcd_network_peer_round_trip_time_seconds', LATENCY_LIMITS.peer),
   };
   const requests = parseRequests(page);

@@ -28,6 +28,7 @@ export function nodeState(
     isLocal: hosts.get(name)?.connection === 'local' ? true : undefined,
     clockOffsetMs: found?.clockOffsetMs ?? 0,
     report: found?.report,
+    unread: found?.unread,
     isSlow: isSlow || undefined,
     loginProblem,
     deviceStatus,

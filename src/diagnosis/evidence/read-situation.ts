@@ -12,8 +12,10 @@ import { compareIdentity } from '../../etcd/client/survey/identity.ts';
 import type { ClusterView } from '../../etcd/client/survey/observe.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
+import { withoutSecrets } from '../../facts/host/secrets.ts';
 import { disksOf } from '../../facts/snapshots/on-hosts.ts';
 import { combineSchedules, readSchedule } from '../../facts/snapshots/schedule.ts';
+import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
 import type { LoadedWithInventory, PlatformNodes } from '../../platforms/platform.ts';
@@ -49,7 +51,7 @@ import { watchMembers } from './watch-members.ts';
 /** How long to wait for the nodes. After that, the members are assessed without the nodes that have not answered. */
 const NODES_MS = 2000;
 /** The extra time given to nodes that are reachable but slow. Nodes that are off have been identified by then. */
-const SLOW_NODES_MS = 10_000;
+const SLOW_NODES_MS = EXAMINATION_MS;
 const DESCRIPTION_MS = 4000;
 
 /** The inputs and callbacks needed to gather the evidence. */
@@ -69,7 +71,6 @@ export interface Surroundings extends LoadedWithInventory {
 export interface Gathered {
   readonly situation: Situation;
   readonly readings: readonly Reading[];
-  readonly bcmVersion?: string | undefined;
   /** Why the members could not be listed. */
   readonly failure?: Failure | undefined;
 }
@@ -188,7 +189,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     strangers,
     undecided,
     identity,
-    nodes: inspected,
+    nodes: inspected.map(node => ({ ...node, report: node.report && withoutSecrets(node.report) })),
     paths,
     rotation,
     provisions: await provisions,
@@ -210,6 +211,12 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     ...history,
     silentHosts: neededHosts.filter(host => !names.includes(host) && !isReachable(host)),
     lastHealthy: memory.lastHealthy,
+    onset: memory.onset,
+    firstSeen: memory.firstSeen,
+    failedRun: records.failedRun,
+    exposedKeys: records.exposedKeys,
+    bcmVersion: site.version,
+    otherClusters: probe.clusters.slice(1).map(other => other.name),
     lastHosts: records.memory.hosts.map(host => host.name),
     cannotAsk: failure && whyCannotAsk(failure, certificates, askedMs),
     overlay: description?.overlay || overlayIn(site, names).overlay,
@@ -224,7 +231,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),
   };
   const survivorSnapshots = await readSurvivorSnapshots(probe, situation);
-  return { situation: { ...situation, survivorSnapshots }, readings, bcmVersion: site.version, failure };
+  return { situation: { ...situation, survivorSnapshots }, readings, failure };
 }
 
 /**

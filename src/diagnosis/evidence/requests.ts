@@ -21,6 +21,8 @@ export interface RequestCounters {
   readonly leases: number;
   /** The watchers that have not been sent all their events yet. */
   readonly slowWatchers: number;
+  /** How long etcd has waited for its disk, to write its log and its database. */
+  readonly diskMs?: number;
 }
 
 /** The growth of the counters between two readings. */
@@ -34,6 +36,9 @@ export interface Traffic extends RequestCounters {
 /** The services for applications. Requests about the cluster itself come from tools, quorate among them. */
 const ANSWERS =
   /^grpc_server_handled_total\{grpc_code="(\w+)",grpc_method="(\w+)",grpc_service="(?:etcdserverpb\.(?:KV|Lease|Watch|Auth)|v3\w+\.\w+)",grpc_type="\w+"\} ([1-9]\S*)$/gm;
+
+export const LOG_WRITES = 'etcd_disk_wal_fsync_duration_seconds';
+export const COMMITS = 'etcd_disk_backend_commit_duration_seconds';
 
 export function parseRequests(page: string): RequestCounters {
   const value = (name: string): number => metricIn(page, name) ?? 0;
@@ -49,6 +54,7 @@ export function parseRequests(page: string): RequestCounters {
     watchers: value('etcd_debugging_mvcc_watcher_total'),
     leases: value('etcd_debugging_lease_granted_total') - value('etcd_debugging_lease_revoked_total'),
     slowWatchers: value('etcd_debugging_mvcc_slow_watcher_total'),
+    diskMs: 1000 * (value(`${LOG_WRITES}_sum`) + value(`${COMMITS}_sum`)),
   };
 }
 
@@ -58,6 +64,10 @@ const LEFT_BY_CLIENT = new Set(['Unavailable', 'Unknown', 'DeadlineExceeded']);
 
 export function isFailure({ method, code }: Answers): boolean {
   if (code === 'OK' || code === 'Canceled') return false;
+  // Clients tidy up by revoking leases that may have ended, and the lease is gone either way.
+  if (method === 'LeaseRevoke' && code === 'NotFound') return false;
+  // Checking a password takes long by design, so quorate's own logins may time out. Only a rejected one is a failure.
+  if (method === 'Authenticate') return code === 'InvalidArgument';
   return !(STREAMS.has(method) && LEFT_BY_CLIENT.has(code));
 }
 
@@ -76,6 +86,7 @@ export function trafficBetween(first: RequestCounters, second: RequestCounters, 
     answers: answers.filter(({ count }) => count > 0),
     allAnswers: second.answers,
     slow: second.slow - first.slow,
+    diskMs: Math.round((second.diskMs ?? 0) - (first.diskMs ?? 0)),
     receivedBytes: second.receivedBytes - first.receivedBytes,
     sentBytes: second.sentBytes - first.sentBytes,
     watchers: second.watchers,

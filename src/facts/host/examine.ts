@@ -4,7 +4,7 @@ import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../core/limits/within.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import type { NodeReport } from './node-report.ts';
+import type { PartialReport, ReportFact } from './host-facts.ts';
 import { examinedPaths, readNodeReport } from './read-node-report.ts';
 
 /** The reason why the login is of no use on a node, and how to fix it. */
@@ -16,8 +16,7 @@ export interface LoginProblem {
 }
 
 /** The report of a node, and the minimum offset of its clock from this machine's. */
-export interface Examined {
-  readonly report: NodeReport;
+export interface Examined extends PartialReport {
   readonly clockOffsetMs: number;
 }
 
@@ -89,10 +88,10 @@ export function examineNodes(
   return { found, unreachable, locked, wait };
 }
 
-/** Examines one node. Returns undefined if the node cannot be queried. */
-export async function examineNode(probe: Probe): Promise<Examined | undefined> {
+/** Examines one node. Returns undefined if the node cannot be queried, or does not deliver the facts in `needs`. */
+export async function examineNode(probe: Probe, ...needs: readonly ReportFact[]): Promise<Examined | undefined> {
   const examined = await tryToExamine(probe);
-  return examined instanceof Failure ? undefined : examined;
+  return examined instanceof Failure || needs.some(fact => examined.unread.includes(fact)) ? undefined : examined;
 }
 
 async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
@@ -100,7 +99,7 @@ async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
     const settings = await readSettings(probe);
     const askedMs = probe.clock.now();
     const output = await platformOf(probe.cluster).examine(probe, examinedPaths(settings));
-    const report = readNodeReport(output, settings);
+    const { report, unread = [] } = readNodeReport(output, settings) ?? {};
     if (!report) return new Failure('command-failed', 'the output of the examination is truncated');
     if (report.data.isDenied) return new Unreadable([report.data.directory]);
     const files = settings.unreadable.filter(path => !path.startsWith('/proc/'));
@@ -109,7 +108,7 @@ async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
     // wrong.
     const { clockMs } = report;
     const clockOffsetMs = Math.min(0, clockMs - askedMs) + Math.max(0, clockMs - probe.clock.now());
-    return { report, clockOffsetMs };
+    return { report, unread, clockOffsetMs };
   } catch (error) {
     rethrowUnlessFailure(error);
     return error;

@@ -12,8 +12,10 @@ import {
 } from '../../etcd/model/settings.ts';
 import { foundsClusterAlone } from '../../etcd/model/survey/next-start.ts';
 import { type DataOwner, ownerOfWal } from '../../etcd/model/wal.ts';
+import { parseSections } from '../../host/sections.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
 import { type Certificate, readCertificate } from '../certificate.ts';
+import { factsOf, LATER_FACTS, type PartialReport, type ReportFact, reportFrom } from './host-facts.ts';
 import { type Listener, parseListeners } from './listeners.ts';
 import { readLog } from './log/node-log.ts';
 import { type FileSystem, type NodeReport, OTHER_COMMAND_FAILED, OWN_SETTING } from './node-report.ts';
@@ -45,12 +47,18 @@ export function examinedPaths(host: HostSettings): readonly string[] {
   return [dataDir, walDir, unit.file, nextStart?.program ?? host.startScript, ...certificates].map(path => path ?? '');
 }
 
-/** Parses the output of `EXAMINE_NODE`. Returns undefined if it is malformed or truncated. */
-export function readNodeReport(output: string, host: HostSettings): NodeReport | undefined {
-  const sections = sectionsOf(output);
+/** Parses the output of `EXAMINE_NODE`, which may end early. Returns undefined if it ends before the data directory. */
+export function readNodeReport(output: string, host: HostSettings): PartialReport | undefined {
+  const sections = new Map(parseSections(output).map(({ kind, text }) => [kind, text.trim()]));
+  const whole = sections.has('delivered-data') ? reportIn(sections, host) : undefined;
+  const isLate = (fact: ReportFact): boolean => LATER_FACTS.includes(fact) && !sections.has(`delivered-${fact}`);
+  return whole && reportFrom(factsOf(whole, fact => (isLate(fact) ? 'it was not delivered in time' : undefined)));
+}
+
+function reportIn(sections: Sections, host: HostSettings): NodeReport | undefined {
   const [epoch = '', uptime = ''] = (sections.get('clock') ?? '').split('\n');
   const clockMs = Math.round(Number(epoch) * 1000);
-  if (!(clockMs > 0) || !sections.has('end')) return undefined;
+  if (!(clockMs > 0)) return undefined;
   const unit = parseFields(sections.get('unit'));
   const settings = new Map(
     [...(startSettings(host)?.values ?? [])].flatMap(([name, { value }]) =>
@@ -205,14 +213,6 @@ function traitsOf(sections: Sections, host: HostSettings): ReadonlyMap<string, s
     ...parseFields(valuesOf(sections.get('unit'), 'starter-setting').join('\n')),
     ...parseFields(sections.get('files')),
   ]);
-}
-
-function sectionsOf(output: string): Sections {
-  const parts = output.split(/^== ([a-z-]+)$/m);
-  const pairs = parts.flatMap((name, i): [string, string][] =>
-    i % 2 === 1 ? [[name, (parts[i + 1] ?? '').trim()]] : [],
-  );
-  return new Map(pairs);
 }
 
 /** Returns the values of all `name=value` lines with the given name. */

@@ -1,5 +1,12 @@
 import { readFileSync } from 'node:fs';
+import { shellQuote } from '../../core/manual-steps.ts';
 
 /** Reads the shell script `NAME.sh` of this folder, without its comments. The build copies it beside the bundle. */
 export const loadScript = (name: string): string =>
   readFileSync(new URL(`./${name}.sh`, import.meta.url), 'utf8').replace(/^ *#.*\n/gm, '');
+
+/** Returns the assignments that give a script the constants which it shares with its parser. */
+export const shellVariables = (constants: Readonly<Record<string, string>>): string =>
+  Object.entries(constants)
+    .map(([name, value]) => `${name}=${shellQuote(value)}\n`)
+    .join('');

@@ -1,3 +1,4 @@
+import { loadScript, shellVariables } from './load.ts';
 import { OWN_PIDS } from './own-pids.ts';
 
 /** The properties of a unit that limit its process. */
@@ -16,88 +17,12 @@ export const PREPARING_PROPERTIES = [
   ...['BindPaths', 'BindReadOnlyPaths', 'StateDirectory', 'RuntimeDirectory'],
 ];
 
+/** Matches the command line of etcd's gRPC proxy or gateway. */
+const PROXY_COMMAND = String.raw`^[^\0]*\0(grpc-proxy|gateway)\0`;
+
 /** A command that succeeds if the given command line is that of etcd's gRPC proxy or gateway. */
-export const IS_PROXY = String.raw`grep -qsaP '^[^\0]*\0(grpc-proxy|gateway)\0'`;
+export const IS_PROXY = `grep -qsaP '${PROXY_COMMAND}'`;
 
-/**
- * Prints every source of etcd's settings: the systemd unit `$1` as it is loaded, its files and drop-ins on disk, the
- * environment and configuration files that they refer to, and every etcd process on the host. `parseSettings` decides
- * which settings apply. A section begins with `== KIND NAME`, and its lines with `|`, so that a file's contents cannot
- * pose as another section. Starting programs takes most of the script's time, so it starts none for sources that the
- * host lacks.
- */
-export const READ_SETTINGS = String.raw`
-LC_ALL=C; export LC_ALL
-unit=$(basename -- "$1" .service)
-section() { printf '== %s %s\n' "$1" "$2"; awk 'toupper($0) !~ /^[A-Z_]*(PASSWORD|SECRET)[A-Z_]*=/ { print "|" $0 }'; }
-file() {
-  if [ -r "$2" ]; then head -c 65536 <"$2" | section "$1" "$2"
-  elif ls -dL -- "$2" >/dev/null 2>&1 || ls -dL -- "$2" 2>&1 | grep -q 'Permission denied'; then section unreadable "$2" </dev/null; fi
-}
-loaded=$(systemctl show --property=LoadState,ActiveState,MainPID,FragmentPath,WorkingDirectory,ExecStart,Environment,EnvironmentFiles \
-  --property=ExecStop,ExecStopPost,${[...LIMITING_PROPERTIES, ...PREPARING_PROPERTIES].join(',')} \
-  --property=Names,UnsetEnvironment,StateDirectory,RuntimeDirectory,CacheDirectory,LogsDirectory,ConfigurationDirectory -- "$unit.service" 2>/dev/null)
-main= aliases= program= configuration=
-set -f; IFS='
-'
-for line in $loaded; do
-  value=${'$'}{line#*=}
-  case $line in
-    MainPID=*) main=$value ;;
-    Names=*' '*) aliases=$(printf '%s\n' "$value" | tr ' ' '\n' | grep -vxF "$unit.service") ;;
-    ConfigurationDirectory=*) configuration=/etc/$value ;;
-    'ExecStart={ path='*) value=${'$'}{value#*=}; program=${'$'}{value%% *} ;;
-  esac
-done
-set +f; unset IFS
-${OWN_PIDS}
-process() {
-  read -r name <"/proc/$1/comm" && [ "$name" = etcd ] || return
-  [ "$1" = "$main" ] || ! ${IS_PROXY} "/proc/$1/cmdline" || return
-  tr '\0' '\n' <"/proc/$1/cmdline" | section arguments "$1"
-  if grep -qs "/$unit\.service\$" "/proc/$1/cgroup"; then echo '== in-unit'; fi
-  readlink "/proc/$1/cwd" | section directory
-  if [ -r "/proc/$1/environ" ]; then tr '\0' '\n' <"/proc/$1/environ" | grep '^ETCD_' | section environment
-  else section unreadable-environment "/proc/$1/environ" </dev/null; fi
-  return 0
-}
+const PROPERTIES = [...LIMITING_PROPERTIES, ...PREPARING_PROPERTIES].join(',');
 
-units=$(
-  printf '%s\n' "$loaded" | section loaded
-  printf '== hostname\n|'; uname -n
-  if [ -r /etc/machine-id ] && read -r id </etc/machine-id; then printf '== machine-id\n|%s\n' "$id"; fi
-  # The unit may start a container, or a script that does.
-  case $program in
-    */docker | */podman | */nerdctl) printf '== container\n|%s\n' "$program" ;;
-    /*) [ "$(head -c 2 -- "$program" 2>/dev/null | tr -d '\0')" = '#!' ] && printf '== script\n|%s\n' "$program" &&
-      grep -qE '^[^#]*(docker|podman|nerdctl|ctr)( +[^ ]+)* +run( |$)' -- "$program" && printf '== container\n|%s\n' "$program" ;;
-  esac
-  for folder in $(systemctl show --property=UnitPath 2>/dev/null | sed 's/^UnitPath=//'); do
-    [ -s "$folder/$unit.service" ] && file unit "$folder/$unit.service"
-    # The drop-ins of an alias count too.
-    for name in "$unit.service" $aliases service; do
-      for path in "$folder/$name.d"/*.conf; do [ -e "$path" ] && file drop-in "$path"; done
-    done
-  done
-
-  # The unit's own process, and every other etcd of this host. Hosts that are folders share theirs.
-  {
-    process "$main"
-    [ -n "$QUORATE_FOLDER" ] ||
-      for pid in $(own_pids etcd); do [ "$pid" = "$main" ] || process "$pid"; done
-  } 2>/dev/null
-)
-variables=
-case $units in *EnvironmentFile*)
-  variables=$(printf '%s\n' "$units" | sed -n 's/^| *EnvironmentFiles\{0,1\} *= *-\{0,1\}//p' |
-    sed -e 's/ (ignore_errors=.*//' -e 's/ *$//' -e "s/%[pN]/$unit/g" -e 's|%E|/etc|g' | sort -u |
-    while IFS= read -r pattern; do IFS=; for path in $pattern; do file environment-file "$path"; done; done)
-esac
-printf '%s\n' "$units" "$variables"
-case $units$variables in *-config-file* | *ETCD_CONFIG_FILE*)
-  printf '%s\n' "$units" "$variables" | sed -e "s|[$]{*CONFIGURATION_DIRECTORY}*|$configuration|g" -e 's|%E|/etc|g' |
-    tr '\n|\\"'"'" '     ' | grep -oE '(-config-file|ETCD_CONFIG_FILE)[= ]+/[^ ;]+' |
-    sed 's/^[^/]*//' | sort -u | while IFS= read -r path; do file config-file "$path"; done
-esac
-echo '== end'
-`;
+export const READ_SETTINGS = shellVariables({ PROPERTIES, PROXY_COMMAND }) + OWN_PIDS + loadScript('read-settings');

@@ -1,7 +1,9 @@
 // Simulates running the etcd binary directly: for its version, for its help, or as a scratch instance that tests
 // settings.
+
+import { FLAG_VALUES } from '../../etcd/model/flags.ts';
 import { SETTINGS_FAIL } from '../../host/scripts/try-settings.ts';
-import { FLAG_VALUES, whyRejected, whyShadowed } from '../flags.ts';
+import { whyRejected, whyShadowed } from '../flags.ts';
 import { flagsOf } from '../settings.ts';
 import { failed, lines, type Program, unknown } from './program.ts';
 

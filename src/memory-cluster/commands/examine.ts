@@ -1,5 +1,6 @@
 // Simulates the scripts that read how etcd is started on a host and why it is not running.
 
+import { LATER_FACTS } from '../../facts/host/host-facts.ts';
 import { publicKeyOf } from '../certificates.ts';
 import type { Machine } from '../machine.ts';
 import { dataPaths, flagsOf } from '../settings.ts';
@@ -110,10 +111,16 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
         journalLine(atMs, `${source === 'etcd' ? 'etcd[12]' : 'systemd[1]'}: ${text}`),
       ),
     ]),
-    end: '',
   };
-  return lines(Object.entries(sections).map(([name, text]) => `\n== ${name}\n${text}`));
+  return wholeExamination(sections);
 };
+
+/** Prints the sections of an examination that has delivered all its facts. */
+export function wholeExamination(sections: Readonly<Record<string, string | undefined>>): string {
+  const delivered = ['data', ...LATER_FACTS].map(fact => [`delivered-${fact}`, '']);
+  const all = [...Object.entries(sections), ...delivered];
+  return lines(all.map(([name, text = '']) => `== ${name}\n|${text.replaceAll('\n', '\n|')}`));
+}
 
 function certificateSections(machine: Machine, kind: string, [cert, authority, key]: readonly string[]): object {
   const read = (path = ''): string => (machine.mayRead(path) && machine.disk.text(path)) || '';

@@ -75,7 +75,7 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, given) {
-    const examined = await examineNode(probe);
+    const examined = await examineNode(probe, 'certificates');
     if (!examined) throw new Failure('task-failed', `${probe.name} does not report how etcd is started`);
     const { certificate, peerCertificate } = examined.report;
     const { nextStart } = await readSettings(probe);

@@ -55,7 +55,7 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
   ],
   answer: () => true,
   async observe(probe, { cluster_id, unit_required }) {
-    const examined = await examineNode(probe);
+    const examined = await examineNode(probe, 'log');
     if (!examined) throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`);
     const { report } = examined;
     const { unit, data } = report;

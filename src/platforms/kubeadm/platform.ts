@@ -1,6 +1,7 @@
 import { onNode } from '../../core/manual-steps.ts';
 import { type Procedure, procedureNames } from '../../etcd/model/preconditions/procedures.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
 import { ETCD_MANIFEST, EXAMINE_POD, READ_POD_DATA } from '../../host/scripts/static-pod.ts';
 import { BACKUP_DIRECTORY } from '../clusters.ts';
 import type { Platform } from '../platform.ts';
@@ -42,7 +43,7 @@ export const kubeadm: Platform = {
   },
   async examine(host, paths) {
     const argv = ['sh', '-c', EXAMINE_POD, 'examine', ...paths];
-    return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
+    return (await host.read(readCommand(argv, { timeoutMs: EXAMINATION_MS }))).stdout;
   },
 
   findEtcd,

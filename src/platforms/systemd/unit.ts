@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
+import { EXAMINATION_MS, EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { sharedOutput } from '../../host/shared-reads.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
@@ -29,7 +29,7 @@ export const etcdAsUnit = {
 
   async examine(host, paths) {
     const argv = ['sh', '-c', EXAMINE_NODE, 'examine', ...paths];
-    return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
+    return (await host.read(readCommand(argv, { timeoutMs: EXAMINATION_MS }))).stdout;
   },
 
   async findEtcd(host, { containerLauncher, nextStart }) {

@@ -1,7 +1,8 @@
 // Finds what a playbook has done to etcd's unit and settings, and to other services, that the model cannot judge.
+
+import { MODELLED_FLAGS } from '../../etcd/model/flags.ts';
 import { API_SERVER_UNIT } from '../../memory-cluster/api-server.ts';
 import type { MemoryCluster } from '../../memory-cluster/cluster.ts';
-import { MODELLED_FLAGS } from '../../memory-cluster/flags.ts';
 import type { Machine } from '../../memory-cluster/machine.ts';
 import { flagsOf } from '../../memory-cluster/settings.ts';
 import { isModelled } from '../../memory-cluster/unit-start.ts';

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
-import { whyAdviceFailed } from '../../../src/cli/status/failed-advice.ts';
+import { failedRunIn } from '../../../src/cli/status/failed-run.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import type { Json } from '../../../src/core/value.ts';
+import { repeats } from '../../../src/diagnosis/failed-advice.ts';
 import type { About } from '../../../src/runner/journal/format.ts';
 import { goodRun, stamped } from '../../support/run-events.ts';
 
@@ -42,5 +43,6 @@ test.each([
   ],
   ['one that changed members', start('node002'), journal({ node: 'node002' }, [...stamped(goodRun), end]), undefined],
 ])('%s', (_, command, past, why) => {
-  expect(whyAdviceFailed(command, past)).toBe(why);
+  const failed = failedRunIn(past, 0);
+  expect(failed && repeats(command, failed) ? failed.why : undefined).toBe(why);
 });

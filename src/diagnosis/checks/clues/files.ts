@@ -25,7 +25,7 @@ export function compareFile(
   isKnown: (line: string) => boolean,
 ): ChangedFile {
   const linesOn = ({ name }: ExaminedNode): readonly string[] | null | undefined => {
-    const lines = evidence.closerLooks?.get(name)?.files.get(path);
+    const lines = evidence.closerLooks?.get(name)?.relatedFiles;
     return lines && [...new Set(lines.filter(line => !/^\s*(#(?!!)|$)/.test(line)))];
   };
   const own = linesOn(node);

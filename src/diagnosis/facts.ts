@@ -1,0 +1,74 @@
+// The names of all facts on which a diagnosis rests. Rules and recordings refer to facts by these keys.
+
+import { REPORT_FACTS } from '../facts/host/host-facts.ts';
+import type { ClusterFact, HostFact, NodeFact } from './situation.ts';
+
+/** The words for each fact about the cluster in messages. */
+export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
+  cluster: 'the members',
+  storedCluster: 'the members in the databases',
+  strangers: 'the other clusters on the hosts',
+  undecided: 'the choice among the clusters',
+  cannotAsk: 'the access to the members',
+  lastHosts: 'the hosts at the last check',
+  lastHealthy: 'the last healthy check',
+  onset: 'the first check that found the trouble',
+  closerLooks: 'the other programs on the hosts',
+  spares: 'the spare nodes',
+  description: "the platform's description of the cluster",
+  platformProblem: 'the state of the platform',
+  lock: 'the lock',
+  disarmCommand: 'the command that clears the alarms',
+  brokenLock: 'the key of the lock',
+  authentication: 'the state of authentication',
+  unfinishedRun: 'the unfinished runs',
+  failedRun: 'the last run',
+  stoppedForBackup: 'the members that were stopped for a backup',
+  hashes: 'the hashes of the data',
+  dispute: 'the record of differing data',
+  dumpCommands: 'the commands that list the keys',
+  metrics: 'the metrics',
+  workloads: 'the load on the members',
+  paths: 'the connections',
+  rotation: 'the record of a rotation',
+  clientCertificates: 'the certificates of clients',
+  sightings: 'the earlier observations',
+  settledMs: 'the time of the last restore',
+  loss: 'the record of a loss',
+  identity: 'the identity of the data',
+  backups: 'the snapshots',
+  survivorSnapshots: 'the snapshots of the old data',
+  silentHosts: 'the hosts that do not answer',
+  snapshotSchedule: 'the schedule of snapshots',
+  overlay: 'the overlay',
+  isCompacted: 'the size of the history',
+  keyCounts: 'the number of keys',
+  hangingApiServers: 'the readiness of the API servers',
+  apiServersAside: 'the stopped API servers',
+  apiServers: 'the API servers',
+  firstSeen: 'the times of earlier findings',
+  bcmVersion: 'the version of BCM',
+  otherClusters: 'the other clusters of the site',
+  exposedKeys: 'the copies of private keys',
+};
+
+/** The words for each fact about a node that is not part of its examination. */
+export const NODE_FACTS: Readonly<Record<NodeFact, string>> = {
+  isSlow: 'the response time',
+  loginProblem: 'the login',
+  clockOffsetMs: 'the offset of the clock',
+  deviceStatus: 'the status of the node',
+  role: 'the role of the node',
+  nextStart: 'the obstacles to a start',
+  installedVersion: 'the installed version',
+  damage: 'the checksums of the log',
+  status: 'the status of the member',
+  revision: 'the revision of the data',
+  database: 'the database',
+};
+
+export const HOST_FACTS: Readonly<Record<HostFact, string>> = { ...REPORT_FACTS, ...NODE_FACTS };
+
+/** Returns the keys of a table with their type. */
+export const keysOf = <Key extends string>(table: Readonly<Record<Key, unknown>>): readonly Key[] =>
+  Object.keys(table).filter((key): key is Key => key in table);

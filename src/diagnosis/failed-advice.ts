@@ -1,0 +1,28 @@
+import { inputTexts, type NextRun } from '../core/commands/next-command.ts';
+import type { StatusReport } from './report-schema.ts';
+import type { FailedRun } from './situation.ts';
+
+/**
+ * If the suggested command has just failed without changing anything, the report says why instead of suggesting it
+ * again.
+ */
+export function withoutRepeatedAdvice(report: StatusReport, failed: FailedRun | undefined): StatusReport {
+  const { command, run } = report.advice;
+  const [first, ...others] = report.causes;
+  if (!run || !first || !failed || !repeats(run, failed)) return report;
+  const { command: _, ...cause } = first;
+  const hint = `The command that fixes this has just failed: ${failed.why}. When you have fixed that, type: ${command}`;
+  return {
+    ...report,
+    causes: [{ ...cause, hint }, ...others],
+    advice: { command: null, reason: `${cause.text}. ${hint}`, instead: hint },
+  };
+}
+
+export function repeats({ playbook, inputs = {}, allow = [] }: NextRun, failed: FailedRun): boolean {
+  return (
+    playbook === failed.playbook &&
+    inputTexts(inputs).every(([name, text]) => failed.inputs.get(name) === text) &&
+    allow.every(risk => failed.allow.includes(risk))
+  );
+}

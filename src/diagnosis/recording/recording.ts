@@ -1,0 +1,143 @@
+// The file that `quorate status --record` writes, and `--from` reads.
+//
+// Every fact is stored as an answer: `{ "value": … }`, `{}` if it was read and there is none, or `{ "why": … }`. A fact
+// that the file lacks counts as not read, so a later release can add facts without a new version of the format.
+
+import { PLATFORM_NAMES } from '../../core/cluster.ts';
+import type { Answer } from '../../etcd/model/answer.ts';
+import { factsOf, type HostFacts, REPORT_FACTS, reportFrom } from '../../facts/host/host-facts.ts';
+import type { SiteInputs } from '../commands.ts';
+import { CLUSTER_FACTS, keysOf, NODE_FACTS } from '../facts.ts';
+import type { StatusReport } from '../report-schema.ts';
+import type { NodeState, Situation } from '../situation.ts';
+import { decode, encode } from './encoding.ts';
+
+const KIND = 'quorate status';
+const FORMAT = 1;
+
+/** A recording of five members under Kubernetes takes less than a twentieth of this. */
+export const LARGEST_RECORDING_BYTES = 8 * 1024 * 1024;
+const MOST_HOSTS = 100;
+
+/** Everything from which a report follows. */
+export interface Recording {
+  readonly situation: Situation;
+  readonly site: SiteInputs;
+  readonly atMs: number;
+  /** Set if the members could not be listed, because no host answered or for another reason. */
+  readonly failure?: 'unreachable' | 'failed' | undefined;
+}
+
+/** Returns the text of the file. The report is included for people, and is not read back. */
+export function recordingText(recording: Recording, report: StatusReport, release: string): string {
+  const { situation, site, atMs, failure } = recording;
+  const cluster = answersOf(situation, keysOf(CLUSTER_FACTS), situation.unread);
+  const hosts = situation.nodes.map(hostOf);
+  const { inventory, login, cluster: subject } = site;
+  const header = { recordingOf: KIND, format: FORMAT, release, atMs, failure };
+  return `${encode({ ...header, site: { inventory, login, cluster: subject }, report, cluster, hosts })}\n`;
+}
+
+function answersOf<T, Key extends keyof T & string>(source: T, keys: readonly Key[], unread: readonly string[] = []) {
+  return Object.fromEntries(keys.filter(key => !unread.includes(key)).map(key => [key, { value: source[key] }]));
+}
+
+function hostOf(node: NodeState): object {
+  const { name, address, isLocal, report, unread = [] } = node;
+  const ofReport = report
+    ? factsOf(report, fact => (unread.includes(fact) ? 'it was not delivered in time' : undefined))
+    : Object.fromEntries(keysOf(REPORT_FACTS).map(fact => [fact, { why: 'the host was not examined' }]));
+  return { name, address, isLocal, facts: { ...ofReport, ...answersOf(node, keysOf(NODE_FACTS), unread) } };
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const fieldsIn = (value: unknown): Fields => (isFields(value) ? value : {});
+
+const isRead = (answer: unknown): boolean => isFields(answer) && !('why' in answer);
+
+/**
+ * Parses a recording. Only its outline is checked here. The values of the facts are taken as they are, so the caller
+ * must expect that the diagnosis of a damaged file throws.
+ */
+export function parseRecording(text: string): Answer<Recording> {
+  let file: Fields;
+  try {
+    file = fieldsIn(decode(text));
+  } catch (error) {
+    return { why: error instanceof RangeError ? error.message : 'it is not JSON, or its end is missing' };
+  }
+  const { recordingOf, format, atMs, hosts, failure } = file;
+  if (recordingOf !== KIND) return { why: 'it was not written by quorate status --record' };
+  if (format !== FORMAT) return { why: 'its format is that of a later release of quorate' };
+  const site = siteIn(fieldsIn(file.site));
+  if (!site || typeof atMs !== 'number' || !Array.isArray(hosts)) return { why: 'it lacks its site, time or hosts' };
+  if (hosts.length > MOST_HOSTS) return { why: `it has more than ${MOST_HOSTS} hosts` };
+  const { values, unread } = valuesIn<Situation>()(fieldsIn(file.cluster), keysOf(CLUSTER_FACTS));
+  const situation = withoutCommands({ ...values, spares: values.spares ?? [], nodes: hosts.map(nodeIn), unread });
+  return {
+    value: { situation, site, atMs, failure: failure === 'unreachable' || failure === 'failed' ? failure : undefined },
+  };
+}
+
+/** Returns a function that takes the values out of stored answers, and lists the facts that have none. */
+const valuesIn =
+  <T>() =>
+  <Key extends keyof T & string>(answers: Fields, keys: readonly Key[]) => {
+    const read = keys.filter(key => isRead(answers[key])).map(key => [key, fieldsIn(answers[key]).value]);
+    const values: Partial<Pick<T, Key>> = Object.fromEntries(read);
+    return { values, unread: keys.filter(key => !isRead(answers[key])) };
+  };
+
+function siteIn({ inventory, login, cluster }: Fields): SiteInputs | undefined {
+  const { name, platform: named, isDefault, group } = fieldsIn(cluster);
+  const platform = PLATFORM_NAMES.find(one => one === named);
+  if (typeof name !== 'string' || platform === undefined) return undefined;
+  return {
+    inventory: typeof inventory === 'string' ? inventory : undefined,
+    login: Array.isArray(login) ? login.map(String) : undefined,
+    cluster: { name, platform, isDefault: isDefault === true, group: String(group), access: {} },
+  };
+}
+
+function nodeIn(stored: unknown): NodeState {
+  const { name, address, isLocal, facts } = fieldsIn(stored);
+  const answers = fieldsIn(facts);
+  const ofReport = keysOf(REPORT_FACTS);
+  const entries = ofReport.map(fact => [fact, isRead(answers[fact]) ? answers[fact] : { why: 'it is not recorded' }]);
+  const hostFacts: HostFacts = Object.fromEntries(entries);
+  const examined = reportFrom(hostFacts);
+  const { values, unread } = valuesIn<NodeState>()(answers, keysOf(NODE_FACTS));
+  const lacking = examined?.unread ?? ofReport.filter(fact => answers[fact] === undefined);
+  return {
+    ...values,
+    name: String(name),
+    address: String(address),
+    isLocal: isLocal === true || undefined,
+    clockOffsetMs: values.clockOffsetMs ?? 0,
+    report: examined?.report,
+    unread: [...lacking, ...unread],
+  };
+}
+
+const AT_THE_SITE = 'quorate status  # at the site, where it shows this command';
+
+/** A file may come from anybody, so no command line in it is passed on as advice. All others are built anew. */
+function withoutCommands(situation: Situation): Situation {
+  const { disarmCommand, brokenLock, lock, nodes } = situation;
+  const withoutFixes = ({ nextStart, ...node }: NodeState): NodeState => {
+    const obstacles = nextStart?.obstacles.map(({ command: _, ...obstacle }) => obstacle) ?? [];
+    return { ...node, nextStart: nextStart && { ...nextStart, obstacles } };
+  };
+  return {
+    ...situation,
+    nodes: nodes.map(withoutFixes),
+    dumpCommands: undefined,
+    disarmCommand: disarmCommand && AT_THE_SITE,
+    brokenLock: brokenLock && { ...brokenLock, remove: AT_THE_SITE },
+    lock: lock?.remove === undefined ? lock : { ...lock, remove: AT_THE_SITE },
+  };
+}

@@ -1,0 +1,39 @@
+# shellcheck shell=sh
+# Begins the examination of a node: it defines the functions that all parts use, and prints the clock, the addresses and
+# the listening ports. `examinedPaths` supplies the arguments.
+#
+# This is a part of the examination, whose other parts set and read the variables.
+# shellcheck disable=SC2034
+
+LC_ALL=C TZ=UTC; export LC_ALL TZ
+data=$1 wal=$2 file=$3 program=$4
+shift 4
+# The errors of the kubelet and of the container runtime, which may name paths and ports like those of etcd.
+said=
+say() { [ -z "$1" ] || { printf '%s\n' "$1"; said="$said
+$1"; }; }
+section() { printf '\n\001%s\n' "$1"; }
+# Says that all sections of a fact have been printed.
+delivered() { section "delivered-$1"; }
+# A long line of plain text keeps its end, because a chain of Go errors ends with the cause.
+shorten() { awk '{ if (length($0) <= 700 || /[{]"level"/) print substr($0, 1, 700); else print substr($0, 1, 500) " " substr($0, length($0) - 199) }'; }
+# Prints the last two errors of a process of a unit that etcd needs, or else its last line, or why systemd does not run it.
+# Errors before a clean stop do not count.
+last_error() {
+  timeout 1 journalctl --boot --unit="$1" --lines=60 --no-pager --output=short 2>/dev/null | awk -v unit="$1" '
+    / systemd\[1\]: .*process exited/ && process(error) != process(last) { error = last }
+    / systemd\[1\]: / { if (/Deactivated successfully|Succeeded/) error = ""; if (/Refusing|Failed to (load|locate)/) error = $0; next }
+    { last = $0 }
+    tolower($0) ~ /error|fail|fatal|panic|invalid|unknown|cannot|does not/ { before = error; error = $0 }
+    function process(line, fields) { split(line, fields, " "); return fields[5] }
+    function show(line) { if (sub(/^[^]]*]: /, "", line)) print "need-error=" unit " logs: " substr(line, 1, 500) }
+    END { if (process(before) == process(error) && error !~ / systemd\[1\]: /) show(before); show(error) }'
+}
+read -r uptime </proc/uptime
+section clock; date +%s.%N; echo "$uptime"
+section host-name; uname -n
+section addresses; hostname -I 2>/dev/null
+section hardware-addresses; ip link 2>/dev/null | awk '$1 == "link/ether" { print $2 }'
+case $(ip link show lo 2>/dev/null) in *' lo: <LOOPBACK>'*) section loopback-down; esac
+# TCP sockets that listen (state 0A), in hexadecimal.
+section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" && !seen[$2]++ && n++ < 2000 { print $2 }'

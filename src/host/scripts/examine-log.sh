@@ -1,0 +1,83 @@
+# shellcheck shell=sh
+# Prints the significant lines of etcd's log, and what is at the paths and ports that they name.
+#
+# This is a part of the examination, whose other parts set and read the variables. Lists are split into words.
+# shellcheck disable=SC2015,SC2016,SC2086,SC2154
+
+lines=$(journal --lines=1500)
+log_status=$?
+# The stacks that a crashing etcd prints can fill all of those lines, and hide the reason before them.
+case $lines in *'goroutine '*)
+  more=$(journal --lines=8000) && lines=$(printf '%s\n' "$more" | grep -vE "$STACK_FRAME" | tail -n 1500)
+esac
+
+# An outgoing connection can hold a port too, so all sockets count on the port that etcd last failed to get.
+section port-users
+[ "$state" = active ] || {
+  taken=$(printf '%s\n' "$lines$said" | sed -n 's/.*:\([0-9]*\): [a-z]*: address already in use.*/\1/p' | tail -n 1)
+  ss -ltnp
+  [ -z "$taken" ] || ss -tnp "sport = :$taken"
+} 2>/dev/null | awk '$6 ~ /pid=/ && n++ < 200 { print $4 "=" $6 }'
+
+# Says what is now at the paths that the latest errors name. A directory above is mentioned if the owner of the data may be
+# unable to enter it.
+section named-paths
+named=$(printf '%s\n' "$lines$said" | tail -n 100 | grep -iE "$FILE_ERROR" | tail -n 3 |
+  grep -oE '[ "=]/[A-Za-z0-9_.@+-]+/[A-Za-z0-9_./@+-]+' | cut -c 2- | grep -v '[.]go$' | sort -u | head -n 4)
+[ -z "$named" ] || timeout 1 sh -c '
+  describe() { stat -L -c "a %F of %U:%G with mode %a" -- "$1"; }
+  user=$(stat -L -c %U -- "$0")
+  for path; do
+    there=$path
+    while [ ! -e "$there" ] && [ ! -L "$there" ]; do there=$(dirname -- "$there"); done
+    if [ "$there" = "$path" ]; then state="is"; else state="does not exist; $there is"; fi
+    [ ! -L "$there" ] || state="$state a link to $(readlink -m -- "$there"), which is"
+    state="$state $(describe "$there" || echo missing)"
+    case $(lsattr -d -- "$there" | cut -d " " -f 1) in *i*) state="$state, and immutable (chattr +i)" ;; *a*) state="$state, and append-only (chattr +a)" ;; esac
+    above=$there
+    while above=$(dirname -- "$above") && [ "$above" != / ]; do
+      case $(stat -L -c "%A %U" -- "$above") in *[xt]" "* | *" $user") ;; *) state="$state, below $above, $(describe "$above")"; break ;; esac
+    done
+    printf "%s=%s\n" "$path" "$state"
+  done' "$data" $named 2>/dev/null
+
+# When anything that a repair would touch was last changed. Removing a file changes its directory.
+section changed
+stat -L -c %z -- /etc/hosts /etc/systemd/system /etc/systemd/system/etcd.service.d "$file" $changed $variables \
+  "$program" "$data" "$data/member" "$data/member/snap/db" "$wal" "$@" "${1%/*}" "${4%/*}" $named 2>/dev/null | sort | tail -n 1
+
+# Data of a member in another directory: that of the unit's file without its drop-ins, that of an earlier start, and etcd's usual one.
+section elsewhere
+[ -n "$begun" ] && [ "$load$state" = loadedactive ] && [ "$data" = /var/lib/etcd ] || {
+  [ -n "$file" ] && [ "$load$changed" != loaded ] && grep -v '^ *[#;]' -- "$file" | tr -d "\"'" | tr ' ' '\n' | sed -n 's/^--*data-dir=//p'
+  {
+    printf '%s\n' "$lines"
+    # Without a unit, the last start is all that tells, however long ago it was.
+    [ "$load" = loaded ] || journal --reverse | grep -m 1 -E 'data dir = |"data-dir":"'
+  } | sed -n -e 's/.*data dir = \(\/[^ ]*\).*/\1/p' -e 's/.*"data-dir":"\(\/[^"]*\)".*/\1/p' | tail -n 20
+  printf '%s\n' /var/lib/etcd "$data"
+} | sort -u | while read -r other; do
+  # The data directory itself counts if --wal-dir leads away from the log in it.
+  there=$([ "$other" = "$data" ] && { [ -n "$begun" ] || [ "$wal" = "$data/member/wal" ]; } || beginning "$other/member/wal")
+  [ -n "$there" ] && printf '%s=%s\n' "$other" "$there"
+done
+
+# A restore into a mistyped directory leaves its database below the data directory, beside it or above it.
+section nearby-databases
+db=member/snap/db
+stat -c '%Y %n' -- "$data"/*/$db "$data"/*/*/$db "$data"?*/$db "${data%/*}/$db" 2>/dev/null | sort -rn | head -n 2
+
+section log
+printf '%s\n' "$lines" | grep -iE "systemd\[1\]| kubelet F |ready to serve client|$LOG_SIGNS" | tail -n 60 | shorten
+# 3.4 tells the journal how grave a line is, and not its text.
+section errors; journal --lines=10 --priority=err | shorten
+section complaints; printf '%s\n' "$lines" | grep -E "$COMPLAINT" | grep -vE "$SYMPTOM|$HARMLESS" | tail -n 40 | shorten
+printf '%s\n' "$lines" | grep -E "$DEFRAGMENTATION" | tail -n 5 | shorten
+section slow; printf '%s\n' "$lines" | grep -E '"request stats"|request .*took too long' | tail -n 20 | shorten
+# The reads that have waited for a slow write are logged after it, and may be many.
+printf '%s\n' "$lines" | grep -F '"header:<' | grep -E '("took":"|took too long .)([0-9]+m)?[0-9.]+s' | tail -n 5 | shorten
+section last; [ "$state" = active ] || printf '%s\n' "$lines" | tail -n 12 | shorten
+section shutdowns; printf '%s\n' "$lines" | grep -E "$SHUTDOWN" | tail -n 1 | shorten
+section elections; printf '%s\n' "$lines" | grep -E 'became leader at term|received MsgTimeoutNow' | cut -c 1-250 | tail -n 30
+# This is the status of a command that `timeout` has ended.
+[ "$log_status" = 124 ] || delivered log

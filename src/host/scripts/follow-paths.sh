@@ -1,0 +1,51 @@
+# shellcheck shell=sh
+# Tests network paths by requesting /version from several URLs in parallel. Each path takes four arguments: the URL,
+# the CA, the client certificate and its key. The last three may be empty. For each path, it prints a line with the
+# path's number, curl's exit status and curl's output. If the connection failed, the host's address, its hardware
+# address and the route to it follow.
+#
+# An inner shell expands its own arguments, and the answer of curl is split into words on purpose.
+# shellcheck disable=SC2016,SC2086
+
+LC_ALL=C; export LC_ALL
+get() {
+  curl --disable --silent --show-error --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null \
+    --write-out ' http=%{http_code} address=%{remote_ip}' "$@" --url "$url/version" 2>&1
+}
+follow() {
+  number=$1 url=$2 authority=$3 cert=$4 key=$5
+  # Like etcd, a caller with a certificate and no authority trusts those of the system.
+  if [ -n "$cert" ]; then set -- --cert "$cert" --key "$key"; elif [ -n "$authority" ]; then set --; else set -- --insecure; fi
+  [ -z "$authority" ] || set -- "$@" --cacert "$authority"
+  said=$(get --http1.1 "$@")
+  code=$?
+  # The port for peers speaks only HTTP/1, and one for gRPC alone only HTTP/2. A curl before 7.33 does not know the option.
+  case $code in
+    2) said=$(get "$@"); code=$? ;;
+    1 | 35 | 52 | 55 | 56) again=$(get "$@") && said=$again code=0 ;;
+    # A system without any authorities rejects every certificate.
+    77) [ -n "$authority" ] || code=60 ;;
+  esac
+  case $code in 7 | 28 | 60)
+    host=${url#*://}; host=${host%:*}; host=${host#"["}; host=${host%]}
+    address=$(timeout 1 getent ahosts -- "$host" | awk '{ print $1; exit }')
+    # curl reports a handshake that gets no answer like a connection that gets none, and hides the kernel's reason.
+    if reason=$(timeout 1.5 bash -c 'exec 3<>"/dev/tcp/$1/$2"' port "$host" "${url##*:}" 2>&1); then said="$said connects"
+    else said="$said errno=${reason##*: }"; fi
+    # An entry that several neighbours share usually comes from a router that answers for all of them.
+    neighbour=$(ip neighbour show 2>/dev/null | awk -v address="$address" '
+      $4 == "lladdr" { uses[$5]++; if ($1 == address) { found = $5; isFixed = /PERMANENT/ } }
+      END { if (isFixed || uses[found] == 1) print found }')
+    said="$said resolved=$address neighbour=$neighbour route=$(ip route get "$address" 2>&1 | head -n 1)"
+  esac
+  set -f
+  set -- $said
+  printf '%s %s %.900s\n' "$number" "$code" "$*"
+}
+count=0
+while [ $# -ge 4 ]; do
+  follow "$count" "$1" "$2" "$3" "$4" &
+  count=$((count + 1))
+  shift 4
+done
+wait

@@ -1,0 +1,3 @@
+import { describeRecordings } from '../../support/stage/record.ts';
+
+describeRecordings('kubeadm');
