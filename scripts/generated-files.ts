@@ -1,3 +1,4 @@
+import { findingKinds, findingReference } from '../src/cli/reference/finding-reference.ts';
 import { readFile } from 'node:fs/promises';
 import { moduleSchema } from '../src/cli/reference/module-schema.ts';
 import { moduleReference } from '../src/cli/reference/reference.ts';
@@ -50,6 +51,7 @@ export function committedFiles(
     ['docs/reference/modules.md', modulesPage(modules)],
     ['docs/reference/facts.md', factsPage(modules)],
     ['docs/reference/errors.md', errorsPage()],
+    ['docs/reference/findings.md', findingsPage()],
     ['docs/reference/risks.md', risksPage()],
     ['docs/reference/lint.md', lintPage(lintCases, NOTICE)],
     ['src/lint/rules.ts', rulesModule(lintRules)],
@@ -93,6 +95,15 @@ function errorsPage(): string {
     'findings of `quorate lint`. `quorate doc CODE` shows one code.',
   ].join('\n');
   return `# Errors\n\n${NOTICE}\n\n${about}\n\n| code | meaning |\n| --- | --- |\n${rows.join('\n')}\n`;
+}
+
+function findingsPage(): string {
+  const about = [
+    'Everything that [`quorate status`](../operate/status.md) can find, by the kind that it prints in brackets.',
+    '`quorate doc KIND` shows one of them.',
+  ].join('\n');
+  const sections = findingKinds().map(kind => findingReference(kind, `## ${kind}`));
+  return `# Findings\n\n${NOTICE}\n\n${about}\n\n${sections.join('\n')}`;
 }
 
 function risksPage(): string {

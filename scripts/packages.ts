@@ -33,6 +33,8 @@ const fullPackages = {
   // Ansible's `synchronize`.
   ansible: '/usr/lib/python3/dist-packages/ansible_collections/ansible/posix',
   rsync: '/usr/bin/rsync',
+  // It slows down the disks of a practice cluster for a recording.
+  strace: '/usr/bin/strace',
 };
 const isFull = process.argv.includes('--full');
 

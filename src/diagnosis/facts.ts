@@ -30,6 +30,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   metrics: 'the metrics',
   workloads: 'the load on the members',
   paths: 'the connections',
+  provisions: 'the certificates and programs of the control plane',
   rotation: 'the record of a rotation',
   clientCertificates: 'the certificates of clients',
   sightings: 'the earlier observations',

@@ -26,6 +26,8 @@ interface Kind {
   readonly isSymptom?: true;
   /** True for a symptom that lost packets can cause. */
   readonly mayBeNetwork?: true;
+  /** True if this explains why members that all run have no quorum. */
+  readonly costsQuorum?: true;
   /** True for a warning about something that goes wrong already, whereas most warnings are about risks. */
   readonly isMalfunction?: true;
 }
@@ -38,6 +40,7 @@ const outlastsRestore = true;
 const rulesOutNode = true;
 const isSymptom = true;
 const mayBeNetwork = true;
+const costsQuorum = true;
 
 /**
  * All kinds of findings, ordered by the cost of fixing them. First come problems that block every playbook or only need
@@ -47,9 +50,9 @@ const mayBeNetwork = true;
 export const KINDS = {
   'run-active': warning('wait for the other run'),
   'platform-down': error('bring the platform back'),
-  'cluster-undecided': error('choose the right cluster'),
-  'cluster-apart': error('stop the separate etcd on NODES', { effect: 'stops' }),
-  'empty-members-run': error('take the empty cluster out of service'),
+  'cluster-undecided': error('choose the right cluster', { costsQuorum }),
+  'cluster-apart': error('stop the separate etcd on NODES', { effect: 'stops', costsQuorum }),
+  'empty-members-run': error('take the empty cluster out of service', { costsQuorum }),
   'access-denied': error('give etcdctl access'),
   'lock-broken': error('remove the foreign lock'),
   'client-certificate-wrong': error('replace the certificate of the client', { outlastsRestore }),
@@ -62,7 +65,7 @@ export const KINDS = {
   'leader-overloaded': error('relieve the members', { isSymptom, mayBeNetwork }),
   'new-cluster-forced': error('remove --force-new-cluster on NODES', { effect: 'stops' }),
   'reload-pending': error('have systemd on NODES read the unit', { effect: 'stops' }),
-  'restart-pending': error('restart etcd on NODES', { effect: 'stops' }),
+  'restart-pending': error('restart etcd on NODES', { effect: 'stops', costsQuorum }),
   'authentication-on': error('give the API server access to etcd'),
   'api-server-starting': error('wait for the API server'),
   'api-server-hangs': error('restart the API server', { isSymptom }),
@@ -82,9 +85,9 @@ export const KINDS = {
   'data-elsewhere': error('correct the data directory on NODES', { effect: 'stops' }),
   'node-slow': error('wait for NODES to respond', { effect: 'stops', rulesOutNode }),
   'login-fails': error('repair the login on NODES', { effect: 'stops' }),
-  'port-blocked': error('let the peers reach NODES', { effect: 'stops' }),
-  'path-broken': error('repair the connections of NODES', { effect: 'stops' }),
-  'link-down': error('repair the connections between the members', { isSymptom, mayBeNetwork }),
+  'port-blocked': error('let the peers reach NODES', { effect: 'stops', costsQuorum }),
+  'path-broken': error('repair the connections of NODES', { effect: 'stops', costsQuorum }),
+  'link-down': error('repair the connections between the members', { isSymptom, mayBeNetwork, costsQuorum }),
   'clients-blocked': error('let clients reach NODES', { effect: 'stops', outlastsRestore }),
   'api-server-cut-off': error('let the API server on NODES reach etcd'),
   'disk-full': error('free disk space on NODES', { effect: 'stops', outlastsRestore }),
@@ -103,12 +106,12 @@ export const KINDS = {
   'quota-exceeded': error('make room in the databases'),
   'alarm-raised': error('clear the alarm'),
   'writes-refused': error('let etcd accept writes'),
-  'run-unfinished': warning('resume the run, or take it back'),
+  'run-unfinished': warning('resume the run, or take it back', { costsQuorum }),
   'awaits-restore': error('restore the member on NODES', { effect: 'stops' }),
   'etcd-crashes': error('remove the cause of the failure on NODES', { effect: 'stops' }),
   'api-server-fails': error('remove what keeps the API server on NODES from working', { isSymptom }),
   'etcd-stalled': error('remove the cause of the stall on NODES', { effect: 'stops' }),
-  'started-empty': error('restore the cluster from the old data'),
+  'started-empty': error('restore the cluster from the old data', { costsQuorum }),
   'cluster-reset': error('restore the cluster, or accept its data'),
   'majority-lost': error('restore the cluster'),
   'removed-member-runs': warning('stop etcd on NODES for good'),
@@ -151,7 +154,8 @@ export const KINDS = {
   'client-certificate-expires': warning('renew the certificate of the client', { outlastsRestore }),
   'kubernetes-certificate-expires': warning('renew the certificates of Kubernetes', { outlastsRestore }),
   'kubernetes-authority-expires': warning('replace the authority of Kubernetes', { outlastsRestore }),
-  'disk-slow': warning('relieve the disk of NODES', { outlastsRestore, isSymptom }),
+  'processor-short': warning('give etcd on NODES more processor time', { outlastsRestore, isMalfunction: true }),
+  'disk-slow': warning('relieve the disk of NODES', { outlastsRestore, isMalfunction: true }),
   'requests-fail': warning('remove what makes the requests of clients fail', { isSymptom, mayBeNetwork }),
   'errors-logged': warning('remove the cause of the logged error', { isSymptom }),
   'requests-slow': warning('relieve etcd on NODES', { isSymptom, mayBeNetwork }),
@@ -189,6 +193,15 @@ export interface Finding {
    * cause.
    */
   readonly isImplied?: true;
+  /** The nodes that the finding is about, if there are several. The most suspect one comes first. */
+  readonly concerns?: readonly string[] | undefined;
+  /** The rule's own guess at a cause that it could not measure, as a clause that can follow "Possible cause:". */
+  readonly guess?: string | undefined;
+  /**
+   * Where a change or a difference may be the cause: in or around the `member`, in its `settings`, in the `network` of
+   * the nodes, or `anywhere`, which is the default for a symptom.
+   */
+  readonly suspects?: 'member' | 'settings' | 'network' | 'anywhere' | 'nothing' | undefined;
   /** The time of the first earlier check that had this finding too. */
   readonly sinceMs?: number | undefined;
   /** True if the plan ends with its manual step, because that changes what is known about the cluster. */
@@ -203,6 +216,10 @@ export interface Finding {
 export const effectOf = ({ kind }: Finding): Effect | undefined => KINDS[kind].effect;
 
 const isError = ({ kind }: Finding): boolean => KINDS[kind].severity === 'error';
+
+/** Takes any text, because a stored kind may be that of a later release. */
+export const isErrorKind = (kind: string): boolean =>
+  Object.entries<Kind>(KINDS).some(([name, { severity }]) => name === kind && severity === 'error');
 
 export const lacksCause = ({ kind }: Finding): boolean => KINDS[kind].isSymptom === true;
 
@@ -221,6 +238,11 @@ export const inOrder = (findings: readonly Finding[]): readonly Finding[] =>
   findings.toSorted((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || byNode(a, b));
 
 const byNode = (a: Finding, b: Finding): number => compareTexts(a.node ?? '', b.node ?? '');
+
+/** Returns the nodes that a step for these findings is about. */
+export const subjectsOf = (findings: readonly Finding[]): readonly string[] => [
+  ...new Set(findings.flatMap(({ node, concerns = [] }) => node ?? concerns)),
+];
 
 export const nodesOf = (findings: readonly Pick<Finding, 'node'>[]): readonly string[] => [
   ...new Set(findings.flatMap(({ node }) => node ?? [])),

@@ -26,6 +26,7 @@ const cause = Type.Object({
   kind: Type.String({ description: 'Stable. Later releases may add kinds.', examples: Object.keys(KINDS) }),
   severity: Type.Enum(['error', 'warning'], { description: 'A warning affects neither redundancy nor service yet.' }),
   text: Type.String(),
+  sinceMs: Type.Optional(Type.Number({ description: 'The first check that had it. Absent if that is this one.' })),
   evidence: Type.Optional(Type.Array(text('A line of the log, or a difference from the healthy members.'))),
   command: Type.Optional(text('That of the step which cures it. Earlier steps may have to come first.')),
   hint: Type.Optional(Type.String()),
@@ -119,6 +120,7 @@ export const statusSchema = Type.Object(
     remarks: Type.Optional(
       Type.Array(text('An observation that needs no action, such as a difference between members.')),
     ),
+    relevantRemarks: Type.Optional(Type.Array(text('One of the remarks, if it is about the part that fails.'))),
     notes: Type.Array(text('A known bug of a version that runs.')),
     bcmVersion: Type.Optional(Type.String()),
     otherClusters: Type.Array(text('Another etcd cluster of the site; each has its own report.')),

@@ -44,7 +44,8 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
       snapshotSchedule: typeof snapshotSchedule === 'object' ? snapshotSchedule : undefined,
       lock,
     }),
-    remarks: [...diagnosis.remarks],
+    remarks: diagnosis.notes.map(({ text }) => text),
+    relevantRemarks: diagnosis.notes.filter(({ isRelevant }) => isRelevant).map(({ text }) => text),
     notes: cluster ? aboutVersions(cluster).map(note => completeCommands(note, site)) : [],
     ...(bcmVersion !== undefined && { bcmVersion }),
     otherClusters: [...otherClusters],
@@ -90,6 +91,7 @@ function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'
       kind: finding.kind,
       severity: KINDS[finding.kind].severity,
       text: finding.text,
+      ...withoutUndefined({ sinceMs: finding.sinceMs }),
       ...(finding.evidence && { evidence: [...finding.evidence] }),
       ...instructions(step ?? finding, site),
     }));

@@ -223,7 +223,7 @@ describe('a failure that no check explains', () => {
         ['--cert-file', `/pki/${node.name}.pem`],
       ]);
     const traits = new Map([
-      ['the drop-in /m.conf', 'LimitDATA=50M'],
+      ['drop-in:/m.conf', 'LimitDATA=50M'],
       ['LimitDATA', '52428800'],
       ['--cert-file', '/pki/node003.pem'],
     ]);

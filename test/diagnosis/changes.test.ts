@@ -28,7 +28,7 @@ test('without an error, only the settings of etcd itself are shown', () => {
 });
 
 test('what only a running process shows has not changed because it has ended', () => {
-  expect(notesAbout(withTraits({ 'the limit on open files': '1024' }), silent(withTraits({})))).toEqual([]);
+  expect(notesAbout(withTraits({ 'limit:open files': '1024' }), silent(withTraits({})))).toEqual([]);
 });
 
 test('the files that were written since then are named', () => {
@@ -60,7 +60,7 @@ const crashed = report(({ unit }) => ({
 test('a change on all members is the guess for a crash', () => {
   const [cause] = statusSince(withTraits({}), crashed(silent(withTraits({ TasksMax: '5' })))).causes;
   expect(cause.hint).toMatch(
-    /^A guess is that this change .*: on node001, node002, node003, TasksMax is 5, and was not/,
+    /^Possible cause: on node001, node002, node003, TasksMax is 5, and was not/,
   );
 });
 
@@ -68,17 +68,28 @@ test('a new difference is suspected before one with which the member has served'
   const healthy = situationOf(healthySite(3));
   const now = differing({ CPUWeight: '90', TasksMax: '5' }, {})(healthy);
   const [cause] = statusSince(differing({ CPUWeight: '90' }, {})(healthy), crashed(silent(now))).causes;
-  expect(cause.hint).toMatch(/^A guess is that this difference .*: node003 has TasksMax/);
+  expect(cause.hint).toMatch(/^Possible cause: node003 has TasksMax/);
 });
 
-test('a warning without a measured cause names the recent change, or else the newest file', () => {
+test('a change after the first check that found the trouble is never the guess', () => {
+  const [before, now] = [withTraits({}), crashed(silent(withTraits({ TasksMax: '5' })))];
+  const hintIfOnsetHad = traits => {
+    const onset = healthyStateOf(withTraits(traits), NOW_MS - 1000);
+    const firstSeen = [{ kind: 'etcd-crashes', node: 'node003', atMs: onset.atMs }];
+    return statusSince(before, { ...now, onset, firstSeen }).causes[0].hint;
+  };
+  expect(hintIfOnsetHad({ TasksMax: '5' })).toContain('Possible cause');
+  expect(hintIfOnsetHad({})).not.toContain('Possible cause');
+});
+
+test('a warning without a measured cause names the recent change, or else a new file about etcd', () => {
   const elections = report(() => ({
     electionAgesMs: [0, 1000, 2000, 3000],
-    newestFiles: new Map([['/etc/cron.d/defrag', NOW_MS]]),
+    newestFiles: new Map([['/etc/cron.d/etcd-defrag', NOW_MS]]),
   }));
   const hintAfter = traits => statusSince(withTraits({}), elections(withTraits(traits))).causes[0].hint;
   expect(hintAfter({ CPUQuota: '5%' })).toContain('CPUQuota is 5%, and was not set');
-  expect(hintAfter({})).toContain('/etc/cron.d/defrag on node003 was written');
+  expect(hintAfter({})).toContain('/etc/cron.d/etcd-defrag on node003 was written');
 });
 
 test.each(['node003', 'headnode'])('a changed option of an API server on %s is shown, but not an unread one', host => {

@@ -187,6 +187,12 @@ const timingOut: Edit = situation => ({
   }),
 });
 
+const slowCommits = situation => {
+  const own = situation.metrics.get(idOf('node003'));
+  const latencies = { ...own.latencies, commit: { count: 100, slow: 50 } };
+  return { ...situation, metrics: new Map([...situation.metrics, [idOf('node003'), { ...own, latencies }]]) };
+};
+
 export const measuredCases: readonly {
   cause: FindingKind;
   says: string;
@@ -567,7 +573,7 @@ export const measuredCases: readonly {
     edits: [
       report(() => ({
         complaints: ['proxyconnect tcp: refused'],
-        traits: new Map([['the variable HTTPS_PROXY', 'http://proxy']]),
+        traits: new Map([['variable:HTTPS_PROXY', 'http://proxy']]),
       })),
     ],
   },
@@ -682,7 +688,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'etcd-crashes',
-    says: 'do next: remove the cause of the failure on node003. Its error refers to a difference from the other members. Undo it: node003 has --log-outputs',
+    says: 'Possible cause: node003 has --log-outputs (/logs/etcd.log), unlike node001, node002. Its error refers to that',
     edits: [
       silent,
       crashedWith('open /logs/etcd.log: no such file or directory'),
@@ -691,7 +697,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'etcd-crashes',
-    says: 'undoing it would confirm: TasksMax: 3',
+    says: 'Possible cause: TasksMax: 3',
     edits: [
       silent,
       crashedWith('failed to create new OS thread'),
@@ -714,12 +720,12 @@ export const measuredCases: readonly {
   },
   {
     cause: 'etcd-stalled',
-    says: 'undoing it would confirm: CPUQuotaPerSecUSec: 1ms',
+    says: 'Possible cause: CPUQuotaPerSecUSec: 1ms',
     edits: [silent, differing({ CPUQuotaPerSecUSec: '1ms' }, { CPUQuotaPerSecUSec: 'infinity' })],
   },
   {
     cause: 'etcd-unsteady',
-    says: 'undoing it would confirm: WatchdogUSec: 30s',
+    says: 'Possible cause: WatchdogUSec: 30s',
     edits: [
       report(() => ({ recentFailures: 1, recentInterruptions: 1, lastFailure: 'Watchdog timeout (limit 30s)!' })),
       differing({ WatchdogUSec: '30s' }, { WatchdogUSec: '0' }),
@@ -727,7 +733,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'port-blocked',
-    says: 'undoing it would confirm: node003 has IPAddressDeny',
+    says: 'Possible cause: node003 has IPAddressDeny',
     edits: [silent, paths(toPeer, { end: 'connection' }), differing({ IPAddressDeny: '0.0.0.0/0' }, {})],
   },
   {
@@ -813,7 +819,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'need-failed',
-    says: 'do next: start what etcd needs on node003. systemd keeps starting kubelet, and it exits each time',
+    says: '→ systemd keeps starting kubelet, and it exits each time',
     platform: 'kubeadm',
     edits: [silent, stoppedKubelet, unit({ hasProcess: false, isStarterCrashing: true })],
   },
@@ -876,7 +882,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'etcd-crashes',
-    says: 'the copy on node003 is damaged or made for another processor',
+    says: 'exec /usr/local/bin/etcd: exec format error',
     platform: 'kubeadm',
     edits: [
       silent,
@@ -933,7 +939,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'etcd-crashes',
-    says: 'Its unit also runs ExecStartPre=/sbin/ask-peers, and a guess is that this fails',
+    says: 'Possible cause: ExecStartPre=/sbin/ask-peers in its unit fails',
     edits: [
       silent,
       unit({ hasProcess: false, state: 'activating', isPreparing: true }),
@@ -953,12 +959,12 @@ export const measuredCases: readonly {
   },
   {
     cause: 'leader-unstable',
-    says: 'A guess is that the network of node003 loses packets',
+    says: 'Possible cause: the network of node003 loses packets',
     edits: [timingOut, report(() => ({ electionAgesMs: [0, 1000, 2000, 3000] }))],
   },
   {
     cause: 'etcd-stalled',
-    says: 'A guess is that the network of node003 loses packets',
+    says: 'Possible cause: the network of node003 loses packets',
     edits: [silent, timingOut, report(() => ({ complaints: ['peer became inactive'] }))],
   },
   {
@@ -1037,7 +1043,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'etcd-crashes',
-    says: 'A guess is that its livenessProbe or startupProbe fails',
+    says: 'Possible cause: its livenessProbe or startupProbe fails',
     platform: 'kubeadm',
     edits: [silent, unit({ hasProcess: false, state: 'activating', endedAfterMs: 40_000 })],
   },
@@ -1064,7 +1070,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'etcd-crashes',
-    says: 'Undo it: /pki/ca.crt: a link to /srv/ca.crt on node003',
+    says: 'Possible cause: /pki/ca.crt: a link to /srv/ca.crt on node003',
     edits: [
       silent,
       crashedWith('open /pki/ca.crt: no such file or directory'),
@@ -1100,5 +1106,15 @@ export const measuredCases: readonly {
     says: 'the image has no etcdutl',
     platform: 'kubeadm',
     edits: [provisions({ missingRestoreTool: { why: 'the image has no etcdutl', hint: 'install it' } })],
+  },
+  {
+    cause: 'processor-short',
+    says: 'etcd on node003 gets too little processor time',
+    edits: [slowCommits, watched({}, {}, 'running 100\nwaiting 2500')],
+  },
+  {
+    cause: 'disk-slow',
+    says: 'the disk of node003 is too slow',
+    edits: [slowCommits, watched({}, { etcd_disk_wal_fsync_duration_seconds_sum: 2.9 }, 'running 100\nwaiting 700')],
   },
 ];

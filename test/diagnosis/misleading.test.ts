@@ -93,13 +93,13 @@ test('a change to the value of the other members is not suspected', () => {
   expect(hint).not.toContain('CPUAffinity');
 });
 
-test('settings that were changed together are undone together', () => {
+test('of the settings that were changed together, only one is the guess', () => {
   const timers = { '--heartbeat-interval': '1', '--election-timeout': '5' };
   const now = after(
     differing(timers, timers),
     report(() => ({ electionAgesMs: [0, 1000, 2000, 3000] })),
   );
-  expect(statusOf(since(after(), now)).causes[0].hint).toMatch(/--heartbeat-interval is 1.*--election-timeout is 5/);
+  expect(statusOf(since(after(), now)).causes[0].hint).toMatch(/^Possible cause: [^;]*--heartbeat-interval is 1(?!.*Possible)/);
 });
 
 test('an authority of their own for clients is no fault while the members answer', () => {
@@ -333,8 +333,8 @@ test('a member is not told to copy what the only other one has just changed', ()
   const failed = failedWith('--tls-min-version', 'TLS1.2', 'TLS1.3');
   const withOneOther = { ...failed, nodes: failed.nodes.slice(1) };
   const before = after(differing({ '--tls-min-version': 'TLS1.2' }, { '--tls-min-version': 'TLS1.2' }));
-  expect(adviceOnCrash(since(before, failed))).toContain('Change only node003');
-  expect(adviceOnCrash(since(before, withOneOther))).not.toContain('Change only node003');
+  expect(adviceOnCrash(since(before, failed))).toContain('TLS1.2 on node003');
+  expect(adviceOnCrash(since(before, withOneOther))).not.toContain('TLS1.2 on node003');
 });
 
 test.each([
@@ -381,7 +381,7 @@ test('a line of /etc/hosts is the guess if etcd fails to look up its name', () =
   const entries = lines => report(() => ({ surroundings: { 'host-entries': lines } }));
   const failed = after(silent, crashedWith('listen tcp: lookup localhost on [::1]:53: refused'), entries([]));
   expect(adviceOnCrash(since(after(entries(['127.0.0.1 localhost'])), failed))).toMatch(
-    /^A guess .*localhost" is gone/,
+    /^Possible cause: .*localhost" is gone/,
   );
 });
 

@@ -9,7 +9,14 @@ const NO_SETTINGS: HostSettings = {
   unit: { load: 'loaded', state: 'failed', file: undefined },
   ...{ running: undefined, others: [], nextStart: undefined, afterReload: undefined, unreadable: [] },
 };
-const read = (text: string) => readNodeReport(text, NO_SETTINGS);
+
+/** Adds what a host adds to its sections: a bar before each line, and in place of `== end` the marks of all its facts. */
+function asDelivered(text: string, facts = ['data', 'certificates', 'log', 'properties']): string {
+  const marks = facts.map(fact => `== delivered-${fact}`).join('\n');
+  return text.replace('== end', marks).replace(/^(?!== )/gm, '|');
+}
+
+const read = (text: string, settings = NO_SETTINGS) => readNodeReport(asDelivered(text), settings)?.report;
 
 const START = 'Dec 17 19:15:00.000000 node003 systemd[1]: Starting etcd of kube-default...';
 const line = (text: string, second = 1): string => `Dec 17 19:15:0${second}.500000 node003 etcd[12]: ${text}`;
@@ -63,14 +70,20 @@ test('unit, disk and data of a node', () => {
 test('a process that was seen just before its start failed does not count, unless it listens', () => {
   const seen = parseSettings(settingsPrinted({ flags: ['--data-dir=/data/etcd'] }));
   const failed = output([START, "Dec 17 19:15:02.000000 node003 systemd[1]: etcd.service: Failed with result 'x'."]);
-  expect(readNodeReport(failed.replace('0100007F:094B', ''), seen)?.unit.hasProcess).toBe(false);
-  expect(readNodeReport(failed, seen)?.unit.hasProcess).toBe(true);
+  expect(read(failed.replace('0100007F:094B', ''), seen)?.unit.hasProcess).toBe(false);
+  expect(read(failed, seen)?.unit.hasProcess).toBe(true);
 });
 
 test.each(['', 'sh: systemctl: not found', output([]).replace('== end', ''), '== clock\nnever\n\n== end\n'])(
   'what is no report is none: %j',
   text => expect(read(text)).toBeUndefined(),
 );
+
+test('a host that runs out of time keeps the facts that it has delivered, and the others count as not read', () => {
+  const { report, unread } = readNodeReport(asDelivered(output([START]), ['data', 'certificates']), NO_SETTINGS);
+  expect(unread).toEqual(['log', 'properties']);
+  expect(report).toMatchObject({ unit: { state: 'failed' }, disk: { freeBytes: 10_240 }, recentStarts: 0 });
+});
 
 describe('the log', () => {
   const reportOf = (...log: string[]) => read(output(log));

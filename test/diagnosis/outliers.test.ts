@@ -117,7 +117,7 @@ test('slow peers on all members are one finding, about the member that is slowes
   const latencies = slow => ({ fsync: {}, commit: {}, peer: { count: 40, slow } });
   const slowPeers = withMetrics(isOwn => ({ quietMs: 0, latencies: latencies(isOwn ? 16 : 8) }));
   expect(statusAfter(slowPeers).causes).toMatchObject([
-    { kind: 'peers-slow', text: expect.stringMatching(/answer node003 slowly: .* 16 of 40 .*node001, node002/) },
+    { kind: 'peers-slow', text: 'the other members answer node003 slowly', evidence: { length: 3 } },
   ]);
 });
 

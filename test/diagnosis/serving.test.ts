@@ -82,8 +82,6 @@ test.each([
   ['rejected connection: tls: first record does not look like a TLS handshake', 'a URL with https'],
   ['rejected connection: tls: no cipher suite supported by both client and server', 'in common'],
   ['rejected connection: tls: client offered only unsupported versions: [300]', 'nothing to do'],
-  ['failed to apply request: auth: revision in header is old', 'Have it log in again'],
-  ['failed to parse a JWT token: crypto/rsa: verification error', 'signed with another key'],
   ['starting defragment', 'Stop that job or timer'],
   ['failed to purge file: operation not permitted', 'Remove the cause that this line names'],
 ])('the lasting error "%s" ends in: %s', (text, advice) => {

@@ -73,8 +73,8 @@ test('changes of the services around a healthy cluster are not shown', () => {
 
 test("a change of etcd's settings is suspected first, unless the error has the address of the other change", () => {
   const edits = [differing({ TasksMax: '5' }, {}), surrounded({ node003: { 'host-entries': ['10.9.9.9 localhost'] } })];
-  expect(hintAfter([...edits, crashed('it broke')])).toMatch(/^A guess [^"]*TasksMax[^"]*$/);
-  expect(hintAfter([...edits, crashed('listen tcp 10.9.9.9:2379: bind failed')])).toMatch(/^A guess [^.]*\/etc\/hosts/);
+  expect(hintAfter([...edits, crashed('it broke')])).toMatch(/^Possible cause: [^"]*TasksMax[^"]*$/);
+  expect(hintAfter([...edits, crashed('listen tcp 10.9.9.9:2379: bind failed')])).toMatch(/^Possible cause: [^.]*\/etc\/hosts/);
 });
 
 test('a member that stalls after a change of the network is not restarted', () => {
@@ -87,7 +87,7 @@ test('a changed certificate is suspected before the flags that were changed with
   const renamed = report(({ certificate }) => ({ certificate: { ...certificate, uses: 'servers' } }));
   const before = stored(report(({ certificate }) => ({ certificate: { ...certificate, uses: 'clients' } }))(healthy));
   const edits = [differing({ '--a-b': '1' }, {}), renamed, crashed('tls: bad certificate')];
-  expect(hintAfter(edits, before)).toMatch(/^A guess [^;]*the use of the certificate[^;]*servers/);
+  expect(hintAfter(edits, before)).toMatch(/^Possible cause: [^;]*the use of the certificate[^;]*servers/);
 });
 
 test('what is at a path is shown only if the error names that path', () => {
@@ -106,9 +106,9 @@ test('a record of format 5 shows no change of what it could not know', () => {
   expect(status([differing({}, {}), crashed('it broke')], lastHealthy).remarks).toEqual([]);
 });
 
-test('a change that nothing connects with a crash is named last, and not to be undone', () => {
+test('a change that nothing connects with a crash is no guess', () => {
   const hint = hintAfter([crashed('it broke'), surrounded({ node003: { services: ['dns.service', 'cron.service'] } })]);
-  expect(hint).toMatch(/^Its log has more.*Nothing shows that this is related.*"dns.service" is new$/);
+  expect(hint).toMatch(/^Its log has more: [^.]*$/);
 });
 
 test('a member that serves is never told to go back to its former data', () => {
@@ -133,7 +133,7 @@ test('a name that leads to another member is corrected before the member is repl
 test('a change of the network is the guess for elections', () => {
   const elections = report(() => ({ electionAgesMs: [0, 1000, 2000] }));
   expect(hintAfter([elections, surrounded({ node001: { mtus: ['9000 on a'] } })])).toMatch(
-    /A guess is that this change.*MTU/,
+    /^Possible cause: .*MTU/,
   );
 });
 
@@ -163,7 +163,7 @@ test('a difference with which a member has served is no guess while its network 
   const hint = hintAfter([odd, rejects, complains, lost], stored(odd(healthy)));
   expect(hint).toContain('/etc/hosts');
   expect(hint).not.toContain('--peer-cert-file');
-  expect(hintAfter([odd, rejects], stored(odd(healthy)))).toContain('Change only node003');
+  expect(hintAfter([odd, rejects], stored(odd(healthy)))).toContain('Possible cause: --peer-cert-file');
 });
 
 test('a new route is a note while all checks pass, because it may cut off clients that no check sees', () => {
@@ -195,6 +195,6 @@ test('a peer that is rejected for its source address is not blamed for its certi
   const rule = 'ip nat out snat to 10.141.0.153';
   expect(status([fromIt, logged, surrounded({ node003: { nftables: [rule] } })]).causes[0]).toMatchObject({
     text: expect.stringContaining('of node003 come from 10.141.0.153'),
-    hint: expect.stringMatching(/^A guess [^"]*"ip nat out snat/),
+    hint: expect.stringMatching(/Possible cause: [^"]*"ip nat out snat/),
   });
 });

@@ -1,3 +1,4 @@
+import { findingKinds, findingReference, occasionsOf } from './finding-reference.ts';
 import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { codes } from '../../core/codes.ts';
@@ -36,6 +37,7 @@ export const kinds = {
   testing: 'tests of playbooks',
   risk: 'risks',
   code: 'codes',
+  finding: 'findings',
 } as const;
 
 export type Kind = keyof typeof kinds;
@@ -97,6 +99,15 @@ export async function docEntries(io: Io): Promise<readonly DocEntry[]> {
     ),
     ...Object.entries(risks).map(([name, risk]) => riskEntry(name, risk)),
     ...Object.entries(codes).map(([name, meaning]) => codeEntry(io, name, meaning)),
+    ...findingKinds().map(
+      (name): DocEntry => ({
+        kind: 'finding',
+        name,
+        aliases: [],
+        summary: occasionsOf(name)[0] ?? '',
+        reference: async () => findingReference(name, `## ${name} (finding)`),
+      }),
+    ),
   ];
   const order = Object.keys(kinds);
   return entries.toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind) || compareNames(a.name, b.name));

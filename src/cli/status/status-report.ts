@@ -14,9 +14,12 @@ export { type StatusReport, statusReport };
 
 const IMPACT_STYLES = { 'read-write': 'bold', 'read-only': 'red', down: 'red', unknown: 'yellow' } as const;
 
+/** Without `details`, a finding shows no more lines of evidence than this. */
+const MOST_EVIDENCE = 3;
+
 /**
- * Renders the impact, members, causes and plan, and then the next action. `details` adds each check and the known bugs.
- * The result ends with a newline.
+ * Renders the impact, members, causes and plan, and then the next action. `details` adds each check, all evidence and
+ * notes, and the known bugs. The result ends with a newline.
  */
 export function renderStatus(
   report: StatusReport,
@@ -25,16 +28,21 @@ export function renderStatus(
   columns = Number.POSITIVE_INFINITY,
   caller: Caller = {},
 ): string {
-  const { advice, causes, plan, fallback, notes, bcmVersion, otherClusters, exposedKeys } = report;
-  const last = report.snapshotSchedule?.last;
+  const {
+    advice,
+    causes,
+    plan,
+    fallback,
+    notes,
+    remarks = [],
+    relevantRemarks = [],
+    otherClusters,
+    exposedKeys,
+  } = report;
   const lines = [
-    ...(bcmVersion === undefined ? [] : [`BCM ${bcmVersion}`]),
-    ...(causes.length === 0 ? [advice.reason] : causes.flatMap(cause => causeLines(cause, paint))),
-    ...(details ? checkTable(report) : checkSummary(report)),
-    ...[...(report.remarks ?? []), ...(details ? notes : [])].map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
-    ...(last && last.path === report.backup?.path
-      ? [`last scheduled snapshot: ${timeOf(last.takenMs)}, ${last.path}`]
-      : []),
+    ...(causes.length === 0 ? [advice.reason] : causes.flatMap(cause => causeLines(cause, paint, details))),
+    ...(details ? detailLines(report) : checkSummary(report)),
+    ...(details ? [...remarks, ...notes] : relevantRemarks).map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
     ...otherClusters.map(
       name => `another etcd cluster: ${formatCommand({ ...STATUS, site: { etcd_cluster: name } }, caller)}`,
     ),
@@ -44,18 +52,22 @@ export function renderStatus(
     ),
     ...(plan.length > 1 ? [paint('bold', 'plan:'), ...stepLines(plan)] : []),
     ...(fallback ? [paint('bold', `${ifNeverBack(fallback.nodes)}:`), ...stepLines(fallback.plan, true)] : []),
-    lastLine(advice, paint),
+    lastLine(report, paint),
   ];
   return `${renderOverview(report, paint, columns)}${lines.join('\n')}\n`;
 }
 
 /**
- * Renders the next action. It is never a step of the fallback plan for permanently lost nodes, because a tired operator
- * will type whatever the last line says.
+ * Renders the next action as one command or one sentence. It is never a step of the fallback plan for permanently lost
+ * nodes, because a tired operator will type whatever the last line says.
  */
-function lastLine({ command, instead }: StatusReport['advice'], paint: Paint): string {
+function lastLine({ advice: { command, instead }, plan: [step], causes }: StatusReport, paint: Paint): string {
   if (command !== null) return `${paint('bold', 'type next:')} ${command}`;
-  return instead === undefined ? 'nothing to do' : `${paint('bold', 'do next:')} ${oneLine(instead)}`;
+  if (instead === undefined) return 'nothing to do';
+  const isDescribed = causes.some(({ hint }) => hint !== undefined && hint === step?.hint);
+  if (!step || step.command !== undefined)
+    return `${paint('bold', 'do next:')} remove the cause of that failure, as described above`;
+  return `${paint('bold', 'do next:')} ${oneLine(isDescribed ? `${step.action}, as described above` : instead)}`;
 }
 
 /** Renders the impact and the member table, which are the first lines of the status report. */
@@ -79,13 +91,12 @@ function memberLines(overview: Overview, paint: Paint, columns: number): readonl
   return [renderMembership(view, paint, lags, columns, impact.service !== 'unknown').trimEnd()];
 }
 
-function causeLines(
-  { severity, text, evidence = [], hint }: StatusReport['causes'][number],
-  paint: Paint,
-): readonly string[] {
+function causeLines(cause: StatusReport['causes'][number], paint: Paint, details: boolean): readonly string[] {
+  const { kind, severity, text, sinceMs, evidence = [], hint } = cause;
+  const tag = `[${kind}, ${sinceMs === undefined ? 'new' : `since ${timeOf(sinceMs)}`}]`;
   return [
-    `${paint(severity === 'error' ? 'red' : 'yellow', severity)}: ${oneLine(text)}`,
-    ...evidence.map(line => `    ${line}`),
+    `${paint(severity === 'error' ? 'red' : 'yellow', severity)}: ${oneLine(text)} ${paint('dim', tag)}`,
+    ...(details ? evidence : evidence.slice(0, MOST_EVIDENCE)).map(line => `    ${line}`),
     ...(hint === undefined ? [] : [`  → ${hint}`]),
   ];
 }
@@ -105,19 +116,37 @@ function stepLines(steps: StatusReport['plan'], withHints = false): readonly str
   ]);
 }
 
-const checkTable = ({ checks }: StatusReport): readonly string[] =>
-  table([['CHECK', 'OUTCOME', ''], ...checks.map(({ name, outcome, text }) => [name, outcome, oneLine(text)])]);
+const detailLines = (report: StatusReport): readonly string[] => [
+  ...table([
+    ['CHECK', 'OUTCOME', ''],
+    ...report.checks.map(({ name, outcome, text }) => [name, outcome, oneLine(text)]),
+  ]),
+  ...(report.bcmVersion === undefined ? [] : [`BCM ${report.bcmVersion}`]),
+  ...lastScheduled(report),
+];
 
-function checkSummary({ checks, causes }: StatusReport): readonly string[] {
+function lastScheduled({ snapshotSchedule, backup }: StatusReport): readonly string[] {
+  const last = snapshotSchedule?.last;
+  return last && last.path === backup?.path ? [`last scheduled snapshot: ${timeOf(last.takenMs)}, ${last.path}`] : [];
+}
+
+/** Beside an error, most gaps follow from it, so they are only counted. */
+function checkSummary(report: StatusReport): readonly string[] {
+  const { checks, causes, remarks = [], relevantRemarks = [] } = report;
   const namesOf = (some: StatusReport['checks']): string => some.map(({ name }) => name).join(', ');
+  const incomplete = checks.filter(({ outcome }) => outcome === 'incomplete');
+  const hasError = causes.some(({ severity }) => severity === 'error');
+  const gaps = hasError ? [] : [...Map.groupBy(incomplete, ({ text }) => oneLine(text))];
+  const rest = [
+    [hasError ? incomplete.length : 0, 'incomplete check'],
+    [remarks.length - relevantRemarks.length, 'note'],
+  ] as const;
+  const counts = rest.filter(([count]) => count > 0).map(([count, noun]) => `${count} ${noun}${count > 1 ? 's' : ''}`);
   const passed = checks.filter(({ outcome }) => outcome === 'passed');
-  const gaps = Map.groupBy(
-    checks.filter(({ outcome }) => outcome === 'incomplete'),
-    ({ text }) => oneLine(text),
-  );
   return [
-    ...(causes.length === 0 ? [`checked: ${namesOf(passed)}`] : []),
-    ...[...gaps].map(([why, some]) => `not fully checked (${namesOf(some)}): ${why}`),
+    ...(causes.length === 0 ? [`checked: ${namesOf(passed)}`, ...lastScheduled(report)] : []),
+    ...gaps.map(([why, some]) => `not fully checked (${namesOf(some)}): ${why}`),
+    ...(counts.length > 0 ? [`--details shows ${counts.join(' and ')}`] : []),
   ];
 }
 

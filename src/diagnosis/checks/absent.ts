@@ -1,9 +1,11 @@
 // Reports members that cannot be examined, because their host is unknown or unreachable.
 
+import { REPORT_FACTS } from '../../facts/host/host-facts.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { onNode } from '../commands.ts';
+import { HOST_FACTS } from '../facts.ts';
 import type { Finding } from '../finding.ts';
-import type { NodeState, PlacedMember } from '../situation.ts';
+import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
 import { sentence } from '../words.ts';
 import { about, type ClusterEvidence, isExamined, labelOf, nodeOfMember, possibleHosts } from './check.ts';
 
@@ -27,6 +29,8 @@ const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNI
 
 export function whyUnexamined(node: NodeState): Finding {
   const { name, deviceStatus, isSlow, loginProblem } = node;
+  const unread = partlyExamined(node);
+  if (unread) return unread;
   if (isInstalling(deviceStatus))
     return {
       kind: 'node-starting',
@@ -62,17 +66,30 @@ export function whyUnexamined(node: NodeState): Finding {
   };
 }
 
+/** Reports a member that is down, if a fact is missing that could tell why. */
+export function partlyExamined({ name, unread = [] }: NodeState): Finding | undefined {
+  if (unread.length === 0) return undefined;
+  return {
+    kind: 'node-slow',
+    text: `etcd on ${name} does not answer, and these were not read there: ${describeFacts(unread)}`,
+    hint: 'Run quorate status again. If they stay unread, look at the load and the disks of that host',
+  };
+}
+
+const describeFacts = (facts: readonly HostFact[]): string => facts.map(fact => HOST_FACTS[fact]).join(', ');
+
 /**
- * Warns of the members that serve although nothing is known of their hosts. A full disk or a lack of memory makes a host
+ * Warns of the members that serve although little is known of their hosts. A full disk or a lack of memory makes a host
  * slow, so the hosts that miss their examination are the likeliest to have a fault.
  */
 export function servingUnexamined(evidence: ClusterEvidence): readonly Finding[] {
   const needsHosts = platformOf(evidence.site.cluster).traits.starts_members;
   return evidence.cluster.members.flatMap((member): Finding[] => {
     const node = nodeOfMember(evidence, member);
-    if (member.health !== 'healthy' || isExamined(node) || !(node || needsHosts)) return [];
-    const { why, hint } = node ? obstacleToExamination(node) : HOST_UNKNOWN;
-    const text = `etcd on ${labelOf(member)} serves, but its host was not examined: ${why}`;
+    const late = node?.unread?.filter(fact => fact in REPORT_FACTS) ?? [];
+    if (member.health !== 'healthy' || (isExamined(node) && late.length === 0) || !(node || needsHosts)) return [];
+    const { why, hint } = node ? obstacleToExamination(node, late) : HOST_UNKNOWN;
+    const text = `etcd on ${labelOf(member)} serves, but its host was not ${node?.report ? 'fully ' : ''}examined: ${why}`;
     return [{ kind: 'not-examined', ...about(member), text, hint }];
   });
 }
@@ -82,11 +99,11 @@ const HOST_UNKNOWN = {
   hint: 'Add its host to the inventory. If it is there, check the ssh login',
 };
 
-function obstacleToExamination(node: NodeState): { why: string; hint: string } {
+function obstacleToExamination(node: NodeState, late: readonly HostFact[]): { why: string; hint: string } {
   if (node.loginProblem) return { why: node.loginProblem.why, hint: sentence(node.loginProblem.fix) };
-  if (node.isSlow)
+  if (node.isSlow || late.length > 0)
     return {
-      why: 'it is too slow',
+      why: node.isSlow ? 'it is too slow' : `${describeFacts(late)} could not be read in time`,
       hint: `Run quorate status again. If the host stays slow, look at its load and its disks: ${onNode(node, 'top -b -n 1 | head; df -h')}`,
     };
   return { why: 'it does not answer over ssh', hint: `Find out why this fails: ${onNode(node, 'true')}` };

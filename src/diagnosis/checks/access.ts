@@ -1,44 +1,34 @@
 // Checks whether quorate can run playbooks on the cluster.
 
 import { shellCommand } from '../../core/manual-steps.ts';
-import { manualSteps } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { UnfinishedRun } from '../situation.ts';
-import type { Check, ClusterEvidence } from './check.ts';
+import type { ClusterEvidence } from './check.ts';
 
-export const checkRuns: Check = evidence => {
-  const { lock, brokenLock, unfinishedRun, platformProblem, authentication } = evidence;
-  const findings: Finding[] = [];
-  const daemon = manualSteps(evidence.site).daemon;
-  if (platformProblem !== undefined)
-    findings.push({
-      kind: 'platform-down',
-      text: `${daemon?.name ?? 'the platform'} does not answer, so no playbook can run, and the nodes are the last known ones: ${platformProblem}`,
-      command: daemon?.command,
-      hint: daemon?.hint,
-    });
-  if (authentication === 'denied')
-    findings.push({
-      kind: 'access-denied',
-      text: 'authentication is on in etcd, and the certificate of etcdctl does not belong to a user who may read keys',
-      evidence: certificatesOfEtcdctl(evidence),
-      hint: "As etcd's user root, add a user with the common name of that certificate, and grant it the role root",
-    });
-  if (lock)
-    findings.push({
-      kind: 'run-active',
-      text: `${lock.who} has been changing this cluster since ${new Date(lock.sinceMs).toISOString()}, in the run ${lock.run}`,
-      hint: `Wait until it has ended${lock.remove === undefined ? '' : `. Only if it is dead, remove its lock: ${lock.remove}`}`,
-    });
-  if (brokenLock) findings.push(lockBroken(brokenLock));
-  if (unfinishedRun)
-    findings.push({
-      kind: 'run-unfinished',
-      text: `the run ${unfinishedRun.run} of ${unfinishedRun.playbook} made changes and was not completed`,
-      ...adviceOnRun(unfinishedRun, evidence),
-    });
-  return { findings, proof: 'no run is under way or unfinished' };
-};
+export function deniedAccess(evidence: ClusterEvidence): Finding | undefined {
+  if (evidence.authentication !== 'denied') return undefined;
+  return {
+    kind: 'access-denied',
+    text: 'authentication is on in etcd, and the certificate of etcdctl does not belong to a user who may read keys',
+    evidence: certificatesOfEtcdctl(evidence),
+    hint: "As etcd's user root, add a user with the common name of that certificate, and grant it the role root",
+  };
+}
+
+export function takenLock({ lock, brokenLock }: ClusterEvidence): readonly Finding[] {
+  const broken = brokenLock ? [lockBroken(brokenLock)] : [];
+  if (!lock) return broken;
+  const text = `${lock.who} has been changing this cluster since ${new Date(lock.sinceMs).toISOString()}, in the run ${lock.run}`;
+  const hint = `Wait until it has ended${lock.remove === undefined ? '' : `. Only if it is dead, remove its lock: ${lock.remove}`}`;
+  return [{ kind: 'run-active', text, hint }, ...broken];
+}
+
+export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
+  const { unfinishedRun: run } = evidence;
+  if (!run) return undefined;
+  const text = `the run ${run.run} of ${run.playbook} made changes and was not completed`;
+  return { kind: 'run-unfinished', text, concerns: run.nodes, ...adviceOnRun(run, evidence) };
+}
 
 /** If a voter is down, the run's own change is the likely cause, so taking it back comes first. */
 function adviceOnRun({ run, canUndo }: UnfinishedRun, { cluster }: ClusterEvidence): Pick<Finding, 'command' | 'hint'> {

@@ -6,7 +6,7 @@ import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { type Check, type ClusterEvidence, nodeOfMember, WITHOUT_QUORUM } from './check.ts';
-import { FACTOR, heldPages } from './service/usage.ts';
+import { FACTOR } from './service/usage.ts';
 
 /** etcd's default database quota. */
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
@@ -76,7 +76,13 @@ function describeContents(evidence: ClusterEvidence): readonly string[] {
 const LARGE_BYTES = 100_000_000;
 
 /** Reports a large database whose keys were mostly overwritten or deleted, and whose history nothing removes. */
-function growingHistory({ cluster, metrics, nodes, apiServers = [], site }: ClusterEvidence): readonly Finding[] {
+export function growingHistory({
+  cluster,
+  metrics,
+  nodes,
+  apiServers = [],
+  site,
+}: ClusterEvidence): readonly Finding[] {
   const { inUseBytes, quotaBytes } = spaceOf(cluster.members, nodes);
   const [history] = [...(metrics?.values() ?? [])].flatMap(one => one.history ?? []);
   const isLarge = inUseBytes >= LARGE_BYTES || isNear(inUseBytes, quotaBytes);
@@ -105,7 +111,7 @@ function mostlyEmpty({ cluster, nodes, site }: ClusterEvidence): readonly string
 }
 
 /** Reports a v2 store that every Raft snapshot has to copy. No quota limits it, and it is not part of the database. */
-function largeV2Store({ nodes }: ClusterEvidence): readonly Finding[] {
+export function largeV2Store({ nodes }: ClusterEvidence): readonly Finding[] {
   const bytes = Math.max(0, ...nodes.map(({ report }) => report?.data.raftSnapshotBytes ?? 0));
   if (bytes < LARGE_BYTES) return [];
   return [
@@ -117,55 +123,44 @@ function largeV2Store({ nodes }: ClusterEvidence): readonly Finding[] {
   ];
 }
 
-export const checkAlarms: Check = evidence => {
+const inBytes = (bytes: number): string => formatBytes(bytes, ' ');
+
+export function spaceFindings(evidence: ClusterEvidence): Finding | undefined {
   const { cluster, nodes, isCompacted } = evidence;
   const space = spaceOf(cluster.members, nodes);
-  const [size, inUse, quota] = [space.sizeBytes, space.inUseBytes, space.quotaBytes].map(bytes =>
-    formatBytes(bytes, ' '),
-  );
-  const proof = `there is no alarm; the database has ${size}${Number.isFinite(space.quotaBytes) ? ` of ${quota}` : ''}`;
-  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
+  const [size, inUse, quota] = [space.sizeBytes, space.inUseBytes, space.quotaBytes].map(inBytes);
   if (hasOnlyStaleAlarms(evidence)) {
     const text = `etcd accepts no writes (alarm NOSPACE), although its database has only ${size}: there is room now, and only the alarm is left`;
-    return { findings: [{ kind: 'quota-exceeded', text }], proof };
+    return { kind: 'quota-exceeded', text };
   }
-  const alarms = new Set(cluster.alarms.map(({ kind }) => kind));
   const isByData = isFullOfData(space, isCompacted);
-  const findings: Finding[] = [];
-  if (alarms.delete('NOSPACE'))
-    findings.push({
-      kind: 'quota-exceeded',
-      text: `etcd accepts no writes (alarm NOSPACE): its database has ${size}, and the quota is ${quota}${isByData ? '. A defragmentation would not free enough' : ''}`,
-      evidence: killingProbes(evidence),
-    });
-  else if (space.sizeBytes >= space.quotaBytes)
-    findings.push({
-      kind: 'quota-exceeded',
-      text: `the next write raises the alarm NOSPACE: the database of etcd has ${size}, and the quota is ${quota}`,
-    });
-  else if (isNear(space.sizeBytes, space.quotaBytes))
-    findings.push(
-      isByData
-        ? { kind: 'quota-small', text: `the data in etcd take ${inUse}; at ${quota} it accepts no more writes` }
-        : { kind: 'quota-near', text: `the database of etcd has ${size}; at ${quota} it accepts no more writes` },
-    );
-  if (alarms.size > 0)
-    findings.push({
-      kind: 'alarm-raised',
-      text: `etcd accepts no writes (alarm ${[...alarms].join(', ')}): it has found that its members hold different data`,
-    });
-  const withContents = (finding: Finding): Finding => ({
-    ...finding,
-    evidence: [...(finding.evidence ?? []), ...describeContents(evidence)],
-  });
-  return {
-    findings: [
-      ...findings.map(one => (one.kind === 'alarm-raised' ? one : withContents(one))),
-      ...heldPages(evidence),
-      ...growingHistory(evidence),
-      ...largeV2Store(evidence),
-    ],
-    remarks: findings.length === 0 ? mostlyEmpty(evidence) : [],
-    proof,
-  };
+  const contents = describeContents(evidence);
+  if (cluster.alarms.some(({ kind }) => kind === 'NOSPACE')) {
+    const text = `etcd accepts no writes (alarm NOSPACE): its database has ${size}, and the quota is ${quota}${isByData ? '. A defragmentation would not free enough' : ''}`;
+    return { kind: 'quota-exceeded', text, evidence: [...killingProbes(evidence), ...contents] };
+  }
+  if (space.sizeBytes >= space.quotaBytes) {
+    const text = `the next write raises the alarm NOSPACE: the database of etcd has ${size}, and the quota is ${quota}`;
+    return { kind: 'quota-exceeded', text, evidence: contents };
+  }
+  if (!isNear(space.sizeBytes, space.quotaBytes)) return undefined;
+  const amount = isByData ? `the data in etcd take ${inUse}` : `the database of etcd has ${size}`;
+  const text = `${amount}; at ${quota} it accepts no more writes`;
+  return { kind: isByData ? 'quota-small' : 'quota-near', text, evidence: contents };
+}
+
+export function corruptionAlarm({ cluster }: ClusterEvidence): Finding | undefined {
+  const alarms = new Set(cluster.alarms.map(({ kind }) => kind).filter(kind => kind !== 'NOSPACE'));
+  if (alarms.size === 0) return undefined;
+  const text = `etcd accepts no writes (alarm ${[...alarms].join(', ')}): it has found that its members hold different data`;
+  return { kind: 'alarm-raised', text };
+}
+
+export const checkAlarms: Check = evidence => {
+  const { cluster, nodes } = evidence;
+  const { sizeBytes, quotaBytes } = spaceOf(cluster.members, nodes);
+  const quota = Number.isFinite(quotaBytes) ? ` of ${inBytes(quotaBytes)}` : '';
+  const proof = `there is no alarm; the database has ${inBytes(sizeBytes)}${quota}`;
+  if (!cluster.linearizable) return { gaps: [WITHOUT_QUORUM], proof };
+  return { remarks: spaceFindings(evidence) ? [] : mostlyEmpty(evidence), proof };
 };

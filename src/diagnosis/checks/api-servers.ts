@@ -6,40 +6,54 @@ import { onNode } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
 import type { ApiServerReport } from '../situation.ts';
 import { type Check, type ClusterEvidence, silentLeader, WITHOUT_QUORUM } from './check.ts';
-import { apiServerCopies } from './control-plane.ts';
 import { cutOffApiServers } from './network/clients.ts';
 import { hiddenFailure, quote, whyFailing } from './service/api-server-faults.ts';
 
 /** An API server may need this long to become ready once its member is back. */
 const RECONNECTING_MS = 60_000;
 
-export const checkApiServers: Check = evidence => {
-  const { cluster, hangingApiServers = [], apiServers = [] } = evidence;
-  const proof = 'no running API server is waiting for etcd';
-  if (!cluster.linearizable) return { findings: apiServerCopies(evidence), gaps: [WITHOUT_QUORUM], proof };
+type ByState = Readonly<Record<'failing' | 'working' | 'stopped', readonly ApiServerReport[]>> & {
+  /** The hosts whose API server gets no answer from etcd. Such a server does not count as stopped. */
+  readonly waiting: ReadonlySet<string>;
+};
+
+function byState(evidence: ClusterEvidence): ByState {
+  const { hangingApiServers = [], apiServers = [] } = evidence;
   const waiting = new Set([...hangingApiServers, ...cutOffApiServers(evidence)]);
   const stopped = apiServers.filter(({ host, isRunning }) => !isRunning && !waiting.has(host));
   const failing = apiServers.filter(({ host, isRunning }) => !isRunning || hangingApiServers.includes(host));
-  const working = apiServers.filter(server => !failing.includes(server));
-  const explained = [
+  return { waiting, stopped, failing, working: apiServers.filter(server => !failing.includes(server)) };
+}
+
+export function ownFaults(evidence: ClusterEvidence): readonly Finding[] {
+  const { failing, working } = byState(evidence);
+  return [
     ...failing.flatMap(server => whyFailing(server, working, evidence) ?? []),
     ...working.flatMap(server => hiddenFailure(server, evidence) ?? []),
   ];
-  // One API server that has exited is only a note, but Kubernetes is down if no other one works.
+}
+
+/** One API server that has exited is only a note, but Kubernetes is down if no other one works. */
+function hostsDown(evidence: ClusterEvidence): readonly string[] {
+  const { working, stopped } = byState(evidence);
   const exited = working.length === 0 ? stopped.filter(({ lastError }) => lastError !== undefined) : [];
-  const down = [...hangingApiServers, ...exited.map(({ host }) => host)];
-  const unexplained = down.filter(host => !nodesOf(explained).includes(host));
+  return [...(evidence.hangingApiServers ?? []), ...exited.map(({ host }) => host)];
+}
+
+export function notReady(evidence: ClusterEvidence): readonly Finding[] {
+  const explained = nodesOf(ownFaults(evidence));
+  const unexplained = hostsDown(evidence).filter(host => !explained.includes(host));
+  return [...whyNotReady(unexplained, evidence), ...noneRuns(byState(evidence).stopped, evidence)];
+}
+
+export const checkApiServers: Check = evidence => {
+  const proof = 'no running API server is waiting for etcd';
+  if (!evidence.cluster.linearizable) return { gaps: [WITHOUT_QUORUM], proof };
+  const { waiting, stopped } = byState(evidence);
+  const reported = [...nodesOf(ownFaults(evidence)), ...hostsDown(evidence)];
   return {
-    findings: [
-      ...explained,
-      ...whyNotReady(unexplained, evidence),
-      ...noneRuns(stopped, evidence),
-      ...leftStopped(evidence),
-      ...disagreements(evidence),
-      ...apiServerCopies(evidence),
-    ],
     gaps: [...waiting].map(host => `the API server on ${host} gets no answer from etcd`),
-    remarks: stopped.filter(({ host }) => ![...nodesOf(explained), ...down].includes(host)).map(describeStopped),
+    news: stopped.filter(({ host }) => !reported.includes(host)).map(describeStopped),
     proof,
   };
 };
@@ -69,7 +83,7 @@ function hasEtcd(host: string, { cluster, site }: ClusterEvidence): boolean {
   return cluster.members.some(({ node, health, role }) => node === host && health === 'healthy' && role === 'voter');
 }
 
-function leftStopped(evidence: ClusterEvidence): readonly Finding[] {
+export function leftStopped(evidence: ClusterEvidence): readonly Finding[] {
   const { apiServersAside = [], lock, unfinishedRun } = evidence;
   const hosts = apiServersAside.filter(host => hasEtcd(host, evidence));
   if (hosts.length === 0 || lock || unfinishedRun) return [];
@@ -111,9 +125,10 @@ function whyNotReady(hanging: readonly string[], evidence: ClusterEvidence): rea
   return [
     {
       kind: 'api-server-hangs',
-      text: `etcd answers, but ${server} does not; it may still be waiting for a member that is gone`,
+      text: `etcd answers, but ${server} does not`,
+      guess: 'it still waits for a member that is gone',
       evidence: apiServers.filter(({ host }) => hosts.includes(host)).flatMap(quote),
-      hint: 'That is a guess. If etcd has only just come back, give the API server a minute. If a restart does not help, its own log has the cause',
+      hint: 'If etcd has only just come back, give the API server a minute. If a restart does not help, its own log has the cause',
     },
   ];
 }
@@ -148,7 +163,7 @@ const AGREEMENTS: readonly Agreement[] = [
   },
 ];
 
-function disagreements({ apiServers = [] }: ClusterEvidence): readonly Finding[] {
+export function disagreements({ apiServers = [] }: ClusterEvidence): readonly Finding[] {
   const found = AGREEMENTS.flatMap(({ kind, read, text, hint }) => {
     const groups = [...Map.groupBy(apiServers, read)].filter(([value]) => value !== undefined);
     const uses = groups.map(([value, servers]) => `${value} on ${servers.map(({ host }) => host).join(', ')}`);

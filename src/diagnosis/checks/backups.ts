@@ -5,36 +5,31 @@ import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { ageOf, timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, isExamined, unexamined } from './check.ts';
-import { missingRestoreTools } from './control-plane.ts';
 
 export const checkBackups: Check = evidence => {
   const { backups, nowMs } = evidence;
-  const scheduled = [...outdatedScript(evidence), ...aboutSchedule(evidence)];
-  const ofTools = missingRestoreTools(evidence);
-  if (!backups)
-    return {
-      findings: [...scheduled, ...ofTools],
-      gaps: ['no folder with snapshots is known on this machine'],
-      proof: '',
-    };
-  const { newest, unusable, folders } = backups;
-  const findings = [...scheduled, ...notShared(evidence), ...ofTools];
-  // Without shared storage, the snapshots are on the members' own disks.
-  const gaps = newest || platformOf(evidence.site.cluster).traits.has_head_node ? [] : unexamined(evidence);
+  if (!backups) return { gaps: ['no folder with snapshots is known on this machine'], proof: '' };
+  const { newest } = backups;
+  const age = ageOf(nowMs - (newest?.takenMs ?? 0));
+  return { gaps: newest ? [] : unsearched(evidence), proof: `${newest?.path} is intact, has revision ${newest?.revision}, and is ${age} old` };
+};
+
+/** Without shared storage, the snapshots are on the members' own disks. */
+const unsearched = (evidence: ClusterEvidence): readonly string[] =>
+  platformOf(evidence.site.cluster).traits.has_head_node ? [] : unexamined(evidence);
+
+export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {
+  if (!evidence.backups) return undefined;
+  const { newest, unusable, folders } = evidence.backups;
   if (unusable)
-    findings.push({
+    return {
       kind: 'snapshot-unusable',
       text: `the newest snapshot, ${unusable.path}, can't be restored: ${unusable.why}. ${newest ? `The last usable one was taken at ${timeOf(newest.takenMs)}` : 'There is no usable one'}`,
-    });
-  else if (!newest && scheduled.length === 0 && gaps.length === 0)
-    findings.push({
-      kind: 'backup-missing',
-      text: `there is no snapshot of this cluster in ${folders.join(' or ')}`,
-      hint: howToTake(evidence),
-    });
-  const age = ageOf(nowMs - (newest?.takenMs ?? 0));
-  return { findings, gaps, proof: `${newest?.path} is intact, has revision ${newest?.revision}, and is ${age} old` };
-};
+    };
+  if (newest || unsearched(evidence).length > 0) return undefined;
+  const text = `there is no snapshot of this cluster in ${folders.join(' or ')}`;
+  return { kind: 'backup-missing', text, hint: howToTake(evidence) };
+}
 
 function howToTake({ site }: ClusterEvidence): string {
   if (!platformOf(site.cluster).procedures.includes('schedule-snapshots'))
@@ -46,7 +41,7 @@ function howToTake({ site }: ClusterEvidence): string {
  * Reports nodes on which the shared storage is not mounted. Such a node writes its snapshots to its own disk, under the
  * mount point.
  */
-function notShared({ backups, nodes }: ClusterEvidence): readonly Finding[] {
+export function notShared({ backups, nodes }: ClusterEvidence): readonly Finding[] {
   const storage = backups?.sharedStorage;
   if (storage === undefined) return [];
   const isMounted = (point: string): boolean => point !== '/' && `${storage}/`.startsWith(`${point}/`);
@@ -62,7 +57,7 @@ function notShared({ backups, nodes }: ClusterEvidence): readonly Finding[] {
   ];
 }
 
-function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvidence): readonly Finding[] {
+export function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvidence): readonly Finding[] {
   if (schedule === undefined) return [];
   if (schedule === 'lost')
     return [
@@ -109,7 +104,7 @@ function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvid
 }
 
 /** An old script is a danger whatever else is wrong with its schedule. */
-function outdatedScript({ snapshotSchedule: schedule }: ClusterEvidence): readonly Finding[] {
+export function outdatedScript({ snapshotSchedule: schedule }: ClusterEvidence): readonly Finding[] {
   if (typeof schedule !== 'object' || !schedule.isOutdated) return [];
   const dangers =
     schedule.host === undefined

@@ -18,7 +18,7 @@ import type { ClientCertificate, NodeState } from '../situation.ts';
 import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
 import { changedTraits } from './clues/changes.ts';
 import { compareWithOthers, differencesOf } from './clues/differences.ts';
-import { kubernetesCertificates, unreadKubernetesCertificates } from './control-plane.ts';
+import { unreadKubernetesCertificates } from './control-plane.ts';
 
 const URGENT_DAYS = 7;
 const SOON_DAYS = 30;
@@ -165,7 +165,7 @@ function foreignAuthority(node: ExaminedNode, evidence: ClusterEvidence): Findin
   return undefined;
 }
 
-function unfinishedRotation({ rotation, lock, unfinishedRun, site }: ClusterEvidence): readonly Finding[] {
+export function unfinishedRotation({ rotation, lock, unfinishedRun, site }: ClusterEvidence): readonly Finding[] {
   if (!rotation || lock || unfinishedRun) return [];
   const text = `a change of the certificate authority was begun and not completed: ${rotation.host} still has ${rotation.path}`;
   const { inputs } = rotation;
@@ -188,18 +188,9 @@ function authority(kind: 'authority-expired' | 'authority-expires', node: NodeSt
 export const checkCertificates: Check = evidence => {
   const members = examinedMembers(evidence);
   const clients = evidence.clientCertificates ?? [];
-  const own = members.flatMap(({ member, node }) =>
-    expiring(node, evidence).map(one => ({ ...one, ...about(member) })),
-  );
   const all = [...members.flatMap(({ node }) => certificatesOf(node)), ...clients];
   const ends = all.flatMap(({ certificate }) => [certificate?.validToMs ?? [], certificate?.authorityValidToMs ?? []]);
   return {
-    findings: [
-      ...own,
-      ...unfinishedRotation(evidence),
-      ...clients.flatMap(client => ofClient(client, evidence)),
-      ...kubernetesCertificates(evidence),
-    ],
     gaps: [...unexamined(evidence), ...unreadKubernetesCertificates(evidence)],
     proof:
       all.length === 0
@@ -207,6 +198,14 @@ export const checkCertificates: Check = evidence => {
         : `${all.length} certificates of members and clients, and their authority, are valid until ${dayOf(Math.min(...ends.flat()))} or longer`,
   };
 };
+
+export const expiringCertificates = (evidence: ClusterEvidence): readonly Finding[] =>
+  examinedMembers(evidence).flatMap(({ member, node }) =>
+    expiring(node, evidence).map(one => ({ ...one, ...about(member) })),
+  );
+
+export const clientCertificateFaults = (evidence: ClusterEvidence): readonly Finding[] =>
+  (evidence.clientCertificates ?? []).flatMap(client => ofClient(client, evidence));
 
 function expiring(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   if (certificateObstacles(node, evidence).length > 0) return [];

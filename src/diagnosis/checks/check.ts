@@ -13,15 +13,22 @@ export interface ClusterEvidence extends Situation {
   readonly nowMs: number;
 }
 
-/** A check has passed if it has no findings and no gaps. */
+/** What a check says besides the findings of its rules. It has passed if there are neither findings nor gaps. */
 export interface Outcome {
-  readonly findings: readonly Finding[];
   /** The things that the check could not examine, with the reasons. */
   readonly gaps?: readonly string[];
   /** Observations that need no action. */
   readonly remarks?: readonly string[];
+  /** Observations that need no action, but are about something that fails, and so are always shown. */
+  readonly news?: readonly string[];
   /** A statement of what the check proves if it passes. */
   readonly proof: string;
+}
+
+/** An observation about some hosts. */
+export interface HostNote {
+  readonly hosts: readonly string[];
+  readonly text: string;
 }
 
 export type Check = (evidence: ClusterEvidence) => Outcome;

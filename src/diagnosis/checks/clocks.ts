@@ -2,7 +2,7 @@ import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
-import { about, type Check, examinedMembers, isExamined, unexamined } from './check.ts';
+import { about, type Check, type ClusterEvidence, examinedMembers, isExamined, unexamined } from './check.ts';
 
 /**
  * Returns how far this machine's clock is ahead. The local clock counts as wrong if several nodes agree with each other
@@ -18,7 +18,7 @@ export function ownClockOffset(nodes: readonly NodeState[]): number {
 const errorOf = (offsetMs: number): string =>
   `${Math.round(Math.abs(offsetMs) / 1000)} s ${offsetMs > 0 ? 'ahead' : 'behind'}`;
 
-export const checkClocks: Check = evidence => {
+export function wrongClocks(evidence: ClusterEvidence): readonly Finding[] {
   const ownMs = ownClockOffset(evidence.nodes);
   const wrong = examinedMembers(evidence).filter(({ node }) => Math.abs(node.clockOffsetMs) > CLOCK_LIMIT_MS);
   const ofNodes = wrong.map(
@@ -34,9 +34,10 @@ export const checkClocks: Check = evidence => {
     text: `the clock of this machine is ${errorOf(ownMs)}`,
     command: 'chronyc makestep',
   };
-  return {
-    findings: ownMs === 0 ? ofNodes : [own],
-    gaps: unexamined(evidence),
-    proof: `the clocks agree within ${CLOCK_LIMIT_MS / 1000} s`,
-  };
-};
+  return ownMs === 0 ? ofNodes : [own];
+}
+
+export const checkClocks: Check = evidence => ({
+  gaps: unexamined(evidence),
+  proof: `the clocks agree within ${CLOCK_LIMIT_MS / 1000} s`,
+});

@@ -2,11 +2,8 @@
 
 import { MUST_AGREE } from '../../etcd/model/must-agree.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
-import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import { effectiveSettings } from '../../etcd/model/settings.ts';
 import { mixedSeries, versionsOf } from '../../etcd/model/version.ts';
-import { isLoopbackHost } from '../../facts/host/listeners.ts';
-import { ETCD_MANIFEST, URL_ANNOTATION } from '../../host/scripts/static-pod.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
@@ -21,36 +18,42 @@ import {
 } from './check.ts';
 import { compareWithOthers, type Difference, shortened } from './clues/differences.ts';
 
-export const checkSettings: Check = evidence => {
-  const findings = [
-    ...mixedVersions(evidence),
-    ...sharedNames(evidence),
-    ...outdatedAnnotations(evidence),
-    ...refusedWrites(evidence),
-  ];
-  const remarks = [
+export const checkSettings: Check = evidence => ({
+  remarks: [
     ...farFromDefaults(evidence),
     ...disabledFeatures(evidence),
     ...ignoredFlags(evidence),
     ...openToAll(evidence),
-  ];
+    ...outliers(evidence).flatMap(({ harmless }) => shortened(harmless)),
+  ],
+  gaps: unexamined(evidence),
+  proof: 'the members agree in their minor version, timeouts and size limits',
+});
+
+export const disagreeingSettings = (evidence: ClusterEvidence): readonly Finding[] =>
+  outliers(evidence).flatMap(({ node, harmful }) =>
+    harmful.length > 0 ? settingsDiffer(node, harmful, evidence) : [],
+  );
+
+interface Outlier extends Readonly<Record<'harmful' | 'harmless', readonly Difference[]>> {
+  readonly node: ExaminedNode;
+}
+
+/**
+ * Compares each serving member with the others. Of only two, neither is the outlier, so the first is skipped and each
+ * difference is shown once. A single one is skipped too, because members that fail are no model for it.
+ */
+function outliers(evidence: ClusterEvidence): readonly Outlier[] {
   const serving = examinedMembers(evidence).filter(({ member }) => member.health === 'healthy');
-  // With only two members, neither is the outlier. Skip the first so that each difference is shown once. A
-  // single one is skipped too, because members that fail are no model for it.
-  for (const { node } of serving.slice(serving.length <= 2 ? 1 : 0)) {
-    if (node.nextStart?.obstacles.length) continue;
-    const found = compareWithOthers(node, evidence);
-    const harmful = found.filter(({ trait }) => MUST_AGREE.has(trait));
-    remarks.push(...shortened(found.filter(one => !harmful.includes(one))));
-    if (harmful.length > 0) findings.push(settingsDiffer(node, harmful, evidence));
-  }
-  return {
-    findings,
-    remarks,
-    gaps: unexamined(evidence),
-    proof: 'the members agree in their minor version, timeouts and size limits',
-  };
-};
+  const nodes = serving.slice(serving.length <= 2 ? 1 : 0).map(({ node }) => node);
+  return nodes
+    .filter(node => !node.nextStart?.obstacles.length)
+    .map(node => {
+      const found = compareWithOthers(node, evidence);
+      const harmful = found.filter(({ trait }) => MUST_AGREE.has(trait));
+      return { node, harmful, harmless: found.filter(one => !harmful.includes(one)) };
+    });
+}
 
 /**
  * Lists the settings that are the same on all members but differ from etcd's default by a factor of ten or more.
@@ -72,7 +75,7 @@ function farFromDefaults(evidence: ClusterEvidence): readonly string[] {
 export const refusesWrites = ({ report }: ExaminedNode): boolean =>
   report.host?.running?.values.get('max-request-bytes')?.value === '0';
 
-function refusedWrites(evidence: ClusterEvidence): readonly Finding[] {
+export function refusedWrites(evidence: ClusterEvidence): readonly Finding[] {
   const hint = `Remove that setting. Then: ${runCommand(evidence.site, 'rolling-restart')}`;
   const text = (names: string, verb: string): string =>
     `with --max-request-bytes=0, etcd on ${names} ${verb} every write as too large`;
@@ -116,26 +119,6 @@ function openToAll(evidence: ClusterEvidence): readonly string[] {
   return names.length > 0 ? [`etcd on ${names.join(', ')} asks clients for no certificate, ${effect}`] : [];
 }
 
-/** Only the ports are compared, because the annotation may have an address where the settings have a name. */
-function outdatedAnnotations(evidence: ClusterEvidence): readonly Finding[] {
-  return examinedMembers(evidence).flatMap(({ member, node: { name, report } }): readonly Finding[] => {
-    const annotated = report.host?.conditions?.annotatedUrls;
-    const ports = tcpUrlsIn(report.settings.get('listen-client-urls'))
-      .filter(({ hostname }) => !isLoopbackHost(hostname))
-      .map(({ port }) => port);
-    const [url] = tcpUrlsIn(annotated);
-    if (member.health !== 'healthy' || !url || ports.length === 0 || ports.includes(url.port)) return [];
-    return [
-      {
-        kind: 'annotation-outdated',
-        node: name,
-        text: `kubeadm would look for etcd on ${name} at ${url.origin}, where it does not listen`,
-        hint: `Set the annotation ${URL_ANNOTATION} in ${ETCD_MANIFEST} on ${name} to ${member.clientUrls.join(',')}. That restarts etcd, so change one node at a time`,
-      },
-    ];
-  });
-}
-
 /** With a configuration file, etcd ignores its flags. Only those that would make a difference are listed. */
 function ignoredFlags(evidence: ClusterEvidence): readonly string[] {
   const members = examinedMembers(evidence).flatMap(({ node: { name, report } }) => {
@@ -160,7 +143,7 @@ function settingsDiffer(node: ExaminedNode, found: readonly Difference[], { site
 }
 
 /** Reports members with the same name. They work, but --initial-cluster cannot tell them apart. */
-function sharedNames(evidence: ClusterEvidence): readonly Finding[] {
+export function sharedNames(evidence: ClusterEvidence): readonly Finding[] {
   const { cluster, site } = evidence;
   const serving = cluster.members.filter(({ health }) => health === 'healthy');
   // A name in the settings takes effect at the next start. One with a variable is not known before that.
@@ -181,7 +164,7 @@ function sharedNames(evidence: ClusterEvidence): readonly Finding[] {
     }));
 }
 
-function mixedVersions({ cluster, site }: ClusterEvidence): readonly Finding[] {
+export function mixedVersions({ cluster, site }: ClusterEvidence): readonly Finding[] {
   const versions = versionsOf(cluster);
   if (mixedSeries(versions) === undefined) return [];
   const running = (version: string): readonly string[] =>

@@ -9,34 +9,36 @@ import { deletedKeys } from './service/deleted-keys.ts';
 type Comparison = Pick<ClusterEvidence, 'cluster' | 'hashes' | 'dispute' | 'metrics'>;
 
 export const checkData: Check = evidence => {
-  const compared = compareVoters(evidence);
-  const { findings, remarks = [] } = deletedKeys(evidence);
-  return { ...compared, findings: [...compared.findings, ...findings], remarks };
+  const isAlone = votersOf(evidence.cluster.members).length === 1;
+  return {
+    gaps: isAlone ? [] : uncompared(evidence),
+    news: deletedKeys(evidence).remarks ?? [],
+    proof: isAlone ? 'there is no other voter to compare with' : 'the voters hold the same data',
+  };
 };
 
-const compareVoters: Check = evidence => {
-  const { cluster, hashes, site } = evidence;
-  const voters = votersOf(cluster.members);
-  const proof = voters.length > 1 ? 'the voters hold the same data' : 'there is no other voter to compare with';
-  if (voters.length === 1) return { findings: [], proof };
-  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
-  if (!hashes) return { findings: [], gaps: [`the voters were not compared: ${runCommand(site, 'verify')}`], proof };
-  const groups = groupsOf(hashes);
+function uncompared({ cluster, hashes, site }: ClusterEvidence): readonly string[] {
+  if (!cluster.linearizable) return [WITHOUT_QUORUM];
+  if (!hashes) return [`the voters were not compared: ${runCommand(site, 'verify')}`];
+  const isCompared = ({ id }: PlacedMember): boolean => hashes.some(({ memberId }) => memberId === id);
+  return votersOf(cluster.members).every(isCompared) ? [] : ['only the healthy voters were compared'];
+}
+
+export function differingData(evidence: ClusterEvidence): readonly Finding[] {
+  const voters = votersOf(evidence.cluster.members);
+  const groups = groupsOf(evidence.hashes ?? []);
+  if (voters.length === 1 || groups.length < 2) return [];
   const compared = voters.filter(({ id }) => groups.flat().includes(id));
-  const gaps = compared.length < voters.length ? ['only the healthy voters were compared'] : [];
-  if (groups.length < 2) return { findings: [], gaps, proof };
   const sound = soundGroup(evidence);
-  if (!sound) return { findings: [undecided(compared, groups, evidence)], gaps, proof };
-  const odd = compared.filter(({ id }) => !sound.includes(id));
-  const findings = odd.map(
-    (member): Finding => ({
+  if (!sound) return [undecided(compared, groups, evidence)];
+  return compared
+    .filter(({ id }) => !sound.includes(id))
+    .map(member => ({
       kind: 'data-differ',
       ...about(member),
       text: `the data of ${labelOf(member)} differ from those of the majority`,
-    }),
-  );
-  return { findings, gaps, proof };
-};
+    }));
+}
 
 /**
  * Returns the record of a data mismatch to keep for later checks, because members of today's majority may be gone by

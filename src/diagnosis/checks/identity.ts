@@ -1,34 +1,33 @@
 // A cluster that has lost everything comes back empty, often with the same IDs, and looks healthy. Only the age of its
 // data and the records of its past show the loss.
+
 import type { RecordedLoss } from '../../core/survey/cluster-memory.ts';
 import { IDENTITY_KEY } from '../../etcd/client/survey/identity.ts';
 import { revisionOf, votersOf } from '../../etcd/model/cluster.ts';
 import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { statusCommand } from '../commands.ts';
+import type { Finding } from '../finding.ts';
 import type { Sighting } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, examinedMembers, WITHOUT_QUORUM } from './check.ts';
 import { refoundingIn } from './started-empty.ts';
 
-export const checkIdentity: Check = evidence => {
-  const { cluster, sightings = [], site } = evidence;
+export const checkIdentity: Check = ({ cluster, sightings = [] }) => {
   const proof = `the same cluster as before; its revision, ${revisionOf(cluster)}, has not gone back`;
-  const loss = lossOf(evidence);
-  if (loss) {
-    const caches = evidence.apiServers?.length
-      ? ', restart every API server that ran before it, because its cache still has the newer objects, and then'
-      : '';
-    const hint = `If this is as intended, such as after a restore by hand${caches}: ${statusCommand(site, '--accept')}`;
-    return { findings: [{ kind: 'cluster-reset', text: loss.text, hint }], proof };
-  }
-  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
-  return {
-    findings: [],
-    gaps: sightings.length === 0 ? ['this cluster has no earlier record to compare with'] : [],
-    proof,
-  };
+  if (!cluster.linearizable) return { gaps: [WITHOUT_QUORUM], proof };
+  return { gaps: sightings.length === 0 ? ['this cluster has no earlier record to compare with'] : [], proof };
 };
+
+export function resetCluster(evidence: ClusterEvidence): Finding | undefined {
+  const loss = lossOf(evidence);
+  if (!loss) return undefined;
+  const caches = evidence.apiServers?.length
+    ? ', restart every API server that ran before it, because its cache still has the newer objects, and then'
+    : '';
+  const hint = `If this is as intended, such as after a restore by hand${caches}: ${statusCommand(evidence.site, '--accept')}`;
+  return { kind: 'cluster-reset', text: loss.text, hint };
+}
 
 /** Returns the data loss that the current evidence shows, or else a recorded loss that has not been repaired. */
 export function lossOf(evidence: ClusterEvidence): RecordedLoss | undefined {

@@ -1,40 +1,18 @@
 // Compares the actual members of the cluster with the members that it should have.
 
-import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { isLeftOver } from '../../facts/host/node-report.ts';
-import { effectOf, type Finding } from '../finding.ts';
+import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
-import {
-  about,
-  type Check,
-  type ClusterEvidence,
-  isExamined,
-  labelOf,
-  nodeOfMember,
-  possibleHosts,
-  WITHOUT_QUORUM,
-} from './check.ts';
-import { failedJoin } from './member/joining.ts';
-import { findingsOf } from './members.ts';
+import { type ClusterEvidence, possibleHosts } from './check.ts';
 
-export const checkMembership: Check = evidence => {
-  const { cluster, nodes, spares } = evidence;
-  const proof = 'no learner is left over, and etcd runs on no other node';
-  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
-  const others = nodes.filter(({ name }) => !cluster.members.some(({ node }) => node === name));
+export function leftOverNodes(evidence: ClusterEvidence): readonly Finding[] {
+  const { cluster, nodes } = evidence;
   const possible = possibleHosts(evidence);
-  const leftOver = others.filter(
-    node => (node.role || (node.report && isLeftOver(node.report, cluster))) && !possible.includes(node),
-  );
-  return {
-    findings: [
-      ...leftOver.map(aboutLeftOver),
-      ...learnersOf(cluster.members).flatMap(learner => aboutLearner(learner, evidence)),
-      ...tooFewVoters(cluster.members, spares),
-    ],
-    proof,
-  };
-};
+  return nodes
+    .filter(node => !cluster.members.some(member => member.node === node.name) && !possible.includes(node))
+    .filter(({ role, report }) => role || (report && isLeftOver(report, cluster)))
+    .map(aboutLeftOver);
+}
 
 function aboutLeftOver({ name, report }: NodeState): Finding {
   const hook = report?.host?.conditions?.harmfulHook;
@@ -48,31 +26,6 @@ function aboutLeftOver({ name, report }: NodeState): Finding {
         : `on ${name}, ${hook}. Take that command out before the node is used again`,
     ],
   };
-}
-
-/**
- * Decides whether a learner should be promoted or removed. It is kept if it helps to reach three voters, unless it
- * would have to be set up from scratch.
- */
-function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
-  const voters = votersOf(evidence.cluster.members).length;
-  const faults = faultsOfLearner(learner, evidence);
-  const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');
-  const leadsToThree = voters === 2 || (voters === 1 && evidence.spares.length > 0);
-  const label = labelOf(learner);
-  if (leadsToThree && isCurable && isExamined(nodeOfMember(evidence, learner))) {
-    const text = `${label} is a learner; as a voter, it would bring the cluster ${voters === 2 ? 'to' : 'closer to'} three`;
-    return [...faults, { kind: 'learner-wanted', ...about(learner), text }];
-  }
-  const text = `${label} is a learner that ${isStarted(learner) ? 'was never promoted' : 'never started'}; it keeps other members from being added`;
-  // Resuming the run that added it would wait for it in vain.
-  const obstacles = evidence.unfinishedRun && !isStarted(learner) ? faults : [];
-  return [...obstacles, { kind: 'learner-unwanted', ...about(learner), text }];
-}
-
-function faultsOfLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
-  if (!isStarted(learner)) return failedJoin(learner, nodeOfMember(evidence, learner), evidence);
-  return learner.health === 'healthy' ? [] : findingsOf(learner, evidence);
 }
 
 /**

@@ -8,10 +8,9 @@ import { describeListenClash } from '../../etcd/model/restart/listen-clash.ts';
 import { holderOf, listensAt } from '../../facts/host/listeners.ts';
 import type { FileSystem, NodeReport } from '../../facts/host/node-report.ts';
 import type { LogSign } from '../../host/scripts/log-patterns.ts';
-import { type ManualSteps, onNode } from '../commands.ts';
+import { manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { ExaminedNode } from './check.ts';
-import { pendingReload } from './member/process.ts';
+import type { ClusterEvidence, ExaminedNode } from './check.ts';
 
 /**
  * The minimum free disk space. With less, etcd may not be able to create its next WAL segment, which takes 64 MB at
@@ -43,7 +42,7 @@ export function isRepairedSince(report: NodeReport): boolean {
 }
 
 /** True if etcd has failed to listen on an address that the node has now. */
-export function hasAddressBack({ lastWords = '', addresses }: NodeReport): boolean {
+function hasAddressBack({ lastWords = '', addresses }: NodeReport): boolean {
   const [, address] = /listen tcp \[?([\da-f.:]{1,45}?)\]?:\d+: bind: cannot assign/.exec(lastWords) ?? [];
   return address !== undefined && addresses.includes(address);
 }
@@ -65,7 +64,7 @@ function takenUrl(report: NodeReport): URL | undefined {
   return listenUrls(report).find(url => listensAt(listeners, Number(url.port), url.hostname) || isHeld(url));
 }
 
-function portTaken(node: ExaminedNode): readonly Finding[] {
+export function portTaken(node: ExaminedNode): readonly Finding[] {
   const { unit, host, listeners } = node.report;
   const url = unit.hasProcess ? undefined : takenUrl(node.report);
   const { program, pid } = holderOf(url?.port, node.report) ?? {};
@@ -85,83 +84,50 @@ function portTaken(node: ExaminedNode): readonly Finding[] {
   ];
 }
 
-const isFull = ({ freeBytes, freeInodes }: FileSystem): boolean =>
+export const isFull = ({ freeBytes, freeInodes }: FileSystem): boolean =>
   freeBytes < LEAST_FREE_BYTES || freeInodes < LEAST_FREE_INODES;
 
-/**
- * Returns the problems on a node that prevent etcd from starting. They also threaten a member that is still running.
- */
-export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Finding[] {
-  const { name, report } = node;
-  const { data, disk, forcesNewCluster, unit, lastWords = '' } = report;
-  const signs = currentSigns(report);
-  const found: Finding[] = [...portTaken(node)];
-  if (unit.needsReload && !unit.hasProcess && unit.state !== 'inactive') found.push(pendingReload(node));
-  if (report.isLoopbackDown)
-    found.push({
-      kind: 'loopback-down',
-      text: `the loopback interface of ${name} is down, so no program on that node reaches its etcd`,
-      command: onNode(node, 'ip link set lo up'),
-    });
-  if (forcesNewCluster)
-    found.push({
-      kind: 'new-cluster-forced',
-      text: `at its next start, etcd on ${name} would bootstrap a new cluster, because of ${describeForcing(forcesNewCluster)}`,
-      hint: `Before anything starts it, ${removeForcing(name, forcesNewCluster)}`,
-    });
-  if (signs.has('storage-fault') || !data.writable)
-    found.push({
-      kind: 'storage-fault',
-      text: `etcd on ${name} can't write to ${data.directory}: the file system is read-only, or the disk fails`,
-      hint: `Have the storage of ${name} repaired; see ${onNode(node, 'dmesg')}`,
-    });
-  else if (isFull(disk)) found.push(diskFull(node, disk));
-  const otherDisks = report.fullDisks?.filter(({ mountPoint }) => mountPoint !== disk.mountPoint) ?? [];
-  found.push(...otherDisks.map(other => diskFull(node, other)));
-  // The trial start skips settings that would contact other hosts, such as URLs, so errors in those show up only in the
-  // log.
-  if (signs.has('bad-option') && !unit.hasProcess && !node.nextStart?.obstacles.length)
-    found.push({
-      kind: 'option-wrong',
-      text: `etcd on ${name} does not accept its options: ${lastWords}`,
-      ...steps.correctOptions(node),
-    });
-  for (const copy of unit.copies ?? [])
-    found.push({
-      kind: 'option-wrong',
-      text: `the kubelet on ${name} may run etcd from ${copy}, because it takes every file in that folder for a manifest`,
-      command: onNode(node, shellCommand(['mv', copy, '/root/'])),
-    });
-  for (const need of unit.failedNeeds)
-    found.push({
-      kind: 'need-failed',
-      text: `etcd on ${name} can't be started, because it needs ${need}, which does not run`,
-      evidence: unit.errorsOfNeeds?.filter(line => line.startsWith(`${need} `)),
-      hint: `Find out why, and start that first: ${onNode(node, shellCommand(['journalctl', '-u', need, '-n', '50']))}. If it succeeds unchanged, it ran too early, and will again unless After= or RequiresMountsFor= makes it wait`,
-    });
-  if (unit.awaited?.length)
-    found.push({
-      kind: 'need-failed',
-      text: `systemd has queued the start of etcd on ${name}, and is still waiting for ${unit.awaited.join(' or ')}`,
-      hint: `If that lasts, find out what holds it up; etcd then starts by itself: ${onNode(node, shellCommand(['systemctl', 'status', ...unit.awaited]))}`,
-    });
-  if (unit.cycle?.includes('etcd.service'))
-    found.push({
-      kind: 'cannot-start',
-      text: `systemd did not start etcd on ${name} at boot, because of a cycle in the order of its units`,
-      evidence: [`on ${name}, these units wait for each other: ${[...new Set(unit.cycle)].join(', ')}`],
-      hint: `Remove the After= or Before= that closes the cycle, and run systemctl daemon-reload. To check it: ${onNode(node, 'systemd-analyze verify multi-user.target')}`,
-    });
-  for (const rival of unit.rivals ?? [])
-    found.push({
-      kind: 'cannot-start',
-      text: `systemd stops etcd on ${name} whenever it starts ${rival}, because the two units conflict`,
-      hint: `Stop and disable that unit and whatever starts it, or remove the conflict. To see what starts it: ${onNode(node, shellCommand(['systemctl', 'list-dependencies', '--reverse', rival]))}`,
-    });
-  return found;
+export function loopbackDown(node: ExaminedNode): Finding | undefined {
+  if (!node.report.isLoopbackDown) return undefined;
+  return {
+    kind: 'loopback-down',
+    text: `the loopback interface of ${node.name} is down, so no program on that node reaches its etcd`,
+    command: onNode(node, 'ip link set lo up'),
+  };
 }
 
-function diskFull(node: ExaminedNode, disk: FileSystem): Finding {
+export function forcedCluster({ name, report: { forcesNewCluster } }: ExaminedNode): Finding | undefined {
+  if (!forcesNewCluster) return undefined;
+  return {
+    kind: 'new-cluster-forced',
+    text: `at its next start, etcd on ${name} would bootstrap a new cluster, because of ${describeForcing(forcesNewCluster)}`,
+    hint: `Before anything starts it, ${removeForcing(name, forcesNewCluster)}`,
+  };
+}
+
+export function storageFault(node: ExaminedNode): Finding | undefined {
+  const { name, report } = node;
+  if (report.data.writable && !currentSigns(report).has('storage-fault')) return undefined;
+  return {
+    kind: 'storage-fault',
+    text: `etcd on ${name} can't write to ${report.data.directory}: the file system is read-only, or the disk fails`,
+    hint: `Have the storage of ${name} repaired; see ${onNode(node, 'dmesg')}`,
+  };
+}
+
+/** The trial start skips settings that would contact other hosts, such as URLs, so errors in those show only in the log. */
+export function rejectedOption(node: ExaminedNode, { site, overlay }: ClusterEvidence): Finding | undefined {
+  const { name, report, nextStart } = node;
+  if (!currentSigns(report).has('bad-option') || report.unit.hasProcess || nextStart?.obstacles.length)
+    return undefined;
+  return {
+    kind: 'option-wrong',
+    text: `etcd on ${name} does not accept its options: ${report.lastWords ?? ''}`,
+    ...manualSteps(site, overlay).correctOptions(node),
+  };
+}
+
+export function diskFull(node: ExaminedNode, disk: FileSystem): Finding {
   const { data } = node.report;
   const { mountPoint = data.directory } = disk;
   const measure = disk.freeInodes < LEAST_FREE_INODES ? '--inodes' : '--all';

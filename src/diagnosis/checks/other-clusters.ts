@@ -7,22 +7,26 @@ import type { Finding } from '../finding.ts';
 import type { NodeState, Stranger } from '../situation.ts';
 import { sentence } from '../words.ts';
 import { runningBreakaway } from './breakaway.ts';
-import type { Check, ClusterEvidence } from './check.ts';
+import type { ClusterEvidence } from './check.ts';
 
-export const checkOtherClusters: Check = evidence => {
-  const { strangers = [], undecided, nodes, site } = evidence;
-  const proof = 'no other cluster runs on the hosts that answer';
-  if (undecided) {
-    const hint = sentence(howToChoose(undecided, site));
-    return { findings: [{ kind: 'cluster-undecided', text: describeCandidates(undecided), hint }], proof };
-  }
+export function undecidedCluster({ undecided, site }: ClusterEvidence): Finding | undefined {
+  if (!undecided) return undefined;
+  return {
+    kind: 'cluster-undecided',
+    text: describeCandidates(undecided),
+    hint: sentence(howToChoose(undecided, site)),
+  };
+}
+
+export function separateClusters(evidence: ClusterEvidence): readonly Finding[] {
+  const { strangers = [], nodes } = evidence;
   const findings = strangers.flatMap(stranger =>
     stranger.nodes.map(node => withOwner(aboutStranger(node, stranger, evidence), node)),
   );
   const breakaway = runningBreakaway(nodes);
   const isReported = findings.some(({ node }) => node === breakaway?.name);
-  return { findings: breakaway && !isReported ? [...findings, aboutBreakaway(breakaway, evidence)] : findings, proof };
-};
+  return breakaway && !isReported ? [...findings, aboutBreakaway(breakaway, evidence)] : findings;
+}
 
 function separateMember(node: NodeState, { site, overlay }: ClusterEvidence): Finding {
   return {

@@ -1,16 +1,18 @@
 // The format in which the record of a cluster is kept in the state directory.
+
 import type { ClusterMemory, KnownCluster } from '../../core/survey/cluster-memory.ts';
 import type { Json } from '../../core/value.ts';
 import { listIn, mapIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
 import { shownValue } from '../../facts/host/secrets.ts';
 import type { Dispute, FirstSeen, HealthyState, Latency } from '../situation.ts';
+import { keyOfFormerLabel } from './former-labels.ts';
 import type { Sample } from './metrics.ts';
 
 /**
  * The version of the record's format. Version 1 lacks `dispute`; version 2 lacks `verifiedMs`, `identity`,
  * `restore` and `loss`; version 3 lacks `lastHealthy`; version 4 lacks the `pastTroubles` of the samples;
  * version 5 lacks the `surroundings` of the hosts and the `delays` of the samples; version 6 lacks their `pastKeys`;
- * and version 7 lacks `inventory`, `onset` and `firstSeen`.
+ * and version 7 lacks `inventory`, `onset` and `firstSeen`, and has labels instead of the keys of properties.
  */
 const FORMAT = 8;
 const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, FORMAT];
@@ -103,7 +105,7 @@ function healthyStateIn(stored: Json | undefined): HealthyState | undefined {
         name: textIn(name),
         traits: pairsIn(traits)
           .filter(([trait]) => !NOW_SURROUNDINGS.includes(trait))
-          .map(([trait, value]) => [trait, shownValue(trait, value)]),
+          .map(([trait, value]) => [keyOfFormerLabel(trait), shownValue(trait, value)]),
         surroundings: listsIn(surroundings),
       })),
   };

@@ -6,6 +6,7 @@ import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import { listensAt } from '../../facts/host/listeners.ts';
 import type { ClusterEvidence, ExaminedNode } from '../checks/check.ts';
 import { etcdCommands, runCommand } from '../commands.ts';
+import type { Finding } from '../finding.ts';
 export interface PathFault {
   readonly path: Path;
   readonly layer: PathEnd | 'address' | 'listener' | 'source';
@@ -14,10 +15,25 @@ export interface PathFault {
   /** The cause, as a clause that can follow a colon. */
   readonly why: string;
   readonly hint: string;
+  readonly guess?: string;
 }
 
 /** True if packets get lost on their way, and the connection alone does not show where. */
 export const isInNetwork = (layer: PathFault['layer']): boolean => layer === 'connection' || layer === 'answer';
+
+const SHOW_NETWORK = 'nft list ruleset || iptables -S; ip rule; ip route; tc qdisc';
+
+/** Returns what to do about a fault between these hosts, of which the first is the most suspect. */
+export function adviceOnPath(
+  { layer, hint, guess }: PathFault,
+  hosts: readonly string[],
+  { nodes }: ClusterEvidence,
+): Pick<Finding, 'hint' | 'guess' | 'suspects' | 'concerns'> {
+  if (!isInNetwork(layer)) return { hint, guess, concerns: hosts, suspects: 'settings' };
+  const [name = ''] = hosts;
+  const show = onNode(nodes.find(node => node.name === name) ?? { name }, SHOW_NETWORK);
+  return { hint: `${hint}. To see the rules: ${show}`, guess, concerns: hosts, suspects: 'network' };
+}
 
 /**
  * Explains why a connection failed. `target` is the destination node, or undefined if the URL does not belong to an
@@ -83,7 +99,8 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
       return {
         ...fault,
         why: 'the connections open, but the TLS handshake or the answer never arrives',
-        hint: `A guess is that large packets get lost, because an MTU is wrong or a filter drops them. To confirm it: ${onNode({ name: from }, shellCommand(['ping', '-c', '3', '-M', 'do', '-s', '1472', hostname]))}`,
+        guess: 'large packets get lost, because an MTU is wrong or a filter drops them',
+        hint: `To test large packets: ${onNode({ name: from }, shellCommand(['ping', '-c', '3', '-M', 'do', '-s', '1472', hostname]))}`,
       };
   }
 }
@@ -123,7 +140,8 @@ function faultOfSource(path: Path, target: ExaminedNode | undefined): PathFault 
     return {
       ...fault,
       why: `${from} cannot open a connection (${reason})`,
-      hint: `A guess is that another program has used up its local ports or sockets. To confirm it: ${onNode({ name: from }, 'ss -s; sysctl net.ipv4.ip_local_port_range')}`,
+      guess: 'another program has used up its local ports or sockets',
+      hint: `To count them: ${onNode({ name: from }, 'ss -s; sysctl net.ipv4.ip_local_port_range')}`,
     };
   // Several members may share one machine, and so its addresses.
   const isOtherMachine = target !== undefined && target.name !== from && !target.isLocal;
@@ -220,7 +238,7 @@ function misdelivered(path: Path, target: ExaminedNode | undefined): PathFault |
     layer: 'source',
     side: from,
     why: `${from} sends the packets for ${address} to the hardware address ${neighbour}, which ${target.name} does not have`,
-    hint: `A guess is that this entry is stale. To remove it: ${flush}. If it comes back, another machine answers for ${address}`,
+    hint: `To remove that entry: ${flush}. If it comes back, another machine answers for ${address}`,
   };
 }
 

@@ -5,7 +5,7 @@ import type { NextRun } from '../../core/commands/next-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
 import { commandText } from '../commands.ts';
-import { actionFor, effectOf, type Finding, inOrder, merged, nodesOf } from '../finding.ts';
+import { actionFor, effectOf, type Finding, inOrder, merged, subjectsOf } from '../finding.ts';
 import { sentence } from '../words.ts';
 import { MEMBERSHIP_CHANGES } from './membership.ts';
 import { whyRefused } from './needs.ts';
@@ -79,7 +79,7 @@ function byHand(finding: Finding, { open }: PlanState): Proposal {
   const [whole = finding, cures = [finding]] =
     [...merged(inOrder(open))].find(([, parts]) => parts.includes(finding)) ?? [];
   const { command, hint, isLast } = whole;
-  return { action: actionFor(finding.kind, nodesOf(cures)), command, hint, cures, isLast };
+  return { action: actionFor(finding.kind, subjectsOf(cures)), command, hint, cures, isLast };
 }
 
 function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidence): RepairStep {
@@ -88,5 +88,5 @@ function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   const unmet =
     why ?? (down ? 'all members must serve first' : 'it needs a free node, and all members in the inventory');
   const hint = (why === undefined && finding.hint) || sentence(`no playbook can fix this now: ${unmet}`);
-  return { action: actionFor(finding.kind, nodesOf([finding])), hint, finding, cures: [finding] };
+  return { action: actionFor(finding.kind, subjectsOf([finding])), hint, finding, cures: [finding] };
 }

@@ -3,6 +3,7 @@
 import type { EtcdSettings } from '../../core/platform/settings.ts';
 import { parseFields, parseMemberData, startSettings } from '../../etcd/client/survey/member-data.ts';
 import { forcingSettings } from '../../etcd/model/new-cluster.ts';
+import { keyOf } from '../../etcd/model/properties.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import {
   type CertificateFiles,
@@ -207,7 +208,7 @@ function certificatesOf(sections: Sections, host: HostSettings): Pick<NodeReport
 function traitsOf(sections: Sections, host: HostSettings): ReadonlyMap<string, string> {
   const settings = [...(startSettings(host)?.values ?? [])].filter(([name]) => !OWN_SETTING.test(name));
   return new Map([
-    ...[...parseFields(sections.get('drop-ins'))].map(([file, text]) => [`the drop-in ${file}`, text.trim()] as const),
+    ...[...parseFields(sections.get('drop-ins'))].map(([file, text]) => [keyOf('drop-in', file), text.trim()] as const),
     ...(host.conditions?.properties ?? []),
     ...settings.map(([name, { value }]) => [`--${name}`, value] as const),
     ...parseFields(valuesOf(sections.get('unit'), 'starter-setting').join('\n')),

@@ -14,8 +14,8 @@ stat -L -c '%n=owner %U, mode %a' -- "$data" "$data/member/snap/db" "$wal" "$@" 
 for path; do [ ! -L "$path" ] || printf '%s=a link to %s\n' "$path" "$(readlink -m -- "$path")"; done
 # The process may have other limits than its unit. The address of a proxy can hold a password.
 [ "${pid:-0}" = 0 ] || {
-  awk '/^Max (open files|file size|address space)/ { print "the limit on " $2 " " $3 "=" $4 }' "/proc/$pid/limits"
-  tr '\0' '\n' <"/proc/$pid/environ" | sed -nE 's,(=|//)[^/]*@,\1,; s/^((https?|no|all)_proxy|GO(MAXPROCS|GC|MEMLIMIT|DEBUG))=/the variable &/Ip'
+  awk '/^Max (open files|file size|address space)/ { print "limit:" $2 " " $3 "=" $4 }' "/proc/$pid/limits"
+  tr '\0' '\n' <"/proc/$pid/environ" | sed -nE 's,(=|//)[^/]*@,\1,; s/^((https?|no|all)_proxy|GO(MAXPROCS|GC|MEMLIMIT|DEBUG))=/variable:&/Ip'
 } 2>/dev/null
 section newest-files
 runtimes=$(for name in kubelet containerd containerd-shim-runc-v2 runc crun; do command -v "$name"; done | grep -v '^/usr/local/')

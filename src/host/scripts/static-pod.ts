@@ -198,7 +198,7 @@ arguments=$([ -z "$kubelet" ] || tr '\0' '\n' <"/proc/$kubelet/cmdline")
 config=$(printf '%s\n' "$arguments" | sed -n 's/^--config=//p')
 [ -n "$kubelet" ] || config=/var/lib/kubelet/config.yaml
 [ ! -r "$config" ] || awk '
-  function show() { if (name != "") print "starter-setting=" name " of the kubelet=" substr(value, 2, 200) }
+  function show() { if (name != "") print "starter-setting=kubelet:" name "=" substr(value, 2, 200) }
   /^[a-zA-Z]+:/ { show(); name = substr($1, 1, index($1, ":") - 1); sub(/^[^:]*:/, ""); value = "" }
   NF > 0 && $1 !~ /^#/ { $1 = $1; value = value " " $0 }
   END { show() }' "$config" | grep -vE 'providerID|URLHeader'

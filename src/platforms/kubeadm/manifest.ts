@@ -1,7 +1,9 @@
 // Reads and edits the manifest of etcd's static pod. Whatever is not edited keeps its text, comments included.
+
 import { posix } from 'node:path';
 import { type Document, isScalar, isSeq, parseDocument } from 'yaml';
 import { Failure } from '../../core/failure.ts';
+import { keyOf } from '../../etcd/model/properties.ts';
 import { type EtcdSettings, type Launch, resolveSettings, type Sourced } from '../../etcd/model/settings.ts';
 import { URL_ANNOTATION } from '../../host/scripts/static-pod.ts';
 import { fieldOf, listAt, MANIFEST_STYLE } from '../kubernetes/manifest.ts';
@@ -81,9 +83,9 @@ function podIn({ path, text }: Manifest): Pod | undefined {
  */
 function propertiesOf(spec: unknown, container: unknown): ReadonlyMap<string, string> {
   const volumes = listAt(container, 'volumeMounts').flatMap(mount => {
-    const name = `the volume at ${fieldOf(mount, 'mountPath')}`;
+    const path = fieldOf(mount, 'mountPath');
     const fields = [...fieldsOf(mount, ['name', 'mountPath']), ...fieldsOf(volumeOf(spec, mount), ['name'])];
-    return fields.map(([field, value]): [string, string] => [`${field} of ${name}`, value]);
+    return fields.map(([field, value]): [string, string] => [keyOf('volume', `${field}:${path}`), value]);
   });
   const variables = listAt(container, 'env').map(one => String(fieldOf(one, 'name')));
   const helpers = [...listAt(spec, 'initContainers'), ...listAt(spec, 'containers').slice(1)];
@@ -92,7 +94,10 @@ function propertiesOf(spec: unknown, container: unknown): ReadonlyMap<string, st
     ...fieldsOf(spec, ['containers', 'initContainers', 'volumes']),
     ...volumes,
     ...variables.map((name): [string, string] => [`env.${name}`, 'set']),
-    ...helpers.map((one): [string, string] => [`the container ${fieldOf(one, 'name')}`, String(fieldOf(one, 'image'))]),
+    ...helpers.map((one): [string, string] => [
+      keyOf('container', String(fieldOf(one, 'name'))),
+      String(fieldOf(one, 'image')),
+    ]),
   ]);
 }
 

@@ -28,7 +28,7 @@ const GOOD_VALUE = 'AAAABBBBCCCC';
 const SPOILT_VALUE = 'AAAABBBBCCCX';
 
 /** These findings depend on the load of the machine that runs the test. */
-const LATENCY: readonly FindingKind[] = ['disk-slow', 'peers-slow'];
+const LATENCY: readonly FindingKind[] = ['processor-short', 'disk-slow', 'peers-slow'];
 
 export const withoutLatency = <T extends { kind: FindingKind }>(causes: readonly T[]): readonly T[] =>
   causes.filter(({ kind }) => !LATENCY.includes(kind));

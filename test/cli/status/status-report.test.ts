@@ -26,20 +26,18 @@ test('the impact first, and the command to type next at the very end', () => {
     'node002  voter  healthy              0  10cee25dc156ff4a  https://10.141.0.2:2380',
     'node003  voter  unhealthy            -  bd786940e5446229  https://10.141.0.3:2380',
     '3 voters (2 healthy), 0 learners; quorum 2; fault tolerance 0',
-    'error: etcd on node003 is stopped (signal 9); its data are there, and no obstacle to a start was found',
-    'not fully checked (data): only the healthy voters were compared',
-    'not fully checked (links, clients): no connection to node003 was proven',
+    'error: etcd on node003 is stopped (signal 9); its data are there, and no obstacle to a start was found [etcd-stopped, new]',
+    '--details shows 3 incomplete checks',
     'type next: quorate run start-member -e node=node003',
     '',
   ]);
 });
 
-test('the manual shows what it prints, and lists every check', async () => {
+test('the manual shows what it prints', async () => {
   const site = Object.assign(healthySite(3), { nospace: true, sizeBytes: 1e8 });
   nodeIn(site, 'node003').power = 'off';
   const [text, report] = [await page('status'), reportOn(site)];
   expect(/# quorate status\n([^`]*)/.exec(text)?.[1]).toBe(renderStatus(report));
-  for (const { name } of report.checks) expect(text).toContain(`\n| ${name} |`);
 });
 
 test('without quorum, where nobody tells who the members are, the nodes do', () => {
@@ -145,7 +143,7 @@ test.each([[['node003']], [['node002', 'node003']]])('while %j are off, the last
   });
   const lines = renderStatus(reportOn(site)).trimEnd().split('\n');
   expect(lines).toContainEqual(expect.stringMatching(/^Only if .* never comes? back:$/));
-  expect(lines.at(-1)).toContain(`do next: bring ${names.join(', ')} back. Switch `);
+  expect(lines.at(-1)).toBe(`do next: bring ${names.join(', ')} back, as described above`);
 });
 
 test('the command for another cluster has the inventory and the login', () => {

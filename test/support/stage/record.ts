@@ -1,4 +1,6 @@
 // Stages each fault and incident on one practice cluster, and keeps what `quorate status --record` writes there.
+import { existsSync } from 'node:fs';
+import { untilServing } from '../../../src/stage/by-hand.ts';
 import { writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
@@ -48,7 +50,11 @@ async function record(stage: LabStage): Promise<{ text: string; report: StatusRe
 /** These findings only say that the fault has not had its full effect yet. */
 const PASSING = ['etcd-starting', 'node-starting', 'api-server-starting'];
 
+const AN_ERROR = expect.objectContaining({ severity: 'error' });
+
 export function describeRecordings(site: Site): void {
+  const wanted = ALL.filter(scene => scene.site === site && !existsSync(recordingPath(scene.name)));
+  if (wanted.length === 0) return void test.skip(`everything on ${site} is recorded; delete a file to make it again`);
   describeOnLab(`recordings on ${site}`, () => {
     const lab = withLab(`record-${site.toLowerCase().replace(' ', '-')}`, ...SITES[site]);
     beforeAll(async () => {
@@ -56,13 +62,16 @@ export function describeRecordings(site: Site): void {
       succeeded(await lab.lab('checkpoint', 'base'));
     });
     let isFirst = true;
-    for (const { name, isHealthy, arrange } of ALL.filter(scene => scene.site === site))
+    for (const { name, isHealthy, arrange } of wanted)
       test(name, async () => {
         if (!isFirst) succeeded(await lab.lab('restore', 'base'));
         isFirst = false;
         const stage = await labStage(lab);
+        // A cut lies outside the hosts, so it outlasts their restore.
+        await stage.lab.lab('fault', 'heal', 'node002');
+        await untilServing(stage, stage.members);
         await stage.startWriting();
-        await stage.status();
+        await expect.poll(async () => (await stage.status()).causes, { timeout: 120_000 }).not.toContainEqual(AN_ERROR);
         await arrange(stage);
         let recorded = { text: '' };
         const showsFault = async (): Promise<boolean> => {

@@ -66,7 +66,8 @@ async function renumber(stage: LabStage): Promise<void> {
 
 /** Has the authority sign the certificate of the administrator again, with an end in the past. */
 const EXPIRE_ADMIN_CERTIFICATE = `cd ${SSL}
-  openssl x509 -in admin-headnode.pem -CA ca.pem -CAkey ca-key.pem -days 0 -out expired.crt && mv expired.crt admin-headnode.pem`;
+  openssl x509 -x509toreq -copy_extensions copy -in admin-headnode.pem -signkey admin-headnode-key.pem |
+  openssl x509 -req -copy_extensions copy -CA ca.pem -CAkey ca-key.pem -days 0 -out expired.crt && mv expired.crt admin-headnode.pem`;
 
 const START_FORMER_MEMBER = `mkdir /root/former; cd /root/former; url=https://10.141.255.254:2380
   openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=former -CA ${SSL}/ca.pem -CAkey ${SSL}/ca-key.pem -keyout key -out cert \

@@ -1,6 +1,7 @@
 // Compares a member's settings, unit, program and files with those of the other members.
 
 import { MUST_AGREE } from '../../../etcd/model/must-agree.ts';
+import { describeProperty, isOfCertificate, keyOf, sourceOf } from '../../../etcd/model/properties.ts';
 import type { Certificate } from '../../../facts/certificate.ts';
 import type { NodeReport } from '../../../facts/host/node-report.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
@@ -9,11 +10,9 @@ import { errorsOf, type Mention, mentionIn } from './mentions.ts';
 /** The limit on the differences shown. A longer list would bury the one that matters. */
 const MOST_DIFFERENCES = 6;
 
-/**
- * Matches the properties (limits, environment variables, versions, certificates) that may be unknown for a member that
- * is not serving.
- */
-const OF_PROCESS = /^the (limit on|variable|(running|installed) version|trusted authorities|.* certificate$)/;
+/** True for the properties that may be unknown for a member that is not serving. */
+const isOfProcess = (trait: string): boolean =>
+  ['limit', 'variable', 'version'].includes(sourceOf(trait)) || isOfCertificate(trait);
 
 export interface Difference {
   readonly trait: string;
@@ -34,10 +33,10 @@ export function isOddOneOut(node: ExaminedNode, trait: string, evidence: Cluster
 }
 
 /** True if the property describes the owner and mode of a file. Such a property is named after the file's path. */
-const isFile = (trait: string): boolean => trait.startsWith('/');
+const isFile = (trait: string): boolean => sourceOf(trait) === 'file';
 
 /** True if the absence of a property proves nothing, because it is read from a process or a file that may be gone. */
-export const mayBeUnknown = (trait: string): boolean => OF_PROCESS.test(trait) || isFile(trait);
+export const mayBeUnknown = (trait: string): boolean => isOfProcess(trait) || isFile(trait);
 
 /** True for a flag of a stopped etcd that a script starts, because only the process would show it. */
 export const isHiddenByScript = (trait: string, report: NodeReport | undefined): boolean =>
@@ -60,8 +59,11 @@ export function shortened(found: readonly Difference[]): readonly string[] {
  * most likely to explain a failure come first.
  */
 export function compareWithOthers(node: ExaminedNode, evidence: ClusterEvidence): readonly Difference[] {
+  const isKnown = ({ unread = [] }: ExaminedNode): boolean => !unread.includes('properties');
+  if (!isKnown(node)) return [];
   // A node on which etcd has never been set up is no model for anything.
-  const isSetUp = ({ report: { unit } }: ExaminedNode): boolean => unit.exists || unit.hasProcess;
+  const isSetUp = (one: ExaminedNode): boolean =>
+    isKnown(one) && (one.report.unit.exists || one.report.unit.hasProcess);
   const others = examinedMembers(evidence).filter(other => other.node.name !== node.name && isSetUp(other.node));
   const healthy = others.filter(({ member }) => member.health === 'healthy');
   const models = (healthy.length > 0 ? healthy : others).map(other => ({
@@ -77,14 +79,18 @@ export function compareWithOthers(node: ExaminedNode, evidence: ClusterEvidence)
     const [there, agreeing] = [...groups].find(([, group]) => group.length * 2 > models.length) ?? [];
     if (!agreeing || here === there) return [];
     const isUnknown = here === undefined || (there === undefined && healthy.length === 0);
-    if (isUnknown && (OF_PROCESS.test(trait) || isHiddenByScript(trait, node.report))) return [];
+    if (isUnknown && (isOfProcess(trait) || isHiddenByScript(trait, node.report))) return [];
     // Skip a file that only one side has. A different path shows up as a different setting, and a missing file is
     // reported separately.
     // A member whose one certificate serves clients and peers has no properties of a peer certificate.
-    const isOfOneSide = isFile(trait) || trait.endsWith(' peer certificate');
+    const isOfOneSide = isFile(trait) || sourceOf(trait) === 'peer-certificate';
     if (isOfOneSide && (here === undefined || there === undefined)) return [];
     const where = agreeing.map(({ name }) => name).toSorted();
-    const text = describe(trait, { nodes: node.name, value: here }, { nodes: where.join(', '), value: there });
+    const text = describe(
+      describeProperty(trait),
+      { nodes: node.name, value: here },
+      { nodes: where.join(', '), value: there },
+    );
     return [{ trait, text, agreeing: agreeing.length, mention: mentionIn(errors, trait, here) }];
   });
   return differences.toSorted((a, b) => suspicionOf(b) - suspicionOf(a));
@@ -108,7 +114,7 @@ function describe(trait: string, own: Side, usual: Side): string {
 const HARMLESS = [
   /^--(log-level|logger|metrics|snapshot-count|max-wals|max-snapshots|auto-compaction-.*)$/,
   /^(Documentation|After|Before|Wants|WantedBy|Alias|Restart|RestartSec|Nice)$/,
-  /^the (running version|drop-in |key of )/,
+  /^(version:running$|drop-in:|(peer-)?certificate:key$)/,
 ];
 
 /** Ranks a difference as the cause of a failure. Zero means that there is no reason to suspect it. */
@@ -124,7 +130,7 @@ function withoutWord(text: string, word: string): string {
 }
 
 /** Replaces the node's own names and addresses in a text, so that they do not count as differences. */
-export function withoutOwnNames(text: string, { name, address, report }: ExaminedNode): string {
+function withoutOwnNames(text: string, { name, address, report }: ExaminedNode): string {
   const addresses = [address, ...report.addresses];
   // A member may be called etcd, which is also a part of most paths.
   const names = [name, report.settings.get('name') || name].filter(one => one !== 'etcd');
@@ -139,8 +145,8 @@ function traitsOf(node: ExaminedNode, { cluster }: ClusterEvidence): ReadonlyMap
   const version = cluster.members.find(member => member.node === name)?.status?.version;
   const traits = new Map(MUST_AGREE);
   const described = {
-    'the running version': version,
-    'the installed version': installedVersion ?? version,
+    [keyOf('version', 'running')]: version,
+    [keyOf('version', 'installed')]: installedVersion ?? version,
     ...certificateTraits(report, ['issuer', 'use', 'key']),
   };
   for (const [trait, value] of [...Object.entries(described), ...report.traits]) {
@@ -167,11 +173,14 @@ export function certificateTraits(
   { certificate, peerCertificate }: NodeReport,
   parts: readonly CertificatePart[],
 ): Readonly<Record<string, string | undefined>> {
-  const describe = (label: string, one: Certificate | null | undefined): [string, string | undefined][] =>
-    one ? parts.map(part => [`the ${part} of the ${label}`, CERTIFICATE_PARTS[part](one)]) : [];
+  const describe = (
+    source: 'certificate' | 'peer-certificate',
+    one: Certificate | null | undefined,
+  ): [string, string | undefined][] =>
+    one ? parts.map(part => [keyOf(source, part), CERTIFICATE_PARTS[part](one)]) : [];
   return Object.fromEntries([
-    ['the trusted authorities', certificate?.trusted?.toSorted().join(', ')],
+    [keyOf('authorities', 'trusted'), certificate?.trusted?.toSorted().join(', ')],
     ...describe('certificate', certificate),
-    ...describe('peer certificate', peerCertificate),
+    ...describe('peer-certificate', peerCertificate),
   ]);
 }

@@ -1,5 +1,6 @@
 // Relates the errors of a member to its settings, by the names and values that they have in common.
 
+import { nameOf } from '../../../etcd/model/properties.ts';
 import { variableOf } from '../../../etcd/model/settings.ts';
 import type { NodeReport } from '../../../facts/host/node-report.ts';
 
@@ -15,7 +16,8 @@ export function errorsOf({ unit, lastWords, lastFailure, hasRecovered, complaint
   return [unit.starterSays, ...failures, ...complaints].filter(line => line !== undefined);
 }
 
-export function mentionIn(errors: readonly string[], trait: string, value: string | undefined): Mention {
+export function mentionIn(errors: readonly string[], key: string, value: string | undefined): Mention {
+  const trait = nameOf(key);
   const text = errors.join('\n');
   const tokens = new Set(text.split(/[^\w./-]+/).map(token => token.replace(/^-+|(?<!\.)\.+$/g, '')));
   if (spellingsOf(trait, value).some(spelling => tokens.has(spelling))) return 'exact';

@@ -3,10 +3,11 @@
 import { withoutNumbers } from '../../../facts/host/log/lines.ts';
 import { ETCD_UNIT } from '../../evidence/closer-look.ts';
 import type { Situation } from '../../situation.ts';
+import type { HostNote } from '../check.ts';
 
 const MOST_NOTES = 4;
 
-export function otherPrograms({ closerLooks, nodes }: Situation): readonly string[] {
+export function otherPrograms({ closerLooks, nodes }: Situation): readonly HostNote[] {
   const notes = [...(closerLooks ?? [])].flatMap(([host, { failedUnits, mentions }]) => {
     // The checks of the members explain the failures of etcd itself.
     const isOwn = (unit: string): boolean => unit === ETCD_UNIT && nodes.some(({ name }) => name === host);
@@ -21,7 +22,7 @@ export function otherPrograms({ closerLooks, nodes }: Situation): readonly strin
     .slice(0, MOST_NOTES)
     .map(group => {
       const hosts = [...new Set(group.map(({ host }) => host))].toSorted();
-      return `on ${hosts.join(', ')}, ${group[0]?.text}`;
+      return { hosts, text: `on ${hosts.join(', ')}, ${group[0]?.text}` };
     });
 }
 

@@ -11,8 +11,12 @@ export interface Oddity {
 
 const surroundingsOf = ({ report }: ExaminedNode): Surroundings => report.surroundings ?? {};
 
-export function changedSurroundings(node: ExaminedNode, { lastHealthy }: ClusterEvidence): readonly Oddity[] {
-  const before = lastHealthy?.hosts.find(({ name }) => name === node.name)?.surroundings ?? {};
+export function changedSurroundings(
+  node: ExaminedNode,
+  evidence: ClusterEvidence,
+  since = evidence.lastHealthy,
+): readonly Oddity[] {
+  const before = since?.hosts.find(({ name }) => name === node.name)?.surroundings ?? {};
   const now = surroundingsOf(node);
   const [come, gone] = [onlyIn(now, before), onlyIn(before, now)];
   const alike = (things: readonly Thing[], { kind }: Thing): readonly Thing[] =>

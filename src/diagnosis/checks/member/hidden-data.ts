@@ -4,7 +4,7 @@ import { shellCommand } from '../../../core/manual-steps.ts';
 import type { EtcdSettings } from '../../../core/platform/settings.ts';
 import { certainSettings, writtenSettings } from '../../../etcd/model/restart/obstacles.ts';
 import type { DataOwner } from '../../../etcd/model/wal.ts';
-import { etcdCommands, type ManualSteps, onNode } from '../../commands.ts';
+import { etcdCommands, type ManualSteps, manualSteps, onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { timeOf } from '../../words.ts';
@@ -109,7 +109,7 @@ export function maskWithoutData(node: ExaminedNode, steps: ManualSteps): Finding
   return {
     kind: 'unit-missing',
     text: `the unit of etcd on ${node.name} is masked, and the member's data were not found`,
-    hint: `Find out who masked it, such as a restore that has failed. Then remove the mask, but do not start etcd: ${steps.unmask(node)}. If the mask has replaced the unit's file: ${steps.restoreUnit(node).hint}`,
+    hint: `A failed restore may have masked the unit. Remove the mask, but do not start etcd: ${steps.unmask(node)}. If the mask has replaced the unit's file: ${steps.restoreUnit(node).hint}`,
     isLast: true,
   };
 }
@@ -126,4 +126,12 @@ function coveredLog(
     text: `etcd on ${node.name} finds ${owner ? 'the write-ahead log of another member' : 'no write-ahead log'}, but the mount at ${covered.mountPoint} covers its own, last written at ${timeOf(covered.writtenMs)}`,
     hint: `If the member ran until then, uncover it: ${unmount}. An older copy must not be started; in that case, use the playbook replace-failed-member, or restore-cluster if there is no quorum`,
   };
+}
+
+/** Like `whatHidesData`, for a member of the examined cluster. */
+export function hiddenData(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
+  const { isPresumed, cluster, site, overlay } = evidence;
+  const wanted = isPresumed ? {} : { memberId: member.id, clusterId: cluster.id };
+  const finding = whatHidesData(node, wanted, manualSteps(site, overlay));
+  return finding ? [finding] : [];
 }

@@ -9,7 +9,7 @@ import type { Finding, FindingKind } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { sentence } from '../../words.ts';
 import { certificateObstacles } from '../certificates.ts';
-import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from '../check.ts';
+import { type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from '../check.ts';
 
 const KIND_OF_OBSTACLE = {
   data: 'data-deleted',
@@ -20,10 +20,6 @@ const KIND_OF_OBSTACLE = {
   version: 'version-refused',
 } as const satisfies Record<StartObstacle['kind'], FindingKind>;
 
-/**
- * Checks whether the serving voters could restart. For members that are down, the `members` check reports the same
- * obstacles as the cause of the outage.
- */
 export const checkRestart: Check = evidence => {
   const members = examinedMembers(evidence).filter(({ member }) => member.role === 'voter');
   const serving = members.filter(({ member }) => member.health === 'healthy');
@@ -35,9 +31,6 @@ export const checkRestart: Check = evidence => {
         ]
       : [];
   return {
-    findings: serving.flatMap(({ member, node }) =>
-      [...startFindings(node, evidence), ...bootFindings(node, evidence)].map(one => ({ ...one, ...about(member) })),
-    ),
     remarks: serving.flatMap(({ member, node }) => changesAtRestart(member, node)),
     gaps: [...unexamined(evidence), ...gaps],
     proof: 'nothing in the files, settings and limits of a serving voter would keep it from starting again',
@@ -71,6 +64,10 @@ export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): re
   });
 }
 
+/** The open files of a member that is down say nothing about its next start. */
+export const obstaclesToStart = (node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] =>
+  startFindings(node, evidence).filter(({ kind }) => kind !== 'data-deleted');
+
 /** Another start would fail like those that systemd makes, so this gives the error instead of a command. */
 function failingStarter(node: ExaminedNode, { site }: ClusterEvidence): Omit<Finding, 'text'> {
   const { bootUnit } = platformOf(site.cluster);
@@ -95,7 +92,7 @@ function isReportedElsewhere({ path }: StartObstacle, node: ExaminedNode, eviden
   return !data.owner || certificateObstacles(node, evidence).length > 0;
 }
 
-function bootFindings(node: ExaminedNode, { site }: ClusterEvidence): readonly Finding[] {
+export function bootFindings(node: ExaminedNode, { site }: ClusterEvidence): readonly Finding[] {
   const { name, report } = node;
   const { unit, data, disk } = report;
   const { bootUnit, traits } = platformOf(site.cluster);

@@ -1,6 +1,5 @@
 // Detects faults that affect only the currently running process of a member.
 
-import { posix } from 'node:path';
 import { onNode } from '../../../core/manual-steps.ts';
 import { isBroken } from '../../../etcd/client/paths/follow.ts';
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
@@ -91,33 +90,5 @@ export function outOfFiles(node: ExaminedNode): Finding | undefined {
     kind: 'limit-reached',
     text: `etcd on ${node.name} is out of file descriptors: ${openFiles} are open, its limit is ${openFilesLimit}, and it reserves ${RESERVED_FILES}`,
     hint: `Raise the limit (LimitNOFILE) and restart etcd, or stop the client that holds the connections: ${onNode(node, 'ss -tnp')}`,
-  };
-}
-
-/** Returns a finding if a unit runs the member on a node where a static pod is meant to. */
-export function outsidePod(node: ExaminedNode): Finding | undefined {
-  const groups = node.nextStart?.facts.controlGroups ?? [];
-  const unit = groups.map(group => posix.basename(group)).find(name => /^etcd[\w@.-]*\.service$/.test(name));
-  if (unit === undefined || !node.report.host?.conditions?.properties.has('image')) return undefined;
-  return {
-    kind: 'outside-unit',
-    text: `the unit ${unit} runs etcd on ${node.name}, so its static pod cannot start, and no playbook can stop it`,
-    hint: `When the cluster can spare this member, stop that unit, and the kubelet takes over: ${onNode(node, `systemctl disable --now ${unit}`)}`,
-  };
-}
-
-/** Returns a finding if the running etcd process was started outside its systemd unit. */
-export function outsideUnit(node: ExaminedNode): Finding | undefined {
-  const { unit, host } = node.report;
-  const groups = node.nextStart?.facts.controlGroups ?? [];
-  if (!unit.file?.endsWith('/etcd.service') || unit.state === 'active' || host?.containerLauncher) return undefined;
-  const isUnused = unit.state === 'inactive' && unit.atBoot !== 'enabled';
-  const pid = host?.conditions?.pid;
-  if (isUnused || !pid || groups.length === 0 || groups.some(group => group.includes('/etcd.service')))
-    return undefined;
-  return {
-    kind: 'outside-unit',
-    text: `etcd on ${node.name} (process ${pid}) was not started by its unit, which can neither start nor stop it now`,
-    hint: `When the cluster can spare this member, end that process, and run quorate status again: ${onNode(node, `kill ${pid}`)}`,
   };
 }

@@ -2,9 +2,11 @@
 
 import { withoutNumbers } from '../../../facts/host/log/lines.ts';
 import { onNode } from '../../commands.ts';
+import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
-import { networkAdvice } from '../clues/suspects.ts';
+import { differencesOf } from '../clues/differences.ts';
+import { isRepairedSince } from '../obstacles.ts';
 
 const MOST_QUOTES = 3;
 
@@ -24,14 +26,14 @@ function isAbout(line: string, { id }: PlacedMember, { report }: ExaminedNode): 
 
 const LOST_PACKETS = /i\/o timeout|no route to host|network is unreachable/;
 
-/** Returns a hint about a member's network if all its peers, at least two, have logged that it fails to answer. */
+/** Returns a guess about a member's network if all its peers, at least two, have logged that it fails to answer. */
 export function lossyNetwork(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): string | undefined {
   const peers = examinedMembers(evidence).filter(other => other.node !== node);
   const complains = ({ report }: ExaminedNode): boolean =>
     report.complaints.some(line => LOST_PACKETS.test(line) && isAbout(line, member, node));
   if (peers.length < 2 || !peers.every(peer => complains(peer.node))) return undefined;
   const counters = onNode(node, 'ip -s link; tc -s qdisc');
-  return `A guess is that the network of ${node.name} loses packets, is throttled or goes up and down, because the connections of all its peers time out. To see the lost packets: ${counters}. ${networkAdvice([node.name], evidence)}`;
+  return `the network of ${node.name} loses packets, because the connections of all its peers time out. To see them: ${counters}`;
 }
 
 /** Returns the errors in the member's own log, and the latest error that its peers logged about it. */
@@ -45,3 +47,25 @@ export function quotesAbout(member: PlacedMember, node: ExaminedNode, evidence: 
 
 export const ignoredLines = ({ name, report }: ExaminedNode): readonly string[] =>
   (report.unit.defects ?? []).map(line => `systemd on ${name} reports: ${line}`);
+
+/**
+ * Returns the details that help to remove an obstacle: the error of a unit, or the error of etcd itself and the values
+ * of the other members.
+ */
+export function cluesFor(
+  finding: Finding,
+  node: ExaminedNode,
+  evidence: ClusterEvidence,
+): readonly string[] | undefined {
+  const { name, report } = node;
+  if (finding.kind === 'need-failed') return report.unit.errorsOfNeeds;
+  if (!['option-wrong', 'cannot-start', 'settings-lost'].includes(finding.kind)) return undefined;
+  // Settings that cannot be loaded differ from those of the others in everything.
+  const differences = report.host?.conditions?.defect === undefined ? differencesOf(node, evidence) : [];
+  const error = report.failedMs === undefined || isRepairedSince(report) ? undefined : report.lastFailure;
+  const quotes = error === undefined || finding.text.includes(error) ? [] : [`${name} logs: ${error}`];
+  // A script may have failed to compute a setting just before.
+  if (error !== undefined && report.host?.startScript) quotes.push(...quotesFrom(node, line => line !== error));
+  if (report.unit.starterSays !== undefined) quotes.push(`on ${name}: ${report.unit.starterSays}`);
+  return [...ignoredLines(node), ...quotes, ...differences];
+}

@@ -8,14 +8,9 @@ import { REFUSES_POD } from '../../../host/scripts/kubelet-refusal.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { afterRefusal, etcdCommands, runCommand } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
-import { endsOf, faultsOf } from '../../paths/faults.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { type ClusterEvidence, type ExaminedNode, labelOf, nodeOfMember, silentLeader } from '../check.ts';
+import { type ClusterEvidence, type ExaminedNode, labelOf, nodeOfMember } from '../check.ts';
 import { leadsOf } from '../clues/leads.ts';
-import { withSuspects } from '../clues/suspects.ts';
-import { whyUnreachable } from '../network/clients.ts';
-import { cutFromLeader } from '../network/links.ts';
-import { wrongPeerUrl } from '../peer-url.ts';
 import { loadOn, REDUCE_LOAD, starvation } from '../service/load.ts';
 import { MANY_FAILURES } from '../threats.ts';
 import { isBeforeEtcd, restartCommand } from './process.ts';
@@ -26,59 +21,51 @@ const STARTING_MS = 30_000;
 /** How long a script may take to launch etcd. */
 const SCRIPT_MS = 5000;
 
-/** Explains why a member does not respond although no fault was found on its node. */
-export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
-  const { name, report } = node;
-  const { unit, clockMs } = report;
-  const { cluster } = evidence;
-  if (report.isShuttingDown)
-    return [
-      {
-        kind: 'etcd-starting',
-        text: `etcd on ${name} got a signal, and is shutting down`,
-        hint: 'That takes some seconds',
-      },
-    ];
-  if (isBeforeEtcd(node) && clockMs - unit.sinceMs >= SCRIPT_MS) return [stuckInScript(node, evidence)];
-  const cause = wrongPeerUrl(member, node) ?? cutFromLeader(member, evidence);
-  if (cause) return [cause];
-  if (isCutOff(member, evidence) || whyUnreachable(member, evidence)) return [];
-  const isStarting = clockMs - unit.sinceMs < STARTING_MS;
-  // In a crash loop, etcd always seems to have just started.
-  if (isStarting && isInCrashLoop(node, evidence)) return [crashes(node, evidence)];
-  // After a start, etcd answers no requests until it has found a leader.
-  if (!cluster.linearizable && (isStarting || unit.state !== 'active' || evidence.cannotAsk)) return [];
-  // A pod does not report whether it is ready, but it can only be waiting while too few voters run.
-  if (!cluster.linearizable && doTooFewRun(evidence) && !node.nextStart?.facts.isSuspended) return [];
-  if (isStarting)
-    return [{ kind: 'etcd-starting', text: `etcd on ${name} has just started`, hint: 'Wait until it answers' }];
-
-  return [member.id === silentLeader(evidence)?.id ? busyLeader(member, evidence) : whyStuck(member, node, evidence)];
+export function shuttingDown({ name, report }: ExaminedNode): Finding | undefined {
+  if (!report.isShuttingDown) return undefined;
+  const text = `etcd on ${name} got a signal, and is shutting down`;
+  return { kind: 'etcd-starting', text, hint: 'That takes some seconds' };
 }
 
-/** True if the check of the links reports a broken path to or from the member. No wait or restart would help it then. */
-export const isCutOff = ({ node = '' }: PlacedMember, evidence: ClusterEvidence): boolean =>
-  faultsOf('peer', evidence).some(({ path }) => endsOf(path, evidence).includes(node));
+export const isStarting = ({ report }: ExaminedNode): boolean => report.clockMs - report.unit.sinceMs < STARTING_MS;
 
-function stuckInScript(node: ExaminedNode, evidence: ClusterEvidence): Finding {
-  const { site } = evidence;
-  const finding: Finding = {
+export const justStarted = ({ name }: ExaminedNode): Finding => ({
+  kind: 'etcd-starting',
+  text: `etcd on ${name} has just started`,
+  hint: 'Wait until it answers',
+});
+
+/** True if the member may only be waiting for the others. After a start, etcd answers nobody until it has a leader. */
+export function awaitsQuorum(node: ExaminedNode, evidence: ClusterEvidence): boolean {
+  if (evidence.cluster.linearizable) return false;
+  if (isStarting(node) || node.report.unit.state !== 'active' || evidence.cannotAsk) return true;
+  // A pod does not report whether it is ready, but it can only be waiting while too few voters run.
+  return doTooFewRun(evidence) && !node.nextStart?.facts.isSuspended;
+}
+
+export function stuckInScript(node: ExaminedNode, { site }: ClusterEvidence): Finding | undefined {
+  const { clockMs, unit, host } = node.report;
+  if (!isBeforeEtcd(node) || clockMs - unit.sinceMs < SCRIPT_MS) return undefined;
+  return {
     kind: 'etcd-stalled',
-    text: `the unit on ${node.name} runs ${node.report.host?.startScript}, which has not started etcd`,
+    text: `the unit on ${node.name} runs ${host?.startScript}, which has not started etcd`,
     evidence: quotesFrom(node),
     hint: `Its log may show what it waits for: ${onNode(node, etcdCommands(site).log)}. Once that is removed: ${restartCommand(node, site)}`,
+    suspects: 'member',
   };
-  return withSuspects(finding, node, evidence);
 }
 
-const busyLeader = (member: PlacedMember, evidence: ClusterEvidence): Finding => ({
-  kind: 'etcd-stalled',
-  text: `etcd on ${labelOf(member)} leads the cluster, but does not answer its own clients in time`,
-  evidence: loadOn(member, evidence),
-  hint:
-    starvation(member, evidence) ??
-    `A guess is that it or its network is overloaded. ${REDUCE_LOAD}. If nothing is busy, restart it: ${runCommand(evidence.site, 'start-member', { node: member.node })}`,
-});
+export function busyLeader(member: PlacedMember, evidence: ClusterEvidence): Finding {
+  const starved = starvation(member, evidence);
+  const restart = runCommand(evidence.site, 'start-member', { node: member.node });
+  return {
+    kind: 'etcd-stalled',
+    text: `etcd on ${labelOf(member)} leads the cluster, but does not answer its own clients in time`,
+    evidence: loadOn(member, evidence),
+    guess: starved ? undefined : 'it or its network is overloaded',
+    hint: starved ?? `${REDUCE_LOAD}. If nothing is busy, restart it: ${restart}`,
+  };
+}
 
 function doTooFewRun(evidence: ClusterEvidence): boolean {
   const voters = votersOf(evidence.cluster.members);
@@ -87,7 +74,7 @@ function doTooFewRun(evidence: ClusterEvidence): boolean {
 }
 
 /** Decides whether a restart can help a member that has had time to start and does not answer. */
-function whyStuck(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Finding {
+export function whyStuck(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Finding {
   const { name, report } = node;
   const { site } = evidence;
   const starved = starvation(member, evidence);
@@ -104,16 +91,16 @@ function whyStuck(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvi
   const leads = leadsOf(node, evidence);
   const hasOwnCause = report.unit.state === 'activating' || (answersPeers && report.complaints.length > 0);
   if (!isSuspended && (hasOwnCause || starved || leads.some(({ place }) => place !== 'host'))) {
-    const stalled: Finding = {
+    return {
       kind: 'etcd-stalled',
       text: `etcd on ${name} runs, but does not take part in the cluster`,
       evidence: quotes,
+      guess: starved || lastLine ? undefined : lossyNetwork(member, node, evidence),
+      suspects: starved ? undefined : 'member',
       hint:
         starved ??
-        (lastLine ? undefined : lossyNetwork(member, node, evidence)) ??
         `A restart alone is unlikely to help. Its log may show the cause: ${onNode(node, etcdCommands(site).log)}. Once that is removed: ${restartCommand(node, site)}`,
     };
-    return withSuspects(stalled, node, evidence);
   }
   // Without a member list, suggest a direct restart: the start-member playbook restarts only a member that the others
   // list as unhealthy.
@@ -154,29 +141,14 @@ export function crashes(node: ExaminedNode, evidence: ClusterEvidence): Finding 
       ? [`systemd has given up, so once the cause is gone: ${runCommand(site, 'start-member', { node: name })}`]
       : [];
   const refusal = words.startsWith(REFUSES_POD) ? [afterRefusal(node)] : [];
-  const hint = [
-    ...failingCommand(node),
-    ...unfitImage(node, words),
-    ...refusal,
-    `Its log has more: ${onNode(node, log)}`,
-    ...start,
-  ].join('. ');
+  const hint = [...refusal, `Its log has more: ${onNode(node, log)}`, ...start].join('. ');
   const text = `etcd on ${name} ${how}: ${words}`;
-  return withSuspects({ kind: 'etcd-crashes', text, evidence: lines, hint }, node, evidence);
-}
-
-/** The runtime writes this error into the pod's log if the kernel cannot run the program. */
-function unfitImage({ name, report }: ExaminedNode, words: string): readonly string[] {
-  const image = report.traits.get('image');
-  if (image === undefined || !/^exec \S+: /.test(words)) return [];
-  return [
-    `That program is in the image ${image}, so the copy on ${name} is damaged or made for another processor. Remove the image and its containers there, and pull or load it again`,
-  ];
+  return { kind: 'etcd-crashes', text, evidence: lines, hint, guess: failingCommand(node), suspects: 'member' };
 }
 
 /** Names the other commands of the unit, if the start has failed outside etcd. */
-function failingCommand({ report: { unit, traits } }: ExaminedNode): readonly string[] {
+function failingCommand({ report: { unit, traits } }: ExaminedNode): string | undefined {
   const commands = [...traits].filter(([name]) => /^ExecStart(Pre|Post)$/.test(name)).map(pair => pair.join('='));
-  if (commands.length === 0 || !(unit.isPreparing || unit.lastExit === OTHER_COMMAND_FAILED)) return [];
-  return [`Its unit also runs ${commands.join(' and ')}, and a guess is that this fails instead of etcd`];
+  if (commands.length === 0 || !(unit.isPreparing || unit.lastExit === OTHER_COMMAND_FAILED)) return undefined;
+  return `${commands.join(' or ')} in its unit fails instead of etcd`;
 }

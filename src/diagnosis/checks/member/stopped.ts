@@ -1,59 +1,80 @@
 // Explains why the etcd of a member does not run, although its data are there.
 
-import { manualSteps } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
+import type { PlacedMember } from '../../situation.ts';
 import type { ClusterEvidence, ExaminedNode } from '../check.ts';
+import { labelOf } from '../check.ts';
 import { differencesOf } from '../clues/differences.ts';
+import type { Lead } from '../clues/leads.ts';
 import { leadsInMember } from '../clues/leads.ts';
-import { withSuspects } from '../clues/suspects.ts';
-import { hasAddressBack, isRepairedSince } from '../obstacles.ts';
-import { endedEarly, MANY_FAILURES } from '../threats.ts';
+import { isRepairedSince } from '../obstacles.ts';
+import { MANY_FAILURES } from '../threats.ts';
+import { obstaclesToStart } from './next-start.ts';
 import { restartCommand } from './process.ts';
-import { crashes, isInCrashLoop } from './running.ts';
+import { isInCrashLoop } from './running.ts';
 
-export function whyStopped(
-  node: ExaminedNode,
-  obstacles: readonly Finding[],
-  evidence: ClusterEvidence,
-): readonly Finding[] {
-  const { name, report, role } = node;
-  const { masked, lastExit } = report.unit;
+export function isStopped(node: ExaminedNode, evidence: ClusterEvidence): boolean {
+  const { state, hasProcess } = node.report.unit;
+  // A leader that BCM is stopping permanently keeps running for a few seconds while it tries to hand over leadership.
+  const isEnding = node.role === null && state === 'deactivating';
+  // A unit in a crash loop has a process from time to time, but should still count as stopped.
+  const isDoomed = state === 'activating' && (node.damage !== undefined || obstaclesToStart(node, evidence).length > 0);
+  return !hasProcess || isEnding || isDoomed;
+}
+
+/** True if the last start has failed, and nothing suggests that the next one would succeed. */
+export function hasFailed(node: ExaminedNode, evidence: ClusterEvidence): boolean {
+  const { report } = node;
+  const { lastExit, state, isPreparing, starterSays } = report.unit;
+  if (starterSays !== undefined) return true;
+  if ((lastExit === 'signal 9' && report.recentFailures < MANY_FAILURES) || isRepairedSince(report)) return false;
   // When systemd ends etcd, as after a timeout, the exit looks like that of a deliberate stop.
-  const keepsBeingEnded = report.failedMs !== undefined && isInCrashLoop(node, evidence);
+  if (report.failedMs !== undefined && isInCrashLoop(node, evidence)) return true;
   // While systemd runs the commands before etcd again, the unit does not show how the last attempt ended.
-  const isTryingAgain = report.unit.isPreparing === true && report.recentFailures > 0 && !report.hasRecovered;
+  if (isPreparing && report.recentFailures > 0 && !report.hasRecovered) return true;
   // If the start failed during the examination, only the log shows it.
-  const hasBadExit =
-    lastExit === undefined
-      ? report.failedMs !== undefined && report.unit.state === 'activating'
-      : !isCleanExit(lastExit);
-  const hasFailed = keepsBeingEnded || isTryingAgain || hasBadExit;
-  const wasKilledOnce = lastExit === 'signal 9' && report.recentFailures < MANY_FAILURES;
-  const stillFails = (hasFailed && !wasKilledOnce && !isRepairedSince(report)) || report.unit.starterSays !== undefined;
-  const isUnexplained = obstacles.length === 0 && stillFails;
-  const ended = obstacles.length === 0 ? endedEarly('etcd-crashes', node, evidence) : [];
-  const causes = isUnexplained && !masked ? [crashes(node, evidence)] : ended;
-  const implied = obstacles.length + causes.length > 0 && { isImplied: true as const };
-  if (role === null && !evidence.cluster.linearizable) return [...causes, { ...outside(name, evidence), ...implied }];
-  if (masked && obstacles.some(({ kind }) => kind === 'unit-missing')) return [];
-  if (masked)
-    return [
-      {
-        kind: 'unit-masked',
-        text: `etcd on ${name} is stopped and can't be started, because its unit is masked; its data are there`,
-      },
-    ];
-  const stop = { ...stopped([name], lastExit), shared: stopped, command: directStart(node, evidence) };
-  if (implied) return [...causes, { ...stop, ...implied }];
-  if (report.unit.state === 'inactive') return [{ ...stop, evidence: whyNotRestarted(node) }];
-  // If the platform is trying to start etcd and logs no error, a difference from the other members is the only clue.
-  const leads = report.unit.state === 'activating' ? leadsInMember(node, evidence) : [];
-  const isOverdue = report.clockMs - report.changedMs > LAUNCH_MS;
-  if (!isOverdue && leads.some(({ isRecent }) => isRecent)) return [launching(node, evidence)];
-  if (!isOverdue || leads.length === 0)
-    return [{ ...stop, evidence: [...lateAddress(node), ...differencesOf(node, evidence)] }];
-  const text = `etcd on ${name} does not come up, although it is set to run`;
-  return [withSuspects({ kind: 'etcd-crashes', text }, node, evidence), { ...stop, isImplied: true }];
+  return lastExit === undefined ? report.failedMs !== undefined && state === 'activating' : !CLEAN_EXITS.has(lastExit);
+}
+
+export function plainStop(node: ExaminedNode, evidence: ClusterEvidence): Finding {
+  const { lastExit, state } = node.report.unit;
+  const details = state === 'inactive' ? whyNotRestarted(node) : differencesOf(node, evidence);
+  return {
+    ...stopped([node.name], lastExit),
+    evidence: details,
+    shared: stopped,
+    command: directStart(node, evidence),
+  };
+}
+
+/** If the platform is trying to start etcd and logs no error, a difference from the other members is the only clue. */
+const leadsOfLaunch = (node: ExaminedNode, evidence: ClusterEvidence): readonly Lead[] =>
+  node.report.unit.state === 'activating' ? leadsInMember(node, evidence) : [];
+
+const isOverdue = ({ report }: ExaminedNode): boolean => report.clockMs - report.changedMs > LAUNCH_MS;
+
+export function doesNotComeUp(node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
+  if (!isOverdue(node) || leadsOfLaunch(node, evidence).length === 0) return undefined;
+  const text = `etcd on ${node.name} does not come up, although it is set to run`;
+  return { kind: 'etcd-crashes', text, suspects: 'member' };
+}
+
+export function justEnded(member: PlacedMember, { paths }: ClusterEvidence): Finding | undefined {
+  if (!paths?.some(({ memberId, hasEnded }) => hasEnded && memberId === member.id)) return undefined;
+  return {
+    kind: 'etcd-starting',
+    text: `etcd on ${labelOf(member)} ended while it was being examined`,
+    hint: 'The next check can read its last words',
+    isLast: true,
+  };
+}
+
+export function notRunning({ name }: ExaminedNode): Finding {
+  const shared = (nodes: readonly string[]) => ({
+    text: `etcd does not run on ${nodes.join(', ')}`,
+    hint: 'Check the program that starts it there',
+  });
+  return { kind: 'etcd-crashes', ...shared([name]), shared };
 }
 
 /**
@@ -69,12 +90,15 @@ function directStart(node: ExaminedNode, { cluster, site }: ClusterEvidence): st
 }
 
 /** The platform is about to try the new settings by itself, and a run would only wait for the same start. */
-const launching = (node: ExaminedNode, evidence: ClusterEvidence): Finding => ({
-  kind: 'etcd-starting',
-  text: `etcd on ${node.name} has not started yet with its changed settings`,
-  evidence: differencesOf(node, evidence),
-  hint: 'That can take a minute. Then quorate status shows whether they work',
-});
+export function launching(node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
+  if (isOverdue(node) || !leadsOfLaunch(node, evidence).some(({ isRecent }) => isRecent)) return undefined;
+  return {
+    kind: 'etcd-starting',
+    text: `etcd on ${node.name} has not started yet with its changed settings`,
+    evidence: differencesOf(node, evidence),
+    hint: 'That can take a minute. Then quorate status shows whether they work',
+  };
+}
 
 /** The signals that systemd counts as a clean end, besides SIGTERM, with which it stops a unit itself. */
 const CLEAN_SIGNALS: ReadonlyMap<string, string> = new Map([
@@ -83,7 +107,7 @@ const CLEAN_SIGNALS: ReadonlyMap<string, string> = new Map([
   ['signal 13', 'SIGPIPE'],
 ]);
 
-const isCleanExit = (exit: string): boolean => ['exit status 0', 'signal 15'].includes(exit) || CLEAN_SIGNALS.has(exit);
+const CLEAN_EXITS: ReadonlySet<string> = new Set(['exit status 0', 'signal 15', ...CLEAN_SIGNALS.keys()]);
 
 function whyNotRestarted({ name, report }: ExaminedNode): readonly string[] | undefined {
   const signal = CLEAN_SIGNALS.get(report.unit.lastExit ?? '');
@@ -93,13 +117,6 @@ function whyNotRestarted({ name, report }: ExaminedNode): readonly string[] | un
   if (ties.length === 0) return undefined;
   return [
     `because of ${ties.map(tie => tie.join('=')).join(' and ')}, systemd on ${name} stops etcd with that unit, and does not start it with that again; Wants= has no such effect`,
-  ];
-}
-
-function lateAddress({ name, report }: ExaminedNode): readonly string[] {
-  if (!hasAddressBack(report)) return [];
-  return [
-    `etcd on ${name} failed because the node lacked its address, which it has now; at boot, the unit should wait for network-online.target`,
   ];
 }
 
@@ -114,9 +131,4 @@ export const LAUNCH_MS = 60_000;
 const stopped = (nodes: readonly string[], lastExit?: string): Finding => ({
   kind: 'etcd-stopped',
   text: `etcd on ${nodes.join(', ')} is stopped${lastExit ? ` (${lastExit})` : ''}; its data are there, and no obstacle to a start was found`,
-});
-
-const outside = (node: string, { site }: ClusterEvidence): Finding => ({
-  kind: 'overlay-emptied',
-  text: `etcd is stopped on ${node}, because ${manualSteps(site).notConfigured} there`,
 });

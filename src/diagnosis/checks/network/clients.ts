@@ -7,11 +7,11 @@ import { certificateFault } from '../../../facts/certificate.ts';
 import { isLoopbackHost } from '../../../facts/host/listeners.ts';
 import { etcdCommands } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
-import { isInNetwork } from '../../paths/explain.ts';
+import { adviceOnPath, isInNetwork } from '../../paths/explain.ts';
 import { endsOf, faultsOf, pathEvidence, pathGaps, targetOfPath } from '../../paths/faults.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { about, type Check, type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../check.ts';
-import { networkAdvice, withDifferences, withRecentChange } from '../clues/suspects.ts';
+import { differencesOf } from '../clues/differences.ts';
 
 const clientPaths = ({ paths = [] }: ClusterEvidence): readonly Path[] => paths.filter(({ user }) => user !== 'peer');
 
@@ -22,7 +22,6 @@ export const checkClients: Check = evidence => {
   const voters = votersOf(evidence.cluster.members);
   const unproven = voters.filter(({ id }) => !isReached(id, evidence));
   return {
-    findings: [...voters.flatMap(member => whyUnreachable(member, evidence) ?? []), ...aboutApiServers(evidence)],
     gaps: [...pathGaps('client', unproven, evidence), ...onLoopbackOnly(evidence)],
     proof:
       voters.length > 1
@@ -44,7 +43,10 @@ function onLoopbackOnly(evidence: ClusterEvidence): readonly string[] {
   ];
 }
 
-export function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence): Finding | undefined {
+export const unreachableMembers = (evidence: ClusterEvidence): readonly Finding[] =>
+  votersOf(evidence.cluster.members).flatMap(member => whyUnreachable(member, evidence) ?? []);
+
+function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence): Finding | undefined {
   const node = nodeOfMember(evidence, member);
   if (!isExamined(node)) return undefined;
   const other = evidence.cluster.members.find(({ id }) => id !== member.id && id === member.status?.memberId);
@@ -57,7 +59,7 @@ export function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence):
     };
   const fault = faultsOf('client', evidence).find(({ path }) => path.memberId === member.id);
   if (!fault || (member.health === 'healthy' && isReached(member.id, evidence))) return undefined;
-  const { path, layer, why, hint } = fault;
+  const { path, layer, why } = fault;
   // Skip the fault if peer connections between the same two hosts fail in the same way, because the peer check reports
   // that.
   const hosts = faultsOf('peer', evidence)
@@ -65,14 +67,13 @@ export function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence):
     .map(peer => endsOf(peer.path, evidence));
   if (hosts.some(ends => ends.includes(node.name) && ends.includes(path.from)) || hasWrongCertificate(path, evidence))
     return undefined;
-  const finding: Finding = {
+  return {
     kind: 'clients-blocked',
     ...about(member),
     text: `clients on other hosts can't reach etcd on ${node.name}: ${why}`,
-    evidence: pathEvidence([fault], evidence),
-    hint: isInNetwork(layer) ? `${hint}. ${networkAdvice(endsOf(path, evidence), evidence)}` : hint,
+    evidence: [...pathEvidence([fault], evidence), ...differencesOf(node, evidence)],
+    ...adviceOnPath(fault, endsOf(path, evidence), evidence),
   };
-  return withDifferences(finding, node, evidence);
 }
 
 /** True if the path uses a faulty client certificate, which the certificate check reports. */
@@ -92,7 +93,7 @@ export function cutOffApiServers(evidence: ClusterEvidence): readonly string[] {
   return [...byHost].filter(([, paths]) => paths.every(isBroken)).map(([host]) => host);
 }
 
-function aboutApiServers(evidence: ClusterEvidence): readonly Finding[] {
+export function cutOffFindings(evidence: ClusterEvidence): readonly Finding[] {
   const urls = votersOf(evidence.cluster.members).flatMap(({ clientUrls }) => clientUrls);
   return cutOffApiServers(evidence).flatMap((host): readonly Finding[] => {
     const faults = faultsOf('api-server', evidence).filter(({ path }) => path.from === host);
@@ -100,17 +101,16 @@ function aboutApiServers(evidence: ClusterEvidence): readonly Finding[] {
     if (!first || hasWrongCertificate(first.path, evidence)) return [];
     const target = targetOfPath(first.path, evidence);
     if (target && whyUnreachable(target.member, evidence)) return [];
-    const more = isInNetwork(first.layer)
-      ? networkAdvice(endsOf(first.path, evidence).toReversed(), evidence)
-      : `The API server has its URLs in --etcd-servers; the members are at ${urls.join(',')}`;
+    const advice = adviceOnPath(first, endsOf(first.path, evidence).toReversed(), evidence);
+    const servers = `The API server has its URLs in --etcd-servers; the members are at ${urls.join(',')}`;
     const finding: Finding = {
       kind: 'api-server-cut-off',
       node: host,
       text: `the API server on ${host} reaches none of its etcd servers: ${first.why}`,
       evidence: pathEvidence(faults, evidence),
-      hint: `${first.hint}. ${more}`,
+      ...(isInNetwork(first.layer) ? advice : { hint: `${first.hint}. ${servers}`, suspects: 'anywhere' }),
     };
-    return [withRecentChange(finding, evidence)];
+    return [finding];
   });
 }
 

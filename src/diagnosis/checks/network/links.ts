@@ -2,9 +2,10 @@
 // etcd's metrics.
 
 import { onNode } from '../../../core/manual-steps.ts';
+import { describeProperty } from '../../../etcd/model/properties.ts';
 import { etcdCommands, runCommand } from '../../commands.ts';
 import { type Finding, nodesOf } from '../../finding.ts';
-import { isInNetwork, type PathFault } from '../../paths/explain.ts';
+import { adviceOnPath, type PathFault } from '../../paths/explain.ts';
 import { commonEnd, endsOf, faultsOf, pathEvidence, pathGaps } from '../../paths/faults.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { certificateObstacles } from '../certificates.ts';
@@ -18,7 +19,6 @@ import {
   nodeOfMember,
 } from '../check.ts';
 import { differencesOf } from '../clues/differences.ts';
-import { networkAdvice, withDifferences } from '../clues/suspects.ts';
 import { restartCommand } from '../member/process.ts';
 import { quotesFrom } from '../member/quotes.ts';
 import { wrongPeerUrl } from '../peer-url.ts';
@@ -55,17 +55,18 @@ export function cutFromLeader(member: PlacedMember, evidence: ClusterEvidence): 
   };
 }
 
-export const checkLinks: Check = evidence => {
-  const { cluster, paths = [] } = evidence;
+export function brokenPeerPaths(evidence: ClusterEvidence): readonly Finding[] {
   const faults = faultsOf('peer', evidence);
   const groups = Map.groupBy(faults, fault => `${fault.layer} ${commonEnd(fault, faults, evidence)}`);
-  const findings = [...groups.values()].flatMap(group => aboutPeers(group, faults, evidence));
-  findings.push(...behindProxy(evidence));
+  return [...groups.values()].flatMap(group => aboutPeers(group, faults, evidence));
+}
+
+export const checkLinks: Check = evidence => {
+  const { cluster, paths = [] } = evidence;
   const isReached = ({ id }: PlacedMember): boolean =>
     paths.filter(({ user, memberId, end }) => user === 'peer' && memberId === id && end === 'open').length > 0;
   const unproven = cluster.members.length > 1 ? cluster.members.filter(member => !isReached(member)) : [];
   return {
-    findings: findings.length > 0 ? findings : lostLinks(evidence),
     remarks: cluster.members.flatMap(member => describeDeadUrls(member, evidence)),
     gaps: pathGaps('peer', unproven, evidence),
     proof: 'every member can connect to every other',
@@ -83,7 +84,7 @@ function correctUrls(pair: readonly PlacedMember[], evidence: ClusterEvidence): 
   const nodes = nodesOf(pair.filter(member => describeDeadUrls(member, evidence).length > 0));
   if (nodes.length === 0) return undefined;
   const updates = nodes.map(node => runCommand(evidence.site, 'update-peer-url', { node }));
-  return `A guess is that a peer URL that does not work is the cause, because etcd tries all of them in turn. Make it reachable, or see that --initial-advertise-peer-urls lacks it and remove it: ${updates.join('; ')}. If the error stays: ${runCommand(evidence.site, 'rolling-restart')}`;
+  return `etcd tries all peer URLs of a member in turn, and one of them does not work. Make it reachable, or see that --initial-advertise-peer-urls lacks it and remove it: ${updates.join('; ')}. If the error stays: ${runCommand(evidence.site, 'rolling-restart')}`;
 }
 
 function aboutPeers(
@@ -96,24 +97,24 @@ function aboutPeers(
   const hosts = [...new Set(group.flatMap(({ path }) => endsOf(path, evidence)))].toSorted();
   const members = examinedMembers(evidence).filter(({ node }) => hosts.includes(node.name));
   const odd = members.find(({ node }) => node.name === commonEnd(first, all, evidence));
-  const { layer, why, hint } = group.find(({ path }) => path.memberId === odd?.member.id) ?? first;
+  const fault = group.find(({ path }) => path.memberId === odd?.member.id) ?? first;
+  const { layer, why } = fault;
   const lines = pathEvidence(group, evidence);
   const suspects = [...new Set([odd?.node.name ?? [], hosts].flat())];
-  const advice = isInNetwork(layer) ? `${hint}. ${networkAdvice(suspects, evidence)}` : hint;
+  const advice = adviceOnPath(fault, suspects, evidence);
   if (!odd)
     return [
       {
         kind: 'link-down',
         text: `${hosts.join(' and ')} can't reach each other: ${why}`,
         evidence: lines,
-        hint: advice,
+        ...advice,
       },
     ];
   const { member, node } = odd;
   const text = `connections between ${node.name} and ${hosts.filter(host => host !== node.name).join(', ')} fail: ${why}`;
   const kind = layer === 'connection' ? 'port-blocked' : 'path-broken';
-  const finding: Finding = { kind, ...about(member), text, evidence: lines, hint: advice };
-  return [withDifferences(finding, node, evidence)];
+  return [{ kind, ...about(member), text, evidence: [...lines, ...differencesOf(node, evidence)], ...advice }];
 }
 
 const PROXY_ERROR = /proxyconnect|Proxy Authentication|Forbidden|Bad Gateway|Service Unavailable|Gateway Time/;
@@ -122,7 +123,7 @@ const PROXY_ERROR = /proxyconnect|Proxy Authentication|Forbidden|Bad Gateway|Ser
  * Finds members whose connections fail at an HTTP proxy. quorate's own probes use no proxy, so only etcd's log reveals
  * this.
  */
-function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
+export function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
   return examinedMembers(evidence).flatMap(({ member, node }): readonly Finding[] => {
     const variable = [...node.report.traits.keys()].find(trait => /(https?|all)_proxy$/i.test(trait));
     const lines = quotesFrom(node, line => PROXY_ERROR.test(line));
@@ -136,7 +137,7 @@ function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
       {
         kind: 'path-broken',
         ...about(member),
-        text: `etcd on ${node.name} connects to its peers through a proxy, because of ${variable}, and that fails`,
+        text: `etcd on ${node.name} connects to its peers through a proxy, because of ${describeProperty(variable)}, and that fails`,
         evidence: lines,
         hint: `Remove that variable, or list the members in NO_PROXY. To see the settings: ${onNode(node, etcdCommands(site).settings)}. Then: ${restart}`,
       },
@@ -144,14 +145,11 @@ function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
   });
 }
 
-const LOOKUP_IN_ETCD =
-  'etcd cannot resolve a name that its host can. A guess is that it has its own /etc/hosts, as a pod does from the time of its start. Use the address in that peer URL, or restart those members one at a time once the cluster can spare one';
-
 /**
  * Reports connections between serving members that etcd's metrics show as down, although the network probes found no
  * fault.
  */
-function lostLinks(evidence: ClusterEvidence): readonly Finding[] {
+export function lostLinks(evidence: ClusterEvidence): readonly Finding[] {
   const explained = examinedMembers(evidence)
     .filter(({ member, node }) => wrongPeerUrl(member, node) || certificateObstacles(node, evidence).length > 0)
     .map(({ member }) => member);
@@ -167,15 +165,13 @@ function lostLinks(evidence: ClusterEvidence): readonly Finding[] {
   return pairs.map(pair => {
     const nodes = pair.map(member => nodeOfMember(evidence, member)).filter(isExamined);
     const logs = nodes.map(node => onNode(node, etcdCommands(evidence.site).log));
-    const failsLookups = nodes.some(node => quotesFrom(node, line => line.includes(' lookup ')).length > 0);
+    const correction = correctUrls(pair, evidence);
     return {
       kind: 'link-down',
+      concerns: nodesOf(pair),
       text: `${pair.map(labelOf).toSorted().join(' and ')} can't reach each other, according to their metrics`,
       evidence: nodes.flatMap(node => [...quotesFrom(node), ...differencesOf(node, evidence)]),
-      hint: failsLookups
-        ? LOOKUP_IN_ETCD
-        : (correctUrls(pair, evidence) ??
-          `The cause was not found. Lost packets are a guess, which their logs would confirm: ${logs.join('; ')}`),
+      hint: correction ?? `The cause was not found. Their logs may show lost packets: ${logs.join('; ')}`,
     };
   });
 }

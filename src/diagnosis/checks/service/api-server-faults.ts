@@ -67,7 +67,7 @@ function oddOptions(server: ApiServerReport, working: readonly ApiServerReport[]
     hint:
       server.options?.has('encryption-provider-config') && differences[0]?.startsWith('--encryption-provider')
         ? 'Repair what its error names, such as a missing file or a KMS plugin that does not run. Do not remove that option if objects were written with it, because they could not be read again'
-        : `A guess is that this difference is the cause, which undoing it in its manifest or unit would confirm: ${differences[0]}`,
+        : `Give it the options of the others, in its manifest or unit: ${differences[0]}`,
   };
 }
 

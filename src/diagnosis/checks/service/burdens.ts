@@ -21,37 +21,58 @@ function isSlow({ slow, answers, sentBytes, receivedBytes }: Traffic): boolean {
   return isHeavy ? slow >= 3 && slow > asked / 20 : slow >= 10 && slow > asked / 4;
 }
 
-/** Describes how clients burden a member, with what they should do instead. */
-function burdenOn({ member, ...workload }: Watched): Pick<Finding, 'text' | 'hint' | 'shared'> | undefined {
-  const { slow, slowWatchers, watchers, newWatchers, leases, answers, durationMs } = workload;
-  const [name, period] = [labelOf(member), ageOf(durationMs)];
-  const grants = totalOf(answers.filter(({ method }) => method === 'LeaseGrant'));
+/** Returns the traffic of the members, if they were watched and all of them serve. */
+export function watchedIn({ cluster, workloads }: ClusterEvidence): readonly Watched[] {
+  if (cluster.members.some(({ health }) => health !== 'healthy')) return [];
+  return cluster.members.flatMap(member => {
+    const traffic = workloads?.get(member.id)?.traffic;
+    return traffic ? [{ ...traffic, member }] : [];
+  });
+}
+
+type Burden = Pick<Finding, 'text' | 'hint' | 'guess' | 'shared'>;
+
+/** Makes the finder of a rule from a function that describes how clients burden one member. */
+const burdened =
+  (describe: (watched: Watched, name: string) => Burden | undefined) =>
+  (evidence: ClusterEvidence): readonly Finding[] =>
+    watchedIn(evidence).flatMap(watched => {
+      const { member } = watched;
+      const burden = describe(watched, labelOf(member));
+      if (!burden) return [];
+      const hint = starvation(member, evidence) ?? burden.hint;
+      return { kind: 'requests-slow', ...about(member), ...burden, hint, evidence: loadOn(member, evidence) };
+    });
+
+export const leaks = burdened(({ watchers, newWatchers, leases, answers, durationMs }, name) => {
   if (watchers > MANY.watchers && newWatchers > 0)
     return {
-      text: `etcd on ${name} has ${watchers} watchers, which take its memory, and got ${newWatchers} more in ${period}`,
-      hint: `A guess is that a client never closes its watches. Restart it, and have it close them. ${FIND_CLIENT}`,
+      text: `etcd on ${name} has ${watchers} watchers, which take its memory, and got ${newWatchers} more in ${ageOf(durationMs)}`,
+      guess: 'a client never closes its watches',
+      hint: `Restart that client, and have it close them. ${FIND_CLIENT}`,
     };
-  if (leases > MANY.leases && grants >= 100)
-    return {
-      text: `etcd has at least ${leases} leases, and ${name} granted ${grants} more in ${period}`,
-      hint: `A guess is that a client takes a lease for each key. Have it share its leases, or stop it. ${FIND_CLIENT}`,
-    };
-  if (isSlow(workload))
-    return {
-      text: `etcd on ${name} is slow to answer: in ${period}, ${slow} requests took too long`,
-      hint: REDUCE_LOAD,
-      shared: nodes => ({ text: `etcd on ${nodes.join(', ')} is slow to answer` }),
-    };
+  const grants = totalOf(answers.filter(({ method }) => method === 'LeaseGrant'));
+  if (leases <= MANY.leases || grants < 100) return undefined;
+  return {
+    text: `etcd has at least ${leases} leases, and ${name} granted ${grants} more in ${ageOf(durationMs)}`,
+    guess: 'a client takes a lease for each key',
+    hint: `Have that client share its leases, or stop it. ${FIND_CLIENT}`,
+  };
+});
+
+export const slowAnswers = burdened((watched, name) => {
+  if (!isSlow(watched)) return undefined;
+  return {
+    text: `etcd on ${name} is slow to answer: in ${ageOf(watched.durationMs)}, ${watched.slow} requests took too long`,
+    hint: REDUCE_LOAD,
+    shared: nodes => ({ text: `etcd on ${nodes.join(', ')} is slow to answer` }),
+  };
+});
+
+export const laggingWatchers = burdened(({ slowWatchers }, name) => {
   if (slowWatchers === 0) return undefined;
   return {
     text: `${slowWatchers} watchers on ${name} do not keep up with the changes, so etcd holds their events back`,
     hint: `A client has stopped reading its watches, or watches too much. Restart it, or have it watch fewer keys. ${FIND_CLIENT}`,
   };
-}
-
-export function slowRequests(watched: Watched, evidence: ClusterEvidence): Finding | undefined {
-  const { member } = watched;
-  const burden = burdenOn(watched);
-  const hint = starvation(member, evidence) ?? burden?.hint;
-  return burden && { kind: 'requests-slow', ...about(member), ...burden, hint, evidence: loadOn(member, evidence) };
-}
+});

@@ -1,7 +1,8 @@
 // Notices that a range of keys was deleted, which leaves the members healthy and in agreement.
 
+import type { Finding } from '../../finding.ts';
 import { timeOf } from '../../words.ts';
-import type { ClusterEvidence, Outcome } from '../check.ts';
+import type { ClusterEvidence } from '../check.ts';
 
 /** The ranges must have held this many keys, and this share of all. */
 const LEAST_KEYS = 10;
@@ -11,11 +12,10 @@ const LEAST_SHARE = 0.05;
  * Reports that more keys are gone than single deletions and expired leases explain. Kubernetes never deletes a range,
  * so for its clusters that is a warning. Other applications may do it routinely.
  */
-export function deletedKeys({
-  metrics,
-  lastHealthy,
-  apiServers = [],
-}: ClusterEvidence): Pick<Outcome, 'findings' | 'remarks'> {
+export function deletedKeys({ metrics, lastHealthy, apiServers = [] }: ClusterEvidence): {
+  readonly findings: readonly Finding[];
+  readonly remarks?: readonly string[];
+} {
   // A member that has copied the leader's data has not counted the deletions that it missed.
   const losses = [...(metrics?.values() ?? [])].flatMap(({ keyLoss, hasCopied }) =>
     keyLoss && !hasCopied ? [keyLoss] : [],

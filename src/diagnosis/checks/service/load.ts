@@ -18,10 +18,10 @@ export function loadOn(member: PlacedMember, evidence: ClusterEvidence): readonl
   const { host, traffic } = workload;
   const slowRequest = traffic?.slow ? nodeOfMember(evidence, member)?.report?.slowRequest : undefined;
   return [
-    ...(traffic ? [`${name} ${describeTraffic(traffic)}`] : []),
     ...(host && isStarved(member, evidence)
       ? [`etcd on ${name} waited ${host.waitingMs} ms for a processor, and ran for ${host.runningMs} ms`]
       : []),
+    ...(traffic ? [`${name} ${describeTraffic(traffic)}`] : []),
     ...describeClients(`etcd on ${name}`, host?.clients, evidence),
     ...describeClients(`the API server on ${name}`, host?.apiClients, evidence),
     ...busyProcesses(workload).map(text => `on ${name}, ${text}`),
@@ -71,16 +71,23 @@ function busyProcesses({ host }: Workload): readonly string[] {
   ];
 }
 
-/** True if etcd has waited for a processor for at least half a second, and five times as long as it had one. */
-function isStarved({ id }: PlacedMember, { workloads }: ClusterEvidence): boolean {
-  const { waitingMs = 0, runningMs = 0 } = workloads?.get(id)?.host ?? {};
-  return waitingMs >= Math.max(500, 5 * runningMs);
+/**
+ * True if etcd has waited for a processor for at least half a second, and five times as long as it had one. A thread that
+ * waits for a processor also lengthens the write that it makes, so the disk is to blame only for the time beyond that.
+ */
+export function isStarved({ id }: PlacedMember, { workloads }: ClusterEvidence): boolean {
+  const { host, traffic } = workloads?.get(id) ?? {};
+  const { waitingMs = 0, runningMs = 0 } = host ?? {};
+  return waitingMs >= Math.max(500, 5 * runningMs) && waitingMs >= (traffic?.diskMs ?? 0) - waitingMs;
 }
+
+export const FREE_PROCESSOR =
+  'Stop or move the busy processes there (`systemctl status PID` shows their unit), and give etcd no lower priority than theirs';
 
 /** Returns a hint if a member gets too little processor time, which makes its disk and its network look slow too. */
 export function starvation(member: PlacedMember, evidence: ClusterEvidence): string | undefined {
   if (!isStarved(member, evidence)) return undefined;
-  return `etcd on ${labelOf(member)} gets too little processor time, which slows all that it does. Stop or move the busy processes there (\`systemctl status PID\` shows their unit), and give etcd no lower priority than theirs`;
+  return `etcd on ${labelOf(member)} gets too little processor time, which slows all that it does. ${FREE_PROCESSOR}`;
 }
 
 export const FIND_CLIENT =

@@ -18,10 +18,10 @@ const MOST_ERRORS = 3;
 const HARMLESS =
   /transport is closing|connection reset|broken pipe|context canceled|lease not found|versions: \[(300)?\]|SSLv2/;
 
-/** Errors about other members are left to the check of their links. */
+/** Errors about other members are left to the check of their links, and an alarm explains all errors. */
 export function repeatedErrors(evidence: ClusterEvidence): readonly SharedError[] {
-  const { members } = evidence.cluster;
-  if (members.some(({ health }) => health !== 'healthy')) return [];
+  const { members, alarms } = evidence.cluster;
+  if (alarms.length > 0 || members.some(({ health }) => health !== 'healthy')) return [];
   const removed = evidence.nodes.flatMap(({ report }) => [...(report?.removed ?? [])]);
   const marks = [...members.flatMap(({ id, peerUrls }) => [id, ...peerUrls]), ...removed];
   const errors = examinedMembers(evidence)
@@ -40,24 +40,41 @@ export function describeRepeated({ nodes, text, isLasting }: SharedError): strin
   return `etcd on ${names.join(', ')} ${isLasting ? 'keeps logging' : 'has just logged, several times'}: ${text}`;
 }
 
-export function loggedErrors(error: SharedError, { site }: ClusterEvidence): Finding {
-  const logs = error.nodes.slice(0, 1).map(node => `Its log has more: ${onNode(node, etcdCommands(site).log)}`);
-  return {
-    kind: 'errors-logged',
-    text: describeRepeated(error),
-    hint: [
-      knownAdvice(error) ?? 'Remove the cause that this line names',
-      ...logs,
-      'This warning ends seconds after the last such line',
-    ].join('. '),
-  };
+const FOREIGN_CALL = /cluster ID mismatch/i;
+
+const lastingErrors = (evidence: ClusterEvidence): readonly SharedError[] =>
+  repeatedErrors(evidence).filter(({ isLasting }) => isLasting);
+
+export function foreignCallers(evidence: ClusterEvidence): readonly Finding[] {
+  const [error] = lastingErrors(evidence).filter(({ text }) => FOREIGN_CALL.test(text));
+  const [node] = error?.nodes ?? [];
+  if (!error || !node) return [];
+  const port = URL.parse(evidence.cluster.members.find(one => one.node === node.name)?.peerUrls[0] ?? '')?.port;
+  const callers = onNode(node, `ss -tn state all sport = :${port || 2380}`);
+  return [
+    {
+      kind: 'errors-logged',
+      text: 'an etcd of another cluster keeps calling the members, which turn it away and need nothing',
+      evidence: [describeRepeated(error)],
+      hint: `Stop that etcd, which may be left over from a former cluster. Its address is the one that is not a member's: ${callers}`,
+      suspects: 'nothing',
+    },
+  ];
 }
 
-export function knownAdvice({ text, nodes: [node] }: SharedError): string | undefined {
-  if (/JWT.*(verification error|signature is invalid)/.test(text))
-    return "A client's token was signed with another key than this member has. Compare the files in --auth-token with `sha256sum`, give all members the same ones, and restart those that you change";
-  if (/invalid auth token|revision.* is (old|less)|JWT/.test(text))
-    return 'A client uses a token that has expired, or that is older than a change of the users or roles. Have it log in again';
+export function loggedErrors(evidence: ClusterEvidence): readonly Finding[] {
+  const errors = lastingErrors(evidence).filter(({ text }) => !FOREIGN_CALL.test(text));
+  return errors.map(error => {
+    const logs = error.nodes
+      .slice(0, 1)
+      .map(node => `Its log has more: ${onNode(node, etcdCommands(evidence.site).log)}`);
+    const advice = knownAdvice(error) ?? 'Remove the cause that this line names';
+    const hint = [advice, ...logs, 'This warning ends seconds after the last such line'].join('. ');
+    return { kind: 'errors-logged', text: describeRepeated(error), hint };
+  });
+}
+
+function knownAdvice({ text, nodes: [node] }: SharedError): string | undefined {
   if (new RegExp(DEFRAGMENTATION).test(text))
     return 'A member answers nobody during a defragmentation, and something keeps starting one. Stop that job or timer; the playbook defragment hands over the leadership first';
   if (!text.includes('rejected connection')) return undefined;

@@ -2,7 +2,7 @@
 
 import { NO_RESULT } from '../../../etcd/client/paths/follow.ts';
 import { RECENT_MS } from '../../../facts/host/log/node-log.ts';
-import type { Finding } from '../../finding.ts';
+import { type Finding, nodesOf } from '../../finding.ts';
 import type { Latency, MemberMetrics, PlacedMember } from '../../situation.ts';
 import { ageOf, timeOf } from '../../words.ts';
 import {
@@ -15,7 +15,7 @@ import {
   WITHOUT_QUORUM,
 } from '../check.ts';
 import { lossyNetwork, quotesFrom } from '../member/quotes.ts';
-import { loadOn, REDUCE_LOAD, starvation } from './load.ts';
+import { FREE_PROCESSOR, isStarved, loadOn, REDUCE_LOAD, starvation } from './load.ts';
 
 /** This many elections in ten minutes count as unstable. A single leader failure causes only one or two. */
 const MANY_ELECTIONS = 3;
@@ -23,45 +23,53 @@ const MANY_ELECTIONS = 3;
 /** Trouble that has not recurred for this long counts as over, unless it used to come at longer intervals. */
 const QUIET_MS = 60_000;
 
-export const checkLeader: Check = evidence => {
-  const { cluster, nowMs } = evidence;
-  const proof = `fewer than ${MANY_ELECTIONS} unplanned elections in ten minutes, or they have ended`;
-  const gaps = cluster.linearizable ? unexamined(evidence) : [WITHOUT_QUORUM];
+interface Elections {
+  readonly count: number;
+  readonly sinceLastMs: number;
+  /** After this time without another one, they count as over. */
+  readonly quietMs: number;
+}
+
+function frequentElections(evidence: ClusterEvidence): Elections | undefined {
   const reports = examinedMembers(evidence).map(({ node }) => node.report);
   // The failure and the return of a member cause elections, so only those since all have been running count.
   const togetherMs = Math.min(
     ...reports.map(({ clockMs, unit }) => (unit.hasProcess ? clockMs - unit.sinceMs : RECENT_MS)),
   );
   const ages = reports.flatMap(({ electionAgesMs }) => electionAgesMs).filter(ageMs => ageMs < togetherMs);
-  const lacksLeader = cluster.linearizable && cluster.leaderId === undefined ? [NO_LEADER] : [];
-  if (ages.length < MANY_ELECTIONS) return { findings: lacksLeader, gaps, proof };
-  const changes = `the leader changed ${ages.length} times in the last ten minutes`;
+  if (ages.length < MANY_ELECTIONS) return undefined;
   const sinceLastMs = Math.min(...ages);
   const quietMs = Math.max(QUIET_MS, (2 * (Math.max(...ages) - sinceLastMs)) / (ages.length - 1));
-  if (sinceLastMs >= quietMs) {
-    const note = `${changes}, but not for ${ageOf(sinceLastMs)}; this note will be gone by ${timeOf(nowMs - sinceLastMs + RECENT_MS)}`;
-    return { findings: lacksLeader, remarks: [note], gaps, proof };
-  }
-  const unstable: Finding = {
-    kind: 'leader-unstable',
-    text: `${changes}, and writes pause at each of these elections`,
-    evidence: examinedMembers(evidence).flatMap(({ member, node }) => [
-      ...quotesFrom(node).slice(0, 1),
-      ...loadOn(member, evidence),
-    ]),
-    hint: `${whyElections(evidence)}. Without another election, this warning ends in ${ageOf(quietMs - sinceLastMs)}`,
-  };
-  return { findings: [unstable], gaps, proof };
+  return { count: ages.length, sinceLastMs, quietMs };
+}
+
+const describeElections = ({ count }: Elections): string => `the leader changed ${count} times in the last ten minutes`;
+
+export const checkLeader: Check = evidence => {
+  const proof = `fewer than ${MANY_ELECTIONS} unplanned elections in ten minutes, or they have ended`;
+  const gaps = evidence.cluster.linearizable ? unexamined(evidence) : [WITHOUT_QUORUM];
+  const elections = frequentElections(evidence);
+  if (!elections || elections.sinceLastMs < elections.quietMs) return { gaps, proof };
+  const { sinceLastMs } = elections;
+  const end = timeOf(evidence.nowMs - sinceLastMs + RECENT_MS);
+  const note = `${describeElections(elections)}, but not for ${ageOf(sinceLastMs)}; this note will be gone by ${end}`;
+  return { remarks: [note], gaps, proof };
 };
 
-function whyElections(evidence: ClusterEvidence): string {
-  const [cause] = examinedMembers(evidence).flatMap(
-    ({ member, node }) => starvation(member, evidence) ?? lossyNetwork(member, node, evidence) ?? [],
-  );
-  return (
-    cause ??
-    'The cause is not known. A slow disk, a busy processor or an unsuitable --election-timeout are guesses; `vmstat 1 5` on the members shows the first two'
-  );
+export function unstableLeader(evidence: ClusterEvidence): Finding | undefined {
+  const elections = frequentElections(evidence);
+  if (!elections || elections.sinceLastMs >= elections.quietMs) return undefined;
+  const members = examinedMembers(evidence);
+  const [starved] = members.flatMap(({ member }) => starvation(member, evidence) ?? []);
+  const [lossy] = members.flatMap(({ member, node }) => lossyNetwork(member, node, evidence) ?? []);
+  const advice = starved ?? '`vmstat 1 5` on the members shows a slow disk or a busy processor';
+  return {
+    kind: 'leader-unstable',
+    text: `${describeElections(elections)}, and writes pause at each of these elections`,
+    evidence: members.flatMap(({ member, node }) => [...quotesFrom(node).slice(0, 1), ...loadOn(member, evidence)]),
+    guess: starved ? undefined : lossy,
+    hint: `${advice}. Without another election, this warning ends in ${ageOf(elections.quietMs - elections.sinceLastMs)}`,
+  };
 }
 
 export const NO_LEADER: Finding = {
@@ -82,7 +90,8 @@ export function overloaded(evidence: ClusterEvidence): Finding {
     kind: 'leader-overloaded',
     text: 'the members agree on a leader, but they answer no read in time',
     evidence: lines,
-    hint: `Too many requests or a stalled disk are guesses; a restart would not help. ${REDUCE_LOAD}`,
+    guess: 'too many requests, or a stalled disk',
+    hint: `A restart would not help. ${REDUCE_LOAD}`,
   };
 }
 
@@ -107,77 +116,110 @@ interface Measured {
   readonly metrics: MemberMetrics;
 }
 
-function slowDisk({ member, metrics }: Measured, evidence: ClusterEvidence): readonly Finding[] {
-  const shares = [...slowShare(metrics, 'fsync', 'writes of the log'), ...slowShare(metrics, 'commit', 'commits')];
-  if (shares.length === 0) return [];
-  return [
-    {
-      kind: 'disk-slow',
-      ...about(member),
-      evidence: loadOn(member, evidence),
-      text: `the disk of ${labelOf(member)} is too slow for etcd: in the last ${ageOf(metrics.windowMs)}, ${shares.join(', and ')}`,
-      hint: `${starvation(member, evidence) ?? 'Stop whatever else writes much to it, or give etcd a faster disk or one of its own'}. ${AFTER_WINDOW}`,
-    },
-  ];
+const measuredIn = ({ cluster, metrics }: ClusterEvidence): readonly Measured[] =>
+  cluster.members.flatMap(member => {
+    const own = member.status && metrics?.get(member.id);
+    return own ? [{ member, metrics: own }] : [];
+  });
+
+const isOver = ({ metrics }: Measured): boolean => (metrics.quietMs ?? 0) >= QUIET_MS;
+
+const stillDelayed = (evidence: ClusterEvidence): readonly Measured[] =>
+  measuredIn(evidence).filter(one => !isOver(one));
+
+const diskDelays = ({ metrics }: Measured): readonly string[] => [
+  ...slowShare(metrics, 'fsync', 'writes of the log'),
+  ...slowShare(metrics, 'commit', 'commits'),
+];
+
+const peerDelays = ({ metrics }: Measured): readonly string[] => slowShare(metrics, 'peer', 'round trips');
+
+const describeDelays = ({ member, metrics }: Measured, delays: readonly string[]): string =>
+  `on ${labelOf(member)}, in the last ${ageOf(metrics.windowMs)}, ${delays.join(', and ')}`;
+
+const namesOf = (some: readonly Measured[]): string =>
+  some
+    .map(({ member }) => labelOf(member))
+    .toSorted()
+    .join(', ');
+
+/** A lack of processor time makes the disk and the network look slow too. */
+export function shortOfProcessor(evidence: ClusterEvidence): Finding | undefined {
+  const isDelayed = (one: Measured): boolean => diskDelays(one).length + peerDelays(one).length > 0;
+  const starved = stillDelayed(evidence).filter(one => isDelayed(one) && isStarved(one.member, evidence));
+  if (starved.length === 0) return undefined;
+  return {
+    kind: 'processor-short',
+    concerns: nodesOf(starved.map(({ member }) => member)),
+    text: `etcd on ${namesOf(starved)} gets too little processor time, which slows all that it does`,
+    evidence: starved.flatMap(({ member }) => loadOn(member, evidence)),
+    hint: `${FREE_PROCESSOR}. ${AFTER_WINDOW}`,
+  };
+}
+
+export function slowDisks(evidence: ClusterEvidence): Finding | undefined {
+  const slow = stillDelayed(evidence).filter(one => diskDelays(one).length > 0);
+  if (slow.length === 0) return undefined;
+  const subject = slow.length === 1 ? `the disk of ${namesOf(slow)} is` : `the disks of ${namesOf(slow)} are`;
+  return {
+    kind: 'disk-slow',
+    concerns: nodesOf(slow.map(({ member }) => member)),
+    text: `${subject} too slow for etcd`,
+    evidence: [
+      ...slow.map(one => describeDelays(one, diskDelays(one))),
+      ...slow.flatMap(({ member }) => loadOn(member, evidence)),
+    ],
+    hint: `Stop whatever else writes much there, or give etcd a faster disk or one of its own. ${AFTER_WINDOW}`,
+  };
 }
 
 /** A slow member or link delays the round trips of both its ends, so the member with the most delays is the suspect. */
-function slowPeers(all: readonly Measured[], evidence: ClusterEvidence): readonly Finding[] {
+export function slowPeers(evidence: ClusterEvidence): Finding | undefined {
   const shareOf = ({ metrics: { latencies } }: Measured): number => latencies.peer.slow / latencies.peer.count;
-  const [worst, ...others] = all
-    .filter(({ metrics }) => isSlow(metrics.latencies.peer))
-    .toSorted((a, b) => shareOf(b) - shareOf(a));
-  if (!worst) return [];
-  const { member, metrics } = worst;
-  const names = others.map(other => labelOf(other.member)).toSorted();
-  const more = names.length > 0 ? `; there are such delays on ${names.join(', ')} too` : '';
-  return [
-    {
-      kind: 'peers-slow',
-      ...about(member),
-      evidence: all.flatMap(one => loadOn(one.member, evidence)),
-      text: `the other members answer ${labelOf(member)} slowly: in the last ${ageOf(metrics.windowMs)}, ${slowShare(metrics, 'peer', 'round trips').join()}${more}`,
-      hint: `An overloaded member is one guess. ${REDUCE_LOAD}. A congested network is the other, which \`ping\` between the members would confirm. ${AFTER_WINDOW}`,
-    },
-  ];
+  const slow = stillDelayed(evidence).filter(one => peerDelays(one).length > 0);
+  const [worst] = slow.toSorted((a, b) => shareOf(b) - shareOf(a));
+  if (!worst) return undefined;
+  return {
+    kind: 'peers-slow',
+    ...about(worst.member),
+    text: `the other members answer ${labelOf(worst.member)} slowly`,
+    evidence: [
+      ...slow.map(one => describeDelays(one, peerDelays(one))),
+      ...measuredIn(evidence).flatMap(({ member }) => loadOn(member, evidence)),
+    ],
+    guess: 'a congested network, which `ping` between the members would confirm',
+    hint: `${REDUCE_LOAD}. ${AFTER_WINDOW}`,
+  };
 }
 
-/** Reports a member that serves, while its node gives neither the metrics nor the result of a test in time. */
-function tooSlowToMeasure(member: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
-  const hasNoResult = evidence.paths?.some(({ from, message }) => from === member.node && message === NO_RESULT);
-  if (member.health !== 'healthy' || !hasNoResult || evidence.metrics?.has(member.id)) return [];
-  return [
-    {
+/** Reports the members that serve, while their nodes give neither the metrics nor the result of a test in time. */
+export function tooSlowToMeasure(evidence: ClusterEvidence): readonly Finding[] {
+  const { cluster, paths, metrics } = evidence;
+  const hasNoResult = ({ node }: PlacedMember): boolean =>
+    paths?.some(({ from, message }) => from === node && message === NO_RESULT) === true;
+  return cluster.members
+    .filter(member => member.status && member.health === 'healthy' && hasNoResult(member) && !metrics?.has(member.id))
+    .map(member => ({
       kind: 'requests-slow',
       ...about(member),
       text: `etcd on ${labelOf(member)} serves, but the measurements on its node did not end within ten seconds`,
       evidence: loadOn(member, evidence),
-      hint: starvation(member, evidence) ?? `A guess is that this node or its network is overloaded. ${REDUCE_LOAD}`,
-    },
-  ];
+      hint: starvation(member, evidence) ?? REDUCE_LOAD,
+    }));
 }
 
-export const checkLatency: Check = evidence => {
-  const running = evidence.cluster.members.filter(({ status }) => status);
-  const measured = running.flatMap(member => {
-    const metrics = evidence.metrics?.get(member.id);
-    return metrics ? [{ member, metrics }] : [];
-  });
-  const findings = [
-    ...measured.flatMap(one => slowDisk(one, evidence)),
-    ...slowPeers(measured, evidence),
-    ...running.flatMap(member => tooSlowToMeasure(member, evidence)),
-  ];
-  const isOver = ({ memberId = '' }: Finding): boolean => (evidence.metrics?.get(memberId)?.quietMs ?? 0) >= QUIET_MS;
-  return {
-    findings: findings.filter(finding => !isOver(finding)),
-    remarks: findings
-      .filter(isOver)
-      .map(({ text }) => `${text}; that has ended, and this note will be gone within ten minutes`),
-    gaps: withoutMetrics(evidence),
-    proof: "disks and peers are within etcd's limits",
-  };
-};
+export const checkLatency: Check = evidence => ({
+  remarks: measuredIn(evidence)
+    .filter(isOver)
+    .map(one => ({ one, delays: [...diskDelays(one), ...peerDelays(one)] }))
+    .filter(({ delays }) => delays.length > 0)
+    .map(
+      ({ one, delays }) =>
+        `${describeDelays(one, delays)}; that has ended, and this note will be gone within ten minutes`,
+    ),
+  gaps: withoutMetrics(evidence),
+  proof: "disks and peers are within etcd's limits",
+});
 
 export function withoutMetrics({ cluster, metrics }: ClusterEvidence): readonly string[] {
   const running = cluster.members.filter(({ status }) => status);

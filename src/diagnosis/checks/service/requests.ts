@@ -6,41 +6,19 @@ import { type Finding, nodesOf } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { ageOf } from '../../words.ts';
 import { type Check, type ClusterEvidence, examinedMembers, labelOf, unexamined, WITHOUT_QUORUM } from '../check.ts';
-import { slowRequests, type Watched } from './burdens.ts';
+import { watchedIn } from './burdens.ts';
 import { describeBlockingRequest, loadOn, REDUCE_LOAD } from './load.ts';
-import { describeRepeated, knownAdvice, loggedErrors, repeatedErrors } from './logged-errors.ts';
+import { describeRepeated, repeatedErrors } from './logged-errors.ts';
 import { withoutMetrics } from './performance.ts';
 import { burdenedProcesses } from './usage.ts';
 
 export const checkRequests: Check = evidence => {
-  const { cluster, workloads } = evidence;
   const proof = 'no requests of clients keep failing or being slow, and no member keeps logging an error';
   const blocking = describeBlockingRequest(evidence);
-  if (!cluster.linearizable) return { findings: [], remarks: blocking, gaps: [WITHOUT_QUORUM], proof };
-  const allServe = cluster.members.every(({ health }) => health === 'healthy');
-  const watched = cluster.members.flatMap(member => {
-    const traffic = workloads?.get(member.id)?.traffic;
-    return traffic && allServe ? [{ ...traffic, member }] : [];
-  });
-  const errors = repeatedErrors(evidence);
-  const lasting = errors.filter(({ isLasting }) => isLasting);
-  // The logged errors usually explain the failed requests, so they are one finding.
-  const quotes = lasting.map(describeRepeated);
-  const [advice] = lasting.flatMap(error => knownAdvice(error) ?? []);
-  const refusals = failingRequests(watched, advice, evidence).map(finding => ({
-    ...finding,
-    evidence: [...quotes, ...(finding.evidence ?? [])],
-  }));
+  if (!evidence.cluster.linearizable) return { remarks: blocking, gaps: [WITHOUT_QUORUM], proof };
+  const past = repeatedErrors(evidence).filter(({ isLasting }) => !isLasting);
   return {
-    findings: [
-      ...(refusals.length > 0 ? refusals : lasting.map(error => loggedErrors(error, evidence))),
-      ...watched.flatMap(one => slowRequests(one, evidence) ?? []),
-    ],
-    remarks: [
-      ...blocking,
-      ...errors.filter(({ isLasting }) => !isLasting).map(describeRepeated),
-      ...burdenedProcesses(evidence),
-    ],
+    remarks: [...blocking, ...past.map(describeRepeated), ...burdenedProcesses(evidence)],
     gaps: [...unexamined(evidence), ...withoutMetrics(evidence)],
     proof,
   };
@@ -82,12 +60,10 @@ const LEAST_FAILURES = 2;
 const LEAST_SHARE = 0.01;
 const ENDS = 'This warning ends as soon as they stop';
 
-/** `advice` is what the members' logs suggest. For a rejected token, it is more exact than the status code. */
-function failingRequests(
-  watched: readonly Watched[],
-  advice: string | undefined,
-  evidence: ClusterEvidence,
-): readonly Finding[] {
+export function failingRequests(evidence: ClusterEvidence): readonly Finding[] {
+  const watched = watchedIn(evidence);
+  // The logged errors usually explain the failed requests, so they are quoted here.
+  const logged = repeatedErrors(evidence).filter(({ isLasting }) => isLasting);
   // If quorate's own requests are denied, the check of its access reports that.
   const isOwn = ({ code }: Answers): boolean => evidence.authentication === 'denied' && code === 'PermissionDenied';
   const answers = watched.flatMap(one => one.answers);
@@ -105,14 +81,12 @@ function failingRequests(
     const members = affected.map(({ member }) => member);
     const names = members.map(labelOf).toSorted().join(', ');
     const period = ageOf(Math.max(...affected.map(({ durationMs }) => durationMs)));
-    const isExplained = advice !== undefined && kind.code === 'Unauthenticated';
-    const reasons = isExplained ? [advice] : [advice ?? [], reasonFor(kind)].flat();
     return [
       {
         kind: 'requests-fail',
         text: `requests of clients fail on ${names}: in ${period}, ${failed} of ${asked} of the kind ${kind.method} ended with ${kind.code}, as have ${sinceStart} since etcd started`,
-        evidence: members.flatMap(member => loadOn(member, evidence)),
-        hint: [...reasons, ...logOf(members, evidence), ENDS].join('. '),
+        evidence: [...logged.map(describeRepeated), ...members.flatMap(member => loadOn(member, evidence))],
+        hint: [reasonFor(kind), ...logOf(members, evidence), ENDS].join('. '),
       },
     ];
   });

@@ -1,0 +1,111 @@
+// Offers one possible cause for each finding whose cause no rule has named.
+
+import { describeProperty, sourceOf } from '../../../etcd/model/properties.ts';
+import { manualSteps, runCommand } from '../../commands.ts';
+import { type Finding, isErrorKind, KINDS, lacksCause, namesCause } from '../../finding.ts';
+import { type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined, nodesWhere } from '../check.ts';
+import { pendingSettings } from '../member/next-start.ts';
+import { changedTraits } from './changes.ts';
+import { differencesOf } from './differences.ts';
+import { type Lead, leadsAround, leadsInMember, leadsInSettings, leadsOf, networkLeads, ranked } from './leads.ts';
+import { errorsOf, mentionIn } from './mentions.ts';
+import { changedSurroundings } from './surroundings.ts';
+
+export function withGuesses(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
+  // A symptom of the whole cluster may follow from any cause that was named.
+  const isExplained = findings.some(namesCause);
+  return findings.map(finding => {
+    const isSymptom = finding.suspects === undefined && lacksCause(finding);
+    if (isSymptom && isExplained) return finding;
+    return withGuess(isSymptom ? { ...finding, suspects: 'anywhere' } : finding, evidence);
+  });
+}
+
+function withGuess(finding: Finding, evidence: ClusterEvidence): Finding {
+  const node = evidence.nodes.filter(isExamined).find(({ name }) => name === finding.node);
+  const repairs = laterChanges(finding, evidence);
+  const leads = ranked(leadsFor(finding, node, evidence)).filter(({ subject }) => !repairs.has(subject));
+  // The rule's own guess rests on the symptom, so it counts for more than a difference that nothing connects with it.
+  const lead = leads.find(({ isRecent, mention }) => isRecent || mention !== 'none' || finding.guess === undefined);
+  const guess = lead ? undoing(lead, node, evidence) : finding.guess;
+  const restart = finding.suspects === 'anywhere' ? pendingRepair(evidence) : undefined;
+  const possibility = guess && `Possible cause: ${guess}`;
+  // What was measured on a path says more than a guess, whereas the hint for a crash only points to the log.
+  const isMeasured = finding.suspects === 'network' || finding.suspects === 'settings';
+  const sentences = isMeasured ? [finding.hint, possibility] : [restart, possibility, finding.hint];
+  const hint = sentences.filter(Boolean).join('. ') || undefined;
+  if (!node || finding.suspects !== 'member') return { ...finding, hint };
+  const details = [...(lead ? [] : settingsInErrors(node)), ...differencesOf(node, evidence)];
+  return { ...finding, hint, evidence: [...(finding.evidence ?? []), ...details] };
+}
+
+function leadsFor(finding: Finding, node: ExaminedNode | undefined, evidence: ClusterEvidence): readonly Lead[] {
+  const ofMember = node ? leadsInMember(node, evidence) : [];
+  const ofNetwork = (): readonly Lead[] => networkLeads(finding.concerns ?? [], evidence);
+  switch (finding.suspects) {
+    case 'member':
+      return node ? leadsOf(node, evidence) : [];
+    case 'settings':
+      return [...ofMember, ...ofNetwork().filter(({ isRecent, mention }) => isRecent || mention !== 'none')];
+    case 'network':
+      return [...ofNetwork(), ...ofMember];
+    case 'anywhere':
+      return recentLeads(finding, evidence);
+    default:
+      return [];
+  }
+}
+
+function recentLeads({ kind }: Finding, evidence: ClusterEvidence): readonly Lead[] {
+  const nodes = examinedMembers(evidence).map(({ node }) => node);
+  const names = KINDS[kind].mayBeNetwork ? nodes.map(({ name }) => name) : [];
+  const ofNodes = nodes.flatMap(node => [...leadsInSettings(node, evidence), ...leadsAround(node, evidence)]);
+  return [...networkLeads(names, evidence), ...ofNodes].filter(lead => lead.isRecent && !movesData(lead));
+}
+
+/** Data have been written to the present place and with the present keys, so going back would lose them. */
+const movesData = ({ subject, place }: Lead): boolean =>
+  /^--(data|wal)-dir$|--encryption-provider|[.]mount$/.test(subject) ||
+  sourceOf(subject) === 'volume' ||
+  (place === 'host' && /^\/\S* \(|^\/etc\/fstab$/.test(subject));
+
+/**
+ * Returns the subjects of all changes since the first check that found the trouble. They cannot have caused it, and may
+ * be the repairs that `status` has advised.
+ */
+function laterChanges({ sinceMs }: Finding, evidence: ClusterEvidence): ReadonlySet<string> {
+  const { onset, firstSeen = [] } = evidence;
+  const hasBegun = sinceMs !== undefined || firstSeen.some(({ kind }) => isErrorKind(kind));
+  if (!onset || !hasBegun) return new Set();
+  const subjects = examinedMembers(evidence).flatMap(({ node }) => {
+    const files = [...(node.report.newestFiles ?? [])].filter(([, atMs]) => atMs - node.clockOffsetMs > onset.atMs);
+    return [
+      ...changedTraits(node, evidence, onset).map(({ trait }) => trait),
+      ...changedSurroundings(node, evidence, onset).map(({ thing }) => thing.line),
+      ...files.map(([path]) => path),
+    ];
+  });
+  return new Set(subjects);
+}
+
+function undoing(lead: Lead, node: ExaminedNode | undefined, { site, overlay }: ClusterEvidence): string {
+  const where = node && lead.place === 'etcd' ? manualSteps(site, overlay).correctOptions(node).hint : undefined;
+  const advice = lead.mention === 'exact' ? 'Its error refers to that, so undo it' : 'Undoing that would confirm it';
+  return [lead.text, advice, where].filter(Boolean).join('. ');
+}
+
+function pendingRepair(evidence: ClusterEvidence): string | undefined {
+  const pending = nodesWhere(node => pendingSettings(node).length > 0, evidence);
+  if (!pending || !evidence.cluster.linearizable) return undefined;
+  return `etcd on ${pending} does not run with its present settings yet. If they are the repair: ${runCommand(evidence.site, 'rolling-restart')}`;
+}
+
+/** Shows the settings that the member's errors refer to. The comparison misses a wrong one that all members have. */
+function settingsInErrors({ name, report }: ExaminedNode): readonly string[] {
+  const errors = errorsOf({ ...report, complaints: [] });
+  return [...report.traits]
+    .filter(([trait]) => ['flag', 'file', 'directive'].includes(sourceOf(trait)))
+    .filter(([trait, value]) => mentionIn(errors, trait, value) === 'exact')
+    .slice(0, 2)
+    .map(([trait, value]) => `the error on ${name} refers to ${describeProperty(trait)}: ${value}`);
+}

@@ -1,0 +1,58 @@
+import { isStarted } from '../../../etcd/model/cluster.ts';
+import type { Finding } from '../../finding.ts';
+import type { PlacedMember } from '../../situation.ts';
+import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
+import { differencesOf } from '../clues/differences.ts';
+import { currentSigns } from '../obstacles.ts';
+
+/** A wrong setting can look like a loss of data, so this shows how the member differs from the others. */
+export function lostData(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
+  const loss = lossIn(member, node, evidence);
+  return loss && { ...loss, evidence: differencesOf(node, evidence) };
+}
+
+/**
+ * Reports that a member's data are lost or damaged. Only positive evidence counts: a missing write-ahead log, the log
+ * of another member, or an error from etcd itself.
+ */
+function lossIn(
+  member: PlacedMember,
+  { name, report, damage }: ExaminedNode,
+  evidence: ClusterEvidence,
+): Finding | undefined {
+  const { directory, owner } = report.data;
+  const signs = currentSigns(report);
+  if (signs.has('corrupt') || damage !== undefined)
+    return {
+      kind: 'data-corrupt',
+      text: `the data of etcd on ${name} are damaged: ${damage ?? report.lastWords ?? ''}`,
+    };
+  if (!owner && !isStarted(member)) return undefined;
+  if (!owner) return { kind: 'data-gone', text: `the data of the member on ${name} are gone from ${directory}` };
+  // Both sides log a mismatch of cluster IDs, so the log alone does not show whose data are wrong.
+  const isOther = evidence.isPresumed
+    ? signs.has('other-cluster') && isOutvoted(owner.clusterId, evidence)
+    : owner.memberId !== member.id || owner.clusterId !== evidence.cluster.id;
+  if (!isOther && signs.has('data-gone'))
+    return {
+      kind: 'data-gone',
+      text: `${directory} on ${name} lacks data that the member had: it was emptied, or replaced by an older copy`,
+    };
+  if (isOther || report.data.isSplitOff)
+    return {
+      kind: 'data-gone',
+      text: `${directory} on ${name} has data of another member, or of an earlier membership, so the member can't start`,
+    };
+  if (!signs.has('removed')) return undefined;
+  return {
+    kind: 'data-gone',
+    text: `etcd on ${name} exits, because it is marked as removed; its data are still there`,
+  };
+}
+
+/** True if more members have the data of one other cluster than of this one. */
+function isOutvoted(clusterId: string, evidence: ClusterEvidence): boolean {
+  const ids = examinedMembers(evidence).flatMap(({ node }) => node.report.data.owner?.clusterId ?? []);
+  const count = (id: string): number => ids.filter(other => other === id).length;
+  return ids.some(id => count(id) > count(clusterId));
+}

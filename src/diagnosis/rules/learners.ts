@@ -1,0 +1,40 @@
+// Decides whether a learner should be promoted or removed, with the rules that explain why a voter is down.
+
+import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
+import { about, type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
+import { failedJoin } from '../checks/member/joining.ts';
+import { effectOf, type Finding } from '../finding.ts';
+import type { PlacedMember } from '../situation.ts';
+import { applyRules } from './apply.ts';
+import { MEMBER_RULES } from './members.ts';
+import { PATH_RULES } from './service.ts';
+
+export const aboutLearners = (evidence: ClusterEvidence): readonly Finding[] =>
+  learnersOf(evidence.cluster.members).flatMap(learner => aboutLearner(learner, evidence));
+
+/**
+ * Decides whether a learner should be promoted or removed. It is kept if it helps to reach three voters, unless it
+ * would have to be set up from scratch.
+ */
+function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
+  const voters = votersOf(evidence.cluster.members).length;
+  const faults = faultsOfLearner(learner, evidence);
+  const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');
+  const leadsToThree = voters === 2 || (voters === 1 && evidence.spares.length > 0);
+  const label = labelOf(learner);
+  if (leadsToThree && isCurable && isExamined(nodeOfMember(evidence, learner))) {
+    const text = `${label} is a learner; as a voter, it would bring the cluster ${voters === 2 ? 'to' : 'closer to'} three`;
+    return [...faults, { kind: 'learner-wanted', ...about(learner), text }];
+  }
+  const text = `${label} is a learner that ${isStarted(learner) ? 'was never promoted' : 'never started'}; it keeps other members from being added`;
+  // Resuming the run that added it would wait for it in vain.
+  const obstacles = evidence.unfinishedRun && !isStarted(learner) ? faults : [];
+  return [...obstacles, { kind: 'learner-unwanted', ...about(learner), text }];
+}
+
+function faultsOfLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
+  if (!isStarted(learner)) return failedJoin(learner, nodeOfMember(evidence, learner), evidence);
+  if (learner.health === 'healthy') return [];
+  const { kept } = applyRules([...PATH_RULES, ...MEMBER_RULES], [learner], evidence);
+  return kept.filter(({ rule }) => 'findFor' in rule).map(({ finding }) => finding);
+}

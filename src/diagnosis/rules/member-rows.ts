@@ -1,0 +1,59 @@
+// The groups of rules about a member that is down. The rules of a group have the same precedence.
+
+import { cluesFor } from '../checks/member/quotes.ts';
+import { isStopped } from '../checks/member/stopped.ts';
+import { type HostRow, isDown, listOf, type MemberRule, onHost, type Subject } from './rule.ts';
+
+export type MemberRow = Omit<HostRow, 'check'>;
+
+const all =
+  (...conditions: readonly HostRow['applies'][]) =>
+  (subject: Subject): boolean =>
+    conditions.every(applies => applies?.(subject) !== false);
+
+/** These rules speak only if nothing else explains why the member is down. */
+export const LAST_RESORTS = ['member/stopped/cause', 'member/silent', 'member/unread'];
+
+/** Makes a rule about something that keeps etcd from running. A stopped member still has to be started after it. */
+export const obstacle = (row: MemberRow): MemberRule =>
+  onHost({
+    ...row,
+    check: 'members',
+    explains: { rules: [...LAST_RESORTS, 'serving/unsteady', ...(row.explains?.rules ?? [])] },
+    implies: ['member/stopped/state'],
+    find(subject) {
+      const { node, evidence } = subject;
+      const found = listOf(row.find(subject));
+      return isDown(subject) ? found.map(one => ({ evidence: cluesFor(one, node, evidence), ...one })) : found;
+    },
+  });
+
+/** Makes a rule about something that keeps etcd from finding its data, which then must not count as lost. */
+export const hidingData = (row: MemberRow): MemberRule =>
+  obstacle({
+    ...row,
+    applies: all(isDown, row.applies),
+    explains: { rules: ['member/hidden', 'member/start', 'member/loss', ...(row.explains?.rules ?? [])] },
+  });
+
+/** Makes a rule about a member that has no process, or is about to lose it. */
+export const stopped = (row: MemberRow): MemberRule =>
+  onHost({
+    ...row,
+    check: 'members',
+    applies: all(isDown, ({ node, evidence }) => isStopped(node, evidence), row.applies),
+    explains: { rules: [...LAST_RESORTS, ...(row.explains?.rules ?? [])] },
+  });
+
+/** Makes a rule about a member that runs and does not answer. The first such rule with a finding is the cause. */
+export const silent = (row: MemberRow): MemberRule =>
+  onHost({
+    ...row,
+    check: 'members',
+    applies: all(isDown, ({ node, evidence }) => !isStopped(node, evidence), row.applies),
+    explains: { rules: LAST_RESORTS },
+  });
+
+/** Makes a rule about a member that serves. */
+export const serving = ({ check = 'members', ...row }: MemberRow & Partial<Pick<HostRow, 'check'>>): MemberRule =>
+  onHost({ ...row, check, applies: all(subject => !isDown(subject), row.applies) });

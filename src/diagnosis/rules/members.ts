@@ -1,0 +1,356 @@
+// The rules that explain why a member is down, from the most specific cause to the least.
+
+import { isStarted } from '../../etcd/model/cluster.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { hostUnknown, partlyExamined, whyUnexamined } from '../checks/absent.ts';
+import { certificateObstacles } from '../checks/certificates.ts';
+import { isExamined, silentLeader } from '../checks/check.ts';
+import { hiddenData, lostSettings } from '../checks/member/hidden-data.ts';
+import { whyNotJoined } from '../checks/member/joining.ts';
+import { lostData } from '../checks/member/lost-data.ts';
+import { obstaclesToStart } from '../checks/member/next-start.ts';
+import { outOfFiles, pendingRestart, proxyInFront } from '../checks/member/process.ts';
+import * as running from '../checks/member/running.ts';
+import { doesNotComeUp, hasFailed, justEnded, launching, notRunning, plainStop } from '../checks/member/stopped.ts';
+import { cutFromLeader } from '../checks/network/links.ts';
+import * as obstacles from '../checks/obstacles.ts';
+import { misleadingName, unreachableAfterStart, wrongPeerUrl } from '../checks/peer-url.ts';
+import { wrongMachine } from '../checks/wrong-machine.ts';
+import { hidingData, LAST_RESORTS, obstacle, silent, stopped } from './member-rows.ts';
+import { AWAITS_RESTORE, OVERLAY_EMPTIED } from './platforms/head-node.ts';
+import { CONTAINER_ENDED, POD_OBSTACLES, REINSTALLED } from './platforms/kubelet.ts';
+import { MASK_WITHOUT_DATA, STOPPED_AND_MASKED, UNIT_OBSTACLES } from './platforms/systemd.ts';
+import { isDown, type MemberRule, onHost } from './rule.ts';
+
+const ALL_OTHERS = { rules: ['member', 'node', 'serving'] };
+
+/** After one of these, nothing else on the host is evidence about the member. */
+const WHEREABOUTS: readonly MemberRule[] = [
+  {
+    id: 'member/ended',
+    check: 'members',
+    kinds: ['etcd-starting'],
+    when: 'The process of etcd ended during the check.',
+    needs: [],
+    explains: ALL_OTHERS,
+    findFor: ({ member, evidence }) => justEnded(member, evidence),
+  },
+  {
+    id: 'member/joining',
+    check: 'members',
+    kinds: ['voter-never-started', 'voter-not-joined', 'etcd-starting', 'option-wrong', 'cannot-start'],
+    when: 'A voter was added, and has not joined the cluster. It is started if that can work, and else removed.',
+    needs: ['role', 'log', 'data'],
+    explains: ALL_OTHERS,
+    findFor: subject =>
+      isDown(subject) && !isStarted(subject.member) ? whyNotJoined(subject.member, subject.node, subject.evidence) : [],
+  },
+  {
+    id: 'member/host-unknown',
+    check: 'members',
+    kinds: ['host-unknown'],
+    when: 'A voter does not answer, and no host that answers has its address.',
+    needs: [],
+    findFor: subject => (isDown(subject) && !subject.node ? hostUnknown(subject.member, subject.evidence) : undefined),
+  },
+  {
+    id: 'member/unexamined',
+    check: 'members',
+    kinds: ['node-starting', 'node-slow', 'login-fails', 'node-unreachable', 'node-off'],
+    when: 'A voter does not answer, and its host boots, is too slow, refuses the login or does not answer either.',
+    needs: ['isSlow', 'loginProblem', 'deviceStatus'],
+    explains: ALL_OTHERS,
+    findFor: ({ node, ...subject }) =>
+      isDown({ node, ...subject }) && node && !isExamined(node) ? whyUnexamined(node) : undefined,
+  },
+  onHost({
+    id: 'member/wrong-machine',
+    check: 'members',
+    kinds: ['wrong-machine'],
+    when: "The machine at a node's address has the host name and the peer URL of another node.",
+    needs: [],
+    explains: ALL_OTHERS,
+    applies: isDown,
+    find: ({ node, evidence }) => wrongMachine(node, evidence),
+  }),
+  REINSTALLED,
+  onHost({
+    id: 'member/unmanaged',
+    check: 'members',
+    kinds: ['etcd-crashes'],
+    when: 'etcd does not run, on a platform on which quorate knows neither its unit nor its data directory.',
+    needs: [],
+    explains: ALL_OTHERS,
+    applies: subject => isDown(subject) && !platformOf(subject.evidence.site.cluster).traits.starts_members,
+    find: ({ node }) => (node.report.unit.hasProcess ? undefined : notRunning(node)),
+  }),
+];
+
+const HIDDEN_DATA: readonly MemberRule[] = [
+  hidingData({
+    id: 'member/hidden/broken-settings',
+    kinds: ['option-wrong'],
+    when: 'A file of settings is missing or malformed, so the place of the data is unknown.',
+    needs: ['nextStart'],
+    applies: ({ node }) => node.report.host?.conditions?.defect !== undefined,
+    find: ({ node, evidence }) => obstaclesToStart(node, evidence).find(({ kind }) => kind === 'option-wrong'),
+  }),
+  hidingData({
+    id: 'member/hidden/lost-settings',
+    kinds: ['settings-lost'],
+    when: "The member's data are there, but etcd starts with its default settings.",
+    needs: ['nextStart'],
+    explains: { rules: ['node/options'] },
+    find: ({ member, node, evidence }) => lostSettings(member, node, evidence),
+  }),
+  hidingData({
+    id: 'member/hidden/unit',
+    kinds: ['unit-missing'],
+    when: "The member's data are there, but the unit or the manifest that starts etcd with them is missing.",
+    needs: [],
+    explains: { rules: ['member/stopped/masked'] },
+    find: ({ member, node, evidence }) =>
+      hiddenData(member, node, evidence).filter(({ kind }) => kind === 'unit-missing'),
+  }),
+  hidingData({
+    id: 'member/hidden/place',
+    kinds: ['not-mounted', 'data-elsewhere'],
+    when: "The member's data are on a file system that is not mounted, beneath a mount, or in another directory.",
+    needs: [],
+    find: ({ member, node, evidence }) => hiddenData(member, node, evidence),
+  }),
+  MASK_WITHOUT_DATA,
+];
+
+/** The rules whose IDs begin with `node` also apply to members that serve, because these would fail next. */
+const OBSTACLES: readonly MemberRule[] = [
+  obstacle({
+    id: 'node/port',
+    kinds: ['cannot-start'],
+    when: 'Another program holds a port on which etcd has to listen.',
+    needs: ['log'],
+    find: ({ node }) => obstacles.portTaken(node),
+  }),
+  obstacle({
+    id: 'node/loopback',
+    kinds: ['loopback-down'],
+    when: 'The loopback interface of the host is down.',
+    needs: [],
+    find: ({ node }) => obstacles.loopbackDown(node),
+  }),
+  obstacle({
+    id: 'node/forced',
+    kinds: ['new-cluster-forced'],
+    when: 'The settings for the next start have `--force-new-cluster`.',
+    needs: [],
+    find: ({ node }) => obstacles.forcedCluster(node),
+  }),
+  obstacle({
+    id: 'node/storage',
+    kinds: ['storage-fault'],
+    when: 'The data directory is read-only, or etcd has logged an error of its disk.',
+    needs: [],
+    explains: { rules: ['node/disk'] },
+    find: ({ node }) => obstacles.storageFault(node),
+  }),
+  obstacle({
+    id: 'node/disk',
+    kinds: ['disk-full'],
+    when: 'The file system of the data or of the log has less than 64 MiB free, or no inodes.',
+    needs: [],
+    find: ({ node }) => (obstacles.isFull(node.report.disk) ? obstacles.diskFull(node, node.report.disk) : undefined),
+  }),
+  obstacle({
+    id: 'node/options/rejected',
+    kinds: ['option-wrong'],
+    when: 'etcd has logged that it rejects an option which the trial start leaves out, such as a URL.',
+    needs: ['log'],
+    find: ({ node, evidence }) => obstacles.rejectedOption(node, evidence),
+  }),
+  ...POD_OBSTACLES,
+  ...UNIT_OBSTACLES,
+  obstacle({
+    id: 'member/own-name',
+    kinds: ['path-broken'],
+    when: "`/etc/hosts` gives the name in a member's own peer URL the address of another member.",
+    needs: ['properties'],
+    applies: isDown,
+    find: ({ member, node, evidence }) => misleadingName(member, node, evidence),
+  }),
+  obstacle({
+    id: 'member/start/files',
+    kinds: ['option-wrong', 'cannot-start', 'need-failed', 'version-refused'],
+    when: 'The files, settings, limits or installed version of a member that is down keep it from starting.',
+    needs: ['nextStart'],
+    applies: isDown,
+    find: ({ node, evidence }) => obstaclesToStart(node, evidence),
+  }),
+  obstacle({
+    id: 'member/start/loopback',
+    kinds: ['option-wrong'],
+    when: 'A stopped member would listen for peers on loopback only, unlike the others.',
+    needs: ['properties'],
+    applies: isDown,
+    find: ({ member, node, evidence }) => unreachableAfterStart(member, node, evidence),
+  }),
+  obstacle({
+    id: 'node/certificates',
+    kinds: [
+      ...(['certificate-wrong', 'authority-expired', 'authority-differs'] as const),
+      ...(['clients-blocked', 'option-wrong', 'cannot-start'] as const),
+    ],
+    when: "A member's certificate is missing, expires within a week, or does not fit its key, address or authority.",
+    needs: ['certificates'],
+    find: ({ node, evidence }) => certificateObstacles(node, evidence),
+  }),
+];
+
+const STOPPED: readonly MemberRule[] = [
+  stopped({
+    id: 'member/stopped/cause/crash',
+    kinds: ['etcd-crashes'],
+    when: 'The last start has failed for a reason that no other rule names, and nothing has changed since.',
+    needs: ['log'],
+    implies: ['member/stopped/state'],
+    applies: ({ node, evidence }) => !node.report.unit.masked && hasFailed(node, evidence),
+    find: ({ node, evidence }) => running.crashes(node, evidence),
+  }),
+  CONTAINER_ENDED,
+  OVERLAY_EMPTIED,
+  STOPPED_AND_MASKED,
+  stopped({
+    id: 'member/stopped/cause/launching',
+    kinds: ['etcd-starting'],
+    when: 'The settings have changed in the last minute, and the platform is about to start etcd with them.',
+    needs: ['log', 'properties'],
+    explains: { rules: ['member/stopped'] },
+    find: ({ node, evidence }) => launching(node, evidence),
+  }),
+  stopped({
+    id: 'member/stopped/cause/overdue',
+    kinds: ['etcd-crashes'],
+    when: 'etcd is set to run and logs nothing, but differs from the others in a setting that may be the reason.',
+    needs: ['log', 'properties'],
+    implies: ['member/stopped/state'],
+    find: ({ node, evidence }) => doesNotComeUp(node, evidence),
+  }),
+  stopped({
+    id: 'member/stopped/state/stopped',
+    kinds: ['etcd-stopped'],
+    when: 'etcd is stopped, and its data are there.',
+    needs: ['log'],
+    applies: ({ node }) => !node.report.unit.masked,
+    find: ({ node, evidence }) => plainStop(node, evidence),
+  }),
+];
+
+const SILENT: readonly MemberRule[] = [
+  silent({
+    id: 'member/silent/proxy',
+    kinds: ['clients-blocked'],
+    when: "Another program has the port of the member's client URL, and does not pass gRPC on.",
+    needs: [],
+    find: ({ member, node }) => proxyInFront(member, node),
+  }),
+  silent({
+    id: 'member/silent/old-settings',
+    kinds: ['restart-pending'],
+    when: 'etcd does not answer, and still runs with settings that have been changed since.',
+    needs: ['nextStart'],
+    find: ({ member, node, evidence }) => pendingRestart(member, node, evidence),
+  }),
+  silent({
+    id: 'member/silent/files',
+    kinds: ['limit-reached'],
+    when: 'etcd does not answer, and has used up its file descriptors.',
+    needs: ['nextStart'],
+    find: ({ node }) => outOfFiles(node),
+  }),
+  silent({
+    id: 'member/silent/shutdown',
+    kinds: ['etcd-starting'],
+    when: 'etcd has got a signal, and is shutting down.',
+    needs: ['log'],
+    find: ({ node }) => running.shuttingDown(node),
+  }),
+  silent({
+    id: 'member/silent/script',
+    kinds: ['etcd-stalled'],
+    when: 'The unit runs a script that has not started etcd after five seconds.',
+    needs: [],
+    find: ({ node, evidence }) => running.stuckInScript(node, evidence),
+  }),
+  silent({
+    id: 'member/silent/peer-url',
+    kinds: ['peer-url-wrong'],
+    when: 'A member does not answer, and none of its registered peer URLs leads to it.',
+    needs: [],
+    find: ({ member, node }) => wrongPeerUrl(member, node),
+  }),
+  silent({
+    id: 'member/silent/leader-link',
+    kinds: ['cut-from-leader'],
+    when: 'A member has lost its connection to the leader, but not to all others.',
+    needs: ['metrics'],
+    find: ({ member, evidence }) => cutFromLeader(member, evidence),
+  }),
+  silent({
+    id: 'member/silent/unexplained/crash-loop',
+    kinds: ['etcd-crashes'],
+    when: 'etcd has just been started again, after more than three failures in ten minutes.',
+    needs: ['log'],
+    applies: ({ node, evidence }) => running.isStarting(node) && running.isInCrashLoop(node, evidence),
+    find: ({ node, evidence }) => running.crashes(node, evidence),
+  }),
+  silent({
+    id: 'member/silent/unexplained/starting',
+    kinds: ['etcd-starting'],
+    when: 'etcd was started less than 30 seconds ago.',
+    needs: [],
+    applies: ({ node, evidence }) => running.isStarting(node) && !running.awaitsQuorum(node, evidence),
+    find: ({ node }) => running.justStarted(node),
+  }),
+  silent({
+    id: 'member/silent/unexplained/busy-leader',
+    kinds: ['etcd-stalled'],
+    when: 'The leader serves its peers, but does not answer its own clients in time.',
+    needs: [],
+    applies: ({ member, evidence }) => member.id === silentLeader(evidence)?.id,
+    find: ({ member, evidence }) => running.busyLeader(member, evidence),
+  }),
+  silent({
+    id: 'member/silent/unexplained/stuck',
+    kinds: ['etcd-stalled', 'etcd-hangs'],
+    when: 'etcd runs and does not answer. A restart is advised only if nothing suggests that it would stall again.',
+    needs: ['log'],
+    applies: ({ node, evidence }) => !running.awaitsQuorum(node, evidence),
+    find: ({ member, node, evidence }) => running.whyStuck(member, node, evidence),
+  }),
+];
+
+export const MEMBER_RULES: readonly MemberRule[] = [
+  ...WHEREABOUTS,
+  ...HIDDEN_DATA,
+  ...OBSTACLES,
+  AWAITS_RESTORE,
+  onHost({
+    id: 'member/loss',
+    check: 'members',
+    kinds: ['data-corrupt', 'data-gone'],
+    when: "The write-ahead log is missing, damaged or another member's, or etcd has logged that its data are unusable.",
+    needs: ['log', 'damage', 'nextStart', 'role', 'stoppedForBackup'],
+    explains: { rules: ['member/stopped', ...LAST_RESORTS] },
+    applies: isDown,
+    find: ({ member, node, evidence }) => lostData(member, node, evidence),
+  }),
+  ...STOPPED,
+  ...SILENT,
+  {
+    id: 'member/unread',
+    check: 'members',
+    kinds: ['node-slow'],
+    when: 'A voter does not answer, and the facts that could tell why were not read.',
+    needs: [],
+    findFor: subject => (isDown(subject) && subject.node ? partlyExamined(subject.node) : undefined),
+  },
+];
