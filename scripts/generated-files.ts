@@ -1,5 +1,5 @@
-import { findingKinds, findingReference } from '../src/cli/reference/finding-reference.ts';
 import { readFile } from 'node:fs/promises';
+import { findingKinds, findingReference } from '../src/cli/reference/finding-reference.ts';
 import { moduleSchema } from '../src/cli/reference/module-schema.ts';
 import { moduleReference } from '../src/cli/reference/reference.ts';
 import { schemaText } from '../src/cli/reference/schema-text.ts';

@@ -59,9 +59,7 @@ const crashed = report(({ unit }) => ({
 
 test('a change on all members is the guess for a crash', () => {
   const [cause] = statusSince(withTraits({}), crashed(silent(withTraits({ TasksMax: '5' })))).causes;
-  expect(cause.hint).toMatch(
-    /^Possible cause: on node001, node002, node003, TasksMax is 5, and was not/,
-  );
+  expect(cause.hint).toMatch(/^Possible cause: on node001, node002, node003, TasksMax is 5, and was not/);
 });
 
 test('a new difference is suspected before one with which the member has served', () => {

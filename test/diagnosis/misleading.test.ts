@@ -99,7 +99,9 @@ test('of the settings that were changed together, only one is the guess', () => 
     differing(timers, timers),
     report(() => ({ electionAgesMs: [0, 1000, 2000, 3000] })),
   );
-  expect(statusOf(since(after(), now)).causes[0].hint).toMatch(/^Possible cause: [^;]*--heartbeat-interval is 1(?!.*Possible)/);
+  expect(statusOf(since(after(), now)).causes[0].hint).toMatch(
+    /^Possible cause: [^;]*--heartbeat-interval is 1(?!.*Possible)/,
+  );
 });
 
 test('an authority of their own for clients is no fault while the members answer', () => {

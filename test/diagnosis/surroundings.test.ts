@@ -74,7 +74,9 @@ test('changes of the services around a healthy cluster are not shown', () => {
 test("a change of etcd's settings is suspected first, unless the error has the address of the other change", () => {
   const edits = [differing({ TasksMax: '5' }, {}), surrounded({ node003: { 'host-entries': ['10.9.9.9 localhost'] } })];
   expect(hintAfter([...edits, crashed('it broke')])).toMatch(/^Possible cause: [^"]*TasksMax[^"]*$/);
-  expect(hintAfter([...edits, crashed('listen tcp 10.9.9.9:2379: bind failed')])).toMatch(/^Possible cause: [^.]*\/etc\/hosts/);
+  expect(hintAfter([...edits, crashed('listen tcp 10.9.9.9:2379: bind failed')])).toMatch(
+    /^Possible cause: [^.]*\/etc\/hosts/,
+  );
 });
 
 test('a member that stalls after a change of the network is not restarted', () => {
@@ -132,9 +134,7 @@ test('a name that leads to another member is corrected before the member is repl
 
 test('a change of the network is the guess for elections', () => {
   const elections = report(() => ({ electionAgesMs: [0, 1000, 2000] }));
-  expect(hintAfter([elections, surrounded({ node001: { mtus: ['9000 on a'] } })])).toMatch(
-    /^Possible cause: .*MTU/,
-  );
+  expect(hintAfter([elections, surrounded({ node001: { mtus: ['9000 on a'] } })])).toMatch(/^Possible cause: .*MTU/);
 });
 
 test("a node's own line in /etc/hosts and its own data disk are no leads", () => {

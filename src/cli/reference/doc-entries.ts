@@ -1,4 +1,3 @@
-import { findingKinds, findingReference, occasionsOf } from './finding-reference.ts';
 import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { codes } from '../../core/codes.ts';
@@ -18,6 +17,7 @@ import { loadPlaybook } from '../load/playbook.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { ansibleModules } from './ansible-reference.ts';
 import { remedies } from './code-remedies.ts';
+import { findingKinds, findingReference, occasionsOf } from './finding-reference.ts';
 import { keywordMeanings, keywordReference } from './keyword-reference.ts';
 import { inputsReference, moduleReference } from './reference.ts';
 import { testTopics } from './test-reference.ts';

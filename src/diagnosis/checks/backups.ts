@@ -11,7 +11,10 @@ export const checkBackups: Check = evidence => {
   if (!backups) return { gaps: ['no folder with snapshots is known on this machine'], proof: '' };
   const { newest } = backups;
   const age = ageOf(nowMs - (newest?.takenMs ?? 0));
-  return { gaps: newest ? [] : unsearched(evidence), proof: `${newest?.path} is intact, has revision ${newest?.revision}, and is ${age} old` };
+  return {
+    gaps: newest ? [] : unsearched(evidence),
+    proof: `${newest?.path} is intact, has revision ${newest?.revision}, and is ${age} old`,
+  };
 };
 
 /** Without shared storage, the snapshots are on the members' own disks. */

@@ -1,4 +1,4 @@
-import { consistentPlaceholders } from '../../core/anonymize.ts';
+import { consistentPlaceholders } from '../../facts/anonymize.ts';
 import type { Recording } from './recording.ts';
 
 /** The platform's description has tables whose keys are host names. All other keys are names of fields. */

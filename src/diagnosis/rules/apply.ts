@@ -4,7 +4,7 @@ import { about, type ClusterEvidence, nodeOfMember } from '../checks/check.ts';
 import { CLUSTER_FACTS, HOST_FACTS } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
-import { type Consequences, listOf, type Rule } from './rule.ts';
+import { listOf, type Rule } from './rule.ts';
 
 export interface Match {
   readonly rule: Rule;

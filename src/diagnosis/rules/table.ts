@@ -1,7 +1,7 @@
-import { CONTROL_PLANE_RULES } from './platforms/kubelet.ts';
 import type { FindingKind } from '../finding.ts';
 import { CLUSTER_RULES, OVERRIDING_RULES } from './cluster.ts';
 import { MEMBER_RULES } from './members.ts';
+import { CONTROL_PLANE_RULES } from './platforms/kubelet.ts';
 import type { Rule } from './rule.ts';
 import { PATH_RULES, SERVICE_RULES } from './service.ts';
 import { SERVING_RULES } from './serving.ts';

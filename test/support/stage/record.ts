@@ -1,10 +1,10 @@
 // Stages each fault and incident on one practice cluster, and keeps what `quorate status --record` writes there.
 import { existsSync } from 'node:fs';
-import { untilServing } from '../../../src/stage/by-hand.ts';
 import { writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import { untilServing } from '../../../src/stage/by-hand.ts';
 import { strikesOn } from '../../../src/stage/faults.ts';
 import { type LabStage, labStage } from '../../../src/stage/lab/lab-stage.ts';
 import { recordingPath } from '../../diagnosis/recordings.ts';

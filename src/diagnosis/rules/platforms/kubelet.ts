@@ -2,17 +2,17 @@
 
 import { posix } from 'node:path';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
+import { isStarted } from '../../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
 import { isLoopbackHost } from '../../../facts/host/listeners.ts';
 import { ETCD_MANIFEST, URL_ANNOTATION } from '../../../host/scripts/static-pod.ts';
 import type { ExaminedNode } from '../../checks/check.ts';
+import * as controlPlane from '../../checks/control-plane.ts';
 import { diskFull } from '../../checks/obstacles.ts';
 import type { Finding, FindingKind } from '../../finding.ts';
 import { ageOf } from '../../words.ts';
 import { obstacle, serving, stopped } from '../member-rows.ts';
 import { type ClusterRule, isDown, type MemberRule, onHost, type Subject } from '../rule.ts';
-import * as controlPlane from '../../checks/control-plane.ts';
-import { isStarted } from '../../../etcd/model/cluster.ts';
 
 export const POD_OBSTACLES: readonly MemberRule[] = [
   obstacle({
@@ -103,7 +103,7 @@ export const CONTROL_PLANE_RULES: readonly ClusterRule[] = [
     id: 'control-plane/restore-tool',
     check: 'backups',
     kinds: ['restore-tool-missing'],
-    when: "Neither a node nor its image of etcd has a program that can restore a snapshot.",
+    when: 'Neither a node nor its image of etcd has a program that can restore a snapshot.',
     needs: ['provisions'],
     find: controlPlane.missingRestoreTools,
   },
