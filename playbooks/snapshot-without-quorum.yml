@@ -7,7 +7,7 @@
   expect_hosts: 1
   params:
     node: { type: node, description: The node whose data to save }
-    nodes: { type: nodes, unlisted: true, default: [], description: "The nodes of the restored cluster; by default, those that run etcd now" }
+    nodes: { type: nodes, unlisted: true, default: [], description: "The nodes of the restored cluster; by default, an odd number of those that run etcd now and answer" }
   common_params: [overlay, etcd_cluster, spool, backup_dir, keep]
   tasks:
     - name: Check {{ node }}
@@ -38,9 +38,22 @@
           debug:
             msg: "{{ saved.path }} holds no keys, so a restore from it would give an empty cluster. To find the data"
             next: status
+        - name: Find the nodes that do not answer
+          etcd_preconditions: { of: restore-cluster, nodes: ["{{ node }}"], site: "{{ site }}" }
+          register: others
+          when: held.revision != 1
         - name: Show how to restore the cluster from it
           when: held.revision != 1
+          vars:
+            left: "{{ [node] + site.nodes | difference(others.silent + [node]) }}"
+            first: "Make sure that these nodes are off, and stay off: {{ others.silent | join(', ') }}. Then, to"
           debug:
             msg: >-
-              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. To restore the cluster from it
-            next: { playbook: restore-cluster, inputs: { nodes: "{{ nodes or site.nodes }}", snapshot: "{{ saved.path }}" } }
+              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}.
+              {{ first if others.silent else 'To' }} restore the cluster from it
+            next:
+              playbook: restore-cluster
+              inputs:
+                nodes: "{{ nodes or (left if left | length is odd else left[:-1]) | sort }}"
+                lost: "{{ others.silent }}"
+                snapshot: "{{ saved.path }}"

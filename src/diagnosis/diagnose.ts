@@ -18,13 +18,13 @@ import { presumedCluster } from './checks/presumed.ts';
 import { NO_LEADER, overloaded } from './checks/service/performance.ts';
 import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
-import { keysOf } from './facts.ts';
+import { describeUnread, keysOf } from './facts.ts';
 import { effectOf, type Finding, type FindingKind, KINDS, nodesOf } from './finding.ts';
 import { type Impact, impactOf } from './impact.ts';
 import { type Note, notesOn } from './notes.ts';
 import { plan, type RepairStep } from './plan/planner.ts';
 import { memberOf, type PlanState, settled } from './plan/state.ts';
-import { applyRules, type Match, missingFacts } from './rules/apply.ts';
+import { applyRules, type Match } from './rules/apply.ts';
 import { RULES } from './rules/table.ts';
 import type { Situation } from './situation.ts';
 
@@ -56,8 +56,8 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   const checks = outcomes.map(({ name, gaps = [], proof }): CheckResult => {
     const failure = matches.find(({ rule }) => rule.check === name);
     if (failure) return { name, outcome: 'failed', text: failure.finding.text };
-    const rules = RULES.filter(({ check }) => check === name);
-    const missing = [...gaps, ...missingFacts(rules, evidence)];
+    const needed = RULES.filter(({ check }) => check === name).flatMap(({ needs }) => needs);
+    const missing = [gaps, describeUnread(needed, evidence) ?? []].flat();
     return missing.length > 0
       ? { name, outcome: 'incomplete', text: missing.join('; ') }
       : { name, outcome: 'passed', text: proof };

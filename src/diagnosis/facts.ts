@@ -1,7 +1,7 @@
 // The names of all facts on which a diagnosis rests. Rules and recordings refer to facts by these keys.
 
 import { REPORT_FACTS } from '../facts/host/host-facts.ts';
-import type { ClusterFact, HostFact, NodeFact } from './situation.ts';
+import type { ClusterFact, HostFact, NodeFact, Situation } from './situation.ts';
 
 /** The words for each fact about the cluster in messages. */
 export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
@@ -69,6 +69,19 @@ export const NODE_FACTS: Readonly<Record<NodeFact, string>> = {
 };
 
 export const HOST_FACTS: Readonly<Record<HostFact, string>> = { ...REPORT_FACTS, ...NODE_FACTS };
+
+/** Names those of the wanted facts that were not read. Returns undefined if there are none. */
+export function describeUnread(
+  wanted: readonly (ClusterFact | HostFact)[],
+  { unread = [], nodes }: Situation,
+): string | undefined {
+  const ofCluster = unread.filter(fact => wanted.includes(fact)).map(fact => CLUSTER_FACTS[fact]);
+  const ofHosts = nodes.flatMap(node =>
+    (node.unread ?? []).filter(fact => wanted.includes(fact)).map(fact => `${HOST_FACTS[fact]} on ${node.name}`),
+  );
+  const missing = [...ofCluster, ...ofHosts];
+  return missing.length > 0 ? `these were not read: ${missing.join(', ')}` : undefined;
+}
 
 /** Returns the keys of a table with their type. */
 export const keysOf = <Key extends string>(table: Readonly<Record<Key, unknown>>): readonly Key[] =>

@@ -113,6 +113,7 @@ export const KINDS = {
   'etcd-stalled': error('remove the cause of the stall on NODES', { effect: 'stops' }),
   'started-empty': error('restore the cluster from the old data', { costsQuorum }),
   'cluster-reset': error('restore the cluster, or accept its data'),
+  'addresses-changed': error('restore the cluster at its new addresses', { costsQuorum }),
   'majority-lost': error('restore the cluster'),
   'removed-member-runs': warning('stop etcd on NODES for good'),
   'learner-unwanted': warning('remove the learner'),
@@ -198,10 +199,10 @@ export interface Finding {
   /** The rule's own guess at a cause that it could not measure, as a clause that can follow "Possible cause:". */
   readonly guess?: string | undefined;
   /**
-   * Where a change or a difference may be the cause: in or around the `member`, in its `settings`, in the `network` of
-   * the nodes, or `anywhere`, which is the default for a symptom.
+   * Where a change or a difference may be the cause: in or around the `member`, in the `network` of the nodes,
+   * or `anywhere`, which is the default for a symptom.
    */
-  readonly suspects?: 'member' | 'settings' | 'network' | 'anywhere' | 'nothing' | undefined;
+  readonly suspects?: 'member' | 'network' | 'anywhere' | 'nothing' | undefined;
   /** The time of the first earlier check that had this finding too. */
   readonly sinceMs?: number | undefined;
   /** True if the plan ends with its manual step, because that changes what is known about the cluster. */
@@ -241,7 +242,7 @@ const byNode = (a: Finding, b: Finding): number => compareTexts(a.node ?? '', b.
 
 /** Returns the nodes that a step for these findings is about. */
 export const subjectsOf = (findings: readonly Finding[]): readonly string[] => [
-  ...new Set(findings.flatMap(({ node, concerns = [] }) => node ?? concerns)),
+  ...new Set(findings.flatMap(({ node, concerns = [] }) => node ?? concerns.toSorted())),
 ];
 
 export const nodesOf = (findings: readonly Pick<Finding, 'node'>[]): readonly string[] => [

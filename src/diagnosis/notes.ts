@@ -18,7 +18,8 @@ export function notesOn(
   evidence: ClusterEvidence,
 ): readonly Note[] {
   const malfunctions = findings.filter(isMalfunction);
-  const failing = subjectsOf(malfunctions);
+  // Once a rule has named the cause, what else has happened on that host is a distraction.
+  const failing = subjectsOf(malfunctions.filter(({ suspects = 'nothing' }) => suspects !== 'nothing'));
   const ofHosts = [...changesSinceHealth(evidence, malfunctions.length > 0), ...otherPrograms(evidence)];
   const isAboutFailing = ({ hosts }: HostNote): boolean => hosts.every(host => failing.includes(host));
   const news = [...outcomes.flatMap(({ news = [] }) => news), ...nearbyData(findings, evidence)];

@@ -5,7 +5,7 @@ import type { Path } from '../etcd/client/paths/follow.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
 import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
-import type { DatabaseSummary } from '../etcd/model/database/database.ts';
+import type { Database, DatabaseSummary } from '../etcd/model/database/database.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
 import type { Certificate } from '../facts/certificate.ts';
 import type { LoginProblem } from '../facts/host/examine.ts';
@@ -43,7 +43,7 @@ export interface NodeState {
   /** The revision of the node's data, or -1 if it is unknown. It is read only if there is no quorum. */
   readonly revision?: number;
   /** The members and the revision in the node's database. It is read only if a node with data does not serve. */
-  readonly database?: DatabaseSummary | undefined;
+  readonly database?: (DatabaseSummary & Partial<Pick<Database, 'members'>>) | undefined;
   /** Set if the login fails or lacks rights. The node may still be running. */
   readonly loginProblem?: LoginProblem | undefined;
   /** The minimum amount by which the node's clock is ahead of this machine's. It is negative if the clock is behind. */

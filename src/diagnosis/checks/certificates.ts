@@ -75,6 +75,12 @@ export function certificateObstacles(node: ExaminedNode, evidence: ClusterEviden
   return faults.slice(0, 1);
 }
 
+/** Returns the files of a member's certificates that lack the address at which its peers are to reach it. */
+export const certificatesForOthers = (node: ExaminedNode): readonly string[] =>
+  certificatesOf(node).flatMap(({ certificate, hosts }) =>
+    certificate?.file !== undefined && hosts.some(host => !isValidFor(certificate, host)) ? certificate.file : [],
+  );
+
 /** If a renewal keeps the names of a certificate, one that lacks the member's address must be created anew. */
 function withOtherNames(
   text: string,

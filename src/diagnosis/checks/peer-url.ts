@@ -34,6 +34,18 @@ export function wrongPeerUrl(member: Member, { name, address, report }: Examined
   };
 }
 
+/** Reports that no member is at its registered peer URL any more. Only a quorum could change these, and there is none. */
+export function allAddressesChanged(evidence: ClusterEvidence): Finding | undefined {
+  const { members, linearizable } = evidence.cluster;
+  const moved = examinedMembers(evidence).filter(({ member, node }) => wrongPeerUrl(member, node));
+  if (linearizable || members.length < 2 || moved.length < members.length) return undefined;
+  return {
+    kind: 'addresses-changed',
+    text: 'the members still know each other by their old addresses, and only a quorum could change those peer URLs',
+    evidence: moved.flatMap(({ member, node }) => wrongPeerUrl(member, node)?.text ?? []).toSorted(),
+  };
+}
+
 const isLoopback = ({ hostname }: URL): boolean => isLoopbackHost(hostname);
 
 /** True if no other host can reach the member. Any other URL that looks wrong may still lead to it. */

@@ -8,8 +8,10 @@ import { isJoining } from './check.ts';
  */
 export function presumedCluster(
   nodes: readonly NodeState[],
-  { lastHosts = [], storedCluster }: Pick<Situation, 'lastHosts' | 'storedCluster'>,
+  situation: Pick<Situation, 'lastHosts' | 'storedCluster'>,
 ): PlacedCluster {
+  const { lastHosts = [] } = situation;
+  const storedCluster = storedMembers({ ...situation, nodes });
   const stored = storedCluster?.members.map(({ id, peerUrls: [url = ''] }) => [id, url] as const);
   const peers = new Map(stored ?? nodes.flatMap(({ report }) => [...(report?.peers ?? [])]));
   const peerOn = (node: NodeState) => [...peers].find(([, url]) => isAt(node, url));
@@ -62,6 +64,24 @@ export function presumedCluster(
   );
   const id = nodes.map(({ report }) => report?.data.owner?.clusterId).find(Boolean) ?? '';
   return { id, members: [...known, ...strangers], alarms: [], linearizable: false };
+}
+
+/**
+ * Returns the members in the databases, without those from before a restore, which etcd 3.4 leaves there. Two members
+ * with one peer URL give that away. Then only those count that have their data, or that the last check has seen.
+ */
+export function storedMembers(
+  situation: Pick<Situation, 'nodes' | 'lastHosts' | 'storedCluster'>,
+): PlacedCluster | undefined {
+  const { nodes, storedCluster, lastHosts = [] } = situation;
+  const hasLeftovers = nodes.some(({ database }) => {
+    const urls = database?.members?.flatMap(({ peerUrls }) => peerUrls) ?? [];
+    return new Set(urls).size < urls.length;
+  });
+  if (!storedCluster || !hasLeftovers || lastHosts.length === 0) return storedCluster;
+  const isPresent = ({ id, node = '' }: PlacedMember): boolean =>
+    lastHosts.includes(node) || nodes.some(({ report }) => report?.data.owner?.memberId === id);
+  return { ...storedCluster, members: storedCluster.members.filter(isPresent) };
 }
 
 /** True if the database shows that every member but this one has published its client URLs, as each does at its start. */

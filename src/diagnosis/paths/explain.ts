@@ -25,11 +25,13 @@ const SHOW_NETWORK = 'nft list ruleset || iptables -S; ip rule; ip route; tc qdi
 
 /** Returns what to do about a fault between these hosts, of which the first is the most suspect. */
 export function adviceOnPath(
-  { layer, hint, guess }: PathFault,
+  { layer, side, hint, guess }: PathFault,
   hosts: readonly string[],
   { nodes }: ClusterEvidence,
 ): Pick<Finding, 'hint' | 'guess' | 'suspects' | 'concerns'> {
-  if (!isInNetwork(layer)) return { hint, guess, concerns: hosts, suspects: 'settings' };
+  // A member has many reasons to reject a certificate, and gives none to its caller.
+  if (layer === 'client-rejected' && side === undefined) return { hint, concerns: hosts, suspects: 'network' };
+  if (!isInNetwork(layer)) return { hint, guess, concerns: hosts };
   const [name = ''] = hosts;
   const show = onNode(nodes.find(node => node.name === name) ?? { name }, SHOW_NETWORK);
   return { hint: `${hint}. To see the rules: ${show}`, guess, concerns: hosts, suspects: 'network' };

@@ -3,17 +3,40 @@ import type { StartingState } from '../../etcd/model/preconditions/situation.ts'
 import { assessChange } from '../../etcd/model/quorum-impact.ts';
 import { USUAL_PLATFORM, whyUnsupported } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
+import { describeUnread } from '../facts.ts';
 import { effectOf, nodesOf } from '../finding.ts';
+import type { ClusterFact, HostFact } from '../situation.ts';
 import type { Proposal } from './remedy.ts';
 import { memberOf, type PlanState } from './state.ts';
 
 /** Explains why the playbook or the guard would refuse a step in the given state, or why the step would do harm. */
 export function whyRefused(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
-  return byPlaybook(proposal, state, evidence) ?? byGuard(proposal, state) ?? byRestart(proposal, state);
+  return (
+    byMissingFacts(proposal, evidence) ??
+    byPlaybook(proposal, state, evidence) ??
+    byGuard(proposal, state) ??
+    byRestart(proposal, state)
+  );
+}
+
+const GIVING_UP = ['remove-member', 'replace-failed-member', 'cancel-add', 'restore-cluster'];
+
+/** Any of these facts could show that a member or its data need not be given up. */
+const DECISIVE: readonly (ClusterFact | HostFact)[] = [
+  ...(['cluster', 'storedCluster', 'strangers', 'undecided', 'lastHosts', 'hashes', 'dispute', 'metrics'] as const),
+  ...(['sightings', 'settledMs', 'loss', 'identity', 'backups', 'survivorSnapshots', 'unfinishedRun', 'lock'] as const),
+  ...(['machine', 'settings', 'unit', 'data', 'role', 'status', 'revision', 'database', 'clockOffsetMs'] as const),
+  ...(['isSlow', 'loginProblem', 'deviceStatus', 'silentHosts', 'stoppedForBackup', 'spares', 'cannotAsk'] as const),
+];
+
+function byMissingFacts({ run, checkedAs }: Proposal, evidence: ClusterEvidence): string | undefined {
+  if (!GIVING_UP.includes((run ?? checkedAs)?.playbook ?? '')) return undefined;
+  return describeUnread(DECISIVE, evidence);
 }
 
 /** Returns the reason why the playbook would refuse the step, using the playbook's own preconditions. */
-function byPlaybook({ run }: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
+function byPlaybook(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
+  const run = proposal.run ?? proposal.checkedAs;
   if (!run || !isProcedure(run.playbook)) return undefined;
   const unsupported = whyUnsupported(run.playbook, evidence.site.cluster?.platform ?? USUAL_PLATFORM);
   if (unsupported !== undefined) return unsupported;
@@ -59,7 +82,7 @@ function situationIn(
       configured_nodes: placed,
       joining_nodes: [],
       free_nodes: spares,
-      taken_nodes: [],
+      taken_nodes: description?.taken_nodes ?? [],
       bound_nodes: description?.bound_nodes ?? bound,
     },
   };

@@ -1,11 +1,13 @@
 // The remedy of last resort: restoring a new cluster from the newest remaining data.
 
 import { formatCommand, type NextRun } from '../../core/commands/next-command.ts';
+import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import type { Snapshot } from '../../facts/snapshots/choose.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { certificatesForOthers } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import { refoundingIn, revisionOn } from '../checks/started-empty.ts';
@@ -17,21 +19,16 @@ import { timeOf } from '../words.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
 
-/**
- * True if a node's data may be newer than the snapshot, by the same rule that `restore-cluster` uses to prevent data
- * loss.
- */
+/** True if a node's data may be newer than the snapshot. `restore-cluster` compares their contents before it acts. */
 function isNewer({ revision, report }: ExaminedNode, snapshot: Snapshot | undefined): boolean {
   // A node's revision is read only if there is no quorum. Otherwise, compare the modification times.
   if (revision === undefined) return report.data.writtenMs > (snapshot?.writtenMs ?? 0);
   return revision < 0 || revision > Math.max(snapshot?.revision ?? 0, EMPTY_REVISION);
 }
 
-/**
- * Returns the `--allow` names that a restore needs to overwrite data from a different history than the snapshot's.
- * Empty data need none.
- */
-const allowanceFor = (revision: number): readonly string[] => (revision > EMPTY_REVISION ? ['newer-data'] : []);
+/** Describes the data of another history than the snapshot's. Returns undefined if these are empty. */
+const otherHistory = (revision: number): string | undefined =>
+  revision > EMPTY_REVISION ? `what was written to the present cluster, up to its revision ${revision}` : undefined;
 
 /** Chooses an odd number of nodes for the restored cluster, and lists the old cluster's unreachable nodes as lost. */
 function nodesFor(
@@ -67,43 +64,62 @@ function save(node: string, state: PlanState, evidence: ClusterEvidence): Propos
   };
 }
 
-function restoreCommand(
-  snapshot: string,
-  state: PlanState,
-  evidence: ClusterEvidence,
-  allow: readonly string[] = [],
-): NextRun {
+function restoreCommand(snapshot: string, state: PlanState, evidence: ClusterEvidence, givenUp?: string): NextRun {
   const { cluster } = evidence;
   // The restore stops the rest of the old cluster, and each resulting risk needs its own --allow.
   const problems = problemsOf(cluster).flatMap(({ kind }) =>
     kind === 'alarm' || kind === 'wrong-cluster' ? kind : [],
   );
   const inputs = { ...nodesFor(state, evidence), snapshot, despite_quorum: cluster.linearizable };
-  return { playbook: 'restore-cluster', inputs, allow: ['quorum-lost', 'unseen', ...new Set(problems), ...allow] };
+  const allow = ['quorum-lost', 'unseen', ...new Set(problems), ...(givenUp === undefined ? [] : ['newer-data'])];
+  return { playbook: 'restore-cluster', inputs, allow };
 }
 
-/** Proposes a restore. `snapshot` is undefined if an earlier step of the plan has yet to take it. */
+const areOff = (nodes: readonly string[]): string =>
+  `make sure that ${nodes.join(', ')} ${nodes.length > 1 ? 'are off, and stay' : 'is off, and stays'} off`;
+
+/** Words a restore for a hint: what it gives up, which nodes must be off, and only then its command. */
+function offer(snapshot: string, state: PlanState, evidence: ClusterEvidence, givenUp?: string): string {
+  const { lost } = nodesFor(state, evidence);
+  const cost = givenUp === undefined ? '' : `, which gives up ${givenUp}`;
+  const first = lost.length > 0 ? `. First ${areOff(lost)}. Then` : '';
+  return `${cost}${first}: ${formatCommand(restoreCommand(snapshot, state, evidence, givenUp), evidence.site)}`;
+}
+
+/**
+ * Proposes a restore. `snapshot` is undefined if an earlier step of the plan has yet to take it. `givenUp`
+ * describes the data that the snapshot lacks, if the restore needs `--allow newer-data` for them.
+ */
 function restore(
   snapshot: Snapshot | undefined,
   state: PlanState,
   evidence: ClusterEvidence,
-  allow: readonly string[] = [],
+  givenUp?: string,
 ): Proposal {
   if (!canRestore(evidence)) return restoreByHand(evidence, snapshot?.path ?? 'that snapshot');
-  const { nodes } = nodesFor(state, evidence);
+  const { nodes, lost } = nodesFor(state, evidence);
+  const checkedAs = restoreCommand(snapshot?.path ?? '', state, evidence, givenUp);
   const doubt = snapshot && whyNotRestore(snapshot, evidence);
   if (snapshot && doubt !== undefined) {
-    const command = formatCommand(restoreCommand(snapshot.path, state, evidence, allow), evidence.site);
-    const hint = `${doubt}. Only if there is nothing better, restore ${snapshot.path}: ${command}`;
-    return { action: 'decide what to restore', hint, cures: [], isLast: true };
+    const hint = `${doubt}. Only if there is nothing better, restore ${snapshot.path}${offer(snapshot.path, state, evidence, givenUp)}`;
+    return { action: 'decide what to restore', hint, checkedAs, cures: [], isLast: true };
   }
+  if (lost.length > 0 && !state.areLostNodesOff)
+    return {
+      action: areOff(lost),
+      hint: 'A node that is only cut off may still serve clients. Then type the command of the next step',
+      checkedAs,
+      cures: [],
+      effect: now => ({ ...now, areLostNodesOff: true }),
+    };
   const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'that snapshot';
   return {
-    action: `restore the cluster on ${nodes.join(', ')} from ${source}`,
+    action: `restore the cluster on ${nodes.join(', ')} from ${source}${givenUp === undefined ? '' : `, which gives up ${givenUp}`}`,
     hint:
       snapshot &&
-      `The newest data are in ${snapshot.path} (revision ${snapshot.revision}). What was written since is lost; the data directories are moved aside, not deleted`,
-    command: snapshot && restoreCommand(snapshot.path, state, evidence, allow),
+      `The newest usable data are in ${snapshot.path} (revision ${snapshot.revision}). The restore gives up ${givenUp ?? 'what was written since'}; the data directories are moved aside, not deleted`,
+    command: snapshot && checkedAs,
+    checkedAs,
     cures: state.open.filter(
       ({ kind, node }) => !KINDS[kind].outlastsRestore || (node !== undefined && !nodes.includes(node)),
     ),
@@ -147,9 +163,11 @@ const deadEnd = (finding: Finding, hint: string): Proposal => ({
 function noSnapshot(finding: Finding, state: PlanState, evidence: ClusterEvidence): Proposal {
   if (!canRestore(evidence)) return restoreByHand(evidence, 'a snapshot');
   const { nodes } = nodesFor(state, evidence);
-  const command = formatCommand(restoreCommand('FILE', state, evidence), evidence.site);
   if (nodes.length === 0) return deadEnd(finding, 'Find a snapshot, and nodes to restore the cluster on');
-  return deadEnd(finding, `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from: ${command}`);
+  return deadEnd(
+    finding,
+    `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from${offer('FILE', state, evidence)}`,
+  );
 }
 
 const afterLossOfMajority: Remedy = {
@@ -168,10 +186,30 @@ const afterLossOfMajority: Remedy = {
     if (nodesFor(state, evidence).nodes.length === 0) return noSnapshot(finding, state, evidence);
     if (newest) return save(newest.name, state, evidence);
     if (!snapshot) return noSnapshot(finding, state, evidence);
-    if (newer.length > 0) return restore(snapshot, state, evidence, ['newer-data']);
+    const damaged = `the newer data on ${newer.map(({ name }) => name).join(', ')}, which are too damaged to be saved`;
+    if (newer.length > 0) return restore(snapshot, state, evidence, damaged);
     const isOfOtherMembers = snapshot !== evidence.backups?.newest;
     const revision = Math.max(0, ...evidence.nodes.map(node => node.revision ?? 0));
-    return restore(snapshot, state, evidence, isOfOtherMembers ? allowanceFor(revision) : []);
+    return restore(snapshot, state, evidence, isOfOtherMembers ? otherHistory(revision) : undefined);
+  },
+};
+
+/** A restore gives the members their new peer URLs, and issues the certificates that are missing. */
+const afterChangeOfAddresses: Remedy = {
+  cures: ['addresses-changed'],
+  propose(finding, state, evidence) {
+    const restoring = afterLossOfMajority.propose(finding, state, evidence);
+    const moves = evidence.nodes.filter(isExamined).flatMap(node => {
+      const commands = certificatesForOthers(node).map(file => shellCommand(['mv', file, `${file}.old`]));
+      return commands.length > 0 ? onNode(node, commands.join(' && ')) : [];
+    });
+    if (!restoring?.checkedAs || moves.length === 0 || state.areCertificatesAside) return restoring;
+    return {
+      action: 'move the certificates for the old addresses aside, so that the restore issues new ones',
+      command: moves.join(' && '),
+      cures: [],
+      effect: now => ({ ...now, areCertificatesAside: true }),
+    };
   },
 };
 
@@ -191,12 +229,9 @@ function overNewCluster(
 ): Proposal {
   const [finding, state, evidence] = context;
   if (revision <= Math.max(snapshot.revision, EMPTY_REVISION) || !canRestore(evidence))
-    return restore(snapshot, state, evidence, allowanceFor(revision));
-  const command = formatCommand(restoreCommand(snapshot.path, state, evidence, ['newer-data']), evidence.site);
-  return deadEnd(
-    finding,
-    `More was written to the new cluster than ${snapshot.path} holds. To discard that: ${command}`,
-  );
+    return restore(snapshot, state, evidence, otherHistory(revision));
+  const how = offer(snapshot.path, state, evidence, otherHistory(revision));
+  return deadEnd(finding, `More was written to the new cluster than ${snapshot.path} holds. You can restore it${how}`);
 }
 
 const afterEmptyStart: Remedy = {
@@ -235,13 +270,18 @@ const afterDeletion: Remedy = {
     const earlier = backups?.all?.filter(({ takenMs }) => takenMs <= (lastHealthy?.atMs ?? 0)) ?? [];
     const [snapshot] = earlier.toSorted((a, b) => b.takenMs - a.takenMs);
     const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'a snapshot from before the deletion';
-    const run = restoreCommand(snapshot?.path ?? 'FILE', state, evidence, ['newer-data']);
-    const how = canRestore(evidence) ? `: ${formatCommand(run, site)}` : '';
+    const how = canRestore(evidence) ? offer(snapshot?.path ?? 'FILE', state, evidence, 'all later writes') : '';
     return deadEnd(
       finding,
-      `If that was meant: ${statusCommand(site, '--accept')}. Otherwise restore ${source}, or a later one that has the keys. That gives up all later writes${how}`,
+      `If that was meant: ${statusCommand(site, '--accept')}. Otherwise restore ${source}, or a later one that has the keys${how}`,
     );
   },
 };
 
-export const RESTORES: readonly Remedy[] = [afterLossOfMajority, afterEmptyStart, afterReset, afterDeletion];
+export const RESTORES: readonly Remedy[] = [
+  afterLossOfMajority,
+  afterChangeOfAddresses,
+  afterEmptyStart,
+  afterReset,
+  afterDeletion,
+];

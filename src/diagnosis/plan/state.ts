@@ -16,6 +16,10 @@ export interface PlanState {
   readonly givesUp: boolean;
   /** The node whose data, the newest available, were saved by an earlier step. */
   readonly savedFrom?: string;
+  /** True if an earlier step has made sure that the nodes which a restore declares lost are off. */
+  readonly areLostNodesOff?: true;
+  /** True if an earlier step has moved the certificates for former addresses aside. */
+  readonly areCertificatesAside?: true;
   /** True if an earlier step has taken the nodes without data out of the overlay. */
   readonly areEmptyNodesOut?: true;
 }

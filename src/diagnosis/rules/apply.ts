@@ -1,7 +1,6 @@
 // Tries the rules in the order of their table, and drops each finding that an earlier one explains.
 
 import { about, type ClusterEvidence, nodeOfMember } from '../checks/check.ts';
-import { CLUSTER_FACTS, HOST_FACTS } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { listOf, type Rule } from './rule.ts';
@@ -61,15 +60,4 @@ function follows({ rule, finding }: Match, cause: Match): boolean {
   const isSelected = allBut ? !allBut.includes(kind) : kinds.includes(kind) || isAmong(rule, rules);
   const sharesNode = [node ?? [], concerns].flat().some(one => cause.finding.concerns?.includes(one));
   return isSelected && (anywhere || sharesNode || isSameMember(finding, cause.finding));
-}
-
-/** Describes the facts that one of the rules needs, and that were not read. */
-export function missingFacts(rules: readonly Rule[], { unread = [], nodes }: ClusterEvidence): readonly string[] {
-  const isNeeded = (fact: Rule['needs'][number]): boolean => rules.some(({ needs }) => needs.includes(fact));
-  const ofCluster = unread.filter(isNeeded).map(fact => CLUSTER_FACTS[fact]);
-  const ofHosts = nodes.flatMap(node =>
-    (node.unread ?? []).filter(isNeeded).map(fact => `${HOST_FACTS[fact]} on ${node.name}`),
-  );
-  const missing = [...ofCluster, ...ofHosts];
-  return missing.length > 0 ? [`these were not read: ${missing.join(', ')}`] : [];
 }

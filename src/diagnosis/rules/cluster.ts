@@ -11,6 +11,7 @@ import { differingData } from '../checks/data.ts';
 import { resetCluster } from '../checks/identity.ts';
 import { leftOverNodes, tooFewVoters } from '../checks/membership.ts';
 import { isHalfRestored, separateClusters, undecidedCluster } from '../checks/other-clusters.ts';
+import { allAddressesChanged } from '../checks/peer-url.ts';
 import { deletedKeys } from '../checks/service/deleted-keys.ts';
 import { heldPages } from '../checks/service/usage.ts';
 import { aboutLearners } from './learners.ts';
@@ -47,6 +48,19 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
     applies: ({ nodes }) => runningBreakaway(nodes) !== undefined,
     find: evidence => separateClusters(evidence).filter(({ kind }) => kind === 'cluster-apart'),
+  },
+  {
+    id: 'membership/addresses',
+    check: 'membership',
+    kinds: ['addresses-changed'],
+    when: 'All nodes have new addresses, so the members cannot find each other. Only a restore changes their peer URLs.',
+    needs: ['storedCluster'],
+    explains: {
+      rules: ['member/silent', 'links', 'clients'],
+      kinds: ['certificate-wrong', 'peer-url-wrong'],
+      anywhere: true,
+    },
+    find: allAddressesChanged,
   },
   {
     id: 'data/hashes',

@@ -3,7 +3,7 @@
 import { isStarted } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { hostUnknown, partlyExamined, whyUnexamined } from '../checks/absent.ts';
-import { certificateObstacles } from '../checks/certificates.ts';
+import { certificateObstacles, certificatesForOthers } from '../checks/certificates.ts';
 import { isExamined, silentLeader } from '../checks/check.ts';
 import { hiddenData, lostSettings } from '../checks/member/hidden-data.ts';
 import { whyNotJoined } from '../checks/member/joining.ts';
@@ -136,6 +136,7 @@ const OBSTACLES: readonly MemberRule[] = [
     kinds: ['loopback-down'],
     when: 'The loopback interface of the host is down.',
     needs: [],
+    explains: { rules: ['latency/measurements'] },
     find: ({ node }) => obstacles.loopbackDown(node),
   }),
   obstacle({
@@ -202,6 +203,14 @@ const OBSTACLES: readonly MemberRule[] = [
     when: "A member's certificate is missing, expires within a week, or does not fit its key, address or authority.",
     needs: ['certificates'],
     find: ({ node, evidence }) => certificateObstacles(node, evidence),
+  }),
+  obstacle({
+    id: 'member/new-address',
+    kinds: ['peer-url-wrong'],
+    when: 'A node has a new address, so that neither its certificate nor the peer URL of its member fits.',
+    needs: ['certificates'],
+    applies: subject => isDown(subject) && certificatesForOthers(subject.node).length > 0,
+    find: ({ member, node }) => wrongPeerUrl(member, node),
   }),
 ];
 

@@ -17,7 +17,10 @@ export const PATH_RULES: readonly ClusterRule[] = [
     kinds: ['link-down', 'port-blocked', 'path-broken'],
     when: 'A connection between members fails. The first layer that fails is named: the name, the route, the port or TLS.',
     needs: ['paths'],
-    explains: { rules: ['member/silent/unexplained', 'member/unread', 'links/metrics'], kinds: ['etcd-starting'] },
+    explains: {
+      rules: ['member/silent/unexplained', 'member/unread', 'links/metrics', 'requests/log'],
+      kinds: ['etcd-starting'],
+    },
     implies: ['member/stopped/state'],
     find: brokenPeerPaths,
   },
@@ -31,6 +34,9 @@ export const PATH_RULES: readonly ClusterRule[] = [
     find: unreachableMembers,
   },
 ];
+
+/** etcd counts a request under one of these codes if it or its client gives up waiting. */
+const TIMEOUTS = ['Unavailable', 'DeadlineExceeded', 'Unknown'];
 
 const SLOWNESS = ['latency', 'requests/slow'];
 
@@ -120,7 +126,17 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
     needs: ['workloads'],
     explains: { rules: ['requests/log'], anywhere: true },
     applies: withQuorum,
-    find: failingRequests,
+    find: evidence => failingRequests(evidence, code => !TIMEOUTS.includes(code)),
+  },
+  {
+    id: 'requests/slow/timeouts',
+    check: 'requests',
+    kinds: ['requests-fail'],
+    when: 'In three seconds, at least two requests of one kind, and more than 1 %, time out, and no disk or processor explains it.',
+    needs: ['workloads'],
+    explains: { rules: ['requests/log'], anywhere: true },
+    applies: withQuorum,
+    find: evidence => failingRequests(evidence, code => TIMEOUTS.includes(code)),
   },
   {
     id: 'requests/leaks',

@@ -34,7 +34,7 @@ lost_files() {
   while read -r open path; do
     case $path in
       '') ;;
-      *' (deleted)') echo "deleted=${path% *}" ;;
+      *' (deleted)') echo "deleted=${path% *}"; case $path in */db' (deleted)') echo "open-database=$open"; esac ;;
       *.wal) [ "$open" -ef "$wal/${path##*/}" ] || echo "displaced=$path" ;;
       *) [ "$open" -ef "$db" ] || echo "displaced=$path" ;;
     esac

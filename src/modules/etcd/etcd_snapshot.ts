@@ -12,9 +12,12 @@ import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
 import { readHashes } from '../../etcd/client/hashes.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
-import { readStatus } from '../../etcd/client/reads.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { attempt, readStatus } from '../../etcd/client/reads.ts';
+import { inspectStart } from '../../etcd/client/restart/next-start.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
+import { valueIfRead } from '../../etcd/model/answer.ts';
 import { type Cluster, displayName, fingerprint, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { bytesIn } from '../../host/transfer.ts';
 import { applyRetention, describeRetention, NOTHING_DELETED, type Retention } from '../retention.ts';
@@ -119,7 +122,7 @@ export function snapshotWarning(result: Static<typeof returns>): string | undefi
 
 function lastWritesWarning({ may_lack_writes, member }: Static<typeof returns>): string | undefined {
   if (!may_lack_writes) return undefined;
-  return `etcd on ${member} does not answer, so the snapshot is a copy of its database. If etcd was killed or the host lost power, the writes of its last 100 ms or so are only in its log, and the snapshot lacks them. Keep the data directory until you know that you do not need them`;
+  return `etcd on ${member} does not answer or has lost its database file, so the snapshot is a copy of its database. If etcd was killed or the host lost power, the writes of its last 100 ms or so are only in its log, and the snapshot lacks them. Keep the data directory until you know that you do not need them`;
 }
 
 function ownDiskWarning({ host, path, unmounted }: Static<typeof returns>): string | undefined {
@@ -180,7 +183,8 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
   const client = await openClient(on, accessOf(on, p));
   const status = await readStatus(client, client.endpoints);
   const takenAtMs = host.clock.now();
-  const from = 'value' in status ? { endpoint: client.endpoints[0] ?? '' } : { database: databaseIn(p.data_dir) };
+  const file = 'value' in status ? await deletedDatabase(on) : databaseIn(p.data_dir);
+  const from = file === undefined ? { endpoint: client.endpoints[0] ?? '' } : { database: file };
   const saved = await saveSnapshot(on, client, {
     from,
     bytes: 'value' in status ? status.value.dbSizeBytes : 0,
@@ -190,6 +194,12 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
   const [member_id, cluster_id] = 'value' in status ? [status.value.memberId, status.value.clusterId] : ['', ''];
   const source = { member, member_id, host: on.name, cluster_id, membership: '' };
   return { ...saved, ...source, taken_at_ms: takenAtMs, may_lack_writes: 'database' in from };
+}
+
+/** etcd never finishes the snapshot of a database that was deleted, so the file that it still has open is copied instead. */
+async function deletedDatabase(host: Host): Promise<string | undefined> {
+  const inspection = await attempt(async () => await inspectStart(host, await readSettings(host)));
+  return valueIfRead(inspection)?.openDatabase;
 }
 
 const healthyVoters = (cluster: Cluster, except: readonly string[]): readonly ObservedMember[] =>

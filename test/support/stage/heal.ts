@@ -17,6 +17,13 @@ const PAUSE_S = 2;
 const MOST_PAUSES = 20;
 const REFUSED = 6;
 
+/** The faults really switch nodes off, so this step needs no action. */
+const isPrecaution = step => step?.action.startsWith('make sure that') === true;
+
+const firstCommand = (plan = []) => plan.find(step => !isPrecaution(step))?.command;
+
+const commandAfterPrecaution = ({ plan }) => (isPrecaution(plan[0]) ? firstCommand(plan) : undefined);
+
 /** Throws on a dead end, on a circle, and if a guard refuses an advised command. */
 export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promise<Healed> {
   const open = new Set(repairs);
@@ -37,7 +44,7 @@ export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promi
     );
     const actions = fitting.flatMap(({ apply }) => (typeof apply === 'function' ? [apply] : []));
     const isGivenUp = fitting.length > 0 && actions.length === 0;
-    const command = isGivenUp ? report.fallback?.plan[0]?.command : cause.command;
+    const command = isGivenUp ? firstCommand(report.fallback?.plan) : (cause.command ?? commandAfterPrecaution(report));
     if (command !== undefined && command !== steps.at(-1)) {
       steps.push(command);
       const ended = await stage.type(command);

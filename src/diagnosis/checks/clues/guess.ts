@@ -31,7 +31,7 @@ function withGuess(finding: Finding, evidence: ClusterEvidence): Finding {
   const restart = finding.suspects === 'anywhere' ? pendingRepair(evidence) : undefined;
   const possibility = guess && `Possible cause: ${guess}`;
   // What was measured on a path says more than a guess, whereas the hint for a crash only points to the log.
-  const isMeasured = finding.suspects === 'network' || finding.suspects === 'settings';
+  const isMeasured = finding.suspects === 'network';
   const sentences = isMeasured ? [finding.hint, possibility] : [restart, possibility, finding.hint];
   const hint = sentences.filter(Boolean).join('. ') || undefined;
   if (!node || finding.suspects !== 'member') return { ...finding, hint };
@@ -40,15 +40,11 @@ function withGuess(finding: Finding, evidence: ClusterEvidence): Finding {
 }
 
 function leadsFor(finding: Finding, node: ExaminedNode | undefined, evidence: ClusterEvidence): readonly Lead[] {
-  const ofMember = node ? leadsInMember(node, evidence) : [];
-  const ofNetwork = (): readonly Lead[] => networkLeads(finding.concerns ?? [], evidence);
   switch (finding.suspects) {
     case 'member':
       return node ? leadsOf(node, evidence) : [];
-    case 'settings':
-      return [...ofMember, ...ofNetwork().filter(({ isRecent, mention }) => isRecent || mention !== 'none')];
     case 'network':
-      return [...ofNetwork(), ...ofMember];
+      return [...networkLeads(finding.concerns ?? [], evidence), ...(node ? leadsInMember(node, evidence) : [])];
     case 'anywhere':
       return recentLeads(finding, evidence);
     default:

@@ -54,7 +54,8 @@ export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): re
     const hints = [sentence(fix)];
     if (kind === 'settings') hints.push(manualSteps(site, overlay).correctOptions(node).hint ?? '');
     if (kind === 'limit') hints.push(`To see where it is set: ${onNode(node, etcdCommands(site).settings)}`);
-    const saveData = `Don't stop it. Save its data: ${runCommand(site, 'snapshot')}. Then restore the cluster from that snapshot`;
+    // etcd opens its database by name for a snapshot, so the usual playbook would hang.
+    const saveData = `Don't stop it. Save its data: ${runCommand(site, 'snapshot-without-quorum', { node: name })}. Then restore the cluster from that snapshot`;
     return {
       kind: KIND_OF_OBSTACLE[kind],
       text,

@@ -58,7 +58,13 @@ export function cutFromLeader(member: PlacedMember, evidence: ClusterEvidence): 
 export function brokenPeerPaths(evidence: ClusterEvidence): readonly Finding[] {
   const faults = faultsOf('peer', evidence);
   const groups = Map.groupBy(faults, fault => `${fault.layer} ${commonEnd(fault, faults, evidence)}`);
-  return [...groups.values()].flatMap(group => aboutPeers(group, faults, evidence));
+  const findings = [...groups.values()].flatMap(group => aboutPeers(group, faults, evidence));
+  const isOneCause = new Set(faults.map(({ layer }) => layer)).size === 1 && findings.every(({ node }) => node);
+  if (findings.length < 2 || !isOneCause) return findings;
+  return findings.map(finding => ({
+    ...finding,
+    shared: nodes => ({ text: `${finding.text}; those of ${nodes.slice(1).join(', ')} fail likewise` }),
+  }));
 }
 
 export const checkLinks: Check = evidence => {

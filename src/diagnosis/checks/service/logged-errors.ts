@@ -70,7 +70,12 @@ export function loggedErrors(evidence: ClusterEvidence): readonly Finding[] {
       .map(node => `Its log has more: ${onNode(node, etcdCommands(evidence.site).log)}`);
     const advice = knownAdvice(error) ?? 'Remove the cause that this line names';
     const hint = [advice, ...logs, 'This warning ends seconds after the last such line'].join('. ');
-    return { kind: 'errors-logged', text: describeRepeated(error), hint };
+    return {
+      kind: 'errors-logged',
+      concerns: error.nodes.map(({ name }) => name),
+      text: describeRepeated(error),
+      hint,
+    };
   });
 }
 

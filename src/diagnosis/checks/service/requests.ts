@@ -60,7 +60,7 @@ const LEAST_FAILURES = 2;
 const LEAST_SHARE = 0.01;
 const ENDS = 'This warning ends as soon as they stop';
 
-export function failingRequests(evidence: ClusterEvidence): readonly Finding[] {
+export function failingRequests(evidence: ClusterEvidence, isMeant: (code: string) => boolean): readonly Finding[] {
   const watched = watchedIn(evidence);
   // The logged errors usually explain the failed requests, so they are quoted here.
   const logged = repeatedErrors(evidence).filter(({ isLasting }) => isLasting);
@@ -68,7 +68,7 @@ export function failingRequests(evidence: ClusterEvidence): readonly Finding[] {
   const isOwn = ({ code }: Answers): boolean => evidence.authentication === 'denied' && code === 'PermissionDenied';
   const answers = watched.flatMap(one => one.answers);
   const kinds = Map.groupBy(
-    answers.filter(one => isFailure(one) && !isOwn(one)),
+    answers.filter(one => isFailure(one) && isMeant(one.code) && !isOwn(one)),
     ({ method, code }) => `${method} ${code}`,
   );
   return [...kinds.values()].flatMap(([kind]): readonly Finding[] => {

@@ -30,6 +30,8 @@ export interface StartFacts {
    */
   readonly deleted: readonly string[];
   readonly displaced: readonly string[];
+  /** The path below /proc through which a deleted database can still be read. */
+  readonly openDatabase?: string | undefined;
   /** Settings and certificates that were changed after the process had started. */
   readonly changed: readonly string[];
   /** Settings and certificates that do not exist, whether they are optional or not. */
@@ -81,6 +83,7 @@ export function parseStartFacts(output: string): StartFacts | undefined {
     frozen: all('frozen'),
     deleted: all('deleted'),
     displaced: all('displaced'),
+    openDatabase: all('open-database')[0],
     changed: all('changed'),
     absent: all('absent'),
     unknownUser: all('unknown-user')[0],
