@@ -11,8 +11,20 @@ export async function bootOf(probe: Probe): Promise<string> {
   return `${id} ${stat.slice(stat.lastIndexOf(')')).split(' ')[20]}`;
 }
 
-/** True only if systemd reports that it does not start the unit at boot. */
-export async function isDisabled(probe: Probe, unit: string): Promise<boolean> {
-  const { stdout } = await probe.read(readCommand(['systemctl', 'show', '--property=UnitFileState', '--', unit]));
-  return stdout.trim() === 'UnitFileState=disabled';
+/**
+ * Says whether systemd starts a unit with this `UnitFileState` at boot. It is undefined for the states that leave it to
+ * other units, such as `static`. `enabled-runtime` does not outlast the boot.
+ */
+export function startsAtBoot(state: string | undefined): boolean | undefined {
+  if (state === 'enabled') return true;
+  return state === 'disabled' || state === 'enabled-runtime' ? false : undefined;
 }
+
+export async function readStartsAtBoot(probe: Probe, unit: string): Promise<boolean | undefined> {
+  const { stdout } = await probe.read(readCommand(['systemctl', 'show', '--property=UnitFileState', '--', unit]));
+  return startsAtBoot(stdout.trim().replace('UnitFileState=', ''));
+}
+
+/** True only if systemd reports that it does not start the unit at boot. */
+export const isDisabled = async (probe: Probe, unit: string): Promise<boolean> =>
+  (await readStartsAtBoot(probe, unit)) === false;

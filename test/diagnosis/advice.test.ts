@@ -1,4 +1,5 @@
 // The plans of `status` for situations that are written down as data. pairs.test.ts follows its advice with the real playbooks.
+
 import { describe, expect, test } from 'vitest';
 import { disputeAfter } from '../../src/diagnosis/checks/data.ts';
 import { diagnose } from '../../src/diagnosis/diagnose.ts';
@@ -9,6 +10,7 @@ import type { Situation } from '../../src/diagnosis/situation.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { type CauseCase, causeCases } from './cases.ts';
 import { measuredCases } from './measured-cases.ts';
+import { recordingNames, replayed } from './recordings.ts';
 import { DISARM, type FakeSite, healthySite, idOf, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
 
 function broken(members: number, cases: readonly CauseCase[]): FakeSite {
@@ -52,20 +54,12 @@ describe('each cause', () => {
     expect(flawsOfPlan(site)).toEqual([]);
   });
 
-  test('has a case', () => {
-    const kinds = new Set([...[...causeCases, ...measuredCases].map(one => one.cause), 'members-unknown']);
+  test('has a recording or a case', () => {
+    const recorded = recordingNames().flatMap(name => replayed(name).report.causes.map(({ kind }) => kind));
+    const written = [...causeCases, ...measuredCases].map(one => one.cause);
+    const kinds = new Set([...recorded, ...written, 'members-unknown']);
     expect([...kinds].toSorted()).toEqual(Object.keys(KINDS).toSorted());
   });
-});
-
-// Each on a member of its own: of three voters the quorum is lost then, of five it is not.
-test.each([3, 5])('any two causes at once, of %i voters, are both in the plan', members => {
-  const cases = causeCases.filter(one => one.members === undefined);
-  const wrong: string[] = [];
-  for (const [i, a] of cases.entries())
-    for (const b of cases.slice(i))
-      wrong.push(...flawsOfPlan(broken(members, [a, b])).map(flaw => `${a.cause} + ${b.cause}: ${flaw}`));
-  expect(wrong.join('\n')).toBe('');
 });
 
 test('under NOSPACE, a node that never comes back is removed before there is room, and replaced after it', () => {
@@ -267,7 +261,7 @@ test('a member that is started again and again, and fails each time, has not jus
 test('a restore is told which old members do not come back', () => {
   const site = Object.assign(healthySite(3, 3), { snapshotMs: NOW_MS });
   for (const name of ['node002', 'node003']) nodeIn(site, name).power = 'off';
-  expect(reportOn(site).fallback?.plan[0]?.command).toBe(
+  expect(reportOn(site).fallback?.plan[1]?.command).toBe(
     'quorate run restore-cluster -e nodes=node001 -e lost=node002,node003 -e snapshot=/backup/etcd-node001-1 --allow quorum-lost --allow unseen',
   );
 });

@@ -246,3 +246,11 @@ test('the paths in an error are described', async () => {
   );
   expect(report?.namedPaths.get(at('link'))).toContain(`is a link to ${at('nowhere')}, which is missing`);
 });
+
+test('a program that hangs costs the facts from its own on, and not those before it', async () => {
+  await writeFile(at('bin/openssl'), '#!/bin/sh\nexec sleep 60\n', { mode: 0o755 });
+  onTestFinished(() => rm(at('bin/openssl')));
+  const report = await examine([`--data-dir=${at('data')}`, ...certificateOptions('good')]);
+  expect(report?.data.owner?.memberId).toBe('bd786940e5446229');
+  expect(report?.certificate).toBeUndefined();
+});

@@ -1,6 +1,7 @@
 // One or two faults of the catalogue strike the in-memory cluster, and the advice of `quorate status` is followed with the real
 // playbooks. It must end in health, without a refusal or a circle, and with the newest data that survived. `npm test` runs a sample of the
 // pairs, and `npm run e2e:full` all of them. QUORATE_SEED lets them strike other members.
+
 import { describe, expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
@@ -11,6 +12,7 @@ import { randomFrom, shuffled } from '../campaigns/random.ts';
 import { full } from '../support/full.ts';
 import { stageOn } from '../support/memory-cluster/runs.ts';
 import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../support/stage/trials.ts';
+import { flawsOfPlans } from './plan-rules.ts';
 
 const SAMPLE = 10;
 const seed = Number(process.env.QUORATE_SEED ?? 0);
@@ -97,7 +99,12 @@ async function leadsToHealth(platform: PlatformName, { title, voters, strikes }:
   const surviving = newestSurvivingKeys(cluster, stage, strikes);
   await cluster.pass(60);
 
-  const { steps, failed } = await healAfter(stage, strikes);
+  const status = async () => {
+    const report = await stage.status();
+    expect(flawsOfPlans(report)).toEqual([]);
+    return report;
+  };
+  const { steps, failed } = await healAfter({ ...stage, status }, strikes);
   const story = steps.join('\n');
   // Damage shows only when etcd is started.
   const unexplained = failed.filter(({ command }) => !(command.includes('start-member') && title.includes('damaged')));

@@ -195,6 +195,6 @@ test('a peer that is rejected for its source address is not blamed for its certi
   const rule = 'ip nat out snat to 10.141.0.153';
   expect(status([fromIt, logged, surrounded({ node003: { nftables: [rule] } })]).causes[0]).toMatchObject({
     text: expect.stringContaining('of node003 come from 10.141.0.153'),
-    hint: expect.stringMatching(/^Have node003 connect from its own address(?!.*Possible cause)/),
+    hint: expect.stringMatching(/Possible cause: [^"]*"ip nat out snat/),
   });
 });

@@ -1,6 +1,8 @@
 // Detects a member that has split off into a cluster of its own. It keeps its member ID and cluster ID, and looks
 // healthy. The survey notices the split only while both clusters serve, but the nodes' data show it at any time.
+
 import type { NodeReport } from '../../facts/host/node-report.ts';
+import { startsAtBoot } from '../../host/boot.ts';
 import type { NodeState } from '../situation.ts';
 
 interface WithData {
@@ -15,7 +17,9 @@ const isRunning = ({ report }: WithData): boolean =>
 
 function isRetired(member: WithData): boolean {
   const { node, report } = member;
-  return node.role === undefined ? !isRunning(member) && report.unit.atBoot === 'disabled' : node.role === null;
+  return node.role === undefined
+    ? !isRunning(member) && startsAtBoot(report.unit.atBoot) === false
+    : node.role === null;
 }
 
 const lists = ({ node }: WithData, { memberId }: WithData): boolean =>

@@ -96,7 +96,11 @@ const removeSpoilt: Remedy = {
     if (voters.some(({ health }) => health !== 'healthy')) return undefined;
     const doubts = state.open.filter(({ kind }) => SPOILT.includes(kind));
     const undecided = doubts.find(({ memberId }) => memberId === undefined);
-    const isSound = ({ id }: PlacedMember): boolean => !undecided && !doubts.some(({ memberId }) => memberId === id);
+    // Whatever has deleted the files of one member may have deleted those of a member that could not be inspected.
+    const isKnown = (voter: PlacedMember): boolean =>
+      finding.kind !== 'data-deleted' || nodeOfMember(evidence, voter)?.nextStart !== undefined;
+    const isSound = (voter: PlacedMember): boolean =>
+      !undecided && isKnown(voter) && !doubts.some(({ memberId }) => memberId === voter.id);
     const member = memberOf(state, finding);
     if (!member || !voters.some(isSound))
       return {

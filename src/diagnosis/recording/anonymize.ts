@@ -28,5 +28,17 @@ function namesIn({ situation }: Recording): readonly string[] {
     ];
   });
   const members = [cluster, storedCluster].flatMap(one => one?.members.map(({ name }) => name) ?? []);
-  return [...ofNodes, ...members, ...(lock?.who.split('@').slice(1) ?? [])];
+  const others = [
+    situation.spares,
+    situation.lastHosts,
+    situation.silentHosts,
+    Object.keys(situation.description?.peer_urls ?? {}),
+  ];
+  const callers = [situation.paths?.map(({ from }) => from), situation.apiServers?.map(({ host }) => host)];
+  return [
+    ...ofNodes,
+    ...members,
+    ...[...others, ...callers].flatMap(names => names ?? []),
+    ...(lock?.who.split('@').slice(1) ?? []),
+  ];
 }

@@ -1,5 +1,6 @@
 import type { CertificateFiles, HostSettings, Setting } from '../../etcd/model/settings.ts';
 import type { DataOwner } from '../../etcd/model/wal.ts';
+import { startsAtBoot } from '../../host/boot.ts';
 import type { Certificate } from '../certificate.ts';
 import type { Listener } from './listeners.ts';
 import type { NodeLog } from './log/node-log.ts';
@@ -157,7 +158,7 @@ export interface NodeReport extends NodeLog {
  */
 export function isLeftOver({ unit, data }: NodeReport, cluster: { readonly id: string } | undefined): boolean {
   if (unit.hasProcess || unit.state === 'activating') return true;
-  return unit.atBoot === 'enabled' && cluster !== undefined && data.owner?.clusterId === cluster.id;
+  return startsAtBoot(unit.atBoot) === true && cluster !== undefined && data.owner?.clusterId === cluster.id;
 }
 
 /**

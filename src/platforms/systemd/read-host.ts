@@ -1,10 +1,12 @@
 // Reads a host's identity and its unit `etcd`.
+
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { notPermitted } from '../../etcd/client/host-access.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { type EtcdSettings, effectiveSettings, type HostSettings } from '../../etcd/model/settings.ts';
+import { readStartsAtBoot } from '../../host/boot.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { readAccess, readText } from '../../host/read-file.ts';
 import { type HostIdentity, hasPeerAddress } from './renaming.ts';
@@ -37,8 +39,7 @@ export function inventoryIdentity(probe: Probe): HostIdentity {
 type StartsAtBoot = (probe: Probe, settings: Promise<HostSettings>) => Promise<boolean>;
 
 async function isUnitEnabled(probe: Probe): Promise<boolean> {
-  const out = await probe.read(readCommand(['systemctl', 'show', '--property=UnitFileState', '--', 'etcd']));
-  return out.stdout.trim() === 'UnitFileState=enabled';
+  return (await readStartsAtBoot(probe, 'etcd')) === true;
 }
 
 /**

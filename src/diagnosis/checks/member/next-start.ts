@@ -3,6 +3,7 @@
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { certainSettings, type StartObstacle } from '../../../etcd/model/restart/obstacles.ts';
 import { OWN_SETTING } from '../../../facts/host/node-report.ts';
+import { startsAtBoot } from '../../../host/boot.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { etcdCommands, manualSteps, runCommand } from '../../commands.ts';
 import type { Finding, FindingKind } from '../../finding.ts';
@@ -99,7 +100,7 @@ export function bootFindings(node: ExaminedNode, { site }: ClusterEvidence): rea
   const { bootUnit, traits } = platformOf(site.cluster);
   const isStartedAtBoot = bootUnit !== undefined || traits.writes_settings;
   const found: Finding[] = [];
-  if (bootUnit !== undefined && (unit.atBoot === 'disabled' || unit.atBoot === 'enabled-runtime'))
+  if (bootUnit !== undefined && startsAtBoot(unit.atBoot) === false)
     found.push({
       kind: 'not-enabled',
       text: `etcd on ${name} would not start after a reboot, because the unit ${bootUnit} is not enabled`,

@@ -2,6 +2,7 @@
 
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { RECENT_MS } from '../../../facts/host/log/node-log.ts';
+import { startsAtBoot } from '../../../host/boot.ts';
 import type { ClusterEvidence, ExaminedNode } from '../../checks/check.ts';
 import { maskWithoutData } from '../../checks/member/hidden-data.ts';
 import { pendingReload } from '../../checks/member/process.ts';
@@ -147,7 +148,7 @@ function outsideUnit(node: ExaminedNode): Finding | undefined {
   const { unit, host } = node.report;
   const groups = node.nextStart?.facts.controlGroups ?? [];
   if (!unit.file?.endsWith('/etcd.service') || unit.state === 'active' || host?.containerLauncher) return undefined;
-  const isUnused = unit.state === 'inactive' && unit.atBoot !== 'enabled';
+  const isUnused = unit.state === 'inactive' && !startsAtBoot(unit.atBoot);
   const pid = host?.conditions?.pid;
   if (isUnused || !pid || groups.length === 0 || groups.some(group => group.includes('/etcd.service')))
     return undefined;

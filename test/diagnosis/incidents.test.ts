@@ -1,0 +1,35 @@
+// What the first screen must and must not say in the incidents that `status` once got wrong.
+import { expect, test } from 'vitest';
+import { renderStatus } from '../../src/cli/status/status-report.ts';
+import { recordingText, replayed } from './recordings.ts';
+
+test.each([
+  ['the alarm stays after the quota was raised', /only the alarm is left/, /Possible cause|defragment|warning:/],
+  ['all nodes have new addresses', /old addresses[\s\S]*certificates[\s\S]*restore the cluster/, /renew-certificate/],
+  ['a client revokes leases that have ended', /nothing to do/, /^(warning|error):/m],
+  ['a power cut damages a log', /crc mismatch[\s\S]*replace-failed-member/, /no obstacle/],
+  ['the databases were deleted under all members', /run snapshot-without-quorum/, /run snapshot\./],
+  ['a member of a former cluster still calls', /another cluster/, /Remove the cause/],
+  ['three members were restored as one, whose log is damaged', /1 voter /, /never started|3 voters/],
+  ['a member keeps being killed on a host whose journal hangs', /^warning: .*node002/m, /no problem|nothing to do/],
+  ['quorate logs in with a password', /nothing to do/, /^(warning|error):/m],
+  ['history fills the quota, beside many small keys', /type next: quorate run defragment/, /begin with|warning:/],
+  ['a node is off, and another has new files with passwords', /node003 is off/, /^note:/m],
+  ['all disks are slow', /disks of node001, node002, node003 are too slow/, /processor|warning:[\s\S]*warning:/],
+])('%s', (name, right, wrong) => {
+  const screen = renderStatus(replayed(name).report);
+  expect(screen).toMatch(right);
+  expect(screen).not.toMatch(wrong);
+});
+
+test.each(['quorate logs in with a password', 'a node is off, and another has new files with passwords'])(
+  'the recording "%s" holds no password and no key',
+  name => {
+    expect(recordingText(name)).not.toMatch(/Quince|PRIVATE KEY/);
+  },
+);
+
+test('files and programs with passwords are named in the details', () => {
+  const { report } = replayed('a node is off, and another has new files with passwords');
+  expect(renderStatus(report, undefined, true)).toMatch(/etcd-copy[\s\S]*etcd-check\.service has failed/);
+});

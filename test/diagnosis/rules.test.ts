@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { findingKinds, occasionsOf } from '../../src/cli/reference/finding-reference.ts';
+import { isBelow } from '../../src/diagnosis/rules/apply.ts';
+import { RULES } from '../../src/diagnosis/rules/table.ts';
+
+test('no two rules have the same ID', () => {
+  expect(new Set(RULES.map(({ id }) => id)).size).toBe(RULES.length);
+});
+
+test('every group that a rule explains or implies exists', () => {
+  const groups = RULES.flatMap(({ explains, implies = [] }) => [...(explains?.rules ?? []), ...implies]);
+  expect(groups.filter(group => !RULES.some(({ id }) => isBelow(id, group)))).toEqual([]);
+});
+
+test('the reference says for every kind when it is found', () => {
+  expect(findingKinds().filter(kind => occasionsOf(kind).length === 0)).toEqual([]);
+});
