@@ -41,7 +41,6 @@
         - name: Find the nodes that do not answer
           etcd_preconditions: { of: restore-cluster, nodes: ["{{ node }}"], site: "{{ site }}" }
           register: others
-          when: held.revision != 1
         - name: Show how to restore the cluster from it
           when: held.revision != 1
           vars:

@@ -12,16 +12,15 @@ import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
 import { readHashes } from '../../etcd/client/hashes.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
-import { readSettings } from '../../etcd/client/read-settings.ts';
-import { attempt, readStatus } from '../../etcd/client/reads.ts';
-import { inspectStart } from '../../etcd/client/restart/next-start.ts';
+import { readStatus } from '../../etcd/client/reads.ts';
+import { findDeletedDatabase } from '../../etcd/client/restart/next-start.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
-import { valueIfRead } from '../../etcd/model/answer.ts';
 import { type Cluster, displayName, fingerprint, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { bytesIn } from '../../host/transfer.ts';
 import { applyRetention, describeRetention, NOTHING_DELETED, type Retention } from '../retention.ts';
 import { params, returns } from './snapshots/snapshot-schema.ts';
+import { modifiedAt } from './written-at.ts';
 
 export const etcdSnapshot = act<typeof params, typeof returns>({
   name: 'etcd_snapshot',
@@ -183,7 +182,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
   const client = await openClient(on, accessOf(on, p));
   const status = await readStatus(client, client.endpoints);
   const takenAtMs = host.clock.now();
-  const file = 'value' in status ? await deletedDatabase(on) : databaseIn(p.data_dir);
+  const file = 'value' in status ? await fileInsteadOfEtcd(on, p.data_dir) : databaseIn(p.data_dir);
   const from = file === undefined ? { endpoint: client.endpoints[0] ?? '' } : { database: file };
   const saved = await saveSnapshot(on, client, {
     from,
@@ -196,10 +195,9 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
   return { ...saved, ...source, taken_at_ms: takenAtMs, may_lack_writes: 'database' in from };
 }
 
-/** etcd never finishes the snapshot of a database that was deleted, so the file that it still has open is copied instead. */
-async function deletedDatabase(host: Host): Promise<string | undefined> {
-  const inspection = await attempt(async () => await inspectStart(host, await readSettings(host)));
-  return valueIfRead(inspection)?.openDatabase;
+/** etcd never finishes the snapshot of a database that was deleted, so the file that it still has open is copied. */
+async function fileInsteadOfEtcd(host: Host, dataDir: string): Promise<string | undefined> {
+  return (await modifiedAt(host, databaseIn(dataDir))) === '' ? await findDeletedDatabase(host) : undefined;
 }
 
 const healthyVoters = (cluster: Cluster, except: readonly string[]): readonly ObservedMember[] =>

@@ -308,7 +308,11 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       headnode: {},
       node001: {
-        answers: { ...answersOn('node001', { members: [NODE1, { ...NODE2, down: true }] }), ...taking('node001') },
+        answers: {
+          ...answersOn('node001', { members: [NODE1, { ...NODE2, down: true }] }),
+          ...taking('node001'),
+          'stat --format=%Y -- /var/lib/etcd/member/snap/db': '1775032200\n',
+        },
       },
     },
     expect: {

@@ -13,6 +13,7 @@ import {
   writtenSettings,
 } from '../../model/restart/obstacles.ts';
 import { variableOf } from '../../model/settings.ts';
+import { readSettings } from '../read-settings.ts';
 import { attempt } from '../reads.ts';
 import { dataPathsIn } from '../survey/member-data.ts';
 import { startComplaint } from '../try-settings.ts';
@@ -48,6 +49,15 @@ export async function inspectStart(probe: Probe, host: HostSettings): Promise<An
   const argv = ['sh', '-c', INSPECT_START, 'inspect', ...inspectionArguments(host)];
   const value = parseStartFacts((await probe.read(readCommand(argv, { timeoutMs: 10_000 }))).stdout);
   return value ? { value } : { why: 'only root can inspect its files' };
+}
+
+/** Returns the path through which a database can still be read, if it was deleted while its etcd runs. */
+export async function findDeletedDatabase(probe: Probe): Promise<string | undefined> {
+  const inspection = await attempt(async () => {
+    const settings = await readSettings(probe);
+    return settings.running ? await inspectStart(probe, settings) : { why: 'etcd does not run' };
+  });
+  return valueIfRead(inspection)?.openDatabase;
 }
 
 function inspectionArguments(host: HostSettings): readonly string[] {
