@@ -43,10 +43,10 @@ END
 
 # Puts the files of Kubernetes into the directory $1. A head node without an API server gets them from another host.
 collect_kubernetes_files() {
-  collecting_script | bash -s > "$1.tar" || {
+  collecting_script | bash -s > "$1.tar" 2> "$1.errors" || {
     for node in $(option api_hosts | tr , ' ') ''; do
-      [ -n "$node" ] || return
-      ! collecting_script | ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=15 -- "$node" bash -s > "$1.tar" || break
+      [ -n "$node" ] || { paste -sd ';' "$1.errors" >&2 && return 1; }
+      ! collecting_script | ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=15 -- "$node" bash -s > "$1.tar" 2>> "$1.errors" || break
     done
   }
   mkdir "$1" && tar --extract --preserve-permissions --directory "$1" --file "$1.tar"
@@ -91,7 +91,7 @@ prune_remote() {
   done
 }
 
-# Sends the new snapshot to the remote, and prunes there. The last line of stderr gives the reason of a failure.
+# Sends the new snapshot to the remote, and prunes there. The first line of stderr gives the reason of a failure.
 copy_off_site() (
   umask 077
   folder=$(option remote | sed 's|[^:/]$|&/|')

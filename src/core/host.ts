@@ -29,6 +29,8 @@ export interface RunOptions {
   readonly timeoutMs?: number;
   /** Kills the command's process group when it fires; `run` then throws `Cancelled`. */
   readonly stop?: AbortSignal;
+  /** The command removes temporary files, so it also runs after an interruption. It needs `timeoutMs`. */
+  readonly cleansUp?: true;
   readonly cwd?: string;
   /** Shows the last printed line as progress while the command runs. */
   readonly showsOutput?: true;

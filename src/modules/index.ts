@@ -86,8 +86,11 @@ import { kubeadmCertificates } from './kubeadm/kubeadm_certificates.ts';
 import { kubeadmEtcdOptions } from './kubeadm/kubeadm_etcd_options.ts';
 import { kubeadmJoin } from './kubeadm/kubeadm_join.ts';
 import { kubeadmPreflight } from './kubeadm/kubeadm_preflight.ts';
+import { kubeadmRebuild } from './kubeadm/kubeadm_rebuild.ts';
+import { kubeadmRebuildPlan } from './kubeadm/kubeadm_rebuild_plan.ts';
 import { apiServer } from './kubernetes/api_server.ts';
 import { apiServerStatus } from './kubernetes/api_server_status.ts';
+import { kubernetesExport } from './kubernetes/kubernetes_export.ts';
 import { etcdOptionsCheck } from './maintenance/etcd_options_check.ts';
 import { etcdRestartCheck } from './maintenance/etcd_restart_check.ts';
 import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
@@ -171,6 +174,9 @@ export const modules: readonly Module[] = [
   kubeadmCertificates,
   kubeadmJoin,
   kubeadmPreflight,
+  kubeadmRebuild,
+  kubeadmRebuildPlan,
+  kubernetesExport,
   pause,
   ping,
   raw,

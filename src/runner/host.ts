@@ -125,14 +125,15 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
   const changed = (): void => forgetSharedReads(connections.clusterCache);
   return {
     ...probeOf(name, connectionOptions),
-    run: async (argv: readonly string[], { stop, ...options }: RunOptions = {}) => {
+    run: async (argv: readonly string[], { stop, cleansUp, ...options }: RunOptions = {}) => {
       await connectionOptions.beforeChange?.(name);
+      const signals = [cleansUp ? [] : signal, stop ?? []].flat();
       return await execute(name, connectionOptions, {
         ...folderOn(name, connectionOptions),
         ...withVariables(options, connectionOptions),
         argv,
         id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
-        signal: stop ? AbortSignal.any([signal, stop]) : signal,
+        signal: stop || cleansUp ? AbortSignal.any(signals) : signal,
         onOutput: options.showsOutput ? (text: string) => connectionOptions.progress({ text }) : undefined,
       }).finally(changed);
     },

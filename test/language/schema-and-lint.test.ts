@@ -43,7 +43,7 @@ test.each(globSync('schemas/**/*.json'))(
 );
 
 test('the schema of playbooks stays small', () => {
-  expect(statSync('schemas/playbook.schema.json').size).toBeLessThan(236_000);
+  expect(statSync('schemas/playbook.schema.json').size).toBeLessThan(240_000);
 });
 
 test('every sound playbook and file of tasks in the repository is valid', async () => {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { FULL } from '../e2e/playbooks/plans.ts';
-import { PLAYBOOKS } from './scenarios.ts';
+import { NEED_KUBERNETES, PLAYBOOKS } from './scenarios.ts';
 
 const except = (...some: readonly string[]): readonly string[] => PLAYBOOKS.filter(name => !some.includes(name));
 
@@ -51,4 +51,9 @@ test.each(Object.entries(PROMISED))('on %s', (place, playbooks) => {
   const texts = (FILES[place] ?? []).map(file => readFileSync(new URL(`../e2e/${file}`, import.meta.url), 'utf8'));
   const isInFile = (playbook: string): boolean => texts.some(text => text.includes(`'${playbook}'`));
   expect(playbooks.filter(playbook => !inLanes.includes(playbook) && !isInFile(playbook))).toEqual([]);
+});
+
+test.each(NEED_KUBERNETES)('%s runs on a real control plane', playbook => {
+  const text = readFileSync(new URL('../e2e/full/kubeadm-offsite.test.ts', import.meta.url), 'utf8');
+  expect(text).toContain(`written('backups', '${playbook} -e')`);
 });

@@ -9,7 +9,7 @@ import { takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import { type MemoryRun, runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { said } from './maintenance/watch.ts';
-import { usualScenarios } from './scenarios.ts';
+import { NEED_KUBERNETES, usualScenarios } from './scenarios.ts';
 import { runsOn, staged } from './staged.ts';
 
 const CHANGE_NOTHING = ['preflight', 'verify', 'test-restore'];
@@ -24,6 +24,8 @@ const PROVEN_BY: Readonly<Record<string, string>> = {
   'renew-certificate': 'etcd_served_certificates',
   'rotate-authority': 'etcd_authority_check',
   'schedule-snapshots': 'systemd_service',
+  // This module ends by reading the keys back.
+  'restore-keys': 'etcd_restore_keys',
   // These modules end by verifying the files that they have made.
   snapshot: 'etcd_snapshots',
   'snapshot-without-quorum': 'etcd_snapshot',
@@ -36,7 +38,7 @@ const isChange = (event: StampedEvent, _: number, all: readonly StampedEvent[]):
   all.some(end => end.type === 'ended' && end.status === 'changed' && end.where.task === event.where.task);
 const changesOf = ({ events }: MemoryRun) => events.filter(({ type }) => type === 'changing');
 
-test.each(shipped.filter(name => !CHANGE_NOTHING.includes(name)))(
+test.each(shipped.filter(name => ![...CHANGE_NOTHING, ...NEED_KUBERNETES].includes(name)))(
   '%s checks its goal after its last change',
   async name => {
     const ofPlaybook = usualScenarios.filter(({ playbook, end }) => playbook === name && typeof end !== 'object');

@@ -8,12 +8,14 @@ import { statusOn } from '../../src/memory-cluster/status.ts';
 import { full } from '../support/full.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { play, titleOf } from './scenario.ts';
-import { allScenarios, PLAYBOOKS, usualScenarios } from './scenarios.ts';
+import { allScenarios, NEED_KUBERNETES, PLAYBOOKS, usualScenarios } from './scenarios.ts';
 import { clusterFor, fitsInMemory, runsOn } from './staged.ts';
 
 test('every shipped playbook has a scenario', () => {
   const files = readdirSync(new URL('../../playbooks', import.meta.url));
-  expect(PLAYBOOKS.toSorted()).toEqual(files.flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []).sort());
+  expect([...PLAYBOOKS, ...NEED_KUBERNETES].sort()).toEqual(
+    files.flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []).sort(),
+  );
 });
 
 describe.each(PLATFORM_NAMES)('on %s', platform => {

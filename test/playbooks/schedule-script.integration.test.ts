@@ -1,4 +1,5 @@
 // The script that the timer of a schedule runs on a member's host, in a real shell and a temporary folder.
+
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import {
@@ -18,6 +19,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { CHECK_ROOM } from '../../src/host/scripts/snapshots.ts';
 import { fixturePath } from '../compatibility/releases.ts';
 
 const CLUSTER = { IDENTITY: 'aaaa', CLUSTER_ID: '11', REVISION: '50' };
@@ -153,6 +155,25 @@ test('no snapshot takes the room that etcd needs on its disk, and the last good 
   const { exitCode, stderr } = await runScript({ DB_SIZE });
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining('there is no room for a snapshot')]);
   expect((await readdir(directory)).filter(name => /\d$/.test(name))).toEqual([old]);
+});
+
+describe.skipIf(process.getuid?.() !== 0)('as root, on a small disk on which no etcd can be seen', () => {
+  const SCRIPTS = {
+    "the schedule's script": 'sh "$1/script" etcd "$1/snapshots" 1',
+    'a run': `${CHECK_ROOM} check_room "$1/snapshots" 4096`,
+  };
+
+  describe.each(Object.entries(SCRIPTS))('%s', (_, script) => {
+    test.each([
+      ['uses a local one', 'backups', 0],
+      ['keeps the room for an etcd on the server that exports it', 'headnode:/cm/shared', 1],
+    ])('%s', async (_, device, exitCode) => {
+      const mounted = `mount -t tmpfs -o size=50m ${device} "$1/snapshots" || exit 2\n${script}`;
+      const env = { ...CLUSTER, SNAPSHOT: join(folder, 'source'), PATH: `${join(folder, 'bin')}:/usr/bin:/bin` };
+      const out = await execa('unshare', ['--mount', 'sh', '-c', mounted, 'sh', folder], { env, reject: false });
+      expect([out.exitCode, out.stderr.includes('there is no room')]).toEqual([exitCode, exitCode === 1]);
+    });
+  });
 });
 
 describe.skipIf(process.getuid?.() !== 0)("as root, when the host's etcdctl is gone", () => {

@@ -5,14 +5,18 @@ import { hostOf, mustReadRecord } from '../../src/lab/record.ts';
 import { succeeded, type TestLab } from './lab.ts';
 import { type LabRun, runPlaybook } from './runs.ts';
 
-/** Runs etcdctl on the head node against the member on `node`, and returns its output. */
-export async function etcdctlAt(lab: TestLab, node: string, ...words: string[]): Promise<string> {
+/** The options with which etcdctl on the head node reaches the member on `node`. */
+export async function accessTo(lab: TestLab, node: string): Promise<readonly string[]> {
   const record = await mustReadRecord(lab.paths, lab.name);
-  const access = [
+  return [
     `--endpoints=${clientUrlOf(record, hostOf(record, node))}`,
     ...tlsOptions(record, hostOf(record, 'headnode')),
   ];
-  return await lab.must('headnode', ['etcdctl', ...access, ...words]);
+}
+
+/** Runs etcdctl on the head node against the member on `node`, and returns its output. */
+export async function etcdctlAt(lab: TestLab, node: string, ...words: string[]): Promise<string> {
+  return await lab.must('headnode', ['etcdctl', ...(await accessTo(lab, node)), ...words]);
 }
 
 /** The nodes of the started voters, by their addresses. Any other member is its whole line. */

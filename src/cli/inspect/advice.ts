@@ -55,8 +55,9 @@ function largestGroup({ resources, namespaces, prefixes }: Contents): { what: st
   const [resource] = resources.toSorted(byBytes);
   if (resource && outer?.prefix.startsWith('/registry/') !== false) {
     const [namespace] = namespaces.toSorted(byBytes);
-    const where = namespace ? ` (the fullest namespace is ${namespace.name})` : '';
-    return { what: `The ${resource.keys} ${resource.name}${where}`, bytes: resource.bytes };
+    return namespace && namespace.bytes > resource.bytes
+      ? { what: `The ${namespace.keys} objects in the namespace ${namespace.name}`, bytes: namespace.bytes }
+      : { what: `The ${resource.keys} ${resource.name}`, bytes: resource.bytes };
   }
   const inner = outer && prefixes.findLast(one => one.prefix.startsWith(outer.prefix) && one.bytes > outer.bytes / 2);
   return inner && { what: `The ${inner.keys} keys below ${inner.prefix}`, bytes: inner.bytes };

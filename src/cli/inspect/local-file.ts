@@ -1,4 +1,4 @@
-// Opens a snapshot on this machine.
+// Reads a snapshot on this machine. The reads are synchronous, because handing one to another thread takes longer.
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { Failure } from '../../core/failure.ts';
@@ -9,44 +9,82 @@ import type { Reader, Watcher } from './reader.ts';
 const CHECKSUM_BYTES = 32;
 const SKIP_BYTES = 32 * 1024;
 
-/** Verifies the file's checksum, if it has one, and then lets `read` read it. `name` is its name in messages. */
+type ReadBytes = (position: number, length: number) => Buffer;
+
+/** Lets `read` read the file, and verifies its checksum if it has one. `name` is its name in messages. */
 export async function readLocalFile<T>(path: string, name: string, watcher: Watcher, read: Reader<T>): Promise<T> {
   const descriptor = orFailure(name, () => openSync(path, 'r'));
   try {
     const sizeBytes = fstatSync(descriptor).size;
-    let buffer = Buffer.allocUnsafe(WINDOW_BYTES);
+    const readBytes = readerOf(descriptor, name);
+    const hasChecksum = sizeBytes % 512 === CHECKSUM_BYTES;
+    const checksum = hasChecksum ? new Checksum(readerOf(descriptor, name), sizeBytes - CHECKSUM_BYTES) : undefined;
     const file: DatabaseFile = {
       sizeBytes,
       skipBytes: SKIP_BYTES,
-      // Handing each read to another thread takes longer than most of these reads.
       async readAt(position, length) {
-        if (length > buffer.length) buffer = Buffer.allocUnsafe(length);
-        // Lets an interruption be noticed.
-        await new Promise(setImmediate);
-        return buffer.subarray(
-          0,
-          orFailure(name, () => readSync(descriptor, buffer, 0, length, position)),
-        );
+        await noticeSignals();
+        const bytes = readBytes(position, length);
+        checksum?.offer(position, bytes);
+        return bytes;
       },
       onProgress: fraction => watcher.progress({ text: `reading ${name}`, fraction }),
     };
-    const hasChecksum = sizeBytes % 512 === CHECKSUM_BYTES;
-    if (hasChecksum) await verifyChecksum(file, name, watcher);
-    return await read(file, { name, hasChecksum });
+    const result = await read(file, { name, hasChecksum });
+    const isIntact = await checksum?.matches(fraction => watcher.progress({ text: `verifying ${name}`, fraction }));
+    if (isIntact === false) throw damagedSnapshot(name, 'its content does not match its checksum');
+    return result;
   } finally {
     closeSync(descriptor);
   }
 }
 
-async function verifyChecksum({ sizeBytes, readAt }: DatabaseFile, name: string, watcher: Watcher): Promise<void> {
-  const end = sizeBytes - CHECKSUM_BYTES;
-  const hash = createHash('sha256');
-  for (let position = 0; position < end; position += WINDOW_BYTES) {
-    watcher.progress({ text: `verifying ${name}`, fraction: position / end });
-    hash.update(await readAt(position, Math.min(WINDOW_BYTES, end - position)));
+const noticeSignals = (): Promise<void> => new Promise(setImmediate);
+
+/** The bytes that it returns are valid until its next call. */
+function readerOf(descriptor: number, name: string): ReadBytes {
+  let buffer = Buffer.allocUnsafe(WINDOW_BYTES);
+  return (position, length) => {
+    if (length > buffer.length) buffer = Buffer.allocUnsafe(length);
+    const count = orFailure(name, () => readSync(descriptor, buffer, 0, length, position));
+    return buffer.subarray(0, count);
+  };
+}
+
+/** Hashes the database from the large pieces that are read anyway, and reads only what lies between them. */
+class Checksum {
+  readonly #hash = createHash('sha256');
+  readonly #read: ReadBytes;
+  readonly #end: number;
+  #position = 0;
+
+  constructor(read: ReadBytes, databaseBytes: number) {
+    this.#read = read;
+    this.#end = databaseBytes;
   }
-  if (!hash.digest().equals(await readAt(end, CHECKSUM_BYTES)))
-    throw damagedSnapshot(name, 'its content does not match its checksum');
+
+  offer(position: number, bytes: Buffer): void {
+    const end = Math.min(position + bytes.length, this.#end);
+    if (bytes.length < WINDOW_BYTES / 2 || end <= this.#position) return;
+    while (this.#position < position) this.#advance(position);
+    this.#hash.update(bytes.subarray(this.#position - position, end - position));
+    this.#position = end;
+  }
+
+  #advance(limit: number): void {
+    const length = Math.min(WINDOW_BYTES, limit - this.#position);
+    this.#hash.update(this.#read(this.#position, length));
+    this.#position += length;
+  }
+
+  async matches(onProgress: (fraction: number) => void): Promise<boolean> {
+    while (this.#position < this.#end) {
+      await noticeSignals();
+      onProgress(this.#position / this.#end);
+      this.#advance(this.#end);
+    }
+    return this.#hash.digest().equals(this.#read(this.#end, CHECKSUM_BYTES));
+  }
 }
 
 function orFailure<T>(name: string, access: () => T): T {
@@ -54,9 +92,7 @@ function orFailure<T>(name: string, access: () => T): T {
     return access();
   } catch (error) {
     if (!(error instanceof Error && 'errno' in error)) throw error;
-    throw new Failure(
-      'file-not-found',
-      `${name} cannot be read: ${error.message.replace(/^\w+: |, \w+( '.*)?$/g, '')}`,
-    );
+    const why = error.message.replace(/^\w+: /, '').split(',', 1)[0];
+    throw new Failure('file-not-found', `${name} cannot be read: ${why}`);
   }
 }

@@ -37,10 +37,10 @@ export function readOnHost<T>(io: Io, site: StatusSite, name: string, watcher: W
 
 /** Takes a snapshot below `parent` on a member's host, reads it, and deletes it. */
 export function readLive<T>(io: Io, site: StatusSite, parent: string, watcher: Watcher, read: Reader<T>): Promise<T> {
-  return withHost(io, site, watcher, async (from, unstoppable) => {
+  return withHost(io, site, watcher, async from => {
     const { node, client, endpoint, bytes, member } = await chooseMember(from);
     const host = otherHost(from, node);
-    return await withScratch(otherHost(unstoppable, node), { parent, bytes }, async directory => {
+    return await withScratch(host, { parent, bytes }, async directory => {
       const { path, size } = await saveSnapshot(host, client, {
         from: { endpoint },
         bytes,
@@ -69,16 +69,14 @@ async function chooseMember(probe: Probe) {
   return { node, client, endpoint, bytes: member.status?.dbSizeBytes ?? 0, member: member.name };
 }
 
-/** The second host that `work` gets ignores an interruption, so that it can clean up after one. */
 function withHost<T>(
   io: Io,
   site: StatusSite,
   { stop, progress }: Watcher,
-  work: (host: Host, unstoppable: Host) => Promise<T>,
+  work: (host: Host) => Promise<T>,
 ): Promise<T> {
   return withProbe(io, site, stop, ({ name }, connections) => {
     const options = { connections, task: 'inspect', clock: io.clock, check: false, assumed: [], progress };
-    const hostWith = (signal: AbortSignal): Host => hostOf(name, { ...options, signal });
-    return work(hostWith(stop), hostWith(new AbortController().signal));
+    return work(hostOf(name, { ...options, signal: stop }));
   });
 }

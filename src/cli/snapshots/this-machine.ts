@@ -1,10 +1,9 @@
-import { Cancelled } from '../../core/failure.ts';
 import type { Out, Progress, RunOptions } from '../../core/host.ts';
 import type { Shell } from '../../etcd/client/offsite/open.ts';
 import { openLocal } from '../../host/transports/local.ts';
 import type { Io } from '../io.ts';
 
-/** Runs `work` with a shell on this machine. `stop` ends the command that is running, but lets later ones clean up. */
+/** Runs `work` with a shell on this machine. */
 export async function onThisMachine<T>(
   io: Io,
   { stop, progress }: { readonly stop: AbortSignal; progress(progress: Progress): void },
@@ -15,11 +14,10 @@ export async function onThisMachine<T>(
   let jobs = 0;
   const run = (argv: readonly string[], options: RunOptions = {}): Promise<Out> => {
     jobs += 1;
-    const signal = stop.aborted ? new AbortController().signal : stop;
+    const signal = options.cleansUp ? new AbortController().signal : stop;
     return connection.execute({ ...options, argv, id: `job${jobs}`, signal });
   };
   try {
-    if (stop.aborted) throw new Cancelled('interrupted');
     return await work({ name, run, read: command => run(command.argv, command), progress });
   } finally {
     await connection.close();

@@ -31,7 +31,7 @@ unset IFS
 kube() { kubectl --kubeconfig=kubeconfig --cache-dir=cache "$@"; }
 # Only what discovery needs is waited for. One object that cannot be read keeps the API server from becoming ready.
 is_ready() {
-  for hook in crd-informer-synced apiservice-registration-controller kube-apiserver-autoregistration; do
+  for hook in start-apiextensions-controllers crd-informer-synced apiservice-registration-controller kube-apiserver-autoregistration; do
     kube get --request-timeout=5s --raw "/readyz/poststarthook/$hook" > /dev/null 2>&1 || return
   done
   kube get --request-timeout=5s --raw /readyz/autoregister-completion > /dev/null 2>&1
@@ -46,8 +46,17 @@ done
 
 read_objects() { kube get --output=json --ignore-not-found "$@" 2>> errors; }
 if [ -z "$KINDS" ]; then
-  # This fails for APIs that pods serve, such as metrics. Their objects are not in this etcd.
-  KINDS=$(kube api-resources --namespaced --verbs=create,list --output=name 2> error | grep -v '^events\($\|\.events\.\)' | paste -sd ,)
+  # Discovery learns of custom resources a little later, so it is compared with the keys.
+  ask --command-timeout=10m get --prefix --keys-only /registry/ > keys || exit 1
+  awk -F / -v namespace="$EXPORTED_NAMESPACE" '$3 ~ /[.]/ && NF == 6 && $5 == namespace { print $4 "." $3 }' keys | sort -u > stored
+  for _ in $(seq 30); do
+    # This fails for APIs that pods serve, such as metrics. Their objects are not in this etcd.
+    kube api-resources --namespaced --verbs=list --output=name > served 2> error
+    grep -vxFf served stored > unserved || break
+    sleep 1
+  done
+  sed 's/.*/error: the API server does not serve &/' unserved >> errors
+  KINDS=$(grep -vxE 'events(\.events\.k8s\.io)?' served | paste -sd ,)
   [ -n "$KINDS" ] || fail "the scratch API server lists no resources: $(tail -n 1 error)" 1
   read_objects namespaces "$EXPORTED_NAMESPACE" > namespace
 fi

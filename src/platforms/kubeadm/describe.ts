@@ -12,7 +12,7 @@ import { findTemplate } from '../systemd/survey.ts';
 import { type Manifest, parsePod, settingsOnHost } from './manifest.ts';
 import { readPod } from './read-pod.ts';
 
-async function readNode(probe: Probe): Promise<EtcdHost> {
+export async function readNode(probe: Probe): Promise<EtcdHost> {
   const host = await readHost(probe, async (_host, settings) => (await settings).unit.file === ETCD_MANIFEST);
   const { wanted, addresses } = host.identity;
   // kubespray's `ip` is the address at which the services of a node listen. Other inventories may mean something else by it.

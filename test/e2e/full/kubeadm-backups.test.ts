@@ -1,6 +1,5 @@
 // The manual's pages about backups and a lost quorum, on a real control plane of kubeadm. The tests build on each other.
-import { copyFile, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+
 import { expect, test } from 'vitest';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { labStage } from '../../../src/stage/lab/lab-stage.ts';
@@ -11,18 +10,12 @@ import {
   untilApiServerIsReady,
   whileCreating,
 } from '../../support/kubeadm-lab.ts';
-import { projectRoot, succeeded, withLab } from '../../support/lab.ts';
+import { succeeded, withLab } from '../../support/lab.ts';
+import { written } from '../../support/manual.ts';
 import { votersAt } from '../../support/systemd-lab.ts';
 
 const NODES = nodesUpTo(3);
 const FOLDER = '/var/backups/etcd';
-
-/** Returns the first block of commands on a page of the manual that contains `word`. */
-async function written(page: string, word: string): Promise<string> {
-  const text = await readFile(`${projectRoot}/docs/operate/${page}.md`, 'utf8');
-  const blocks = [...text.matchAll(/^```\w*\n(.*?)\n```$/gms)].map(([, commands = '']) => commands);
-  return blocks.find(block => block.includes(word)) ?? expect.unreachable(word);
-}
 
 describeWithKubernetes('backups and restores under kubeadm', () => {
   const lab = withLab('e2e-kubeadm-backups', '--platform', 'kubeadm', '--nodes', '5', '--members', '3');
@@ -48,17 +41,6 @@ describeWithKubernetes('backups and restores under kubeadm', () => {
       await confirm(await written('lost-quorum', 'start-member'));
       await untilApiServerIsReady(lab, 'node002');
     });
-  });
-
-  test('a copy leaves the site encrypted, and comes back', async () => {
-    for (const program of ['age', 'age-keygen', 'rclone'])
-      await copyFile(`/usr/bin/${program}`, join(lab.paths.shared, program));
-    const install = 'cp /cm/shared/{age,age-keygen,rclone} /usr/local/bin';
-    for (const host of ['headnode', ...NODES])
-      await type(`${install}; rclone config create offsite alias remote=/cm/shared/offsite`, host);
-    for (const word of ['age-keygen', 'scp', '-e command=']) await type(await written('backups', word));
-    for (const node of NODES) await type(`rm ${FOLDER}/etcd-*[0-9]`, node);
-    expect(await type(await written('backups', 'rclone cat'))).toContain('can be restored');
   });
 
   test('two nodes are lost, and the runbook restores the cluster with all objects', async () => {

@@ -1,15 +1,20 @@
 // Without a head node, the host of each member takes the scheduled snapshots.
-import { copyFile, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+
 import { expect, test } from 'vitest';
+import type { Inspection } from '../../../src/cli/inspect/render.ts';
 import { etcdctl, saveSnapshot, untilServing } from '../../../src/stage/by-hand.ts';
 import { labStage } from '../../../src/stage/lab/lab-stage.ts';
-import { describeOnLab, projectRoot, withLab } from '../../support/lab.ts';
+import { nodesUpTo } from '../../../src/stage/stage.ts';
+import { describeOnLab, withLab } from '../../support/lab.ts';
+import { written } from '../../support/manual.ts';
+import { installAgeAndRclone, useFolderAsRemote } from '../../support/offsite.ts';
 import { runPlaybook, runPlaybookUntil } from '../../support/runs.ts';
+import { accessTo, etcdctlAt, mustRun, whileWriting } from '../../support/systemd-lab.ts';
 
 describeOnLab('schedule-snapshots under systemd', () => {
   const lab = withLab('e2e-schedule-systemd', '--platform', 'systemd', '--nodes', '4', '--members', '3');
   const sh = (host: string, line: string) => lab.must(host, ['sh', '-c', line]);
+  const type = (commands: string) => lab.must('headnode', ['bash', '--login', '-ec', `cd /root\n${commands}`]);
   const schedule = async () =>
     JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json'])).stdout).snapshotSchedule;
 
@@ -43,28 +48,50 @@ describeOnLab('schedule-snapshots under systemd', () => {
 
   test('the commands of the manual copy a snapshot off the site, and bring it back', async () => {
     await sh('node003', 'systemctl start etcd');
-    for (const program of ['age', 'age-keygen', 'rclone'])
-      await copyFile(`/usr/bin/${program}`, join(lab.paths.shared, program));
-    const install = 'cd /cm/shared; cp age age-keygen rclone /usr/local/bin';
-    for (const host of ['headnode', 'node001', 'node002', 'node003', 'node004'])
-      await sh(host, `${install}; rclone config create offsite alias remote=/cm/shared/offsite`);
-    const page = await readFile(`${projectRoot}/docs/operate/backups.md`, 'utf8');
-    const blocks = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, commands = '']) => commands);
-    const loseLocalCopies = 'for n in 1 2 3; do ssh node00$n "rm /var/backups/etcd/etcd-*[0-9]"; done\n';
-    const script = blocks.toSpliced(-1, 0, loseLocalCopies).join('');
-    expect(await lab.must('headnode', ['bash', '--login', '-ec', script])).toContain('can be restored');
+    await installAgeAndRclone(lab, ['headnode', ...nodesUpTo(4)]);
+    await useFolderAsRemote(lab);
+    await type('quorate run schedule-snapshots -e command=none');
+    // As the manual says for an etcd without Kubernetes.
+    await type((await written('backups', 'age-keygen')).replace(' -e kubernetes_files=true', ''));
+    const said = await type(await written('backups', 'snapshots --remote'));
+    expect(said).toMatch(/node001\.tar\.gz\.age.*can be restored/s);
+  });
+
+  test('a deleted prefix comes back while a client writes, despite a kill', async () => {
+    const read = (...words: string[]) => etcdctlAt(lab, 'node001', 'get', '--prefix', '/app/', ...words);
+    const etcdctlLine = `etcdctl ${(await accessTo(lab, 'node001')).join(' ')}`;
+    const puts = 'echo; seq -f "put /app/$batch/%g value-$batch" 100; echo; echo';
+    await type(`for batch in $(seq 60); do { ${puts}; } | ${etcdctlLine} txn > /dev/null; done`);
+    await type('quorate run snapshot');
+    const before = await read();
+    const inspection: Inspection = JSON.parse(await type(`${await written('backups', 'quorate inspect')} --json`));
+    expect(inspection.prefixes[0]).toMatchObject({
+      prefix: '/app/',
+      keys: 6000,
+      bytes: before.replaceAll('\n', '').length,
+    });
+
+    await whileWriting(lab, async () => {
+      await etcdctlAt(lab, 'node001', 'del', '--prefix', '/app/');
+      const restore = await written('backups', 'restore-keys -e');
+      const hasKeys = `${etcdctlLine} get --prefix /app/ --limit=1 | grep -q .`;
+      await type(`${restore} --yes > /dev/null & until ${hasKeys}; do kill -0 $!; done; kill -KILL $!`);
+      const { count } = JSON.parse(await read('--limit=1', '--write-out=json'));
+      expect(count).toBeLessThan(6000);
+      await etcdctlAt(lab, 'node001', 'put', '/app/9/99', 'later');
+      expect(await type('quorate resume --yes')).toMatch(/5999 keys are restored; 1 stay .*\/app\/9\/99/);
+    });
+    expect(await read()).toBe(before.replace('/app/9/99\nvalue-9', '/app/9/99\nlater'));
   });
 
   test('the host of a new member takes snapshots too', async () => {
     const run = await runPlaybook(lab, ['migrate-member', '-e', 'from=node003', '-e', 'to=node004']);
     expect(run.exitCode, run.said).toBe(0);
-    await sh(
-      'headnode',
-      'scp /usr/local/sbin/etcd-offsite node004:/usr/local/sbin/; scp /etc/etcd-offsite.pub node004:/etc/',
-    );
     const { unit, directory, missingOn } = await schedule();
     expect(missingOn).toEqual([]);
-    expect(await sh('node004', `systemctl start ${unit} && cat ${directory}/*.history`)).toContain('host=node004');
+    expect(await sh('node004', `systemctl start ${unit} && cat ${directory}/*.history`)).toMatch(
+      /host=node004.*sent_to=offsite:etcd/s,
+    );
   });
 
   test('a write that arrives during a restore brings the old cluster back', async () => {
@@ -77,5 +104,13 @@ describeOnLab('schedule-snapshots under systemd', () => {
     expect(run.said).toContain('nothing was restored, and the old cluster runs again');
     await untilServing(stage, nodes);
     expect(await etcdctl(stage, 'node004', 'get', 'late')).toContain('kept');
+  });
+
+  test('the cluster is restored from an off-site copy', async () => {
+    const copy = ['snapshot=offsite:etcd', 'offsite_key=/root/etcd-offsite.key'];
+    const inputs = ['nodes=node001,node002,node004', 'despite_quorum=true', ...copy].flatMap(input => ['-e', input]);
+    await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'quorum-lost,newer-data');
+    expect(await etcdctlAt(lab, 'node002', 'get', 'late')).toBe('');
+    expect(await etcdctlAt(lab, 'node002', 'get', '/app/9/99')).toContain('later');
   });
 });

@@ -1,18 +1,14 @@
 // Backups that are proven: the manual's example for copies off the site, its way back, and what can go wrong on the way.
-import { copyFile, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+
 import { beforeAll, expect, test } from 'vitest';
 import type { ListedSnapshot } from '../../../src/cli/snapshots/listing.ts';
-import { describeOnLab, projectRoot, succeeded, withEtcdctl, withLab } from '../../support/lab.ts';
+import { describeOnLab, succeeded, withEtcdctl, withLab } from '../../support/lab.ts';
+import { written } from '../../support/manual.ts';
+import { installAgeAndRclone, useFolderAsRemote } from '../../support/offsite.ts';
 
 const FOLDER = '/cm/shared/backup/etcd';
 const UNIT = 'etcd-snapshot-kube-default';
 const KEYS = ['pods/default/a', 'pods/default/b', 'minions/node001', 'cert-manager.io/certificates/default/a'];
-
-const page = await readFile(`${projectRoot}/docs/operate/backups.md`, 'utf8');
-const [setUp = '', , useCommand = '', wayBack = ''] = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(
-  ([, commands]) => commands,
-);
 
 describeOnLab('backups', () => {
   const lab = withLab('e2e-snapshots', '--nodes', '1', '--members', '1');
@@ -23,10 +19,8 @@ describeOnLab('backups', () => {
     type(`now=$(date +%s); until [ "$(date +%s)" -gt "$now" ]; do sleep 0.1; done; systemctl start ${UNIT}`);
 
   beforeAll(async () => {
-    for (const program of ['age', 'age-keygen', 'rclone'])
-      await copyFile(`/usr/bin/${program}`, join(lab.paths.shared, program));
-    succeeded(await type('mv /cm/shared/{age,age-keygen,rclone} /usr/local/bin; mkdir /srv/offsite'));
-    succeeded(await type('rclone config create offsite alias remote=/srv/offsite'));
+    await installAgeAndRclone(lab, ['headnode']);
+    await useFolderAsRemote(lab);
     for (const key of KEYS) await lab.etcdctl('node001', `put /registry/${key} very-secret`);
   });
 
@@ -37,26 +31,31 @@ describeOnLab('backups', () => {
   });
 
   test("the manual's example copies each snapshot off the site, encrypted", async () => {
-    succeeded(await type(setUp + useCommand));
+    succeeded(await type(await written('backups', 'age-keygen')));
     const [{ path } = { path: '' }] = await listed();
-    expect(await lab.must('headnode', ['ls', '/srv/offsite/etcd'])).toBe(`${path.slice(FOLDER.length + 1)}.age`);
-    const withSecret = await type(`grep -rl very-secret ${FOLDER} /srv/offsite`);
+    const copy = `${path.slice(FOLDER.length + 1)}-headnode`;
+    expect(await lab.must('headnode', ['ls', '/cm/shared/offsite/etcd'])).toBe(`${copy}.history\n${copy}.tar.gz.age`);
+    const withSecret = await type(`grep -rl -e very-secret -e 'PRIVATE KEY' ${FOLDER} /cm/shared/offsite`);
     expect(withSecret.stdout.trim()).toBe(path);
+    const unpack = `age --decrypt --identity etcd-offsite.key /cm/shared/offsite/etcd/*.age | tar -tz`;
+    expect(succeeded(await type(unpack)).stdout).toMatch(/^files\/.*\.(key|pem)$/m);
   });
 
   test('if the command fails, status says so and nothing is pruned, until it succeeds', async () => {
-    succeeded(await type('quorate run schedule-snapshots -e keep=1; mv /etc/etcd-offsite.pub /root'));
+    succeeded(await type('ln -s /bin/true /root/after-snapshot'));
+    succeeded(await type('quorate run schedule-snapshots -e keep=1 -e command=/root/after-snapshot --yes'));
+    succeeded(await type('ln -sf /bin/false /root/after-snapshot'));
     expect((await takeScheduled()).exitCode).toBe(1);
     expect(await listed()).toHaveLength(2);
     // As after a reboot.
     succeeded(await type(`systemctl reset-failed ${UNIT}`));
     expect((await type('quorate status')).stdout).toMatch(
-      /etcd-offsite\s+ended\s+with\s+status\s+1,\s+so\s+nothing\s+was\s+pruned/,
+      /after-snapshot\s+ended\s+with\s+status\s+1,\s+so\s+nothing\s+was\s+pruned/,
     );
 
     expect((await type('quorate run schedule-snapshots -e keep=1')).exitCode).toBe(4);
 
-    succeeded(await type('mv /root/etcd-offsite.pub /etc'));
+    succeeded(await type('ln -sf /bin/true /root/after-snapshot'));
     succeeded(await takeScheduled());
     expect(await listed()).toHaveLength(1);
     expect(JSON.parse((await type('quorate status --json')).stdout).snapshotSchedule).not.toHaveProperty('failure');
@@ -66,13 +65,14 @@ describeOnLab('backups', () => {
     // Its term and revision.
     const state = async () => JSON.parse(await lab.etcdctl('node001', 'get none --write-out=json')).header;
     const before = await state();
-    const { stdout } = succeeded(await type(`rm -r ${FOLDER}\n${wayBack}`));
+    const { stdout } = succeeded(await type(await written('backups', 'snapshots --remote')));
     expect(stdout).toMatch(/revision \d+, 4 keys; restored, started and read in [\d.]+ s on node001/);
     expect(stdout).toContain('pods 2, certificates.cert-manager.io 1, nodes 1');
+    succeeded(await type('quorate run test-restore'));
     expect(await listed()).toMatchObject([
       { cluster: 'kube-default', hosts: ['headnode', 'node001'], lastCheck: { kind: 'restore', passed: true } },
     ]);
-    const left = 'ls -d /var/tmp/quorate-test-restore*; pgrep scratch-server';
+    const left = 'ls -d /var/tmp/quorate-*; pgrep scratch-server';
     expect((await lab.exec('node001', ['sh', '-c', left])).stdout).toBe('');
     expect(await state()).toEqual(before);
   });

@@ -17,17 +17,11 @@ export interface GuardedPut {
 const BATCH = { keys: 128, bytes: 512 * 1024 };
 const TIMEOUT_S = 60;
 
-/** Makes the puts, and returns those whose keys had changed. Throws Failure `command-failed`. */
-export async function putUnlessChanged(
-  from: Host,
-  client: Client,
-  puts: readonly GuardedPut[],
-): Promise<readonly GuardedPut[]> {
+/** Makes the puts, except those whose keys have changed. Throws Failure `command-failed`. */
+export async function putUnlessChanged(from: Host, client: Client, puts: readonly GuardedPut[]): Promise<void> {
   const host = otherHost(from, client.probe.name);
-  const rejected: GuardedPut[] = [];
   const send = async (batch: readonly GuardedPut[]): Promise<void> => {
-    if (await transact(host, client, batch)) return;
-    if (batch.length === 1) return void rejected.push(...batch);
+    if ((await transact(host, client, batch)) || batch.length === 1) return;
     await send(batch.slice(0, batch.length >> 1));
     await send(batch.slice(batch.length >> 1));
   };
@@ -37,7 +31,6 @@ export async function putUnlessChanged(
     await send(batch);
     done += batch.length;
   }
-  return rejected;
 }
 
 function* batchesOf(puts: readonly GuardedPut[]): Iterable<readonly GuardedPut[]> {

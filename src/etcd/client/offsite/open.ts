@@ -64,7 +64,9 @@ export async function openCopy(here: Shell, copy: string, key: string, dest: str
   const unusable = (why: string, hint?: string): Failure =>
     new Failure('task-failed', `${copy} cannot be opened on ${here.name}: ${why}`, { hint });
   if (out.code !== 0) {
-    const why = withoutTime(out.stderr.trim().split('\n')[0] || `status ${out.code}`);
+    const why = withoutTime(
+      out.stderr.split('\n').find(line => !line.includes('Removing leading')) || `status ${out.code}`,
+    );
     throw unusable(why, /identit/.test(why) ? `${key} must be the private key of the schedule's recipient` : undefined);
   }
   if ((await here.read(readCommand(['test', '-f', dest]))).code !== 0) throw unusable('it contains no snapshot');

@@ -23,6 +23,13 @@ export async function withScratch<T>(
   try {
     return await work(directory);
   } finally {
-    await orNothing(() => host.run(['rm', '-rf', '--', directory]));
+    await discard(host, directory);
   }
+}
+
+const REMOVAL_MS = 30_000;
+
+/** Removes a temporary directory, even after an interruption. A failure is ignored, so that it hides no earlier one. */
+export async function discard(host: Pick<Host, 'run'>, directory: string): Promise<void> {
+  await orNothing(() => host.run(['rm', '-rf', '--', directory], { cleansUp: true, timeoutMs: REMOVAL_MS }));
 }

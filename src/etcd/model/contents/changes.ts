@@ -42,7 +42,8 @@ export const isLater = (a: Position, b: Position): boolean =>
 /** The numbers of the fields of `mvccpb.KeyValue`. */
 const FIELD = { key: 1, version: 4, value: 5, lease: 6 } as const;
 const WIRE_TYPE = { varint: 0, bytes: 2 } as const;
-const LONGEST_VARINT = 10;
+/** The weight of the last byte that a varint of 64 bits can have. */
+const LARGEST_WEIGHT = 2 ** 63;
 /** The length of `REVISION_SUBREVISION`, to which a deletion appends `t`. */
 const REVISION_BYTES = 17;
 const EMPTY: Buffer = Buffer.alloc(0);
@@ -64,10 +65,10 @@ function decode({ key: position, value: record }: Entry): KeyChange {
   while (at < record.length) {
     const tag = record[at++] ?? 0;
     let number = 0;
-    for (let digits = 0, byte = 0x80; byte >= 0x80; digits += 1) {
-      if (digits === LONGEST_VARINT || at === record.length) throw damaged();
+    for (let weight = 1, byte = 0x80; byte >= 0x80; weight *= 128) {
+      if (weight > LARGEST_WEIGHT || at === record.length) throw damaged();
       byte = record[at++] ?? 0;
-      number += (byte & 0x7f) * 128 ** digits;
+      number += (byte & 0x7f) * weight;
     }
     const field = tag >> 3;
     if ((tag & 7) === WIRE_TYPE.varint) {

@@ -1,6 +1,5 @@
 // The figures of every key in a database. A database can have millions of keys, and a `Map` of objects would need three
 // times the memory, so the table packs them into buffers and indexes them with open addressing.
-import { crc32 } from 'node:zlib';
 import { isLater, type KeyChange } from './changes.ts';
 
 export interface KeyFigures {
@@ -25,14 +24,20 @@ const KEY_AT = 38;
 const WIDE = 6;
 const CHUNK_BYTES = 4 * 2 ** 20;
 const FIRST_SLOTS = 1024;
+const NO_CHUNK: Buffer = Buffer.alloc(0);
+
+/** A row's address counts through the chunks. It begins at 1, so that 0 can mark a free slot. */
+const offsetOf = (address: number): number => (address - 1) % CHUNK_BYTES;
 
 export class KeyTable implements Iterable<KeyFigures> {
   readonly #digestOf: ((value: Buffer) => number) | undefined;
-  /** The rows. An address counts through the chunks, and a row that is larger than a chunk has one of its own. */
+  /** The rows. One that is larger than a chunk has its own. */
   readonly #chunks: Buffer[] = [];
-  #chunkEnd = CHUNK_BYTES;
-  /** The address of each row plus one, or 0 in a free slot. */
-  #slots = new Uint32Array(FIRST_SLOTS);
+  /** The number of bytes that are used in each chunk. */
+  readonly #chunkEnds: number[] = [];
+  /** The address of a row, and the hash of its key, for each slot. */
+  #addresses = new Uint32Array(FIRST_SLOTS);
+  #hashes = new Int32Array(FIRST_SLOTS);
   #count = 0;
 
   /** `digestOf` must return an integer of at most 48 bits. */
@@ -41,83 +46,106 @@ export class KeyTable implements Iterable<KeyFigures> {
   }
 
   add(change: KeyChange): void {
-    const row = this.#rowOf(change.key);
+    const address = this.#addressOf(change.key);
+    const chunk = this.#chunkOf(address);
+    const row = offsetOf(address);
     const bytes = change.key.length + change.value.length;
-    row.writeUIntLE(row.readUIntLE(AT.allBytes, WIDE) + bytes, AT.allBytes, WIDE);
-    if (!change.isDeletion) row.writeUInt32LE(row.readUInt32LE(AT.puts) + 1, AT.puts);
-    const known = { revision: row.readUIntLE(AT.revision, WIDE), subRevision: row.readUInt32LE(AT.subRevision) };
-    if (!isLater(change, known)) return;
-    row.writeUIntLE(change.revision, AT.revision, WIDE);
-    row.writeUInt32LE(change.subRevision, AT.subRevision);
-    row.writeUInt32LE(change.isDeletion ? 0 : bytes, AT.bytes);
-    row.writeUInt32LE(Math.min(change.version, 2 ** 32 - 1), AT.version);
-    if (this.#digestOf) row.writeUIntLE(this.#digestOf(change.value), AT.digest, WIDE);
+    chunk.writeUIntLE(chunk.readUIntLE(row + AT.allBytes, WIDE) + bytes, row + AT.allBytes, WIDE);
+    if (!change.isDeletion) chunk.writeUInt32LE(chunk.readUInt32LE(row + AT.puts) + 1, row + AT.puts);
+    const revision = chunk.readUIntLE(row + AT.revision, WIDE);
+    if (!isLater(change, { revision, subRevision: chunk.readUInt32LE(row + AT.subRevision) })) return;
+    chunk.writeUIntLE(change.revision, row + AT.revision, WIDE);
+    chunk.writeUInt32LE(change.subRevision, row + AT.subRevision);
+    chunk.writeUInt32LE(change.isDeletion ? 0 : bytes, row + AT.bytes);
+    chunk.writeUInt32LE(Math.min(change.version, 2 ** 32 - 1), row + AT.version);
+    if (this.#digestOf) chunk.writeUIntLE(this.#digestOf(change.value), row + AT.digest, WIDE);
   }
 
   get(key: string): KeyFigures | undefined {
-    const entry = this.#slots[this.#slotOf(Buffer.from(key, 'latin1'))];
-    return entry ? figuresIn(this.#rowAt(entry)) : undefined;
+    const bytes = Buffer.from(key, 'latin1');
+    const address = this.#addresses[this.#slotOf(hashOf(bytes), bytes)];
+    return address ? figuresIn(this.#chunkOf(address), offsetOf(address)) : undefined;
   }
 
   *[Symbol.iterator](): Iterator<KeyFigures> {
-    for (const entry of this.#slots) if (entry !== 0) yield figuresIn(this.#rowAt(entry));
+    for (const [i, chunk] of this.#chunks.entries())
+      for (let row = 0; row < (this.#chunkEnds[i] ?? 0); row = endOf(chunk, row)) yield figuresIn(chunk, row);
   }
 
-  #rowAt(entry: number): Buffer {
-    const chunk = this.#chunks[Math.floor((entry - 1) / CHUNK_BYTES)] ?? Buffer.alloc(0);
-    const start = (entry - 1) % CHUNK_BYTES;
-    return chunk.subarray(start, start + KEY_AT + chunk.readUInt32LE(start + AT.length));
+  #chunkOf(address: number): Buffer {
+    return this.#chunks[Math.floor((address - 1) / CHUNK_BYTES)] ?? NO_CHUNK;
   }
 
   /** Returns the slot that has the key, or else the free slot in which it belongs. */
-  #slotOf(key: Buffer): number {
-    const mask = this.#slots.length - 1;
-    for (let slot = crc32(key) & mask; ; slot = (slot + 1) & mask) {
-      const entry = this.#slots[slot];
-      if (!entry || key.compare(this.#rowAt(entry), KEY_AT) === 0) return slot;
+  #slotOf(hash: number, key?: Buffer): number {
+    const mask = this.#addresses.length - 1;
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      const address = this.#addresses[slot];
+      if (!address) return slot;
+      if (this.#hashes[slot] !== hash) continue;
+      const [chunk, row] = [this.#chunkOf(address), offsetOf(address)];
+      if (key?.compare(chunk, row + KEY_AT, endOf(chunk, row)) === 0) return slot;
     }
   }
 
-  /** Returns the row of a key, and creates it if necessary. */
-  #rowOf(key: Buffer): Buffer {
-    if (2 * this.#count >= this.#slots.length) this.#grow();
-    const slot = this.#slotOf(key);
-    const entry = this.#slots[slot] || this.#append(key);
-    this.#slots[slot] = entry;
-    return this.#rowAt(entry);
+  /** Returns the address of a key's row, and creates the row if necessary. */
+  #addressOf(key: Buffer): number {
+    if (4 * this.#count >= 3 * this.#addresses.length) this.#grow();
+    const hash = hashOf(key);
+    const slot = this.#slotOf(hash, key);
+    const address = this.#addresses[slot] || this.#append(key);
+    this.#addresses[slot] = address;
+    this.#hashes[slot] = hash;
+    return address;
   }
 
   #append(key: Buffer): number {
     const length = KEY_AT + key.length;
-    if (this.#chunkEnd + length > CHUNK_BYTES) {
+    if ((this.#chunkEnds.at(-1) ?? CHUNK_BYTES) + length > CHUNK_BYTES) {
       if ((this.#chunks.length + 1) * CHUNK_BYTES >= 2 ** 32) throw new RangeError('its keys take more than 4 GB');
       this.#chunks.push(Buffer.alloc(Math.max(CHUNK_BYTES, length)));
-      this.#chunkEnd = 0;
+      this.#chunkEnds.push(0);
     }
-    const start = this.#chunkEnd;
-    this.#chunks.at(-1)?.writeUInt32LE(key.length, start + AT.length);
-    this.#chunks.at(-1)?.set(key, start + KEY_AT);
-    this.#chunkEnd += length;
+    const last = this.#chunks.length - 1;
+    const row = this.#chunkEnds[last] ?? 0;
+    this.#chunks[last]?.writeUInt32LE(key.length, row + AT.length);
+    this.#chunks[last]?.set(key, row + KEY_AT);
+    this.#chunkEnds[last] = row + length;
     this.#count += 1;
-    return (this.#chunks.length - 1) * CHUNK_BYTES + start + 1;
+    return last * CHUNK_BYTES + row + 1;
   }
 
   #grow(): void {
-    const entries = this.#slots;
-    this.#slots = new Uint32Array(2 * entries.length);
-    for (const entry of entries)
-      if (entry !== 0) this.#slots[this.#slotOf(this.#rowAt(entry).subarray(KEY_AT))] = entry;
+    const [addresses, hashes] = [this.#addresses, this.#hashes];
+    this.#addresses = new Uint32Array(2 * addresses.length);
+    this.#hashes = new Int32Array(2 * addresses.length);
+    addresses.forEach((address, old) => {
+      if (address === 0) return;
+      const hash = hashes[old] ?? 0;
+      const slot = this.#slotOf(hash);
+      this.#addresses[slot] = address;
+      this.#hashes[slot] = hash;
+    });
   }
 }
 
-function figuresIn(row: Buffer): KeyFigures {
-  const bytes = row.readUInt32LE(AT.bytes);
+/** FNV-1a, with the high bits folded into the low ones, which choose the slot. */
+function hashOf(key: Buffer): number {
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < key.length; i += 1) hash = Math.imul(hash ^ (key[i] ?? 0), 0x01000193);
+  return hash ^ (hash >>> 15);
+}
+
+const endOf = (chunk: Buffer, row: number): number => row + KEY_AT + chunk.readUInt32LE(row + AT.length);
+
+function figuresIn(chunk: Buffer, row: number): KeyFigures {
+  const bytes = chunk.readUInt32LE(row + AT.bytes);
   return {
-    key: row.toString('latin1', KEY_AT),
+    key: chunk.toString('latin1', row + KEY_AT, endOf(chunk, row)),
     exists: bytes > 0,
     bytes,
-    historyBytes: row.readUIntLE(AT.allBytes, WIDE) - bytes,
-    writes: Math.max(row.readUInt32LE(AT.version), row.readUInt32LE(AT.puts)),
-    digest: row.readUIntLE(AT.digest, WIDE),
+    historyBytes: chunk.readUIntLE(row + AT.allBytes, WIDE) - bytes,
+    writes: Math.max(chunk.readUInt32LE(row + AT.version), chunk.readUInt32LE(row + AT.puts)),
+    digest: chunk.readUIntLE(row + AT.digest, WIDE),
   };
 }

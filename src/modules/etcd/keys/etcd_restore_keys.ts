@@ -3,7 +3,7 @@ import { noRisks } from '../../../core/guard.ts';
 import { act } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
-import { type GuardedPut, putUnlessChanged } from '../../../etcd/client/keys/put.ts';
+import { putUnlessChanged } from '../../../etcd/client/keys/put.ts';
 import { readRange } from '../../../etcd/client/keys/range.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
 import { keyOfText, keyText } from '../../../etcd/model/contents/key-names.ts';
@@ -61,14 +61,12 @@ export const etcdRestoreKeys = act<typeof params, typeof returns>({
 
     // An interrupted attempt may have put some of the keys already.
     const before = await readNow(false);
-    const isAsPlanned = ({ key, revision }: GuardedPut): boolean => (before.get(key)?.revision ?? 0) === revision;
-    const pending = puts.filter(isAsPlanned);
+    const pending = puts.filter(({ key, revision }) => (before.get(key)?.revision ?? 0) === revision);
     await checkQuota(view, pending);
-    const rejected = await putUnlessChanged(host, view.client, pending);
+    await putUnlessChanged(host, view.client, pending);
 
-    const doubtful = [...puts.filter(put => !isAsPlanned(put)), ...rejected];
-    const after = doubtful.length === 0 ? undefined : await readNow(true);
-    const kept = doubtful.filter(({ key, value }) => !after?.get(key)?.value.equals(value));
+    const after = await readNow(true);
+    const kept = puts.filter(({ key, value }) => !after.get(key)?.value.equals(value));
     return {
       changed: kept.length < puts.length,
       restored_count: puts.length - kept.length,

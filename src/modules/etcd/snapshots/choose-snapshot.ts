@@ -56,13 +56,18 @@ export async function chooseSnapshot(
   });
 }
 
-/** Sorts the leader's host last, because a restore loads the disk, and a busy disk on the leader delays all writes. */
+/**
+ * Sorts the leader's host after those of the followers, because a restore loads the disk, and a busy disk on the leader
+ * delays all writes. Hosts without a member come last, because they may lack the programs of etcd.
+ */
 export async function followersFirst(probe: Probe): Promise<readonly string[]> {
   if (probe.cluster.name === '') throw undecidedCluster(probe);
   const { live: cluster } = await readLineage(probe, probe.cluster);
   const leader = cluster?.members.find(({ id }) => id === cluster.leaderId);
   const leading = leader && nodeOf(probe, leader);
-  return etcdctlHosts(probe, probe.cluster.access).toSorted((a, b) => Number(a === leading) - Number(b === leading));
+  const members = cluster?.members.map(member => nodeOf(probe, member)) ?? [];
+  const rank = (host: string): number => (members.includes(host) ? Number(host === leading) : 2);
+  return etcdctlHosts(probe, probe.cluster.access).toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** Returns the first of `hosts` that answers. */

@@ -70,7 +70,7 @@ export async function planJoin(probe: Probe, wanted: WantedJoin): Promise<Join> 
 }
 
 /** Checks that the host has no state to lose before it joins, because a failed join is undone with `kubeadm reset`. */
-export async function checkNodeIsEmpty(probe: Probe, { dataDir }: Join): Promise<void> {
+export async function checkNodeIsEmpty(probe: Probe, { dataDir }: Pick<Join, 'dataDir'>): Promise<void> {
   const { name } = probe;
   const { isNode, manifest } = await readPod(probe);
   if (isNode || manifest)
@@ -86,7 +86,7 @@ export async function checkNodeIsEmpty(probe: Probe, { dataDir }: Join): Promise
     );
 }
 
-async function checkVersion(probe: Probe, ofCluster: string): Promise<string> {
+export async function checkVersion(probe: Probe, ofCluster: string): Promise<string> {
   const { code, stdout } = await probe.read(readCommand(['kubeadm', 'version', '--output=short']));
   const minorOf = (version: string): string => version.replace(/^v/, '').split('.', 2).join('.');
   if (code === 0 && minorOf(stdout) === minorOf(ofCluster)) return stdout.trim().replace(/^v/, '');

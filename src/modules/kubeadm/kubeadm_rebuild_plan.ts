@@ -1,0 +1,66 @@
+import { noRisks } from '../../core/guard.ts';
+import { act } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { hadNoEndpoint, isManifest, versionOf } from '../../platforms/kubeadm/rebuild/new-node.ts';
+import { parseMapping } from '../../platforms/kubeadm/rebuild/old-node.ts';
+import type { Rebuild } from '../../platforms/kubeadm/rebuild/plan.ts';
+import { fieldOf, listAt } from '../../platforms/kubernetes/manifest.ts';
+import { rebuildParams, withRebuild } from './rebuild-params.ts';
+
+const returns = Type.Object({
+  changed: Type.Literal(false),
+  snapshot: Type.String({ description: 'The copy.' }),
+  digest: Type.String({ description: 'Covers all that would be installed.' }),
+  files: Type.Array(Type.String(), { description: 'The paths of the files that would be installed.' }),
+  summary: Type.Array(Type.String(), { description: 'The plan, as lines for a person.' }),
+});
+
+export const kubeadmRebuildPlan = act<typeof rebuildParams, typeof returns>({
+  name: 'kubeadm_rebuild_plan',
+  guarded: false,
+  summary:
+    'Checks that a fresh node can take the place of a lost control plane, and lists what it would get from a copy.',
+  description: [
+    'It fails if the node belongs to a cluster or has another version of kubeadm, if a file would be replaced, if another host of the inventory still has',
+    'etcd or its data, and if one that does not answer is not in `lost`.',
+  ].join('\n'),
+  params: rebuildParams,
+  returns,
+  examples: [
+    {
+      title: 'From the newest copy',
+      yaml: '- kubeadm_rebuild_plan:\n    snapshot: offsite:etcd\n    offsite_key: /root/offsite.key\n  register: planned',
+    },
+  ],
+  repeat: () => 'safe',
+  changes: () => 'no',
+  risks: noRisks,
+  apply: (host, given) =>
+    withRebuild(host, given, async (rebuild, { name }) => ({
+      changed: false,
+      snapshot: name,
+      digest: rebuild.digest,
+      files: [...rebuild.files.keys()],
+      summary: summaryOf(rebuild, name),
+    })),
+});
+
+function summaryOf({ old, node, files }: Rebuild, copy: string): string[] {
+  const lines = [...files].map(
+    ([path, { bytes }]) => `install ${path}${isManifest(path) ? `, which runs ${imagesIn(bytes.toString())}` : ''}`,
+  );
+  return [
+    `${copy} has Kubernetes ${versionOf(old)} from ${old.etcd.name} (${old.address}); it becomes ${node.name} (${node.address})`,
+    ...lines.toSorted(),
+    `Anybody who can write to the remote can make such a copy. Compare its authority with that of an old kubeconfig: SHA-256 ${old.authority}`,
+    hadNoEndpoint(old) && old.address !== node.address
+      ? `Clients and the other nodes know only ${old.server.host}, so give them the new address`
+      : `${old.server.host} must lead to ${node.address}`,
+  ];
+}
+
+function imagesIn(manifest: string): string {
+  const spec = fieldOf(parseMapping(manifest), 'spec');
+  const containers = [...listAt(spec, 'initContainers'), ...listAt(spec, 'containers')];
+  return containers.map(one => fieldOf(one, 'image')).join(', ') || 'something that cannot be read';
+}

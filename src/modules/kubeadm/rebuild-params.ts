@@ -1,0 +1,33 @@
+// What `kubeadm_rebuild_plan` and `kubeadm_rebuild` share.
+import { Failure } from '../../core/failure.ts';
+import type { Host } from '../../core/host.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { planRebuild, type Rebuild } from '../../platforms/kubeadm/rebuild/plan.ts';
+import { type OpenSnapshot, sourceParams, withCopy } from '../etcd/snapshots/snapshot-source.ts';
+
+export const rebuildParams = Type.Object(
+  {
+    snapshot: Type.String({ minLength: 1, description: 'An off-site copy, or a remote for its newest copy.' }),
+    offsite_key: sourceParams.properties.offsite_key,
+    scratch_dir: sourceParams.properties.scratch_dir,
+    lost: Type.Array(Type.String(), { default: [], description: 'Hosts that do not answer, and are known to be off.' }),
+  },
+  { additionalProperties: false },
+);
+
+/** Runs `work` with the decrypted copy and the checked plan for rebuilding the control plane on `host`. */
+export async function withRebuild<T>(
+  host: Host,
+  given: Static<typeof rebuildParams>,
+  work: (rebuild: Rebuild, copy: OpenSnapshot) => Promise<T>,
+): Promise<T> {
+  if (host.cluster.platform !== 'kubeadm')
+    throw new Failure(
+      'task-failed',
+      `only a control plane of kubeadm can be rebuilt, and the platform is ${host.cluster.platform}`,
+      {
+        hint: 'list the fresh nodes in the group kube_control_plane, and none in the group etcd. On other platforms, set etcd up again, and run restore-cluster with the copy',
+      },
+    );
+  return await withCopy(host, given, async copy => await work(await planRebuild(host, copy, given.lost), copy));
+}

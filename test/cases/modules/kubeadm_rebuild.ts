@@ -1,0 +1,10 @@
+// test/e2e/full/kubeadm-offsite.test.ts rebuilds a real control plane.
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+
+export const cases: readonly ModuleCase[] = [
+  {
+    name: 'another platform is refused, and pointed to restore-cluster',
+    params: { snapshot: 'offsite:etcd', offsite_key: '/root/key', digest: '0' },
+    expect: { failure: { code: 'task-failed', message: /the platform is bcm/, hint: /restore-cluster/ } },
+  },
+];

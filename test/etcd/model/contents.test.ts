@@ -1,0 +1,111 @@
+// The reader of whole databases, on damaged files and against a plain model of the keys.
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { readContents } from '../../../src/etcd/model/contents/contents.ts';
+import { keyText, objectPlaceOf } from '../../../src/etcd/model/contents/key-names.ts';
+import { KeyTable } from '../../../src/etcd/model/contents/key-table.ts';
+import type { DatabaseFile } from '../../../src/etcd/model/contents/scan.ts';
+
+/** A database of etcd 3.5 with a tree of three levels, overflow pages, history and deletions. */
+const REAL = gunzipSync(readFileSync(new URL('tree.db.gz', import.meta.url)));
+const PAGE_BYTES = 4096;
+const ALL = { prefix: '', top: 10 };
+
+/** Counts the bytes that are read, so that a loop fails the test instead of hanging it. */
+function fileOf(bytes: Buffer): DatabaseFile {
+  let readBytes = 0;
+  return {
+    sizeBytes: bytes.length,
+    skipBytes: 0,
+    async readAt(position, length) {
+      readBytes += length;
+      if (readBytes > 4 * REAL.length) throw new Error('the reader does not end');
+      return bytes.subarray(position, position + length);
+    },
+  };
+}
+
+const outcomeOf = (bytes: Buffer): Promise<unknown> =>
+  readContents(fileOf(bytes), ALL).then(
+    () => 'read',
+    error => (error instanceof RangeError ? 'refused' : error),
+  );
+
+test('the whole file is read', async () => {
+  expect(await readContents(fileOf(REAL), ALL)).toMatchObject({ keys: 447, revision: 14 });
+});
+
+test('damage anywhere is refused or goes unnoticed, and never causes another error or a loop', async () => {
+  const pageCount = Math.floor(REAL.length / PAGE_BYTES);
+  const page = fc.oneof(fc.nat(1), fc.nat(pageCount - 1));
+  // Most of the structure is at the beginning of a page.
+  const offset = fc.oneof(fc.nat(80), fc.nat(PAGE_BYTES - 4));
+  const word = fc.oneof(fc.nat(pageCount), fc.nat(2 ** 32 - 1), fc.constant(2 ** 32 - 1));
+  const outcomes = new Set<unknown>();
+  await fc.assert(
+    fc.asyncProperty(fc.array(fc.tuple(page, offset, word), { minLength: 1, maxLength: 8 }), async edits => {
+      const bytes = Buffer.from(REAL);
+      for (const [id, at, value] of edits) bytes.writeUInt32LE(value, id * PAGE_BYTES + at);
+      const outcome = await outcomeOf(bytes);
+      outcomes.add(outcome);
+      expect(outcome).toBeOneOf(['read', 'refused']);
+    }),
+    { numRuns: 1000 },
+  );
+  expect(outcomes.size).toBe(2);
+});
+
+test('a file that is cut anywhere in its pages is refused', async () => {
+  const usedBytes = Number(REAL.readBigUInt64LE(56)) * PAGE_BYTES;
+  await fc.assert(
+    fc.asyncProperty(fc.nat(usedBytes - 1), async length => {
+      expect(await outcomeOf(REAL.subarray(0, length))).toBe('refused');
+    }),
+  );
+});
+
+test('a branch that leads back to itself is refused', async () => {
+  const bytes = Buffer.from(REAL);
+  for (let at = 0; at + PAGE_BYTES <= bytes.length; at += PAGE_BYTES)
+    if (bytes.readUInt16LE(at + 8) === 1) bytes.writeUInt32LE(at / PAGE_BYTES, at + 24);
+  await expect(readContents(fileOf(bytes), ALL)).rejects.toThrow(/is used twice/);
+});
+
+test('the table of keys finds the last change of each, in whatever order they come', () => {
+  const change = fc.record({ name: fc.nat(2000), size: fc.nat(5), isDeletion: fc.boolean(), order: fc.nat() });
+  fc.assert(
+    fc.property(fc.array(change, { maxLength: 3000, size: 'max' }), drawn => {
+      const changes = drawn.map(({ name, size, isDeletion, order }, i) => ({
+        ...{ key: Buffer.from(`key-${name}`), value: Buffer.alloc(isDeletion ? 0 : size), isDeletion, order },
+        ...{ revision: 1 + (i >> 2), subRevision: i % 4, version: 1, hasLease: false },
+      }));
+      const table = new KeyTable();
+      for (const one of changes.toSorted((a, b) => a.order - b.order)) table.add(one);
+      const sizes = changes.map(({ key, value, isDeletion }) => [`${key}`, isDeletion ? 0 : key.length + value.length]);
+      expect(Object.fromEntries([...table].map(({ key, bytes }) => [key, bytes]))).toEqual(Object.fromEntries(sizes));
+    }),
+    { numRuns: 20 },
+  );
+});
+
+test.each([
+  ['/registry/pods/shop/web', 'pods', 'shop'],
+  ['/registry/minions/node001', 'nodes', ''],
+  ['/registry/services/specs/shop/web', 'services', 'shop'],
+  ['/registry/services/endpoints/shop/web', 'endpoints', 'shop'],
+  ['/registry/cert-manager.io/certificates/shop/web', 'certificates.cert-manager.io', 'shop'],
+  [
+    '/registry/apiextensions.k8s.io/customresourcedefinitions/a.b.c',
+    'customresourcedefinitions.apiextensions.k8s.io',
+    '',
+  ],
+])('%s is one of the %s', (key, resource, namespace) => {
+  expect(objectPlaceOf(key)).toEqual({ resource, namespace });
+});
+
+test('different keys never look the same', () => {
+  const keys = ['a\n', 'a\\x0a', 'a\xff', 'a\\xff', Buffer.from('aÿ').toString('latin1')];
+  expect(keys.map(keyText)).toEqual(['a\\x0a', 'a\\x5cx0a', 'a\\xff', 'a\\x5cxff', 'aÿ']);
+});
