@@ -43,7 +43,6 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   snapshotSchedule: 'the schedule of snapshots',
   overlay: 'the overlay',
   isCompacted: 'the size of the history',
-  keyCounts: 'the number of keys',
   hangingApiServers: 'the readiness of the API servers',
   apiServersAside: 'the stopped API servers',
   apiServers: 'the API servers',

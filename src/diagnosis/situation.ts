@@ -17,7 +17,6 @@ import type { ScheduleFound } from '../facts/snapshots/schedule.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
 import type { Provisions } from './evidence/control-plane.ts';
-import type { KeyCounts } from './evidence/key-counts.ts';
 import type { Workload } from './evidence/workload.ts';
 
 /** The state of a host that runs etcd or could run it. */
@@ -294,8 +293,6 @@ export interface Situation {
   readonly overlay?: string | undefined;
   /** True if almost no key history is left to compact. */
   readonly isCompacted?: boolean | undefined;
-  /** The number of keys below each prefix. They are counted only if the databases are near their quota. */
-  readonly keyCounts?: KeyCounts | undefined;
   /** The hosts on which a Kubernetes API server is running but does not answer. */
   readonly hangingApiServers?: readonly string[] | undefined;
   /** The hosts on which a run has stopped the API server by moving its manifest aside. */

@@ -117,14 +117,9 @@ test('an API server that exits with an error of its own is not restarted', () =>
   });
 });
 
-test('a full database is shown with the prefixes that have many of its keys', () => {
-  const prefixes = [
-    { prefix: '/a/', count: 100 },
-    { prefix: '/jobs/', count: 900 },
-  ];
-  const counted = situation => ({ ...situation, keyCounts: { total: 1000, prefixes } });
-  const [{ evidence }] = statusAfter(alarms({ memberId: idOf('node001'), kind: 'NOSPACE' }), counted).causes;
-  expect(evidence).toEqual(['900 of its 1000 keys begin with /jobs/']);
+test('a full database is shown with the command that finds what fills it', () => {
+  const [{ evidence }] = statusAfter(alarms({ memberId: idOf('node001'), kind: 'NOSPACE' })).causes;
+  expect(evidence).toEqual(['to see what fills it: quorate inspect']);
 });
 
 test.each([

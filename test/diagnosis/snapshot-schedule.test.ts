@@ -16,7 +16,7 @@ function printed(changed: Readonly<Record<string, string>> = {}): string {
     ExecMainExitTimestampMonotonic: '402000000',
     directory: '/cm/shared/backup/etcd',
     keep: '28',
-    scriptFormat: '3',
+    scriptFormat: '4',
     last: TAKEN,
     said: 'it said that',
     ...changed,
@@ -55,6 +55,12 @@ test.each([
 test('a snapshot may take an hour', () => {
   expect(isLate(good, TAKEN_MS + 7 * 3_600_000)).toBe(false);
   expect(isLate(good, TAKEN_MS + 7 * 3_600_000 + 1)).toBe(true);
+});
+
+test('a new schedule has a whole period for its first snapshot', () => {
+  const schedule = parseSchedule(printed({ last: '', installedAt: String(TAKEN_MS / 1000) }), 'kube-default');
+  const isLateAfter = (hours: number) => typeof schedule === 'object' && isLate(schedule, TAKEN_MS + hours * 3_600_000);
+  expect([isLateAfter(1), isLateAfter(8)]).toEqual([false, true]);
 });
 
 test.each<[NonNullable<FakeSite['schedule']>, string | undefined]>([

@@ -1,4 +1,5 @@
 // Checks etcd's alarms and the space left in its databases.
+import { formatCommand } from '../../core/commands/next-command.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { type ObservedMember, revisionOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -65,12 +66,10 @@ function killingProbes({ nodes }: ClusterEvidence): readonly string[] {
   ];
 }
 
-/** Names what takes the space, because the database fills again unless that changes. */
-function describeContents(evidence: ClusterEvidence): readonly string[] {
-  const { total = 0, prefixes = [] } = evidence.keyCounts ?? {};
-  const large = prefixes.filter(({ count }) => count >= total / 5).toSorted((a, b) => b.count - a.count);
-  return large.map(({ prefix, count }) => `${count} of its ${total} keys begin with ${prefix}`);
-}
+/** The database fills again unless its cause is found, and the number of keys does not show that. */
+const describeContents = ({ site }: ClusterEvidence): readonly string[] => [
+  `to see what fills it: ${formatCommand({ report: 'inspect' }, site)}`,
+];
 
 /** A smaller database is no burden, however much of it is history. */
 const LARGE_BYTES = 100_000_000;

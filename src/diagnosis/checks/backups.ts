@@ -112,7 +112,7 @@ export function outdatedScript({ snapshotSchedule: schedule }: ClusterEvidence):
   const dangers =
     schedule.host === undefined
       ? 'can fill the disk, or delete snapshots that are still needed'
-      : "can run another container's etcdctl as root, and fill the disk that etcd needs";
+      : "can fill the disk that etcd needs; the oldest ones can also run another container's etcdctl as root";
   const text = `the schedule's script is from an earlier release, and ${dangers}`;
   return [{ kind: 'schedule-outdated', text, command: scheduleAgain(schedule) }];
 }

@@ -14,7 +14,6 @@ import { type Member, revisionOf, votersOf } from '../../etcd/model/cluster.ts';
 import { isNear, spaceOf } from '../checks/alarms.ts';
 import type { NodeState, Situation } from '../situation.ts';
 import type { Records } from './history.ts';
-import { countKeys } from './key-counts.ts';
 
 /**
  * Databases up to this size are always compared by hash. Hashing reads the whole database, so larger ones are compared
@@ -65,17 +64,13 @@ async function commandOn(member: Member, probe: Probe, words: string): Promise<[
   return [member.id, etcdctlOverSsh(await openClient(otherHost(probe, node), access), access, words)];
 }
 
-/** Finds out what takes the space in the databases, if they are near their quota. */
+/** Finds out whether history takes the space in the databases, if they are near their quota. */
 export async function readContents(
   { client, cluster }: ClusterView,
   nodes: readonly NodeState[],
-): Promise<Pick<Situation, 'isCompacted' | 'keyCounts'>> {
+): Promise<Pick<Situation, 'isCompacted'>> {
   const { sizeBytes, quotaBytes } = spaceOf(cluster.members, nodes);
   if (!isNear(sizeBytes, quotaBytes)) return {};
   const isFull = cluster.alarms.some(({ kind }) => kind === 'NOSPACE');
-  const [lacksHistory, keyCounts] = await Promise.all([
-    orNothing(() => isCompacted(client, revisionOf(cluster), isFull)),
-    orNothing(() => countKeys(client)),
-  ]);
-  return { isCompacted: lacksHistory, keyCounts };
+  return { isCompacted: await orNothing(() => isCompacted(client, revisionOf(cluster), isFull)) };
 }

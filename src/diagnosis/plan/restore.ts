@@ -11,7 +11,7 @@ import { certificatesForOthers } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import { refoundingIn, revisionOn } from '../checks/started-empty.ts';
-import { statusCommand } from '../commands.ts';
+import { runCommand, statusCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { KINDS } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
@@ -160,10 +160,17 @@ const deadEnd = (finding: Finding, hint: string): Proposal => ({
   isLast: true,
 });
 
+/** Where etcd is part of the control plane, a fresh node also needs the old authorities and manifests. */
+function fromNothing({ site }: ClusterEvidence): string {
+  if (!platformOf(site.cluster).traits.local_api_servers) return 'Find a snapshot, and nodes to restore the cluster on';
+  const inputs = { node: 'FRESH_NODE', snapshot: 'REMOTE:PATH', offsite_key: 'KEY_FILE' };
+  return `Bring the control plane back from an off-site copy: ${runCommand(site, 'rebuild-control-plane', inputs)}`;
+}
+
 function noSnapshot(finding: Finding, state: PlanState, evidence: ClusterEvidence): Proposal {
   if (!canRestore(evidence)) return restoreByHand(evidence, 'a snapshot');
   const { nodes } = nodesFor(state, evidence);
-  if (nodes.length === 0) return deadEnd(finding, 'Find a snapshot, and nodes to restore the cluster on');
+  if (nodes.length === 0) return deadEnd(finding, fromNothing(evidence));
   return deadEnd(
     finding,
     `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from${offer('FILE', state, evidence)}`,
@@ -270,10 +277,13 @@ const afterDeletion: Remedy = {
     const earlier = backups?.all?.filter(({ takenMs }) => takenMs <= (lastHealthy?.atMs ?? 0)) ?? [];
     const [snapshot] = earlier.toSorted((a, b) => b.takenMs - a.takenMs);
     const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'a snapshot from before the deletion';
-    const how = canRestore(evidence) ? offer(snapshot?.path ?? 'FILE', state, evidence, 'all later writes') : '';
+    const path = snapshot?.path ?? 'FILE';
+    const compare = formatCommand({ report: 'inspect', options: [path, 'live'] }, site);
+    const partly = runCommand(site, 'export-objects', { namespace: 'NAMESPACE', snapshot: path });
+    const how = canRestore(evidence) ? offer(path, state, evidence, 'all later writes') : '';
     return deadEnd(
       finding,
-      `If that was meant: ${statusCommand(site, '--accept')}. Otherwise restore ${source}, or a later one that has the keys${how}`,
+      `If that was meant: ${statusCommand(site, '--accept')}. Otherwise compare with ${source}: ${compare}. To get a namespace back while the cluster runs: ${partly}. Only if too much is gone, restore that snapshot${how}`,
     );
   },
 };

@@ -25,6 +25,8 @@ export interface SnapshotSchedule {
   readonly isOutdated?: true;
   /** The newest complete snapshot. */
   readonly last?: { readonly path: string; readonly takenMs: number };
+  /** When the timer was written. It is set only if there is no snapshot yet. */
+  readonly installedMs?: number;
   /** Set if the last snapshot attempt failed, or if the user's command that processes the snapshot failed. */
   readonly failure?: { readonly atMs: number; readonly why: string };
 }
@@ -91,14 +93,15 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
     directory,
     isActive: text('ActiveState') === 'active',
     last: takenMs === undefined ? undefined : { path: `${directory}/${text('last')}`, takenMs },
+    installedMs: (takenMs === undefined && Number(text('installedAt')) * 1000) || undefined,
     isOutdated: Number(fields.get('scriptFormat')) < SCRIPT_FORMAT ? true : undefined,
     failure: failure || undefined,
   });
 }
 
 /** True if a snapshot is more than an hour overdue. */
-export const isLate = ({ everyHours, last }: SnapshotSchedule, nowMs: number): boolean =>
-  last === undefined || nowMs - last.takenMs > (everyHours + 1) * HOUR_MS;
+export const isLate = ({ everyHours, last, installedMs = 0 }: SnapshotSchedule, nowMs: number): boolean =>
+  nowMs - (last?.takenMs ?? installedMs) > (everyHours + 1) * HOUR_MS;
 
 /** Parses the UTC timestamp at the end of a name such as `etcd-kube-default-20261223060000`. */
 function stampMs(name: string): number | undefined {

@@ -11,6 +11,7 @@ sed 's/^/uptime=/' /proc/uptime
 # The playbook ends a schedule together with this file, so a head node without the timer has lost it.
 [ -e "$units/$unit.timer" ] || { timeout 2 ls -- "/cm/shared/backup/etcd/etcd-$1.nodes" > /dev/null 2>&1 && echo lost=yes; exit 0; }
 sed -n 's|^OnCalendar=|calendar=|p' "$units/$unit.timer"
+stat --format=installedAt=%Y -- "$units/$unit.timer"
 echo "scriptFormat=$(sed -n 's/^# format: //p' "/usr/local/sbin/$unit")"
 systemctl show "$unit.timer" --property=ActiveState
 systemctl show "$unit.service" --property=Result,ExecMainExitTimestampMonotonic

@@ -43,8 +43,8 @@ export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): re
   const { site, overlay } = evidence;
   const state = report.unit.state === 'active' ? 'would not start again' : "can't start";
   const obstacles = nextStart?.obstacles.filter(one => !isReportedElsewhere(one, node, evidence)) ?? [];
-  // A supervisor in a crash loop may have had a process when the settings were read.
-  if (report.unit.isStarterCrashing && !report.unit.hasProcess && obstacles.length === 0) {
+  // A supervisor in a crash loop may have had a process when the settings were read. On a fresh node it always exits.
+  if (report.unit.exists && report.unit.isStarterCrashing && !report.unit.hasProcess && obstacles.length === 0) {
     const text = `etcd on ${name} can't start, because ${platformOf(site.cluster).bootUnit} keeps exiting`;
     return [{ ...failingStarter(node, evidence), text }];
   }

@@ -1,5 +1,6 @@
 // Notices that a range of keys was deleted, which leaves the members healthy and in agreement.
 
+import { runCommand } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { timeOf } from '../../words.ts';
 import type { ClusterEvidence } from '../check.ts';
@@ -12,7 +13,7 @@ const LEAST_SHARE = 0.05;
  * Reports that more keys are gone than single deletions and expired leases explain. Kubernetes never deletes a range,
  * so for its clusters that is a warning. Other applications may do it routinely.
  */
-export function deletedKeys({ metrics, lastHealthy, apiServers = [] }: ClusterEvidence): {
+export function deletedKeys({ metrics, lastHealthy, apiServers = [], site }: ClusterEvidence): {
   readonly findings: readonly Finding[];
   readonly remarks?: readonly string[];
 } {
@@ -26,7 +27,10 @@ export function deletedKeys({ metrics, lastHealthy, apiServers = [] }: ClusterEv
   if (!loss || !lastHealthy) return { findings: [] };
   const since = `since the last healthy check (${timeOf(lastHealthy.atMs)})`;
   const text = `a client has deleted a range of keys: ${since}, the cluster has lost ${loss.lost} of ${loss.before}`;
-  if (apiServers.length === 0) return { findings: [], remarks: [text] };
+  if (apiServers.length === 0) {
+    const restore = runCommand(site, 'restore-keys', { prefix: 'PREFIX' });
+    return { findings: [], remarks: [`${text}. If that was a mistake, put them back from a snapshot: ${restore}`] };
+  }
   const evidence = ['Kubernetes deletes only single keys, so a guess is `etcdctl del` with --prefix or --from-key'];
   return { findings: [{ kind: 'keys-deleted', text, evidence }] };
 }
