@@ -20,8 +20,9 @@ import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
 
 /** True if a node's data may be newer than the snapshot. `restore-cluster` compares their contents before it acts. */
-function isNewer({ revision, report }: ExaminedNode, snapshot: Snapshot | undefined): boolean {
-  // A node's revision is read only if there is no quorum. Otherwise, compare the modification times.
+function isNewer(node: ExaminedNode, snapshot: Snapshot | undefined): boolean {
+  const { report, revision = node.database?.revision } = node;
+  // A running etcd keeps writing its database, so the times are compared only if no revision was read.
   if (revision === undefined) return report.data.writtenMs > (snapshot?.writtenMs ?? 0);
   return revision < 0 || revision > Math.max(snapshot?.revision ?? 0, EMPTY_REVISION);
 }
@@ -221,7 +222,7 @@ const afterChangeOfAddresses: Remedy = {
 };
 
 function newestFirst(a: ExaminedNode, b: ExaminedNode): number {
-  const [first = -1, second = -1] = [a.revision, b.revision];
+  const [first = -1, second = -1] = [a, b].map(({ revision, database }) => revision ?? database?.revision);
   return (first >= 0 && second >= 0 && second - first) || b.report.data.writtenMs - a.report.data.writtenMs;
 }
 
