@@ -1,5 +1,6 @@
 // Collects the observations that need no action, and decides which of them belong on the first screen.
 
+import { describeExposedKeys } from './checks/backups.ts';
 import type { ClusterEvidence, HostNote, Outcome } from './checks/check.ts';
 import { changesSinceHealth } from './checks/clues/changes.ts';
 import { otherPrograms } from './checks/clues/other-programs.ts';
@@ -22,7 +23,11 @@ export function notesOn(
   const failing = subjectsOf(malfunctions.filter(({ suspects = 'nothing' }) => suspects !== 'nothing'));
   const ofHosts = [...changesSinceHealth(evidence, malfunctions.length > 0), ...otherPrograms(evidence)];
   const isAboutFailing = ({ hosts }: HostNote): boolean => hosts.every(host => failing.includes(host));
-  const news = [...outcomes.flatMap(({ news = [] }) => news), ...nearbyData(findings, evidence)];
+  const news = [
+    ...outcomes.flatMap(({ news = [] }) => news),
+    ...nearbyData(findings, evidence),
+    ...describeExposedKeys(evidence),
+  ];
   return [
     ...outcomes.flatMap(({ remarks = [] }) => remarks).map(text => ({ text, isRelevant: false })),
     ...ofHosts.map(note => ({ text: note.text, isRelevant: isAboutFailing(note) })),

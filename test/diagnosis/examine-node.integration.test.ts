@@ -149,8 +149,8 @@ test('a drop-in with another data directory', async () => {
     ].join('\n'),
   );
   expect(report?.unit.dropIns).toEqual([at('units/data.conf')]);
-  expect(report?.traits.get(`the drop-in ${at('units/limits.conf')}`)).toBe('LimitNOFILE=9');
-  expect(report?.traits.get(`the drop-in ${at('units/data.conf')}`)).toBe('Environment=ETCD_DATA_DIR');
+  expect(report?.traits.get(`drop-in:${at('units/limits.conf')}`)).toBe('LimitNOFILE=9');
+  expect(report?.traits.get(`drop-in:${at('units/data.conf')}`)).toBe('Environment=ETCD_DATA_DIR');
   expect(report?.changedMs).toBeCloseTo((await stat(at('units/limits.conf'))).ctimeMs, -1);
   expect(report?.data.directory).toBe(at('new'));
   expect(report?.data.elsewhere.get(at('data'))).toMatchObject({ memberId: 'bd786940e5446229' });

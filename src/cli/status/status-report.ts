@@ -1,7 +1,6 @@
 // Renders the report of `quorate status` as human-readable text.
 
 import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
 import { NO_QUORUM } from '../../diagnosis/impact.ts';
 import { ifNeverBack, type Overview, type StatusReport, statusReport } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
@@ -28,27 +27,13 @@ export function renderStatus(
   columns = Number.POSITIVE_INFINITY,
   caller: Caller = {},
 ): string {
-  const {
-    advice,
-    causes,
-    plan,
-    fallback,
-    notes,
-    remarks = [],
-    relevantRemarks = [],
-    otherClusters,
-    exposedKeys,
-  } = report;
+  const { advice, causes, plan, fallback, notes, remarks = [], relevantRemarks = [], otherClusters } = report;
   const lines = [
     ...(causes.length === 0 ? [advice.reason] : causes.flatMap(cause => causeLines(cause, paint, details))),
     ...(details ? detailLines(report) : checkSummary(report)),
     ...(details ? [...remarks, ...notes] : relevantRemarks).map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
     ...otherClusters.map(
       name => `another etcd cluster: ${formatCommand({ ...STATUS, site: { etcd_cluster: name } }, caller)}`,
-    ),
-    ...exposedKeys.map(
-      folder =>
-        `root on every node can read private keys of etcd that an earlier version left in ${folder}; to remove them: ${removeKeys(folder)}`,
     ),
     ...(plan.length > 1 ? [paint('bold', 'plan:'), ...stepLines(plan)] : []),
     ...(fallback ? [paint('bold', `${ifNeverBack(fallback.nodes)}:`), ...stepLines(fallback.plan, true)] : []),
@@ -148,10 +133,4 @@ function checkSummary(report: StatusReport): readonly string[] {
     ...gaps.map(([why, some]) => `not fully checked (${namesOf(some)}): ${why}`),
     ...(counts.length > 0 ? [`--details shows ${counts.join(' and ')}`] : []),
   ];
-}
-
-/** Returns a command that deletes the exposed private keys in a folder, without following symbolic links. */
-function removeKeys(folder: string): string {
-  const plain = folder.replaceAll(/[*?[\]\\]/g, '\\$&');
-  return shellCommand(['find', folder, '-path', `${plain}/*/etc/*`, '-delete']);
 }

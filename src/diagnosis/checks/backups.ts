@@ -124,3 +124,15 @@ const scheduleAgain = ({ everyHours, keep, directory }: SnapshotSchedule) => ({
   playbook: 'schedule-snapshots',
   inputs: { every: String(everyHours), keep: String(keep), backup_dir: directory },
 });
+
+export const describeExposedKeys = ({ exposedKeys = [] }: ClusterEvidence): readonly string[] =>
+  exposedKeys.map(
+    folder =>
+      `root on every node can read private keys of etcd that an earlier version left in ${folder}; to remove them: ${removeKeys(folder)}`,
+  );
+
+/** Returns a command that deletes the exposed private keys in a folder, without following symbolic links. */
+function removeKeys(folder: string): string {
+  const plain = folder.replaceAll(/[*?[\]\\]/g, '\\$&');
+  return shellCommand(['find', folder, '-path', `${plain}/*/etc/*`, '-delete']);
+}

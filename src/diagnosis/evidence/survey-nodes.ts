@@ -1,7 +1,10 @@
 // Surveys the hosts to find other clusters, and the members of a cluster that has no quorum.
+
 import type { Probe } from '../../core/host.ts';
 import { chosenCluster, runningStrangers, storedClusterIn, surveyCluster } from '../../etcd/client/survey/survey.ts';
 import { valueIfRead } from '../../etcd/model/answer.ts';
+import type { Installation } from '../../etcd/model/survey/host.ts';
+import { installationIn } from '../../facts/host/installation.ts';
 import type { NodeState, PlacedCluster, Situation, Stranger } from '../situation.ts';
 import type { Memory } from './memory.ts';
 import { placed } from './read-members.ts';
@@ -38,6 +41,7 @@ export async function surveyNodes(
   const survey = await surveyCluster(probe, probe.cluster.access, {
     hosts: examined.map(({ name }) => name),
     silentHosts,
+    installations: new Map(examined.flatMap(installationOf)),
   });
   if (survey.choice.kind === 'undecided') return { nodes, strangers: [], undecided: survey.choice.candidates };
   const strangers = runningStrangers(survey).map(other => ({
@@ -55,6 +59,11 @@ export async function surveyNodes(
   };
   const stored = storedClusterIn(survey);
   return { nodes: nodes.map(withStatus), strangers, foreignNodes, storedCluster: stored && placed(stored, probe) };
+}
+
+function installationOf({ name, report, clockOffsetMs }: NodeState): readonly [string, Installation][] {
+  const installation = report && installationIn(report, clockOffsetMs);
+  return installation ? [[name, installation]] : [];
 }
 
 /** Leaves out the nodes of other clusters, unless a member of the user's cluster belongs there. */

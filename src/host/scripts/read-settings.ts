@@ -18,10 +18,7 @@ export const PREPARING_PROPERTIES = [
 ];
 
 /** Matches the command line of etcd's gRPC proxy or gateway. */
-const PROXY_COMMAND = String.raw`^[^\0]*\0(grpc-proxy|gateway)\0`;
-
-/** A command that succeeds if the given command line is that of etcd's gRPC proxy or gateway. */
-export const IS_PROXY = `grep -qsaP '${PROXY_COMMAND}'`;
+export const PROXY_COMMAND = String.raw`^[^\0]*\0(grpc-proxy|gateway)\0`;
 
 const PROPERTIES = [...LIMITING_PROPERTIES, ...PREPARING_PROPERTIES].join(',');
 

@@ -31,7 +31,7 @@ test.each<[string, readonly string[], boolean]>([
 });
 
 test('status names them, with the command that removes them and nothing else', () => {
-  const report = { ...statusReport(situationOf(healthySite(3)), {}, NOW_MS), exposedKeys: ['/cm/shared/etcd-backups'] };
+  const report = statusReport({ ...situationOf(healthySite(3)), exposedKeys: ['/cm/shared/etcd-backups'] }, {}, NOW_MS);
   expect(renderStatus(report)).toContain(
     "left in /cm/shared/etcd-backups; to remove them: find /cm/shared/etcd-backups -path '/cm/shared/etcd-backups/*/etc/*' -delete\n",
   );

@@ -11,7 +11,7 @@ import { type Answer, valueIfRead } from '../../model/answer.ts';
 import type { Cluster, Member } from '../../model/cluster.ts';
 import { type Choice, chooseCluster } from '../../model/survey/choose.ts';
 import { describeCluster, type FoundCluster, groupClusters, storedCluster } from '../../model/survey/clusters.ts';
-import { isServing, type SurveyedHost } from '../../model/survey/host.ts';
+import { type Installation, isServing, type SurveyedHost } from '../../model/survey/host.ts';
 import { type Attempt, type Attempts, askHost, reachableHosts } from '../ask-hosts.ts';
 import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
 import { listMembers } from '../reads.ts';
@@ -36,6 +36,8 @@ interface SurveyOptions {
   readonly silentHosts?: readonly string[];
   /** Queries to etcd on these hosts that are already in progress. */
   readonly attempts?: Attempts;
+  /** What has just been read of some hosts, so that the survey agrees with that reading. */
+  readonly installations?: ReadonlyMap<string, Installation>;
 }
 
 export async function surveyCluster(probe: Probe, access: ClusterAccess, options: SurveyOptions = {}): Promise<Survey> {
@@ -62,11 +64,14 @@ const isUnreadable = ({ installation, status }: SurveyedHost): boolean => 'why' 
 export async function surveyHosts(
   probe: Probe,
   access: ClusterAccess,
-  { hosts = etcdctlHosts(probe, access), attempts }: SurveyOptions = {},
+  { hosts = etcdctlHosts(probe, access), attempts, installations }: SurveyOptions = {},
 ): Promise<readonly SurveyedHost[]> {
   const awaited = reachableHosts(probe, hosts);
   const surveys = new Map(
-    hosts.map(host => [host, surveyHost(otherHost(probe, host), attempts?.get(host) ?? askHost(probe, host, access))]),
+    hosts.map(host => {
+      const asking = attempts?.get(host) ?? askHost(probe, host, access);
+      return [host, surveyHost(otherHost(probe, host), asking, installations?.get(host))];
+    }),
   );
   const found = await valuesWithin(probe, SURVEY_MS, surveys, awaited);
   return hosts.map(name => found.get(name) ?? silentHost(name));
@@ -77,8 +82,8 @@ function silentHost(name: string): SurveyedHost {
   return { name, installation: silence, status: silence, members: silence, database: silence };
 }
 
-async function surveyHost(host: Probe, asking: Promise<Attempt>): Promise<SurveyedHost> {
-  const [installation, asked] = await Promise.all([readInstallation(host), asking]);
+async function surveyHost(host: Probe, asking: Promise<Attempt>, known?: Installation): Promise<SurveyedHost> {
+  const [installation, asked] = await Promise.all([known ? { value: known } : readInstallation(host), asking]);
   const found = valueIfRead(installation);
   const readsDatabase = found?.data !== undefined && asked.kind !== 'answers';
   const [members, database] = await Promise.all([
