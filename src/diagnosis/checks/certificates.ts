@@ -195,13 +195,15 @@ export const checkCertificates: Check = evidence => {
   const members = examinedMembers(evidence);
   const clients = evidence.clientCertificates ?? [];
   const all = [...members.flatMap(({ node }) => certificatesOf(node)), ...clients];
-  const ends = all.flatMap(({ certificate }) => [certificate?.validToMs ?? [], certificate?.authorityValidToMs ?? []]);
+  const ends = all.flatMap(({ certificate }) =>
+    [certificate?.validToMs ?? [], certificate?.authorityValidToMs ?? []].flat(),
+  );
   return {
     gaps: [...unexamined(evidence), ...unreadKubernetesCertificates(evidence)],
     proof:
-      all.length === 0
+      ends.length === 0
         ? 'etcd uses no certificates'
-        : `${all.length} certificates of members and clients, and their authority, are valid until ${dayOf(Math.min(...ends.flat()))} or longer`,
+        : `${all.length} certificates of members and clients, and their authority, are valid until ${dayOf(Math.min(...ends))} or longer`,
   };
 };
 

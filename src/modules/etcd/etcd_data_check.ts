@@ -1,12 +1,10 @@
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
-import { findDeletedDatabase } from '../../etcd/client/restart/next-start.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
-import { databaseIn } from '../../etcd/client/stored-database.ts';
 import { readDataRevision } from '../../facts/host/data-revision.ts';
 import { PATH } from '../paths.ts';
-import { modifiedAt } from './written-at.ts';
+import { locateDatabase, modifiedAt } from './written-at.ts';
 
 const params = Type.Object(
   {
@@ -42,9 +40,7 @@ export const etcdDataCheck = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, { data_dir, environment_module }) {
-    const inPlace = await modifiedAt(probe, databaseIn(data_dir));
-    const deleted = inPlace === '' ? await findDeletedDatabase(probe) : undefined;
-    const written_at = deleted === undefined ? inPlace : await modifiedAt(probe, deleted);
+    const written_at = await modifiedAt(probe, await locateDatabase(probe, data_dir));
     const revision =
       written_at === '' ? 0 : await readDataRevision(probe, accessOf(probe, { environment_module }), data_dir);
     return { host: probe.name, revision, written_at };

@@ -13,14 +13,13 @@ import { readHashes } from '../../etcd/client/hashes.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
-import { findDeletedDatabase } from '../../etcd/client/restart/next-start.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
 import { type Cluster, displayName, fingerprint, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { bytesIn } from '../../host/transfer.ts';
 import { applyRetention, describeRetention, NOTHING_DELETED, type Retention } from '../retention.ts';
 import { params, returns } from './snapshots/snapshot-schema.ts';
-import { modifiedAt } from './written-at.ts';
+import { locateDatabase } from './written-at.ts';
 
 export const etcdSnapshot = act<typeof params, typeof returns>({
   name: 'etcd_snapshot',
@@ -197,7 +196,8 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
 
 /** etcd never finishes the snapshot of a database that was deleted, so the file that it still has open is copied. */
 async function fileInsteadOfEtcd(host: Host, dataDir: string): Promise<string | undefined> {
-  return (await modifiedAt(host, databaseIn(dataDir))) === '' ? await findDeletedDatabase(host) : undefined;
+  const path = await locateDatabase(host, dataDir);
+  return path === databaseIn(dataDir) ? undefined : path;
 }
 
 const healthyVoters = (cluster: Cluster, except: readonly string[]): readonly ObservedMember[] =>

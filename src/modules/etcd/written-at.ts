@@ -1,4 +1,6 @@
 import type { Probe } from '../../core/host.ts';
+import { findDeletedDatabase } from '../../etcd/client/restart/next-start.ts';
+import { databaseIn } from '../../etcd/client/stored-database.ts';
 import { readCommand } from '../../host/read-command.ts';
 
 /** The errors of `stat` that leave open whether the file exists. */
@@ -13,4 +15,11 @@ export async function modifiedAt(probe: Probe, path: string): Promise<string> {
   const seconds = Number.parseInt(out.stdout, 10);
   if (out.code !== 0 || !Number.isFinite(seconds)) return INCONCLUSIVE.test(out.stderr) ? 'at an unknown time' : '';
   return `${new Date(seconds * 1000).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+}
+
+/** Returns the path of a member's database. One that was deleted while etcd runs is read through the open file. */
+export async function locateDatabase(probe: Probe, dataDir: string): Promise<string> {
+  const inPlace = databaseIn(dataDir);
+  if ((await modifiedAt(probe, inPlace)) !== '') return inPlace;
+  return (await findDeletedDatabase(probe)) ?? inPlace;
 }

@@ -1,12 +1,14 @@
 // Finds the data that a restore would discard, by comparing the snapshot with the data on every host that answers.
+
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
-import { databaseIn, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
+import { readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
 import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
 import type { Answer } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
 import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
+import { locateDatabase } from '../written-at.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type HeldData = Params['data'][number];
@@ -34,7 +36,7 @@ async function compareHost(
   given: Compared,
 ): Promise<DataAtStake | undefined> {
   const { site, snapshot, earlier } = given;
-  const data = await readDatabaseOn(host, databaseIn(dataDirOf(site, host.name)));
+  const data = await readDatabaseOn(host, await locateDatabase(host, dataDirOf(site, host.name)));
   const copy = await readingCopy;
   const atStake = (relation: string, revision: number): DataAtStake => {
     const newer_data = `${revision > 0 ? `revision ${revision}, ` : ''}written ${held.written_at}`;
