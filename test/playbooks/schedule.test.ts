@@ -75,6 +75,19 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
     expect(JSON.stringify(run.events)).toMatch(/keeps 200\. At the present size of the database, they need \d/);
   });
 
+  test('keeps the days, asks before it lowers them, and sends nothing unencrypted', async () => {
+    const { cluster } = await withFiveSnapshots();
+    const again = (inputs: Readonly<Record<string, string | number>>, prompts: Prompts = {}) =>
+      runOn(cluster, 'schedule-snapshots', inputs, { prompts });
+    const options = () => cluster.machine(host).disk.text(`/usr/local/sbin/etcd-snapshot-${name}.options`);
+    expect((await again({ keep: 2, keep_days: '30' }, { prompt: async () => 'y' })).error).toBeUndefined();
+    expect((await again({ every: '12' })).error).toBeUndefined();
+    expect((await again({ keep_days: '3' })).error?.code).toBe('not-confirmed');
+    expect((await again({ remote: 'offsite:etcd' })).error?.message).toContain('a remote needs a recipient');
+    expect((await again({ remote_keep: '5' })).error?.message).toContain('the schedule makes none');
+    expect(options()).toMatch(/^keep_days=30$.*^remote=$/ms);
+  });
+
   test('asks before it deletes snapshots', async () => {
     const { cluster, units } = await withFiveSnapshots();
     const lower = (prompts: Prompts) => runOn(cluster, 'schedule-snapshots', { keep: 2 }, { prompts });

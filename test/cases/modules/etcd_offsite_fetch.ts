@@ -5,9 +5,12 @@ const LIST = `sh -c ${LIST_COPIES} sh offsite:etcd `;
 const params = { snapshot: 'offsite:etcd', offsite_key: '/root/key', directory: '/backups' };
 const [OLDER, NEWER] = ['etcd-etcd-20260101000000-node001', 'etcd-etcd-20260102000000-node002'];
 
-const sideFile = (name: string, identity: string) => `name=${name}.tar.gz.age\nidentity=${identity}\nrevision=9\n`;
+const sideFile = (name: string, identity: string) =>
+  `name=${name}.tar.gz.age\nidentity=${identity}\ncluster_id=7\nrevision=9\n`;
 const remoteWith = (sideFiles: string, more = {}) => ({
-  headnode: { answers: { [LIST]: `70 ${OLDER}.tar.gz.age\n80 ${NEWER}.tar.gz.age\n== side files\n${sideFiles}`, ...more } },
+  headnode: {
+    answers: { [LIST]: `70 ${OLDER}.tar.gz.age\n80 ${NEWER}.tar.gz.age\n== side files\n${sideFiles}`, ...more },
+  },
 });
 const fetched = (name: string) => ({ [`test -f /backups/offsite/${name}`]: '' });
 
@@ -21,6 +24,12 @@ export const cases: readonly ModuleCase[] = [
     name: 'a remote means its newest copy, which is fetched only once',
     params,
     hosts: remoteWith(sideFile(OLDER, 'a') + sideFile(NEWER, 'a'), fetched(NEWER)),
+    expect: { runs: [], result: { path: `/backups/offsite/${NEWER}` } },
+  },
+  {
+    name: 'the cluster has got its identity key between two copies',
+    params,
+    hosts: remoteWith(sideFile(OLDER, '') + sideFile(NEWER, 'a'), fetched(NEWER)),
     expect: { runs: [], result: { path: `/backups/offsite/${NEWER}` } },
   },
   {

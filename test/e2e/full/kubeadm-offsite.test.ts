@@ -141,6 +141,12 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
     expect(JSON.parse((await attempt('quorate status --json')).stdout).quorumStatus).toMatchObject({ healthy: 1 });
   });
 
+  test("no journal has the remote's password, a key or a Secret", async () => {
+    const journals = await type('find /root /var/lib /var/log -name journal.jsonl -exec cat {} +');
+    expect(journals).toContain('Write the configuration of rclone');
+    expect(journals.match(/practice-secret|AGE-SECRET|PRIVATE KEY|LS0tLS1CRUdJTi|dmVyeS1zZWNyZXQ/g)).toBeNull();
+  });
+
   test('a further node joins the rebuilt control plane', async () => {
     // kubeadm knows nothing of the edit by hand, so a join needs it in the configuration, and the key on the node.
     const configMap = 'configmap kubeadm-config -n kube-system';

@@ -17,8 +17,9 @@ export interface OffsiteCopy {
   readonly sizeBytes: number;
   /** Null if its side file is missing, as it is until the copy is complete. */
   readonly revision: number | null;
-  /** The identity key of the data, or else the ID of the cluster. Empty if the side file is missing. */
+  /** The identity key of the data; empty if they had none yet. */
   readonly identity: string;
+  readonly clusterId: string;
   readonly hasKubernetesFiles: boolean;
 }
 
@@ -69,7 +70,8 @@ export function parseCopies(remote: string, output: string): readonly OffsiteCop
         takenMs,
         sizeBytes: Number(size),
         revision: Number(field('revision')) || null,
-        identity: field('identity') || field('cluster_id'),
+        identity: field('identity'),
+        clusterId: field('cluster_id'),
         hasKubernetesFiles: field('kubernetes_files') === 'true',
       },
     ];

@@ -4,7 +4,7 @@ import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { OPEN_COPY, TAKE_FROM_COPY } from '../../../host/scripts/snapshots.ts';
-import { COPY_ENDING, listCopies, REMOTE, withoutTime } from './copies.ts';
+import { COPY_ENDING, listCopies, type OffsiteCopy, REMOTE, withoutTime } from './copies.ts';
 
 /** A machine that runs commands. It need not be in an inventory, because the cluster may be gone. */
 export type Shell = Pick<Host, 'name' | 'read' | 'run' | 'progress'>;
@@ -40,12 +40,17 @@ export async function findCopy(here: Shell, snapshot: string): Promise<string> {
     ? copies.find(({ path }) => path === snapshot)
     : copies.find(({ revision }) => revision !== null);
   if (!copy) throw new Failure('task-failed', `there is no copy ${isNamed ? '' : 'in '}${snapshot}`, { hint });
-  if (!isNamed && copies.some(({ identity, cluster }) => cluster !== copy.cluster || differ(identity, copy.identity)))
+  if (!isNamed && copies.some(other => areOfTwoClusters(copy, other)))
     throw new Failure('task-failed', `${remote} has copies of several clusters, so you must name one`, { hint });
   return copy.path;
 }
 
-const differ = (a: string, b: string): boolean => a !== '' && b !== '' && a !== b;
+/** The identity key outlasts a restore, which the ID of the cluster does not. But a cluster gets it only with its first change. */
+function areOfTwoClusters(a: OffsiteCopy, b: OffsiteCopy): boolean {
+  if (a.cluster !== b.cluster) return true;
+  if (a.identity !== '' && b.identity !== '') return a.identity !== b.identity;
+  return a.clusterId !== '' && b.clusterId !== '' && a.clusterId !== b.clusterId;
+}
 
 /** The name that the snapshot in a copy gets on a disk. */
 export const snapshotNameOf = (copy: string): string => posix.basename(copy.replace(':', '/'), COPY_ENDING);
