@@ -11,9 +11,9 @@ import { readSettings } from '../../etcd/client/read-settings.ts';
 import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { type CertificateFiles, separateWalDir } from '../../etcd/model/settings.ts';
 import { certificateFault, readCertificate } from '../../facts/certificate.ts';
+import { showsUnusableData } from '../../facts/host/log/node-log.ts';
 import { freeMegabytes } from '../../host/disk-usage.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { LOG_SIGNS, type LogSign } from '../../host/scripts/log-patterns.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
 import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
 import type { Platform } from '../../platforms/platform.ts';
@@ -147,16 +147,6 @@ async function certificateProblem(
   return why === undefined ? undefined : { why };
 }
 
-/**
- * Log messages of an etcd that cannot start because of its data. A mismatch of cluster IDs is not among them, because
- * the sound side logs it too.
- */
-const DATA_SIGNS: ReadonlySet<LogSign> = new Set(['data-gone', 'removed', 'corrupt']);
-const DAMAGED = new RegExp(
-  LOG_SIGNS.flatMap(({ sign, pattern }) => (DATA_SIGNS.has(sign) ? [pattern] : [])).join('|'),
-  'i',
-);
-
 /** Log messages of an etcd that cannot start although its data is intact. */
 const OTHER_FAILURE =
   /no space left|permission denied|x509|tls: |address already in use|cannot assign requested address/i;
@@ -170,5 +160,5 @@ async function isStartable(probe: Probe, { data_dir, unit }: Params, walDir: str
   const { state } = (await readSettings(probe, unit)).unit;
   if (!isStopped(state)) return false;
   const log = await serviceNamed(probe, unit).readLog(probe, { lines: 40 });
-  return log !== undefined && (state === 'inactive' || OTHER_FAILURE.test(log)) && !DAMAGED.test(log);
+  return log !== undefined && (state === 'inactive' || OTHER_FAILURE.test(log)) && !showsUnusableData(log);
 }

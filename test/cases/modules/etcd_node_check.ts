@@ -117,6 +117,15 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { state: 'failed', startable: false } },
   },
   {
+    name: 'a member whose log was damaged before its last start, and has been repaired',
+    ...{ params, nowMs },
+    hosts: node('inactive', {
+      ...data(true),
+      ...log('panic: wal: crc mismatch\nStarting etcd.service...\nreceived signal; shutting down\n'),
+    }),
+    expect: { result: { startable: true } },
+  },
+  {
     name: 'a disk that is full',
     params: { ...params, db_size: 100 * 2 ** 20 },
     hosts: { node004: { answers: room(60) } },

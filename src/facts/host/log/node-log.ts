@@ -64,8 +64,17 @@ const SHUTDOWN_MS = 30_000;
 const HANDOVER_MS = 2000;
 
 const PATTERNS = LOG_SIGNS.map(({ sign, pattern }) => ({ sign, pattern: new RegExp(pattern, 'i') }));
-const signsIn = ({ text }: LogLine): readonly LogSign[] =>
+const signsIn = ({ text }: Pick<LogLine, 'text'>): readonly LogSign[] =>
   PATTERNS.flatMap(({ sign, pattern }) => (pattern.test(text) ? [sign] : []));
+
+/** A mismatch of cluster IDs is not among these signs, because the sound side logs it too. */
+const DATA_SIGNS: readonly LogSign[] = ['data-gone', 'removed', 'corrupt'];
+
+/** True if a log without times shows that etcd could not use its data at its last start. */
+export function showsUnusableData(log: string): boolean {
+  const text = log.split(/^Starting /m).at(-1) ?? '';
+  return signsIn({ text }).some(sign => DATA_SIGNS.includes(sign));
+}
 
 /**
  * Returns the log lines that mark a start of etcd. systemd logs only "Started", without "Starting", for a unit that
