@@ -328,6 +328,7 @@ describe('platforms', () => {
             'finish-options.yml',
             'mark-restored-nodes.yml',
             'read-before-restore.yml',
+            'set-cluster-options.yml',
           ];
       const present = new Set([
         ...(await readdir(join(folder, 'platforms', steps))),

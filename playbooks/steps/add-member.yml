@@ -59,5 +59,7 @@
       etcd_health: { stable_for: 0, timeout: "{{ settle_timeout }}" }
       when: promoted is changed
 
+    - import_tasks: wait-for-restarted-api-servers.yml
+
     - import_tasks: inherit-schedule.yml
       vars: { heirs: ["{{ node }}"], holders: "{{ seen.voter_nodes }}" }

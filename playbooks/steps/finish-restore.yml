@@ -42,6 +42,14 @@
     # BCM 9 may have restarted an API server in the meantime. That server must drop its cache of the old cluster.
     - import_tasks: start-api-servers.yml
       vars: { serving_nodes: "{{ restore.voters }}", forget_cache: "{{ not restore.record.finished }}" }
+    # With several etcd clusters, the other hosts have the API servers of those.
+    - name: Report API servers that have lost their manifest
+      vars: { lacking: "{{ site.api_hosts | difference(api.hosts + api.unreachable + [inventory_hostname]) }}" }
+      debug:
+        msg: >-
+          no API server was found on {{ lacking | join(', ') }}. If a reboot has deleted its manifest, write it again:
+          /cm/local/apps/cmd/scripts/cm-kubeadm-manage --kube-cluster {{ site.etcd_cluster | replace('kube-', '') }} update_apiserver NODE
+      when: site.traits.has_head_node and site.taken_nodes == [] and 'static pod' in api.servers | map(attribute='runs_as') and lacking != []
     # The snapshot may hold an older list of members.
     - import_tasks: update-api-servers.yml
     - name: Record that the restore is finished

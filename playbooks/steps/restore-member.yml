@@ -34,3 +34,4 @@
     - name: Wait until all voters are healthy
       etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: 0, timeout: "{{ start_timeout }}" }
       when: not check_mode
+    - import_tasks: wait-for-restarted-api-servers.yml

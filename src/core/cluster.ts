@@ -58,6 +58,11 @@ export interface EtcdCluster {
   readonly isAssumed?: true;
   /** Set if the platform was inferred only from the lack of a head node in the inventory. */
   readonly isPlatformAssumed?: true;
+  /**
+   * Set if a cluster manager owns the members' units and the inventory names no host from which to ask it.
+   * Only tasks for a host that has its program `client` may change them. Others are refused with `message` and `hint`.
+   */
+  readonly managedElsewhere?: { readonly client: string; readonly message: string; readonly hint: string };
 }
 
 /** The clusters of a site. The first is the one that the current command targets. */

@@ -312,6 +312,8 @@ export interface MemberPlatform {
 export interface Provisioner {
   /** Names the occasions on which files are deleted, as the subject of a sentence. */
   readonly deletion: string;
+  /** The etcdctl that the image has, even on a node that was never a member. */
+  readonly etcdctl: string;
   /** Explains why a path on a host may be deleted on those occasions. Returns undefined if it is safe. */
   whyMayDelete(host: Probe, path: string): Promise<string | undefined>;
   /** Finds what would keep a member from surviving a reboot. Throws Failure if that cannot be read. */

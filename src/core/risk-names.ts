@@ -127,7 +127,7 @@ export const risks = {
   'restart-all': {
     summary: 'BCM would restart all members at once to change their options.',
     explanation:
-      'The overlay of the members has the highest priority, so no second overlay can change them one by one. Clients cannot write until they are back.',
+      'BCM keeps the option for the whole cluster, or the overlay of the members has the highest priority, so no second overlay can change them one by one. Clients cannot write until they are back.',
     page: 'maintenance.md',
   },
   'unknown-clients': {

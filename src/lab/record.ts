@@ -6,6 +6,7 @@ import { type LabPaths, labsDirectory } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { releases } from './releases.ts';
 import type { SiteTraits } from './site/traits.ts';
+import { etcdPortsOf } from './site/traits.ts';
 import type { EtcdPorts, Profile } from './standin/state.ts';
 import type { SystemdInstallation } from './systemd/installation.ts';
 
@@ -54,7 +55,7 @@ export async function writeRecord(paths: LabPaths, record: LabRecord): Promise<v
 }
 
 /** Defaults for fields that the records of older labs lack. */
-const asBefore = { bcmVersion: releases['9'].version, etcdPorts: releases['9'].ports, controlPlane: [], site: [] };
+const asBefore = { bcmVersion: releases['9'].version, etcdPorts: etcdPortsOf([]), controlPlane: [], site: [] };
 
 export async function readRecord(paths: LabPaths): Promise<LabRecord | undefined> {
   const text = await readFile(paths.record, 'utf8').catch(() => undefined);

@@ -8,15 +8,21 @@ export type Flags = ReadonlyMap<string, string>;
 const namesIn = (argv: readonly string[]): readonly string[] =>
   argv.flatMap(word => /^--([\w-]+)/.exec(word)?.[1] ?? []);
 
+/** Returns the message with which etcd rejects the name or the form of a flag, even with `--version`. */
+export function whyUnparsed(flags: Flags, argv: readonly string[]): string | undefined {
+  const unknown = namesIn(argv).find(name => !isFlag(name));
+  if (unknown) return `flag provided but not defined: -${unknown}`;
+  const [name, value] = [...flags].find(([one, text]) => text !== '' && valuesOf(one)?.test(text) === false) ?? [];
+  return name === undefined ? undefined : `invalid value "${value}" for flag -${name}: parse error`;
+}
+
 /**
  * Returns the message with which etcd rejects these settings. An unknown name is an error only on the command line,
  * `argv`.
  */
 export function whyRejected(flags: Flags, argv: readonly string[]): string | undefined {
-  const unknown = namesIn(argv).find(name => !isFlag(name));
-  if (unknown) return `flag provided but not defined: -${unknown}`;
-  const [name, value] = [...flags].find(([one, text]) => text !== '' && valuesOf(one)?.test(text) === false) ?? [];
-  if (name !== undefined) return `invalid value "${value}" for flag -${name}: parse error`;
+  const unparsed = whyUnparsed(flags, argv);
+  if (unparsed !== undefined) return unparsed;
   const [heartbeat, election] = [flags.get('heartbeat-interval') ?? 100, flags.get('election-timeout') ?? 1000];
   if (Number(election) > 50_000)
     return `--election-timeout[${election}ms] is too long, and should be set less than 50000ms`;

@@ -7,6 +7,7 @@ import { etcdClientCertificates } from './certificates/etcd_client_certificates.
 import { etcdRevertCertificates } from './certificates/etcd_revert_certificates.ts';
 import { etcdServedCertificates } from './certificates/etcd_served_certificates.ts';
 import { cmshDevice } from './cmsh/cmsh_device.ts';
+import { cmshEtcdCluster } from './cmsh/cmsh_etcd_cluster.ts';
 import { cmshOverlay } from './cmsh/cmsh_overlay.ts';
 import { command } from './commands/command.ts';
 import { raw } from './commands/raw.ts';
@@ -110,6 +111,7 @@ export const modules: readonly Module[] = [
   asyncStatus,
   cmshDevice,
   cmshOverlay,
+  cmshEtcdCluster,
   command,
   copy,
   debug,

@@ -45,6 +45,11 @@ export const clusterDescription = Type.Object({
   }),
   certificate_dir: Type.String(),
   options: Type.Array(Type.String(), { description: 'The options that the role passes to etcd.' }),
+  cluster_options: Type.Optional(
+    Type.Record(Type.String(), Type.Integer(), {
+      description: 'The flags that the platform keeps for the whole cluster and not in `options`, with their values.',
+    }),
+  ),
   inputs: Type.String({
     description:
       'The inputs that a command about the same etcd cluster must repeat, such as ` -e etcd_cluster=…`; empty for the default.',

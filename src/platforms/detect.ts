@@ -1,14 +1,16 @@
-// Inspects the hosts to detect whether the kubelet runs a cluster for which the inventory names no platform, and
-// whether these hosts are nodes of Kubernetes.
+// Inspects the hosts to detect whether the kubelet or BCM runs a cluster for which the inventory names no platform,
+// and whether these hosts are nodes of Kubernetes.
 
 import { type Clusters, CONTROL_PLANE_GROUP, type PlatformVariant } from '../core/cluster.ts';
-import type { Probe } from '../core/host.ts';
+import type { Out, Probe } from '../core/host.ts';
 import { valuesWithin } from '../core/limits/within.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { attempt } from '../etcd/client/reads.ts';
 import { valueIfRead } from '../etcd/model/answer.ts';
 import { readCommand } from '../host/read-command.ts';
 import { FIND_PLATFORM } from '../host/scripts/static-pod.ts';
+import { WITHOUT_CMSH } from './bcm/cluster.ts';
+import { RELEASE_FILE } from './bcm/version.ts';
 import type { Platform } from './platform.ts';
 import { platformOf } from './registry.ts';
 
@@ -25,7 +27,7 @@ const PLATFORMS_FOUND: ReadonlyMap<string | undefined, PlatformVariant> = new Ma
 
 /**
  * Returns the probe's clusters, with the target cluster's platform as detected on its hosts. The first host that
- * reports an etcd manifest or a running unit determines the platform.
+ * reports an etcd manifest or a running unit determines the platform. If its host belongs to BCM, so does the unit.
  */
 export async function detectPlatform(probe: Probe): Promise<{ clusters: Clusters; platform: Platform }> {
   const clusters = await detectClusters(probe);
@@ -37,13 +39,20 @@ async function detectClusters(probe: Probe): Promise<Clusters> {
   const isApart = !probe.group(cluster.group).some(host => probe.group(CONTROL_PLANE_GROUP).includes(host));
   if (!cluster.isPlatformAssumed && !(cluster.platform === 'kubeadm' && isApart)) return probe.clusters;
   const ask = async (name: string): Promise<string | undefined> => {
-    const answer = await attempt(async () => ({
-      value: await otherHost(probe, name).read(readCommand(['sh', '-c', FIND_PLATFORM], { timeoutMs: LIMIT_MS })),
-    }));
-    return valueIfRead(answer)?.stdout.trim() || undefined;
+    const read = async (...argv: readonly string[]): Promise<Out | undefined> =>
+      valueIfRead(
+        await attempt(async () => ({
+          value: await otherHost(probe, name).read(readCommand(argv, { timeoutMs: LIMIT_MS })),
+        })),
+      );
+    const [found, release] = await Promise.all([read('sh', '-c', FIND_PLATFORM), read('test', '-e', RELEASE_FILE)]);
+    const starter = found?.stdout.trim() || undefined;
+    return release?.code === 0 && !PLATFORMS_FOUND.has(starter) ? 'bcm' : starter;
   };
   const first = firstAnswer(probe.group(cluster.group).map(ask));
   const found = await valuesWithin(probe, LIMIT_MS, new Map([['platform', first]]));
+  if (found.get('platform') === 'bcm' && cluster.isPlatformAssumed)
+    return [{ ...cluster, managedElsewhere: WITHOUT_CMSH }, ...others];
   const platform = PLATFORMS_FOUND.get(found.get('platform'));
   if (platform === undefined) return probe.clusters;
   const { isPlatformAssumed: _, ...confirmed } = cluster;

@@ -53,12 +53,14 @@ test('what apt needs to reach a mirror is passed on, and nothing else of its set
   const dump = [
     'Acquire "";',
     'Acquire::http "";',
+    'Acquire::Check-Valid-Until "false";',
     'Acquire::http::Proxy "http://proxy.example:3128";',
     'Acquire::https::two.example::CAInfo "/etc/ssl/site.pem";',
     'Acquire::http::Proxy-Auto-Detect "";',
     'Acquire::Languages "de";',
   ].join('\n');
   expect(reachOptions(dump)).toEqual([
+    'Acquire::Check-Valid-Until "false";',
     'Acquire::http::Proxy "http://proxy.example:3128";',
     'Acquire::https::two.example::CAInfo "/etc/ssl/site.pem";',
   ]);

@@ -11,9 +11,8 @@
       etcd on {{ node }} runs without {{ started.missing | join(' ') }}, although the role of {{ site.overlay }} has it. For the cause, see
       BCM's events: cmsh -c 'events 50'. To restart etcd while all voters are healthy: ssh {{ node }} systemctl restart etcd
 
-- name: Check that {{ node }} has certificates
-  command: { argv: [ls, -A, --, "{{ site.certificate_dir }}"] }
+- name: Check that {{ node }} has the certificates that etcd names
+  command: { argv: "{{ ['stat', '--format=%s', '--'] + started.certificate_files }}" }
   delegate_to: "{{ node }}"
   changed_when: false
-  register: certificates
-  failed_when: "'.pem' not in certificates.stdout"
+  when: started.certificate_files != []

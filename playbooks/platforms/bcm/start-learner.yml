@@ -3,6 +3,8 @@
 - name: Take a snapshot before BCM restarts the voters
   etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", reuse: true }
 
+- import_tasks: announce-api-restart.yml
+
 # Section 6.3 of the vendor's article.
 - name: Start {{ node }} as a learner
   cmsh_overlay:

@@ -288,10 +288,11 @@ function refuseOptionsOfOtherPlatform(platform: string, command: CommandUnknownO
   }
 }
 
-const ETCD_CHOICES = '(choices: "3.4", "3.5", or a folder with etcd, etcdctl and etcdutl)';
+const ETCD_CHOICES =
+  '(choices: "3.4", "3.5", "3.5-newest" from Debian unstable, or a folder with etcd, etcdctl and etcdutl)';
 
 const otherEtcd = ({ cwd }: Io, given: string): EtcdChoice =>
-  given === '3.5' ? given : { folder: resolve(cwd, given) };
+  given === '3.5' || given === '3.5-newest' ? given : { folder: resolve(cwd, given) };
 
 /** Returns the absolute path of a kube-apiserver that the lab can run. */
 async function programAt(path: string, release: ReleaseName): Promise<string> {

@@ -6,8 +6,9 @@ import { valuesWithin } from '../../core/limits/within.ts';
 import type { Answer } from '../model/answer.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
-import { describeFailure, openClient, otherHost } from './client.ts';
+import { describeFailure, otherHost } from './client.ts';
 import { readLinearizable, readStatus } from './reads.ts';
+import { openClientOrSpare } from './spare-client.ts';
 import { isElectionImpossible } from './survey/election.ts';
 
 /** How long to wait for an answer if members report that they have no quorum. */
@@ -85,7 +86,9 @@ function readUnlessHopeless(client: Client, status: MemberStatus): Promise<Answe
 
 async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Promise<Attempt> {
   try {
-    const client = await openClient(otherHost(probe, host), access);
+    const client = await openClientOrSpare(otherHost(probe, host), access);
+    if (client.isSpare)
+      return { host, kind: 'no-read', client, why: `it runs no etcd, and has no module ${access.module}` };
     if (client.endpoints.length === 0) return { host, kind: 'no-client', why: 'it has no etcd', unreachable: false };
     let why = '';
     let reported: MemberStatus | undefined;

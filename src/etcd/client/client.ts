@@ -22,6 +22,8 @@ export interface Client {
     readonly cert?: string | undefined;
     readonly key?: string | undefined;
   };
+  /** Set on a node that could run a member, but has neither one nor the means to reach one. */
+  readonly isSpare?: true;
   /** The environment variables that pass the user and password to every etcdctl command that contacts a member. */
   readonly login?: Readonly<Record<string, string>> | undefined;
 }

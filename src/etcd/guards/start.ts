@@ -124,9 +124,10 @@ async function readStartDirectory(
   settings: HostSettings,
 ): Promise<Answer<Installation>> {
   const found = await readInstallationWith(otherHost(probe, host), settings);
-  // A node that was just installed may have the unit of the distribution's package, which BCM replaces.
+  // A node that was just installed may have the unit of the distribution's package, or one whose settings file is
+  // missing. BCM replaces both.
   const directory = startSettings(settings)?.values.get('data-dir');
-  const isReplaced = roleOptions !== undefined && directory !== undefined && isBcms(directory, settings);
+  const isReplaced = roleOptions !== undefined && (directory === undefined || isBcms(directory, settings));
   if ((startSettings(settings) && !isReplaced) || valueIfRead(found)?.data) return found;
   return await readInstallationWith(otherHost(probe, host), settings, await probe.dataPathsOn?.(host));
 }

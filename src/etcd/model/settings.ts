@@ -176,3 +176,10 @@ function configIn(file: string, text: string): readonly Entry[] {
   const document = parseDocument(text, { version: '1.1', uniqueKeys: false });
   return document.errors.length > 0 ? [] : entriesOf(document.toJS());
 }
+
+/** Lists the certificates, keys and authorities that the settings name, each once. */
+export function certificateFilesOf(settings: EtcdSettings | undefined): string[] {
+  const sides = settings ? [settings.serverCertificate, settings.peerCertificate] : [];
+  const paths = sides.flatMap(({ cert, key, authority }) => [cert, key, authority]);
+  return [...new Set(paths)].filter(path => path !== undefined);
+}

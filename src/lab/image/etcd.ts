@@ -8,7 +8,7 @@ import { aptSources, debianSuite, type Image, imageLock, partialMark } from './i
 import { containedArgv, extractArgv, reachOptions } from './recipe.ts';
 
 /** Versions of etcd that a lab can have besides the image's own, and the suite of Debian that has them. */
-const suites = { '3.5': 'trixie' } as const;
+const suites = { '3.5': 'trixie', '3.5-newest': 'sid' } as const;
 
 /** A version from `suites`, or a folder with etcd's programs. */
 export type EtcdChoice = keyof typeof suites | { readonly folder: string };

@@ -5,8 +5,13 @@ import { isHeadNode } from '../names.ts';
 import { LabProblem } from '../problem.ts';
 import { nodeOf } from '../record.ts';
 import { type EtcdChoice, withEtcd } from './etcd.ts';
-import { CURRENT_ETCD, etcdBinDirectory } from './files.ts';
+import { CURRENT_ETCD, etcdBinDirectory, etcdHome, INSTALLED_FILES } from './files.ts';
 import { ensureImage } from './image.ts';
+
+/** Makes the version `$1` the current one. It keeps the settings, and counts as part of the image from then on. */
+const SWITCH_VERSION = `[ ! -d ${CURRENT_ETCD}/etc ] || [ ${CURRENT_ETCD} -ef "${etcdHome}/$1" ] || cp -a ${CURRENT_ETCD}/etc "${etcdHome}/$1/"
+[ ! -f ${INSTALLED_FILES} ] || echo "${etcdHome}/$1/bin" >> ${INSTALLED_FILES}
+ln -sfn "$1" ${CURRENT_ETCD}`;
 
 /**
  * Installs another etcd version next to the current one on running nodes, to be used from the next start. BCM's package
@@ -28,7 +33,7 @@ export async function installEtcd(lab: Lab, choice: EtcdChoice | '3.4', names: r
     await mustIn(lab, host, ['mkdir', '-p', bin]);
     // Don't overwrite: the programs of the lab's original version already exist and are read-only.
     await must(machine, ['cp', '--no-clobber', '--recursive', `${programs}/.`, `${root}${bin}`], { lab: record.name });
-    await mustIn(lab, host, ['ln', '-sfn', version, CURRENT_ETCD]);
+    await mustIn(lab, host, ['sh', '-ec', SWITCH_VERSION, 'sh', version]);
   }
   return `etcd ${version} is installed on ${hosts.map(({ name }) => name).join(', ')}; members run it from their next start on`;
 }

@@ -101,7 +101,10 @@ export function sourcesOfSuite(files: readonly { path: string; text: string }[],
   return files.filter(file => word.test(file.text)).map(file => file.path);
 }
 
-/** Extracts the proxy and CA settings from `apt-config dump`, which may be needed to reach a site's mirror. */
+/**
+ * Extracts the settings from `apt-config dump` that may be needed to use a site's mirror: the proxy, the CAs, and whether
+ * the machine accepts the old package lists of a frozen mirror.
+ */
 export function reachOptions(dump: string): string[] {
-  return dump.split('\n').filter(line => /^Acquire::\S*(proxy|cainfo|capath)\S* ".+";$/i.test(line));
+  return dump.split('\n').filter(line => /^Acquire::\S*(proxy|cainfo|capath|check-valid-until)\S* ".+";$/i.test(line));
 }

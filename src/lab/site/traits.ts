@@ -8,7 +8,8 @@ export const traits = {
   'cluster-name': 'the etcd cluster is `kube-research`, and only its members and the head node have its module',
   'member-names': 'members are called `etcd-HOST`',
   'peer-certificate': 'a member has one certificate for its peers and another for clients',
-  'settings-file': 'etcd has its settings from `cm-etcd.conf`, an environment file',
+  'settings-file':
+    'etcd has its settings from `cm-etcd.conf`, an environment file, as it always has with BCM 10 and 11',
   'second-network': 'hosts have a second address, in 10.142.0.0/16, and etcd uses that one',
   'device-role': 'the first member has its role on the device, not from the overlay',
   'bare-node': 'the last node lacks the package cm-etcd, unless it is a member',
@@ -19,6 +20,7 @@ export const traits = {
   'noisy-login': "root's shell prints at each login, with escape codes and without a line break",
   rhel7: 'ssh, systemctl, journalctl and sync refuse what those of RHEL 7 do not know',
   'cmsh-forms': 'cmsh prints ranges of nodes, events amid its answers, and faults without the column `Code`',
+  'other-ports': 'etcd listens on the ports 5001 and 5002',
 } as const;
 
 export type Trait = keyof typeof traits;
@@ -28,11 +30,11 @@ export type SiteTraits = readonly Trait[];
 
 const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word);
 const allTraits: SiteTraits = Object.keys(traits).filter(isTrait);
-const traitsOfStaticPods: SiteTraits = ['no-kubeadm-manage', 'edited-api-server'];
+const traitsSince10: SiteTraits = ['no-kubeadm-manage', 'edited-api-server', 'other-ports'];
 
 /** Reads `--site`: seeds and names of traits, separated by commas. */
 export function readSite(text: string, { staticPods }: { readonly staticPods: boolean }): SiteTraits {
-  const possible = allTraits.filter(trait => staticPods || !traitsOfStaticPods.includes(trait));
+  const possible = allTraits.filter(trait => staticPods || !traitsSince10.includes(trait));
   const chosen = text.split(',').flatMap((word): SiteTraits => {
     if (/^\d+$/.test(word)) return possible.filter(trait => isDrawn(Number(word), trait));
     if (!isTrait(word))
@@ -52,6 +54,9 @@ const isDrawn = (seed: number, trait: Trait): boolean => digest('sha256', `${see
 /** BCM's name of the Kubernetes cluster, from which its setup derives the other names. */
 export const kubeClusterOf = (site: SiteTraits): string => (site.includes('cluster-name') ? 'research' : 'default');
 export const etcdClusterOf = (site: SiteTraits): string => `kube-${kubeClusterOf(site)}`;
+
+export const etcdPortsOf = (site: SiteTraits): { readonly client: number; readonly peer: number } =>
+  site.includes('other-ports') ? { client: 5001, peer: 5002 } : { client: 2379, peer: 2380 };
 
 /** Returns the address that etcd uses on the host with this `ip`. It replaces `$ip` in etcd's URLs. */
 export const etcdAddressOf = (site: SiteTraits, ip: string): string =>

@@ -3,7 +3,7 @@
 
 import { FLAG_VALUES } from '../../etcd/model/flags.ts';
 import { SETTINGS_FAIL } from '../../host/scripts/try-settings.ts';
-import { whyRejected, whyShadowed } from '../flags.ts';
+import { whyRejected, whyShadowed, whyUnparsed } from '../flags.ts';
 import { flagsOf } from '../settings.ts';
 import { failed, lines, type Program, unknown } from './program.ts';
 
@@ -11,7 +11,7 @@ export const etcd: Program = ([first, ...argv], { machine }) => {
   if (first === '--help') return lines([...FLAG_VALUES.keys()].map(name => `  --${name}\n    A flag of etcd.`));
   if (first !== '--version') return unknown('option');
   const flags = flagsOf({ argv, environment: new Map() }, machine.disk);
-  const rejected = whyRejected(flags, argv);
+  const rejected = whyUnparsed(flags, argv);
   return rejected === undefined ? `etcd Version: ${machine.installedVersion}\n` : failed(2, rejected);
 };
 

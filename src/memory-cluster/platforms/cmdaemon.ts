@@ -11,6 +11,7 @@ import { Reconciler } from '../../lab/standin/cmdaemon/reconciler.ts';
 import { ETCD_CLUSTER } from '../../lab/standin/state.ts';
 import type { Store } from '../../lab/standin/store.ts';
 import { type ExcludeList, isExcluded, parseExcludeList } from '../../platforms/bcm/exclude-list.ts';
+import { RELEASE_FILE } from '../../platforms/bcm/version.ts';
 import { API_SERVER_UNIT, etcdServersOn, installApiServer } from '../api-server.ts';
 import { AUTHORITY, certificateOfHost, MEMBER_KEY } from '../certificates.ts';
 import type { ClusterClock } from '../clock.ts';
@@ -108,7 +109,11 @@ function deleteSurplus(disk: Disk, image: ReadonlySet<string>, excludes: Exclude
 /** Installs the nodes' software image, which has etcd, its environment module and the certificate directory. */
 function installImage(machine: Machine): void {
   machine.disk.makeDirectory(CERTIFICATE_DIR);
-  writeFiles(machine, [{ path: `${CURRENT_ETCD}/bin/etcd`, text: 'a program', mode: 0o755 }]);
+  machine.disk.writeText(RELEASE_FILE, 'Cluster Manager 9.2\n');
+  writeFiles(
+    machine,
+    ['etcd', 'etcdctl'].map(name => ({ path: `${CURRENT_ETCD}/bin/${name}`, text: 'a program', mode: 0o755 })),
+  );
   const endpoints = [`https://${machine.address}:2379`];
   writeFiles(machine, environmentModules({ cluster: ETCD_CLUSTER, version: machine.installedVersion, endpoints }));
 }

@@ -1,7 +1,7 @@
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
-import { effectiveSettings, parseOptions, separateWalDir } from '../../etcd/model/settings.ts';
+import { certificateFilesOf, effectiveSettings, parseOptions, separateWalDir } from '../../etcd/model/settings.ts';
 
 const params = Type.Object(
   {
@@ -18,6 +18,7 @@ const returns = Type.Object({
   name: Type.String({ description: 'The name of the member. Like the directories, empty if the host has no etcd.' }),
   data_dir: Type.String(),
   wal_dir: Type.String({ description: 'Empty unless the write-ahead log has a directory of its own.' }),
+  certificate_files: Type.Array(Type.String(), { description: 'Its certificates, keys and authorities.' }),
   missing: Type.Array(Type.String(), { description: 'Those of `options` that etcd lacks, or has with another value.' }),
 });
 
@@ -46,6 +47,7 @@ export const etcdSettings = observe<typeof params, typeof returns>({
       name: settings?.name ?? '',
       data_dir: settings?.dataDir ?? '',
       wal_dir: settings ? separateWalDir(settings, settings.dataDir) : '',
+      certificate_files: certificateFilesOf(settings),
       missing: missing.map(([name, value]) => `--${name}=${value}`),
     };
   },

@@ -17,7 +17,7 @@ const params = Type.Object(
     ),
     data_dir: optionalPath("etcd's data directory. Default: the `spool` of the role."),
     certificate_dir: optionalPath(
-      'The directory of the certificates on the nodes. Default: that of the certificate in the role, or the default of BCM.',
+      'The directory of the certificates on the nodes. Default: that of the certificate in the role, or in the mode `etcd` of cmsh.',
     ),
     api_hosts: Type.Array(Type.String(), {
       default: [],

@@ -4,10 +4,11 @@ import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { compareTexts } from '../../core/value.ts';
 import { accessOf } from '../../etcd/client/access.ts';
-import { describeFailure, openClient, otherHost } from '../../etcd/client/client.ts';
+import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { checkOnAllHosts, readOnce, snapshotContents } from '../../etcd/client/snapshot/check.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
+import { openClientOrSpare } from '../../etcd/client/spare-client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { timeName } from '../paths.ts';
@@ -94,7 +95,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
         hint: await newestSnapshots(probe, hosts, directory),
       });
     const { size, sha256, hasChecksum } = await checkOnAllHosts(probe, also_on, path, without_checksum);
-    const client = await openClient(probe, accessOf(probe, { environment_module }));
+    const client = await openClientOrSpare(probe, accessOf(probe, { environment_module }));
     const { size: needed, ...contents } = await snapshotContents(client, path, argv => readOnce(probe, path, argv));
     if (!hasChecksum && (needed === 0 || needed > size))
       throw new Failure('task-failed', `${path} is truncated, damaged, or not an etcd database`, {

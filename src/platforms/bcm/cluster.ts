@@ -22,3 +22,14 @@ export function bcmClusters(names: readonly string[]): readonly EtcdCluster[] {
   if (names.length === 1) return names.map(name => ({ ...bcmCluster(name), isDefault: true }));
   return names.map(name => bcmCluster(name, `${CLUSTER_GROUP_PREFIX}${name}`));
 }
+
+/** Where BCM installs cmsh. It is not in the PATH of a shell that is not a login shell. */
+export const CMSH_PATH = '/cm/local/apps/cmd/bin/cmsh';
+
+/** The refusal for a cluster whose hosts belong to BCM, if quorate has no cmsh to ask. */
+export const WITHOUT_CMSH = {
+  client: CMSH_PATH,
+  message:
+    'BCM manages the hosts of this etcd, and would undo a change of its unit. quorate has no cmsh here to tell BCM',
+  hint: 'run quorate on the active head node, or list that in the group headnode. If BCM does not run this etcd, set etcd_platform=systemd in the inventory',
+} as const;

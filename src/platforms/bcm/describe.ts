@@ -7,6 +7,7 @@ import { inheritedRead } from '../../host/shared-reads.ts';
 import type { Layout, Overrides } from '../description.ts';
 import { repeatedInputs } from '../description.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
+import { CLUSTER_FLAGS, readEtcdClusterObject } from './etcd-cluster.ts';
 import { withEtcdAddresses } from './etcd-network.ts';
 import { type EtcdRole, type RoleSource, urlOn } from './etcd-role.ts';
 import { assumedOverlays, sameName } from './overlay.ts';
@@ -33,7 +34,7 @@ const NO_OVERRIDES = {
   cmsh: 'cmsh',
 };
 
-/** BCM's default directory for certificates, from public notes and the article. */
+/** The article's directory for certificates. It applies if neither the role nor the mode `etcd` names one. */
 const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
 
 /**
@@ -73,7 +74,7 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   if (role?.etcdCluster !== given.etcd_cluster) throw await noOverlay(given, role, reader);
   const learners = given.learners_overlay || `${overlay}-learners`;
   const nodes = members.map(({ device }) => device.name);
-  const [learnersRole, voting, joining, addressed, api_hosts] = await Promise.all([
+  const [learnersRole, voting, joining, addressed, api_hosts, shared] = await Promise.all([
     reader.read({ from: 'overlay', name: learners }),
     reader.nodesNamedBy(overlay),
     reader.nodesNamedBy(learners),
@@ -84,6 +85,7 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
       members.map(({ device }) => device),
     ),
     apiHosts(probe, given, roles, nodes),
+    readEtcdClusterObject(probe, given.cmsh, given.etcd_cluster),
   ]);
   refuseOtherSettings(learners, learnersRole, { name: overlay, role });
   const ownRoles = new Map(members.map(member => [member.device.name, member.role]));
@@ -100,7 +102,11 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   const nodesBy = (name: string, now: readonly string[]) =>
     assumed.has(name) ? (assumed.get(name)?.nodes ?? []) : now;
   const joiningNodes = nodesBy(learners, joining);
-  const [dataDir, walDir] = [given.data_dir || role.dataDir, parseOptions(role.options).get('wal-dir') ?? ''];
+  const roleFlags = parseOptions(role.options);
+  const [dataDir, walDir] = [given.data_dir || role.dataDir, roleFlags.get('wal-dir') ?? ''];
+  const certificate = role.certificate || shared.certificate;
+  // The two flags must fit each other, so they cannot be changed in different places.
+  const isOverridden = [...CLUSTER_FLAGS.keys()].some(flag => roleFlags.has(flag));
   const otherRoles = nodes.flatMap(node => roles.get(node)?.filter(isOtherSource) ?? []);
   const others = new Map(otherRoles.map(({ from, source: name }) => [`${from} ${name}`, { from, name }]));
   const differing = members.flatMap(({ source, role: own }) =>
@@ -118,8 +124,9 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     data_dirs: Object.fromEntries(devices.map(({ name }) => [name, dataDir])),
     wal_dirs: Object.fromEntries(devices.map(({ name }) => [name, walDir])),
     member_names: firstOfEach(urlsOf(({ memberName }) => [memberName])),
-    certificate_dir: given.certificate_dir || (role.certificate ? posix.dirname(role.certificate) : CERTIFICATE_DIR),
+    certificate_dir: given.certificate_dir || (certificate ? posix.dirname(certificate) : CERTIFICATE_DIR),
     options: [...role.options],
+    cluster_options: isOverridden ? {} : shared.flags,
     ...repeatedInputs(cluster, {
       overlay: given.overlay,
       learners_overlay: given.learners_overlay,

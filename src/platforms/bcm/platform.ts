@@ -37,7 +37,12 @@ export const bcm: Platform = {
     return head === undefined ? site : { ...site, apiHosts: [head, ...site.apiHosts] };
   },
   controlHosts: probe => probe.group('headnode'),
-  provisioner: { deletion: 'a reboot or `imageupdate -w`', whyMayDelete: whyBcmMayDelete, findBootObstacles },
+  provisioner: {
+    deletion: 'a reboot or `imageupdate -w`',
+    whyMayDelete: whyBcmMayDelete,
+    findBootObstacles,
+    etcdctl: PACKAGED_ETCDCTL,
+  },
   reissuesCertificates: true,
   mayHaveModules: true,
   placeOfSetting: file =>

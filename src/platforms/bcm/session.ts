@@ -5,6 +5,7 @@ import type { Host, Probe, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { sharedOutput } from '../../host/shared-reads.ts';
+import { CMSH_PATH } from './cluster.ts';
 import { nodesWithApiServer } from './control-plane.ts';
 import {
   type Device,
@@ -37,9 +38,6 @@ import {
 } from './reading.ts';
 import { invocation, scriptText } from './script.ts';
 import { readInherited, readYesNo } from './values.ts';
-
-/** Where BCM installs cmsh. It is not in the PATH of a shell that is not a login shell. */
-const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
 
 /** cmsh usually takes less than a second, but much longer if CMDaemon is busy. */
 const READ_LIMIT_MS = 60_000;
@@ -96,8 +94,8 @@ function complaint(host: string, problem: ReturnType<typeof problemIn> & object)
 function pathOf(probe: Probe, cmsh: string): Promise<string> {
   if (cmsh !== 'cmsh') return Promise.resolve(cmsh);
   return probe.memo('path of cmsh', async () => {
-    const installed: CmshOutput = await probe.read(readCommand(['test', '-x', INSTALLED]));
-    return installed.code === 0 ? INSTALLED : cmsh;
+    const installed: CmshOutput = await probe.read(readCommand(['test', '-x', CMSH_PATH]));
+    return installed.code === 0 ? CMSH_PATH : cmsh;
   });
 }
 
@@ -108,7 +106,7 @@ export async function alongside<T>(ahead: Promise<unknown> | undefined, read: Pr
 }
 
 /** True if BCM has installed cmsh on the host. */
-export const hasCmsh = async (probe: Probe): Promise<boolean> => (await pathOf(probe, 'cmsh')) === INSTALLED;
+export const hasCmsh = async (probe: Probe): Promise<boolean> => (await pathOf(probe, 'cmsh')) === CMSH_PATH;
 
 /** Reads the given properties of a cmsh object. Returns undefined if the object does not exist. */
 export async function readObject(

@@ -16,6 +16,7 @@ import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
 import { readStoredCluster } from '../../etcd/client/survey/survey.ts';
 import type { Member } from '../../etcd/model/cluster.ts';
 import { type EtcdSettings, effectiveSettings, separateWalDir } from '../../etcd/model/settings.ts';
+import { WITHOUT_CMSH } from '../bcm/cluster.ts';
 import { type Layout, type Overrides, repeatedInputs } from '../description.ts';
 import type { SeenService } from '../platform.ts';
 import { deriveUnit } from './derive.ts';
@@ -55,7 +56,7 @@ export async function describeHosts(
   const answering = [...hosts.values()].filter(host => host !== undefined);
   if (hosts.size > 0 && answering.length === 0)
     throw new Unreachable([...hosts.keys()].join(', '), 'no host of etcd answers');
-  refuseBcm(answering);
+  refuseBcm(cluster, answering);
   const members = await reading;
   const template = templateAmong(answering);
   const isExternal =
@@ -117,12 +118,10 @@ export function isRunByOthers(services: readonly SeenService[]): boolean {
 }
 
 /** Throws if BCM manages etcd on a host, because CMDaemon would undo any change to the unit. */
-function refuseBcm(hosts: readonly EtcdHost[]): void {
-  const managed = hosts.find(({ member }) => member?.program?.startsWith('/cm/'));
-  if (!managed) return;
-  throw new Failure('task-failed', `BCM runs etcd on ${managed.probe.name}, and the inventory names no head node`, {
-    hint: 'run quorate on the active head node, or list that in the group headnode',
-  });
+function refuseBcm({ isPlatformAssumed, managedElsewhere }: EtcdCluster, hosts: readonly EtcdHost[]): void {
+  const runsProgramOfBcm = hosts.some(({ member }) => member?.program?.startsWith('/cm/'));
+  if (managedElsewhere || (isPlatformAssumed && runsProgramOfBcm))
+    throw new Failure('task-failed', WITHOUT_CMSH.message, { hint: WITHOUT_CMSH.hint });
 }
 
 function noEtcd({ group }: EtcdCluster, hosts: Hosts): Failure {

@@ -22,6 +22,7 @@ import type { RunState } from '../run-state.ts';
 import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../steps/rolling-restart.ts';
 import { isPermittedUndo } from '../undo/waived-risks.ts';
 import type { AttemptContext } from './attempt-context.ts';
+import { refuseIfManagedElsewhere } from './managed-elsewhere.ts';
 import { isReadOnly } from './mode.ts';
 import { refusalFailure } from './refusal.ts';
 
@@ -102,6 +103,7 @@ async function isPermitted(verdicts: readonly Verdict[], { runState, where, task
  */
 export async function locateRisks(declared: readonly Risk[], attempt: AttemptContext): Promise<readonly Risk[]> {
   const { runState, where, connectionOptions } = attempt;
+  for (const risk of declared) await refuseIfManagedElsewhere(risk, attempt.probe);
   const risks: Risk[] = [];
   for (const risk of declared) if (risk.kind !== 'file' || (await concernsEtcd(risk, attempt))) risks.push(risk);
   if (!needsGuard(risks)) return risks;

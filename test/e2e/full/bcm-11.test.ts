@@ -6,7 +6,7 @@ import { runPlaybook } from '../../support/runs.ts';
 const SERVERS = `sed -n 's/.*--etcd-servers=//p' /etc/kubernetes/manifests/kube-apiserver.yaml`;
 
 describeOnLab('BCM 11', () => {
-  const lab = withLab('e2e-bcm-11', '--bcm', '11', '--nodes', '3', '--members', '3');
+  const lab = withLab('e2e-bcm-11', '--bcm', '11', '--nodes', '3', '--members', '3', '--site', 'other-ports');
 
   test('everything is as `quorate doctor` expects, and its report names no host', async () => {
     const report = await lab.must('headnode', ['quorate', 'doctor']);

@@ -1,5 +1,9 @@
 // BCM deletes at each boot what no exclude list covers. No run may lose the only copy of any data that way.
+
 import { describe, expect, test } from 'vitest';
+import { CURRENT_ETCD } from '../../../src/lab/image/files.ts';
+import { MODULE_DIRECTORY } from '../../../src/lab/standin/cmdaemon/environment-module.ts';
+import { UNIT_PATH } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { saveSnapshot } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { expireCertificateSoon } from '../../../src/memory-cluster/events.ts';
@@ -72,6 +76,23 @@ describe('after a restore from the wrong snapshot', () => {
       expect(cluster.healthyVoters).toHaveLength(3);
     },
   );
+});
+
+test('a restore can be run again after a reboot has taken the environment module and the settings from all nodes', async () => {
+  const { cluster, inputs } = await withOldSnapshot();
+  const at: AtMoment = moment =>
+    'event' in moment && moment.event.type === 'ended' && moment.event.where.name.startsWith('Take all nodes out')
+      ? 'kill'
+      : undefined;
+  await runOn(cluster, 'restore-cluster', inputs, { allow, at });
+  await reboot(cluster, ...nodes);
+  for (const machine of nodes.map(node => cluster.machine(node))) {
+    machine.disk.remove(MODULE_DIRECTORY);
+    machine.disk.writeText(UNIT_PATH, `[Service]\nExecStart=${CURRENT_ETCD}/bin/etcd\n`);
+    machine.reloadUnits();
+  }
+  expect(said(await runOn(cluster, 'restore-cluster', inputs, { allow: [...allow, 'unseen'] }))).toBe('');
+  expect(cluster.healthyVoters).toHaveLength(3);
 });
 
 describe('if no lasting copy can be made', () => {

@@ -13,7 +13,7 @@ export function exclude(cluster: MemoryCluster, pattern: string): Promise<void> 
   return cluster.cmsh(`category; use default; ${appends.join('; ')}; commit`);
 }
 
-export const warningsOf = ({ events }: MemoryRun): string =>
+export const warningsOf = ({ events }: Pick<MemoryRun, 'events'>): string =>
   events.flatMap(event => (event.type === 'warning' ? [event.message] : [])).join('\n');
 
 /** Returns the names of the risks for which a run was refused. */

@@ -8,6 +8,7 @@ import { compareVersions } from '../../model/version.ts';
 import { type Client, openClient } from '../client.ts';
 import { endsWithProcess } from '../host-access.ts';
 import { readEtcdctlVersion } from '../reads.ts';
+import { openClientOrSpare } from '../spare-client.ts';
 
 export interface RestoreTool {
   readonly path: string;
@@ -26,7 +27,7 @@ export const needsEtcdutl = (version: string): boolean => compareVersions(versio
  * `task-failed` if it is missing.
  */
 export async function findRestoreTool(probe: Probe, access: ClusterAccess): Promise<RestoreTool> {
-  const client = await openClient(probe, access);
+  const client = await openClientOrSpare(probe, access);
   const version = await readEtcdctlVersion(client);
   // A host without a member is refused for that reason, by the checks of its platform.
   if (version === '' && client.endpoints.length > 0)

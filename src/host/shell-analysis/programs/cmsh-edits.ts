@@ -28,6 +28,8 @@ export function effectOfEdit(verb: string, words: readonly string[], place: Cmsh
   if (!/^(set|append|removefrom|clear|remove|unassign|assign|add|clone)$/.test(verb)) return undefined;
   if (place.role !== undefined) return ofRole(verb, place.role || (words[0] ?? ''), place);
   if (place.mode === 'configurationoverlay') return ofOverlay(verb, words, place.object);
+  // The mode `etcd` has the settings that all members share.
+  if (place.mode === 'etcd' && /^(set|append|removefrom|clear)$/.test(verb)) return on(restarts, ALL);
   return place.mode === 'device' && verb === 'remove' ? on(stops, readHosts(words)) : undefined;
 }
 

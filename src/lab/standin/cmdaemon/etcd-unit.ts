@@ -1,7 +1,7 @@
 // Derives each node's etcd.service from its roles, and compares two versions of that unit.
 
 import { CURRENT_ETCD } from '../../image/files.ts';
-import { etcdAddressOf, type SiteTraits } from '../../site/traits.ts';
+import { etcdAddressOf } from '../../site/traits.ts';
 import type { CmObject, Role, State, Value } from '../state.ts';
 import { effectiveRoles } from './effective-roles.ts';
 import { environmentModules } from './environment-module.ts';
@@ -11,10 +11,18 @@ import type { NodeFile } from './node-file.ts';
 export const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
 export const UNIT_PATH = '/etc/systemd/system/etcd.service';
 /** The path of etcd's settings file. BCM's manual does not give its format, so the lab uses an environment file. */
-const SETTINGS_FILE = '/cm/local/apps/etcd/var/cm-etcd.conf';
+const SETTINGS_FILE = `${CURRENT_ETCD}/etc/cm-etcd.conf`;
 /** If the settings are in a separate file, CMDaemon keeps an equivalent unit with flags here, for comparisons. */
 export const UNIT_RECORD = '/var/lib/cmd/etcd.service';
 const SERVER_FILES = { certificate: `${CERTIFICATE_DIR}/server.pem`, key: `${CERTIFICATE_DIR}/server.key` };
+
+/** The defaults of an object in cmsh's mode `etcd`. The names of the certificate's files are assumed. */
+export const CLUSTER_DEFAULTS = {
+  membercertificate: `${CERTIFICATE_DIR}/member.pem`,
+  membercertificatekey: `${CERTIFICATE_DIR}/member.key`,
+  heartbeatinterval: 100,
+  electiontimeout: 1000,
+} as const;
 
 /** The node that a certificate is issued to, and the paths at which it is stored. */
 export interface CertificateOwner {
@@ -41,6 +49,8 @@ export interface EtcdUnit extends CertificateOwner {
 interface Member {
   readonly device: CmObject;
   readonly role: Role;
+  /** The settings of the member's cluster in cmsh's mode `etcd`. */
+  readonly shared: CmObject['values'];
   readonly name: string;
   readonly peerUrls: readonly string[];
 }
@@ -60,7 +70,7 @@ export function desiredUnits(state: State): Map<string, EtcdUnit> {
     const peers = members.filter(peer => text(peer.role.values.etcdcluster) === cluster);
     const clientUrls = urls(member.role.values.advertiseclienturls, member.device);
     const server = state.site.includes('peer-certificate') ? { server: SERVER_FILES } : {};
-    const owner = { ...certificateFiles(member.role), ...server };
+    const owner = { ...certificateFiles(member), ...server };
     const flags = etcdFlags(member, cluster, peers, owner);
     return {
       node: member.device.name,
@@ -71,7 +81,7 @@ export function desiredUnits(state: State): Map<string, EtcdUnit> {
       clientUrls,
       environmentModules: environmentModules({ cluster, version: state.etcdVersion, endpoints: clientUrls }),
       text: formatUnit(cluster, flags),
-      files: unitFiles(state.site, cluster, flags),
+      files: unitFiles(state, cluster, flags),
     };
   });
   return new Map(units.map(unit => [unit.node, unit]));
@@ -81,16 +91,20 @@ function memberOf(state: State, device: CmObject): Member[] {
   const role = effectiveRoles(state, device).find(effective => effective.role.name === 'Etcd::Host')?.role;
   if (role === undefined) return [];
   const name = fillIn(text(role.values.membername), device);
-  return [{ device, role, name, peerUrls: urls(role.values.advertisepeerurls, device) }];
+  const shared = {
+    ...CLUSTER_DEFAULTS,
+    ...state.objects.etcd.find(cluster => cluster.name === role.values.etcdcluster)?.values,
+  };
+  return [{ device, role, shared, name, peerUrls: urls(role.values.advertisepeerurls, device) }];
 }
 
-const certificateFiles = ({ values }: Role) => ({
-  certificate: text(values.membercertificate) || `${CERTIFICATE_DIR}/member.pem`,
-  key: text(values.membercertificatekey) || `${CERTIFICATE_DIR}/member.key`,
+const certificateFiles = ({ role: { values }, shared }: Member) => ({
+  certificate: text(values.membercertificate) || text(shared.membercertificate),
+  key: text(values.membercertificatekey) || text(shared.membercertificatekey),
 });
 
 function etcdFlags(
-  { device, role, name, peerUrls }: Member,
+  { device, role, shared, name, peerUrls }: Member,
   cluster: string,
   peers: readonly Member[],
   files: Pick<CertificateOwner, 'certificate' | 'key' | 'server'>,
@@ -115,6 +129,8 @@ function etcdFlags(
     '--peer-client-cert-auth',
     `--peer-trusted-ca-file=${authority}`,
     `--snapshot-count=${text(values.snapshotcount)}`,
+    `--heartbeat-interval=${text(shared.heartbeatinterval)}`,
+    `--election-timeout=${text(shared.electiontimeout)}`,
     ...(values.debug === true ? ['--log-level=debug'] : []),
     `--initial-cluster=${initialCluster.join(',')}`,
     `--initial-cluster-token=${cluster}`,
@@ -123,9 +139,10 @@ function etcdFlags(
   ];
 }
 
-function unitFiles(site: SiteTraits, cluster: string, flags: readonly string[]): readonly NodeFile[] {
+function unitFiles({ site, bcmVersion }: State, cluster: string, flags: readonly string[]): readonly NodeFile[] {
   const file = (path: string, text: string): NodeFile => ({ path, text, mode: 0o644 });
-  if (!site.includes('settings-file')) return [file(UNIT_PATH, formatUnit(cluster, flags))];
+  const hasSettingsFile = site.includes('settings-file') || Number.parseInt(bcmVersion, 10) >= 10;
+  if (!hasSettingsFile) return [file(UNIT_PATH, formatUnit(cluster, flags))];
   const variables = flags.map(flag => {
     const [name = '', ...value] = flag.replace(/^-+/, '').split('=');
     return `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${JSON.stringify(value.length > 0 ? value.join('=') : 'true')}\n`;

@@ -38,6 +38,7 @@ function etcdExcludes(state: State, device: CmObject): readonly string[] {
   const authority = /--trusted-ca-file=([^\s"]+)/.exec(unit.text)?.[1];
   const certificates = [unit.certificate, unit.key, authority].flatMap(path => (path ? [posix.dirname(path)] : []));
   const directories = new Set([unit.spool, ...(walDir ? [walDir] : []), ...certificates]);
-  const files = [...unit.files, ...unit.environmentModules].map(({ path }) => path);
+  // rsync sees the folder of the installed version, and not the link `current` to it.
+  const files = [...unit.files, ...unit.environmentModules].map(({ path }) => path.replace('/current/', '/*/'));
   return [...[...directories].map(path => `- ${path}/`), ...files.map(path => `- ${path}`)];
 }

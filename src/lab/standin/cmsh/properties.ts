@@ -2,6 +2,7 @@
 // printed. A property's key is its label in lower case without spaces.
 
 import { formatNodeList, parseNodeList } from '../../../host/node-list.ts';
+import { CLUSTER_DEFAULTS } from '../cmdaemon/etcd-unit.ts';
 import { DEFAULT_EXCLUDE_LIST } from '../cmdaemon/exclude-lists.ts';
 import type { CmObject, ObjectKind, Role, Value } from '../state.ts';
 
@@ -103,7 +104,18 @@ export const KINDS: Record<Kind, KindDescription> = {
       ['roles', 16],
     ],
   },
-  etcd: { typeName: 'EtcdCluster', nameLabel: 'Name', properties: [text('Revision')], columns: [] },
+  etcd: {
+    typeName: 'EtcdCluster',
+    nameLabel: 'Name',
+    properties: [
+      text('Revision'),
+      text('Member Certificate', CLUSTER_DEFAULTS.membercertificate),
+      text('Member Certificate Key', CLUSTER_DEFAULTS.membercertificatekey),
+      number('Heart Beat Interval', CLUSTER_DEFAULTS.heartbeatinterval),
+      number('Election Timeout', CLUSTER_DEFAULTS.electiontimeout),
+    ],
+    columns: [],
+  },
   role: {
     typeName: 'Role',
     nameLabel: 'Name',

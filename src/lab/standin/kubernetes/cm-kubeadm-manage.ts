@@ -1,5 +1,6 @@
 // A stand-in for the etcd-related commands of BCM's script cm-kubeadm-manage. It runs as a separate program, so it may
 // use `process`.
+
 import { etcdClusterOf, kubeClusterOf } from '../../site/traits.ts';
 import { desiredUnits } from '../cmdaemon/etcd-unit.ts';
 import { runScript } from '../cmdaemon/remote-shell.ts';
@@ -9,6 +10,7 @@ import { openStore } from '../store.ts';
 import { controlPlaneHosts } from './control-plane.ts';
 import { writeKubeadmConfig } from './kubeadm-config.ts';
 import { clusterConfiguration, initConfiguration, initFileOf, MANIFEST, manifestFrom, pkiOf } from './manifest.ts';
+import { reissueEtcdClient } from './pki.ts';
 
 const USAGE = 'usage: cm-kubeadm-manage --kube-cluster KUBE_CLUSTER {update_configmap | update_apiserver NODE}';
 const SSH_MS = 20_000;
@@ -29,7 +31,7 @@ async function main([option, cluster, command, node, ...more]: readonly string[]
   const state = await openStore(STATE_FILE).load();
   if (cluster !== kubeClusterOf(state.site)) throw new Error(`no such Kubernetes cluster: ${cluster}`);
   if (node === undefined) await updateConfigMap(state);
-  else await updateApiServer(node, initFileOf(state.site));
+  else await updateApiServer(node, state);
   return 0;
 }
 
@@ -53,11 +55,15 @@ async function updateConfigMap(state: State): Promise<void> {
   }
 }
 
-/** Regenerates the API server's manifest from the node's init file, and makes the kubelet restart the pod. */
-async function updateApiServer(node: string, initFile: string): Promise<void> {
+/**
+ * Regenerates the API server's manifest from the node's init file, reissues its certificate for etcd, and makes the
+ * kubelet restart the pod.
+ */
+async function updateApiServer(node: string, { site }: State): Promise<void> {
+  const initFile = initFileOf(site);
   const { status, output } = await runScript(node, `cat ${initFile}`, SSH_MS);
   const manifest = status === 0 ? manifestFrom(output) : undefined;
   if (manifest === undefined) throw new Error(`${node}: ${initFile} cannot be read`);
-  await sshNode(node).writeFiles([{ path: MANIFEST, text: manifest, mode: 0o600 }]);
+  await sshNode(node).writeFiles([...(await reissueEtcdClient(site)), { path: MANIFEST, text: manifest, mode: 0o600 }]);
   await runScript(node, 'pkill -x kube-apiserver', SSH_MS);
 }

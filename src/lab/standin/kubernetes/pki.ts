@@ -1,6 +1,8 @@
 // The certificates of a control plane, named as kubeadm names them. The real ones differ from host to host; here all
 // have the same.
-import { readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { etcdClusterOf, type SiteTraits } from '../../site/traits.ts';
 import { NEW_KEY, openssl, sign } from '../cmdaemon/certificates.ts';
 import { CERTIFICATE_DIR } from '../cmdaemon/etcd-unit.ts';
@@ -8,6 +10,7 @@ import type { NodeFile } from '../cmdaemon/node-file.ts';
 import { pkiOf } from './manifest.ts';
 
 const SIGNED = ['apiserver', 'apiserver-kubelet-client', 'front-proxy-client', 'apiserver-etcd-client'];
+const ETCD_CLIENT = { subject: 'kube-apiserver-etcd-client', alternatives: '' };
 const AUTHORITIES = ['ca', 'front-proxy-ca'];
 
 /**
@@ -28,7 +31,7 @@ ${AUTHORITIES.map(name => `openssl req -x509 ${NEW_KEY} -keyout ${name}.key -out
 ${sign('ca', { into: 'apiserver', subject: 'kube-apiserver', alternatives })}
 ${sign('ca', { into: 'apiserver-kubelet-client', subject: 'kube-apiserver-kubelet-client/O=system:masters', alternatives: '' })}
 ${sign('front-proxy-ca', { into: 'front-proxy-client', subject: 'front-proxy-client', alternatives: '' })}
-${sign(etcd, { into: 'apiserver-etcd-client', subject: 'kube-apiserver-etcd-client', alternatives: '' })}
+${sign(etcd, { ...ETCD_CLIENT, into: 'apiserver-etcd-client' })}
 openssl genrsa -out sa.key 2048
 openssl rsa -in sa.key -pubout -out sa.pub
 `);
@@ -47,4 +50,19 @@ openssl rsa -in sa.key -pubout -out sa.pub
   ]);
   await rm(made, { recursive: true });
   return files;
+}
+
+/** Issues a new certificate with which an API server reaches etcd. */
+export async function reissueEtcdClient(site: SiteTraits): Promise<readonly NodeFile[]> {
+  const work = await mkdtemp(join(tmpdir(), 'certificate-'));
+  const path = `${pkiOf(site)}/apiserver-etcd-client`;
+  try {
+    await openssl(sign(`${CERTIFICATE_DIR}/etcdca-${etcdClusterOf(site)}`, { ...ETCD_CLIENT, into: `${work}/client` }));
+    return [
+      { path: `${path}.key`, text: await readFile(`${work}/client.key`, 'utf8'), mode: 0o600 },
+      { path: `${path}.crt`, text: await readFile(`${work}/client.pem`, 'utf8'), mode: 0o644 },
+    ];
+  } finally {
+    await rm(work, { recursive: true });
+  }
 }

@@ -4,10 +4,11 @@ import { noRisks } from '../../../core/guard.ts';
 import type { Host, Probe } from '../../../core/host.ts';
 import { converge } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
-import { describeFailure, openClient, otherHost } from '../../../etcd/client/client.ts';
+import { describeFailure, otherHost } from '../../../etcd/client/client.ts';
 import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { readStatus } from '../../../etcd/client/reads.ts';
 import { saveSnapshot } from '../../../etcd/client/snapshot/save.ts';
+import { openClientOrSpare } from '../../../etcd/client/spare-client.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
 import { freeMegabytes } from '../../../host/disk-usage.ts';
 import { PATH, plainPath, timeName } from '../../paths.ts';
@@ -128,7 +129,7 @@ function acceptLoss({ host, dataDir }: OnlyCopy, why: string, { required }: Para
 
 async function save(host: Host, { dataDir, bytes, damagedName }: OnlyCopy, directory: string): Promise<string> {
   if (damagedName !== undefined) return await copyDirectory(host, dataDir, posix.join(directory, damagedName));
-  const client = await openClient(host, host.cluster.access);
+  const client = await openClientOrSpare(host, host.cluster.access);
   const [endpoint = ''] = client.endpoints;
   const answers = (await readSettings(host)).running && 'value' in (await readStatus(client, [endpoint]));
   const from = answers ? { endpoint } : { database: databaseIn(dataDir) };

@@ -43,6 +43,8 @@ ExecStart=/cm/local/apps/etcd/current/bin/etcd \\
   --peer-client-cert-auth \\
   --peer-trusted-ca-file=/cm/local/apps/etcd/var/etc/etcdca-kube-default.pem \\
   --snapshot-count=5000 \\
+  --heartbeat-interval=100 \\
+  --election-timeout=1000 \\
   --initial-cluster=node001=https://10.141.0.1:2380,node002=https://10.141.0.2:2380,node003=https://10.141.0.3:2380 \\
   --initial-cluster-token=kube-default \\
   --initial-cluster-state=new \\
