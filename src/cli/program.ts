@@ -400,9 +400,14 @@ export function createProgram(argv: readonly string[], io: Io) {
 
   top
     .command('doctor')
-    .description('check on a head node whether BCM, etcd and Kubernetes are as quorate assumes; changes nothing')
-    .option('--output <file>', 'also write the report to a file')
+    .description('check on a head node whether BCM, etcd and Kubernetes are as quorate assumes')
+    .option('--output <file>', 'also write the report to a file, with the whole answers of cmsh')
     .option('--names', 'keep the names and addresses of hosts')
+    .option(
+      '--try-writes',
+      'also commit, read back and remove an empty clone of the overlay; otherwise nothing is changed',
+    )
+    .option('--yes', 'skip the confirmation prompt of --try-writes')
     .action(async options => {
       const { doctorCommand } = await import('./commands/doctor.ts');
       code = await doctorCommand(io, options);

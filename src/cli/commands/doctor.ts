@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { Cancelled } from '../../core/failure.ts';
-import { INPUT_FILE } from '../../core/host.ts';
+import { INPUT_FILE, type Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { invocation, scriptText } from '../../platforms/bcm/script.ts';
@@ -9,9 +9,13 @@ import { readBcmSite } from '../../platforms/bcm/site.ts';
 import { clustersOf } from '../../platforms/clusters.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { Connections } from '../../runner/connections.ts';
-import { probeOf } from '../../runner/host.ts';
+import { hostOf, probeOf } from '../../runner/host.ts';
+import { askYesNo } from '../ask-yes-no.ts';
 import { anonymizer } from '../doctor/anonymous.ts';
-import { examineSite } from '../doctor/report.ts';
+import type { ExaminedSite } from '../doctor/assumption.ts';
+import { CHAPTERS, type Chapter, examineSite } from '../doctor/report.ts';
+import { Transcript } from '../doctor/transcript.ts';
+import { REMOVE_BY_HAND, TRIAL_OVERLAY, Trial } from '../doctor/trial.ts';
 import { exit, type Io } from '../io.ts';
 import { connector } from '../load/connector.ts';
 import { findCmsh, loadInventory } from '../load/hosts.ts';
@@ -22,15 +26,17 @@ import { replaceFile } from '../replace-file.ts';
 export interface DoctorOptions {
   readonly output?: string;
   readonly names?: true;
+  readonly tryWrites?: true;
+  readonly yes?: true;
 }
 
 const LIMIT_MS = 30_000;
 
 /**
- * Implements `quorate doctor`: checks quorate's assumptions about BCM, etcd and Kubernetes from this head node, without
- * changing anything. Returns 4 if an assumption is wrong.
+ * Implements `quorate doctor`: checks quorate's assumptions about BCM, etcd and Kubernetes from this head node. It
+ * changes nothing without `--try-writes`. Returns 4 if an assumption is wrong.
  */
-export async function doctorCommand(io: Io, { output, names }: DoctorOptions): Promise<number> {
+export async function doctorCommand(io: Io, options: DoctorOptions): Promise<number> {
   const cmsh = await findCmsh(io);
   if (cmsh === undefined) {
     io.err.write('quorate: this is not a head node of BCM, because it has no cmsh\n');
@@ -38,57 +44,116 @@ export async function doctorCommand(io: Io, { output, names }: DoctorOptions): P
   }
   // Without a list of devices, cmsh itself can still be examined.
   const inventory = (await loadInventory(io, undefined)).value ?? onlyThisHost();
-  const local = [...inventory.hosts.values()].find(({ connection }) => connection === 'local')?.name ?? hostname();
   const clusters = clustersOf(inventory);
+  const transcript = new Transcript();
+  const connect = connector(io, `doctor-${io.random(4)}`);
   const connections = new Connections(
     { inventory, clusters, platform: platformOf(clusters[0]) },
     'doctor',
-    connector(io, `doctor-${io.random(4)}`),
+    async (host, signal) => transcript.recording(await connect(host, signal)),
   );
-  const { stop } = io.catchInterrupts();
-  const head = probeOf(local, {
+  const local = [...inventory.hosts.values()].find(({ connection }) => connection === 'local')?.name ?? hostname();
+  const context = {
     connections,
     task: 'doctor',
-    signal: stop,
     clock: io.clock,
     check: false,
     assumed: [],
     progress: () => undefined,
-  });
+  };
+  const { stop, abort } = io.catchInterrupts();
+  let trial: Trial | undefined;
   try {
-    const hosts = [...inventory.hosts.keys()];
-    const site = {
-      head,
-      cmsh,
-      nodes: hosts.filter(name => name !== local),
-      bcm: await readBcmSite(head, cmsh, hosts),
-      ask: (commands: readonly string[]) =>
-        head.read(readCommand(invocation(INPUT_FILE, cmsh), { input: scriptText(commands), timeoutMs: LIMIT_MS })),
-    };
-    const { text, unexpected } = await examineSite(site, await heading(io, names));
-    const known = [...inventory.hosts.values()].map(({ name }) => name);
-    const report = visible(names ? text : anonymizer([...new Set([...known, hostname()])])(text));
-    io.out.write(report);
-    const problem = output === undefined ? undefined : await replaceFile(io, output, report);
-    if (problem !== undefined) io.err.write(`quorate: ${output} can't be written: ${problem}\n`);
-    return unexpected > 0 || problem !== undefined ? exit.failed : exit.done;
+    const site = await readSite(probeOf(local, { ...context, signal: stop }), cmsh, inventory);
+    if (options.tryWrites) {
+      const overlay = await confirmedOverlay(io, site, options);
+      if (overlay === undefined) return exit.refused;
+      // The first interruption must not break off a commit, or the removal of the clone.
+      trial = new Trial(hostOf(local, { ...context, signal: abort }), cmsh, overlay);
+    }
+    const chapters: readonly Chapter[] = trial ? [...CHAPTERS, ['Writes', trial.assumptions]] : CHAPTERS;
+    const knowsNames = inventory.hosts.size > 1 || transcript.deviceNames.length > 0;
+    const { text, unexpected } = await examineSite(site, await heading(io, options, knowsNames), chapters);
+    const isWritten = await writeReport(io, options, { text, transcript, inventory });
+    return unexpected > 0 || !isWritten ? exit.failed : exit.done;
   } catch (error) {
     if (error instanceof Cancelled) return exit.interrupted;
     throw error;
   } finally {
+    if (trial) await removeClone(io, trial);
     await connections.close();
   }
 }
 
-async function heading(io: Io, names: true | undefined): Promise<readonly string[]> {
+async function readSite(head: Probe, cmsh: string, inventory: Inventory): Promise<ExaminedSite> {
+  const hosts = [...inventory.hosts.keys()];
+  return {
+    head,
+    cmsh,
+    nodes: hosts.filter(name => name !== head.name),
+    bcm: await readBcmSite(head, cmsh, hosts),
+    ask: commands =>
+      head.read(readCommand(invocation(INPUT_FILE, cmsh), { input: scriptText(commands), timeoutMs: LIMIT_MS })),
+  };
+}
+
+/** Returns the overlay to clone if the user agrees to the trial. Otherwise it says why nothing is tried. */
+async function confirmedOverlay(
+  io: Io,
+  { bcm, head }: ExaminedSite,
+  { yes }: DoctorOptions,
+): Promise<string | undefined> {
+  const refuse = (why: string): undefined => void io.err.write(`quorate: nothing was tried: ${why}\n`);
+  const source = [...bcm.roles.values()].find(role => role?.from === 'overlay' && !role.isForLearners);
+  if (!source) return refuse('no overlay gives a node the role Etcd::Host. To see more, leave out --try-writes');
+  const question = `Commit an empty, disabled clone of ${source.name} as ${TRIAL_OVERLAY}, read it back, and remove it?`;
+  const answer = yes ?? (await askYesNo(io, visible(question), head.signal));
+  if (answer === undefined) return refuse('there is no terminal to confirm the trial. To confirm it in advance: --yes');
+  return answer ? source.name : refuse('the trial was not confirmed');
+}
+
+async function removeClone(io: Io, trial: Trial): Promise<void> {
+  const isLeft = await trial.remove().then(
+    ({ asExpected }) => asExpected === false,
+    () => true,
+  );
+  if (isLeft)
+    io.err.write(
+      `quorate: the overlay ${TRIAL_OVERLAY} may be left. It does no harm; to remove it: ${REMOVE_BY_HAND}\n`,
+    );
+}
+
+/** Prints the report, and returns false if its file cannot be written. A terminal does not get the transcript. */
+async function writeReport(
+  io: Io,
+  { output, names }: DoctorOptions,
+  {
+    text,
+    transcript,
+    inventory,
+  }: { readonly text: string; readonly transcript: Transcript; readonly inventory: Inventory },
+): Promise<boolean> {
+  const disguise = names
+    ? (same: string) => same
+    : anonymizer([...inventory.hosts.keys(), ...transcript.deviceNames, hostname()]);
+  const summary = visible(disguise(text));
+  const whole = summary + visible(transcript.format(disguise));
+  io.out.write(output === undefined && !io.out.isTTY ? whole : summary);
+  const problem = output === undefined ? undefined : await replaceFile(io, output, whole);
+  if (problem !== undefined) io.err.write(`quorate: ${output} can't be written: ${problem}\n`);
+  return problem === undefined;
+}
+
+async function heading(io: Io, { names }: DoctorOptions, knowsNames: boolean): Promise<readonly string[]> {
   const system = await readFile('/etc/os-release', 'utf8').catch(() => '');
   const date = new Date(io.clock.now()).toISOString().slice(0, 10);
+  const replaced = knowsNames
+    ? 'Names and addresses of hosts are replaced.'
+    : 'Addresses are replaced, but the names of the nodes could not be read, and so are not.';
   return [
     `quorate doctor, ${date}: quorate ${await packageVersion(io)} on ${/^PRETTY_NAME="?([^"\n]*)/m.exec(system)?.[1] ?? 'Linux'}`,
-    names
-      ? 'Names and addresses are those of the site.'
-      : 'Names and addresses of hosts are replaced. Read it before you share it.',
-    "✔ as quorate assumes · ✖ not so · ? can't be told here. The letters are those of docs/operate/bcm.md.",
+    names ? 'Names and addresses are those of the site.' : `${replaced} Read it before you share it.`,
+    "✔ as quorate assumes · ✖ not so · ? can't be told here. The letters are explained in docs/develop/cmsh.md.",
   ];
 }
 

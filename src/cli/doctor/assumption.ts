@@ -1,4 +1,5 @@
 import type { Probe } from '../../core/host.ts';
+import { otherHost } from '../../etcd/client/client.ts';
 import type { CmshOutput } from '../../platforms/bcm/output.ts';
 import type { PlatformNodes } from '../../platforms/platform.ts';
 
@@ -25,7 +26,7 @@ export interface Answer {
 export interface Assumption {
   /** The assumption, as one sentence in the present tense. */
   readonly text: string;
-  /** The source of the assumption, as one of the letters defined in docs/operate/bcm.md. */
+  /** The source of the assumption, as one of the letters defined in docs/develop/cmsh.md. */
   readonly source: 'S' | 'D' | 'C' | 'I';
   check(site: ExaminedSite): Promise<Answer>;
 }
@@ -33,4 +34,14 @@ export interface Assumption {
 /** Formats a cmsh result for the report: stdout, then stderr, then the exit status unless it is 0. */
 export function shown({ code, stdout, stderr }: CmshOutput): string {
   return [stdout.trim(), stderr.trim(), ...(code === 0 ? [] : [`status ${code}`])].filter(Boolean).join('\n');
+}
+
+/** Checks each host on which BCM runs etcd, in any cluster. Hosts with an inconclusive result do not count. */
+export async function onEachMember(site: ExaminedSite, check: (host: Probe) => Promise<Answer>): Promise<Answer> {
+  const hosts = [...site.bcm.clusters.keys()];
+  if (hosts.length === 0) return { said: 'BCM runs etcd on no node' };
+  const answers = await Promise.all(hosts.map(host => check(otherHost(site.head, host))));
+  const said = answers.map((answer, index) => `${hosts[index]}: ${answer.said}`).join('\n');
+  const verdicts = answers.flatMap(({ asExpected }) => asExpected ?? []);
+  return verdicts.length === 0 ? { said } : { asExpected: !verdicts.includes(false), said };
 }

@@ -11,6 +11,7 @@ import { overlayPath, parseTogether, readTogether } from '../../platforms/bcm/re
 import { RELEASE_FILE, versionInRelease, versionQuestion } from '../../platforms/bcm/version.ts';
 import type { EtcdRoleSource } from '../../platforms/manual-steps.ts';
 import { type Answer, type Assumption, type ExaminedSite, shown } from './assumption.ts';
+import { TRIAL_OVERLAY } from './trial.ts';
 
 const NO_OVERLAY = 'quorate-doctor';
 const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
@@ -78,7 +79,11 @@ export const aboutCmsh: readonly Assumption[] = [
   {
     text: 'cmsh lists the configuration overlays',
     source: 'D',
-    check: site => isUnderstood(site, overlayNamesQuestion),
+    async check(site) {
+      const answer = await isUnderstood(site, overlayNamesQuestion);
+      if (!answer.said.includes(TRIAL_OVERLAY)) return answer;
+      return { ...answer, said: `${TRIAL_OVERLAY} is left from a trial; --try-writes removes it\n${answer.said}` };
+    },
   },
   {
     text: 'The role Etcd::Host has the properties of the article, and `get name` separates their values',

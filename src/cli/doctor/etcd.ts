@@ -1,12 +1,12 @@
 import { readMembers } from '../../diagnosis/evidence/read-members.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { certificateFilesOf } from '../../etcd/model/settings.ts';
 import { examineNode } from '../../facts/host/examine.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import type { Assumption, ExaminedSite } from './assumption.ts';
-
-const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
 
 /** Returns the first node on which BCM runs etcd. */
 const member = ({ bcm }: ExaminedSite): string | undefined => [...bcm.roles].find(([, role]) => role !== null)?.[0];
@@ -40,13 +40,16 @@ export const aboutEtcd: readonly Assumption[] = [
     },
   },
   {
-    text: `The certificates of a member are in ${CERTIFICATES}`,
+    text: 'The settings of a running etcd name its certificates, and these files exist',
     source: 'C',
     async check(site) {
       const node = member(site);
       if (node === undefined) return NO_MEMBER;
-      const { code, stdout, stderr } = await site.head.peer(node).read(readCommand(['ls', '-A', '--', CERTIFICATES]));
-      return { asExpected: code === 0 && stdout.includes('.pem'), said: `${stdout}${stderr}`.trim() };
+      const host = site.head.peer(node);
+      const files = certificateFilesOf((await readSettings(host)).running);
+      if (files.length === 0) return { asExpected: false, said: 'no running etcd names one' };
+      const { code, stdout, stderr } = await host.read(readCommand(['ls', '--', ...files]));
+      return { asExpected: code === 0, said: `${stdout}${stderr}`.trim() };
     },
   },
   {

@@ -1,23 +1,12 @@
 import type { Probe } from '../../core/host.ts';
-import { otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { hasEtcdPackage } from '../../platforms/bcm/etcd-package.ts';
 import { readDevices, readProvisioning } from '../../platforms/bcm/session.ts';
 import { describeCluster } from '../../platforms/describe.ts';
-import type { Answer, Assumption, ExaminedSite } from './assumption.ts';
+import { type Assumption, onEachMember } from './assumption.ts';
 
 const SHARED = '/cm/shared';
-
-/** Checks each host on which BCM runs etcd, in any cluster. Hosts with an inconclusive result do not count. */
-async function onEachMember(site: ExaminedSite, check: (host: Probe) => Promise<Answer>): Promise<Answer> {
-  const hosts = [...site.bcm.clusters.keys()];
-  if (hosts.length === 0) return { said: 'BCM runs etcd on no node' };
-  const answers = await Promise.all(hosts.map(host => check(otherHost(site.head, host))));
-  const said = answers.map((answer, index) => `${hosts[index]}: ${answer.said}`).join('\n');
-  const verdicts = answers.flatMap(({ asExpected }) => asExpected ?? []);
-  return verdicts.length === 0 ? { said } : { asExpected: !verdicts.includes(false), said };
-}
 
 /** Returns the inode of a directory, which is the same on all hosts that share the directory. */
 async function identityOf(host: Probe, directory: string): Promise<string> {

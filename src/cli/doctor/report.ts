@@ -1,18 +1,24 @@
+import { Cancelled } from '../../core/failure.ts';
 import { countOf } from '../output/text/format.ts';
 import type { Answer, Assumption, ExaminedSite } from './assumption.ts';
 import { aboutCmsh } from './cmsh.ts';
 import { aboutEtcd } from './etcd.ts';
 import { aboutKubernetes } from './kubernetes.ts';
 import { aboutNodes } from './nodes.ts';
+import { aboutProvisioning, aboutSettings } from './provisioning.ts';
 
-const CHAPTERS: readonly (readonly [title: string, assumptions: readonly Assumption[]])[] = [
+export type Chapter = readonly [title: string, assumptions: readonly Assumption[]];
+
+/** The chapters that only read. */
+export const CHAPTERS: readonly Chapter[] = [
   ['cmsh', aboutCmsh],
-  ['etcd', aboutEtcd],
+  ['etcd', [...aboutEtcd, ...aboutSettings]],
   ['The nodes of the members', aboutNodes],
+  ['Provisioning', aboutProvisioning],
   ['Kubernetes', aboutKubernetes],
 ];
 
-/** Responses are truncated to this many lines, which is enough to show their format. */
+/** Responses are truncated to this many lines, which is enough to show their format. The transcript has all. */
 const MOST_LINES = 12;
 
 export interface Report {
@@ -24,12 +30,17 @@ export interface Report {
 /**
  * Checks the assumptions one at a time, to keep the load on the site low. `heading` holds lines that describe the site.
  */
-export async function examineSite(site: ExaminedSite, heading: readonly string[]): Promise<Report> {
+export async function examineSite(
+  site: ExaminedSite,
+  heading: readonly string[],
+  chapters: readonly Chapter[],
+): Promise<Report> {
   const lines = [...heading];
   const counts = { expected: 0, unexpected: 0, untold: 0 };
-  for (const [title, assumptions] of CHAPTERS) {
+  for (const [title, assumptions] of chapters) {
     lines.push('', title);
     for (const assumption of assumptions) {
+      if (site.head.signal.aborted) throw new Cancelled('doctor was interrupted');
       const answer = await checkOrTell(assumption, site);
       const knownVerdict = answer.asExpected ? ('expected' as const) : ('unexpected' as const);
       const verdict = answer.asExpected === undefined ? 'untold' : knownVerdict;
@@ -56,7 +67,7 @@ async function checkOrTell(assumption: Assumption, site: ExaminedSite): Promise<
   try {
     return await assumption.check(site);
   } catch (error) {
-    site.head.signal.throwIfAborted();
+    if (site.head.signal.aborted) throw new Cancelled('doctor was interrupted');
     return { asExpected: false, said: error instanceof Error ? error.message : String(error) };
   }
 }

@@ -1,0 +1,20 @@
+// Replays the answers of cmsh that a report of `quorate doctor` contains.
+import { EXCHANGE_PREFIX, type Exchange } from '../../src/cli/doctor/transcript.ts';
+import type { Probe } from '../../src/core/host.ts';
+import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
+
+/** Returns a head node whose cmsh answers as in the report. A question that the report lacks throws. */
+export function replayedHeadNode(report: string): Probe {
+  const lines = report.split('\n').filter(line => line.startsWith(EXCHANGE_PREFIX));
+  const exchanges = lines.map((line): Exchange => JSON.parse(line.slice(EXCHANGE_PREFIX.length)));
+  const { host } = scriptedHost({ name: 'replay', params: {}, hosts: { headnode: {} }, expect: {} });
+  return {
+    ...host,
+    async read({ argv, input }) {
+      if (argv[0] === 'test') return { code: 1, stdout: '', stderr: '', durationMs: 1 };
+      const exchange = exchanges.find(({ script }) => script === input);
+      if (!exchange) throw new Error(`the report has no answer to:\n${input}`);
+      return { ...exchange, durationMs: 1 };
+    },
+  };
+}
