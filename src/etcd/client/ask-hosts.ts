@@ -6,10 +6,10 @@ import { valuesWithin } from '../../core/limits/within.ts';
 import type { Answer } from '../model/answer.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
-import { describeFailure, otherHost } from './client.ts';
+import { describeFailure, openClient, otherHost } from './client.ts';
 import { readLinearizable, readStatus } from './reads.ts';
-import { openClientOrSpare } from './spare-client.ts';
 import { isElectionImpossible } from './survey/election.ts';
+import { openClientOrSpare } from './survey/spare-client.ts';
 
 /** How long to wait for an answer if members report that they have no quorum. */
 const WITHOUT_ANSWER_MS = 4000;
@@ -86,7 +86,9 @@ function readUnlessHopeless(client: Client, status: MemberStatus): Promise<Answe
 
 async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Promise<Attempt> {
   try {
-    const client = await openClientOrSpare(otherHost(probe, host), access);
+    // The nodes that a restore names need not be members yet.
+    const open = access.via ? openClientOrSpare : openClient;
+    const client = await open(otherHost(probe, host), access);
     if (client.isSpare)
       return { host, kind: 'no-read', client, why: `it runs no etcd, and has no module ${access.module}` };
     if (client.endpoints.length === 0) return { host, kind: 'no-client', why: 'it has no etcd', unreachable: false };

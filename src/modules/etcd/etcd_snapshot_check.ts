@@ -8,7 +8,7 @@ import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { checkOnAllHosts, readOnce, snapshotContents } from '../../etcd/client/snapshot/check.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
-import { openClientOrSpare } from '../../etcd/client/spare-client.ts';
+import { openClientOrSpare } from '../../etcd/client/survey/spare-client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { timeName } from '../paths.ts';

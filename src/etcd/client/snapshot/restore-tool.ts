@@ -8,7 +8,7 @@ import { compareVersions } from '../../model/version.ts';
 import { type Client, openClient } from '../client.ts';
 import { endsWithProcess } from '../host-access.ts';
 import { readEtcdctlVersion } from '../reads.ts';
-import { openClientOrSpare } from '../spare-client.ts';
+import { openClientOrSpare } from '../survey/spare-client.ts';
 
 export interface RestoreTool {
   readonly path: string;

@@ -1,10 +1,10 @@
 // A node that BCM has provisioned without the role has the programs of etcd, but may lack the environment module.
-import type { ClusterAccess } from '../../core/cluster.ts';
-import { Failure } from '../../core/failure.ts';
-import type { Probe } from '../../core/host.ts';
-import { readCommand } from '../../host/read-command.ts';
-import { type Client, openClient } from './client.ts';
-import { readSettings } from './read-settings.ts';
+import type { ClusterAccess } from '../../../core/cluster.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { Probe } from '../../../core/host.ts';
+import { readCommand } from '../../../host/read-command.ts';
+import { type Client, openClient } from '../client.ts';
+import { readSettings } from '../read-settings.ts';
 
 /**
  * Like `openClient`, but on such a node it returns a client without endpoints, which can still work on files. A node on
