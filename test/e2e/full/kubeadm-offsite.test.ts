@@ -6,7 +6,6 @@ import { beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import type { Inspection } from '../../../src/cli/inspect/render.ts';
 import { MANIFEST } from '../../../src/host/scripts/find-api-server.ts';
-import { killed } from '../../support/killed.ts';
 import { describeWithKubernetes, untilApiServerIsReady } from '../../support/kubeadm-lab.ts';
 import { succeeded, withLab } from '../../support/lab.ts';
 import { written } from '../../support/manual.ts';
@@ -127,11 +126,14 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
     expect(refused).toMatchObject({ exitCode: 4, stdout: expect.stringMatching(/is\s+not\s+gone/) });
   });
 
-  test('after every node is wiped, the copy brings the cluster back on another one, despite a kill', async () => {
+  test('after every node is wiped, the copy brings the cluster back on another one, despite two kills', async () => {
     for (const fault of ['wipe', 'power-on']) for (const node of NODES) succeeded(await lab.lab('fault', fault, node));
     expect((await attempt('quorate status')).stdout).toContain('rebuild-control-plane');
     const rebuild = `${await written('backups', 'rebuild-control-plane -e')} --yes`;
-    expect(await killed(lab, `cd /root; ${rebuild}`, 'kubelet-start')).toContain('status 137');
+    for (const file of ['/etc/kubernetes/pki/apiserver.crt', MANIFEST]) {
+      const wait = `until ssh node002 test -e ${file}; do kill -0 $!; done`;
+      expect((await attempt(`${rebuild} & ${wait}; kill -KILL $!; wait $!`)).exitCode, file).toBe(137);
+    }
     const said = await type(rebuild);
     const [, fingerprint] = (await type(await written('backups', '-fingerprint'))).trim().split('=');
     expect(said).toContain(fingerprint);
