@@ -1,6 +1,7 @@
 // A practice cluster with a real control plane, seen by kubectl and plain etcdctl.
 import { describe, expect } from 'vitest';
 import { hasKubernetes } from '../../scripts/kubernetes.ts';
+import type { StatusReport } from '../../src/diagnosis/report.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
 import { describeOnLab, type TestLab } from './lab.ts';
 import { addressOf, until } from './runs.ts';
@@ -79,4 +80,14 @@ async function expectObjects(lab: TestLab, voters: readonly string[], created: r
     expect(missingFrom(keys.replaceAll(KEYS, '').split('\n')), `etcd on ${node}`).toEqual([]);
     expect(missingFrom(await configMapsAt(lab, node)), `the API server on ${node}`).toEqual([]);
   }
+}
+
+/** Runs a script of `test/support/kubeadm` on a host. */
+export function runScript(lab: TestLab, host: string, name: string, ...words: string[]): Promise<string> {
+  return lab.must(host, ['sh', '-e', `/opt/quorate/test/support/kubeadm/${name}.sh`, ...words]);
+}
+
+/** Returns the report of `quorate status` on the head node. */
+export async function statusOf(lab: TestLab, ...words: string[]): Promise<StatusReport> {
+  return JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json', ...words])).stdout);
 }

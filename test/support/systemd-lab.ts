@@ -46,5 +46,5 @@ export async function whileWriting(lab: TestLab, work: () => Promise<unknown>): 
 }
 
 export async function newestSnapshot(lab: TestLab, node: string): Promise<string> {
-  return (await lab.must(node, ['sh', '-c', 'ls -t /var/backups/etcd/etcd-* | head -n 1'])).trim();
+  return (await lab.must(node, ['sh', '-c', 'ls -t /var/backups/etcd/etcd-*[0-9] | head -n 1'])).trim();
 }

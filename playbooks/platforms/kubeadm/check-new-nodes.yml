@@ -20,3 +20,8 @@
     config: "{{ lookup('file', join_config | default('')) if join_config | default('') != '' else '' }}"
   delegate_to: "{{ item }}"
   loop: "{{ [] if new_members is defined else new_nodes }}"
+  register: preflight
+
+- name: Warn of differences from the other nodes
+  debug: { msg: "{{ item }}", in_plan: true }
+  loop: "{{ preflight.results | map(attribute='differences', default=[]) | flatten }}"

@@ -26,7 +26,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
     // A safe change whose verdict has no quorum status shows what the earlier ones have left. A restart leaves nothing.
     const after = step.verdict.after ?? (kind === 'safe' ? lasting : undefined);
     lasting = risk.kind === 'service' && risk.effect === 'restart' ? before : after;
-    const [title = '', ...rest] = wrap(titleWithItem(step.name, step.within), room);
+    const [title = '', ...rest] = wrap(titleAmong(steps, step), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
     below.set(rows.length - 1, isBrief && isRoutine(step) ? [] : notes(step, allowed));
@@ -41,6 +41,16 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
     ...(below.get(i) ?? []).flatMap(noteLines),
   ]);
   return `${lines.join('\n')}\n`;
+}
+
+/** If one task changes the members several times, as a join of kubeadm does, each of its rows also names its change. */
+function titleAmong(steps: readonly PlannedChange[], step: PlannedChange): string {
+  const titleOf = ({ name, within }: PlannedChange): string => titleWithItem(name, within);
+  const { risk } = step.verdict;
+  const isShared = steps.some(
+    other => other !== step && other.task === step.task && other.host === step.host && titleOf(other) === titleOf(step),
+  );
+  return isShared && risk.kind === 'membership' ? `${titleOf(step)}: ${risk.change.replace('-', ' ')}` : titleOf(step);
 }
 
 /** The width of the columns that are always there, except the step and the host, including separators. */

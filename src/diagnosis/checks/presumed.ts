@@ -25,7 +25,9 @@ export function presumedCluster(
     if (!(isVanished ? lastHosts.includes(name) : hasTrace(node)) || wasRemoved(owner?.memberId ?? '', nodes))
       return [];
     const urls = report?.settings.get('initial-advertise-peer-urls')?.split(',');
-    const isNew = role === null || isJoining(node) || isStoredAsNew(peerId, storedCluster);
+    // Up to 3.5.19, etcd does not store that a member which joined later has started, and a blank host cannot show it.
+    const mayBeNew = !report?.host?.conditions?.isBlank && isStoredAsNew(peerId, storedCluster);
+    const isNew = role === null || isJoining(node) || mayBeNew;
     const neverStarted = isNew && report !== undefined && !owner && !isVanished;
     return [
       {

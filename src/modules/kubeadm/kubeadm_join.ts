@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { type Host, INPUT_FILE, type Out, type Probe } from '../../core/host.ts';
-import { type Change, converge } from '../../core/module.ts';
+import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { removeMember } from '../../etcd/client/change.ts';
@@ -12,14 +12,13 @@ import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { LIST_OWN_PIDS } from '../../host/scripts/own-pids.ts';
 import { MANIFESTS, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
-import { compareWithOthers } from '../../platforms/kubeadm/join/differences.ts';
 import { checkNodeIsEmpty, type Join, planJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
 import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
 import type { Flags } from '../../platforms/kubeadm/manifest.ts';
 import { readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { etcdPodService } from '../../platforms/kubeadm/service.ts';
-import { fieldOf } from '../../platforms/kubernetes/manifest.ts';
 import { runChecked } from '../run-checked.ts';
+import { findDifferences } from './join-differences.ts';
 import { kubeadmJoinParams } from './join-params.ts';
 import { JOIN_RECORD, type JoinRecord, readJoinRecord, writeJoinRecord } from './join-record.ts';
 import { changesOfStoring, readCommonLimits, storeFlags } from './stored-options.ts';
@@ -46,7 +45,6 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
     'Does nothing on a host that is a control-plane node already. The guard judges the addition and the promotion before kubeadm starts.',
     'Before Kubernetes 1.29, kubeadm adds a voter at once, and the guard judges that instead. Limits and timeouts that',
     "all running members share are stored in kubeadm's configuration first, so that the new member gets them too.",
-    'The plan names every other way in which the new node will differ from the others.',
     '',
     'The token and the certificate key are created for this join, passed in private files, and revoked afterwards. If the join fails',
     'before the member has its vote, the node is reset and the learner is removed. Only a node that had no data can join, so no data are lost.',
@@ -87,8 +85,7 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
         after: 'a control-plane node with a voter of etcd',
       },
       { what: `the manifests in ${MANIFESTS}`, before: 'absent', after: 'written by kubeadm join' },
-      ...unusedMemberName(probe, join),
-      ...(await compareWithOthers(probe, join, Object.keys(common))),
+      ...(await findDifferences(probe, join)).map(what => ({ what })),
     ];
     return { kind: 'differs', state: { host, join, record, leftover: member, isToJoin: true, limits }, changes };
   },
@@ -133,16 +130,6 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
   settleMs: () => 0,
 });
 
-/** kubeadm names the member after the Node. kubespray's inventories give members other names, which must not rename it. */
-function unusedMemberName(probe: Probe, { siteConfiguration }: Join): readonly Change[] {
-  const wanted = probe.setting('etcd_member_name');
-  const node = ['nodeRegistration', 'name'].reduce<unknown>(fieldOf, siteConfiguration) ?? probe.name;
-  if (wanted === undefined || wanted === node) return [];
-  return [
-    { what: `the name of the member on ${probe.name}`, after: `that of its Node, not the etcd_member_name ${wanted}` },
-  ];
-}
-
 /** Reads the join record once kubeadm has exited, because the kubeadm of a killed run may still be working. */
 async function settledRecord(probe: Probe): Promise<JoinRecord | undefined> {
   return await poll(probe, 1000, async () => {
@@ -156,9 +143,12 @@ async function settledRecord(probe: Probe): Promise<JoinRecord | undefined> {
 
 /**
  * The join command records its own success, so that the join is not mistaken for a failed one even if quorate is
- * killed.
+ * killed. Errors and warnings are held back until the end, so that the phases of kubeadm show as its progress.
  */
-const JOIN = `kubeadm join --config "$1" && echo joined >> ${JOIN_RECORD}`;
+const JOIN = `exec 3>&1
+errors=$(kubeadm join --config "$1" 2>&1 >&3) && echo joined >> ${JOIN_RECORD} && exit
+printf '%s\\n' "$errors" >&2
+exit 1`;
 
 async function runJoin(
   host: Host,

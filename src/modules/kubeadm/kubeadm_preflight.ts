@@ -3,17 +3,20 @@ import { INPUT_FILE, type Probe } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
-import { compareWithOthers } from '../../platforms/kubeadm/join/differences.ts';
 import { checkNodeIsEmpty, type Join, planJoin, type WantedJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
 import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
 import { readPod } from '../../platforms/kubeadm/read-pod.ts';
+import { findDifferences } from './join-differences.ts';
 import { kubeadmJoinParams } from './join-params.ts';
 import { readJoinRecord } from './join-record.ts';
 
 const returns = Type.Object({
   changed: Type.Boolean(),
   joins: Type.Boolean({ description: 'False if the host is a control-plane node already, or has begun to join.' }),
+  differences: Type.Array(Type.String(), { description: 'How the host will differ from the other nodes, for people.' }),
 });
+
+const NO_JOIN = { changed: false, joins: false, differences: [] };
 
 export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
   name: 'kubeadm_preflight',
@@ -36,21 +39,20 @@ export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
   guarded: false,
   repeat: () => 'safe',
   risks: () => [],
-  done: async probe => ((await needsNoChecks(probe)) ? { changed: false, joins: false } : undefined),
+  done: async probe => ((await needsNoChecks(probe)) ? NO_JOIN : undefined),
   async foresee(probe, given) {
-    if (await needsNoChecks(probe)) return { changed: false, joins: false };
-    await checkJoin(probe, given);
+    if (await needsNoChecks(probe)) return NO_JOIN;
     // The checks of kubeadm are left for the real run.
-    return undefined;
+    return { changed: false, joins: true, differences: (await checkJoin(probe, given)).differences };
   },
   async apply(host, given) {
-    const join = await checkJoin(host, given);
+    const { join, differences } = await checkJoin(host, given);
     const secrets = new Secrets(host, join);
     try {
       const input = joinConfiguration(join, await secrets.create(host.name));
       const argv = ['kubeadm', 'join', 'phase', 'preflight', '--config', INPUT_FILE];
       const { code, stderr } = await host.run(argv, { input, showsOutput: true });
-      if (code === 0) return { changed: false, joins: true };
+      if (code === 0) return { changed: false, joins: true, differences };
       throw new Failure('task-failed', `${host.name} fails the checks of kubeadm: ${kubeadmError(stderr)}`, {
         hint: 'correct that, or list the check under nodeRegistration.ignorePreflightErrors in your own configuration: -e join_config=FILE',
       });
@@ -60,11 +62,10 @@ export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
   },
 });
 
-async function checkJoin(probe: Probe, given: WantedJoin): Promise<Join> {
+async function checkJoin(probe: Probe, given: WantedJoin): Promise<{ join: Join; differences: string[] }> {
   const join = await planJoin(probe, given);
   await checkNodeIsEmpty(probe, join);
-  await compareWithOthers(probe, join);
-  return join;
+  return { join, differences: await findDifferences(probe, join) };
 }
 
 const needsNoChecks = async (probe: Probe): Promise<boolean> =>

@@ -41,8 +41,11 @@ export async function watchJoin(
     if (ended) return ended;
     if (host.signal.aborted) return await joining;
     const member = await orNothing(() => readMember(host, peerUrl));
-    // Until the member is added, kubeadm's own lines show the progress.
-    if (member) host.progress({ text: `kubeadm join on ${host.name}: ${describeMember(member)}` });
+    // kubeadm prints nothing while it waits for the learner. Before and after that, its own lines show the progress.
+    if (member?.role === 'learner') {
+      const state = isStarted(member) ? 'is catching up' : 'has not started yet';
+      host.progress({ text: `kubeadm join on ${host.name}: its learner ${state}` });
+    }
     const obstacle = await orNothing(() => findObstacle(host));
     sightings = obstacle === undefined ? 0 : sightings + 1;
     if (obstacle === undefined || sightings < CONFIRMATIONS) continue;
@@ -50,13 +53,6 @@ export async function watchJoin(
     const [last] = await Promise.allSettled([joining]);
     return last.status === 'fulfilled' && last.value.code === 0 ? last.value : { code: 1, stderr: obstacle };
   }
-}
-
-function describeMember(member: Member): string {
-  if (!isStarted(member)) return 'its member is added, and has not started yet';
-  return member.role === 'learner'
-    ? 'its learner is catching up'
-    : 'its member is a voter; waiting for the control plane';
 }
 
 async function findObstacle(host: Probe): Promise<string | undefined> {

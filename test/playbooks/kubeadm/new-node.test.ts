@@ -6,7 +6,7 @@ import { CONFIGURATION, firstConfiguration, KubernetesApi } from '../../../src/m
 import { KUBERNETES } from '../../../src/memory-cluster/kubeadm/pods.ts';
 import { inventoryFrom } from '../../../src/memory-cluster/platforms/installed.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { runOn } from '../../support/memory-cluster/runs.ts';
+import { type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
 import { said } from '../maintenance/watch.ts';
 import { changesOf, controlPlane, editApiServers } from './sites.ts';
 
@@ -15,6 +15,9 @@ const ENCRYPTION = { 'encryption-provider-config': KEY_FILE };
 
 const migrate = (cluster: MemoryCluster, options = {}) =>
   runOn(cluster, 'migrate-member', { from: 'node003', to: 'node004' }, options);
+
+const warningsOf = ({ events }: MemoryRun) =>
+  events.flatMap(event => (event.type === 'warning' ? [event.message] : []));
 
 function store(cluster: MemoryCluster, part: string): void {
   new KubernetesApi(cluster).put(CONFIGURATION, `${firstConfiguration('1.34.3')}${part}\n`);
@@ -71,7 +74,7 @@ describe('a difference that affects stored data', () => {
 
 describe('the plan', () => {
   const differences = async (cluster: MemoryCluster) =>
-    changesOf(await migrate(cluster)).filter(({ after }) => after?.startsWith('not as on'));
+    warningsOf(await migrate(cluster)).filter(text => text.includes('node004'));
 
   test('names nothing on a stock control plane', async () => {
     expect(await differences(await controlPlane(3))).toEqual([]);
@@ -82,8 +85,8 @@ describe('the plan', () => {
     await editApiServers(cluster, { 'oidc-client-id': 'private' });
     cluster.machine('node002').disk.writeText(`${KUBERNETES}/manifests/kube-vip.yaml`, 'kind: Pod\n');
     expect(await differences(cluster)).toEqual([
-      { what: '--oidc-client-id in kube-apiserver.yaml on node004', after: 'not as on node001, node002, node003' },
-      { what: expect.stringContaining('kube-vip.yaml'), after: 'not as on node002' },
+      'node004 will differ from node001, node002, node003 in --oidc-client-id of kube-apiserver.yaml',
+      'node004 will differ from node002 in the static pod kube-vip.yaml, which kubeadm does not copy',
     ]);
   });
 });
@@ -110,5 +113,5 @@ test("kubespray's etcd_member_name does not rename the Node, and the plan says s
   const run = await migrate(cluster, { at });
   expect(said(run)).toBe('');
   expect(inputs.map(input => parse(input).nodeRegistration)).toEqual([undefined, undefined]);
-  expect(JSON.stringify(changesOf(run))).toContain('not the etcd_member_name etcd4');
+  expect(warningsOf(run).join()).toContain('not the etcd_member_name etcd4');
 });

@@ -90,7 +90,10 @@ export const changedFiles = (node: ExaminedNode, evidence: ClusterEvidence): rea
 export function changesSinceHealth(evidence: ClusterEvidence, hasMalfunction: boolean): readonly HostNote[] {
   const { lastHealthy } = evidence;
   if (!lastHealthy) return [];
-  const members = examinedMembers(evidence).map(({ node }) => node);
+  // On a reinstalled node, everything has changed.
+  const members = examinedMembers(evidence).flatMap(({ node }) =>
+    node.report.host?.conditions?.isBlank ? [] : [node],
+  );
   const changes = withApiServerHosts(members, evidence).flatMap(host => {
     const traits = changedTraits(host, evidence).filter(
       ({ trait }) => hasMalfunction || ['flag', 'api-server'].includes(sourceOf(trait)),

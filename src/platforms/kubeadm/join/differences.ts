@@ -4,7 +4,6 @@ import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
-import type { Change } from '../../../core/module.ts';
 import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readCommand } from '../../../host/read-command.ts';
@@ -47,8 +46,8 @@ const CREATED_FILE =
 export async function compareWithOthers(
   probe: Probe,
   join: Join,
-  carriedOver: readonly string[] = [],
-): Promise<readonly Change[]> {
+  carriedOver: readonly string[],
+): Promise<readonly string[]> {
   const [planned, present, others] = await Promise.all([
     previewManifests(probe, join),
     readManifests(probe),
@@ -62,10 +61,9 @@ export async function compareWithOthers(
   const found = [...others].flatMap(([host, manifests]) =>
     differencesIn(manifests, new Map([...present, ...planned]), planned, carriedOver).map(what => ({ what, host })),
   );
-  const ofManifests = [...Map.groupBy(found, ({ what }) => what)].map(([what, places]) => ({
-    what: `${what} on ${probe.name}`,
-    after: `not as on ${places.map(({ host }) => host).join(', ')}`,
-  }));
+  const ofManifests = [...Map.groupBy(found, ({ what }) => what)].map(
+    ([what, places]) => `${probe.name} will differ from ${places.map(({ host }) => host).join(', ')} in ${what}`,
+  );
   return [...ofManifests, ...ofFiles.flat()];
 }
 
@@ -129,7 +127,7 @@ function differencesIn(
 ): readonly string[] {
   return [...other].flatMap(([file, text]) => {
     const written = planned.get(file);
-    if (written === undefined) return own.has(file) ? [] : [`the static pod ${file}, which kubeadm does not copy,`];
+    if (written === undefined) return own.has(file) ? [] : [`the static pod ${file}, which kubeadm does not copy`];
     const [before, after] = [text, written].map(one => parsePod({ path: file, text: one })?.image);
     const names = new Set([
       ...lostSettings(text, written),
@@ -139,7 +137,7 @@ function differencesIn(
     const differing = [...names].filter(
       name => !OWN_OPTION.test(name) && !carriedOver.includes(name.slice('--'.length)),
     );
-    return differing.length > 0 ? [`${differing.join(', ')} in ${file}`] : [];
+    return differing.length > 0 ? [`${differing.join(', ')} of ${file}`] : [];
   });
 }
 
@@ -148,7 +146,7 @@ async function compareFiles(
   probe: Probe,
   model: Probe,
   manifest: { path: string; text: string },
-): Promise<readonly Change[]> {
+): Promise<readonly string[]> {
   const missing = (path: string): Failure =>
     new Failure(
       'task-failed',
@@ -160,7 +158,7 @@ async function compareFiles(
   for (const path of requiredHostPaths(manifest.text))
     if ((await probe.read(readCommand(['test', '-e', path]))).code !== 0) throw missing(path);
   const mounts = parsePod(manifest)?.mounts ?? [];
-  const changes: Change[] = [];
+  const differences: string[] = [];
   for (const [option, value] of optionsIn(manifest.text)) {
     if (!value.startsWith('/') || OUTPUT_OPTION.test(option) || CREATED_FILE.test(value)) continue;
     const path = pathOnHost(value, mounts);
@@ -175,9 +173,9 @@ async function compareFiles(
           hint: `copy it from ${model.name}`,
         },
       );
-    changes.push({ what: `${path} on ${probe.name}`, after: `not as on ${model.name}` });
+    differences.push(`${probe.name} differs from ${model.name} in the contents of ${path}`);
   }
-  return changes;
+  return differences;
 }
 
 /** Returns undefined unless the path is a file. */
