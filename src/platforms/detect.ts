@@ -1,7 +1,7 @@
 // Inspects the hosts to detect whether the kubelet or BCM runs a cluster for which the inventory names no platform,
 // and whether these hosts are nodes of Kubernetes.
 
-import { type Clusters, CONTROL_PLANE_GROUP, type PlatformVariant } from '../core/cluster.ts';
+import { type Clusters, CONTROL_PLANE_GROUP, type EtcdCluster, type PlatformVariant } from '../core/cluster.ts';
 import type { Out, Probe } from '../core/host.ts';
 import { valuesWithin } from '../core/limits/within.ts';
 import { otherHost } from '../etcd/client/client.ts';
@@ -34,10 +34,15 @@ export async function detectPlatform(probe: Probe): Promise<{ clusters: Clusters
   return { clusters, platform: platformOf(clusters[0]) };
 }
 
+/** True if the inventory names no platform, or names kubeadm for hosts that it does not list as a control plane. */
+export function needsDetection(cluster: EtcdCluster, hostsIn: (group: string) => readonly string[]): boolean {
+  const isApart = !hostsIn(cluster.group).some(host => hostsIn(CONTROL_PLANE_GROUP).includes(host));
+  return cluster.isPlatformAssumed === true || (cluster.platform === 'kubeadm' && isApart);
+}
+
 async function detectClusters(probe: Probe): Promise<Clusters> {
   const [cluster, ...others] = probe.clusters;
-  const isApart = !probe.group(cluster.group).some(host => probe.group(CONTROL_PLANE_GROUP).includes(host));
-  if (!cluster.isPlatformAssumed && !(cluster.platform === 'kubeadm' && isApart)) return probe.clusters;
+  if (!needsDetection(cluster, name => probe.group(name))) return probe.clusters;
   const ask = async (name: string): Promise<string | undefined> => {
     const read = async (...argv: readonly string[]): Promise<Out | undefined> =>
       valueIfRead(

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { bcmClusters } from '../../src/platforms/bcm/cluster.ts';
 import { clustersOf } from '../../src/platforms/clusters.ts';
 import { repeatedInputs } from '../../src/platforms/description.ts';
+import { needsDetection } from '../../src/platforms/detect.ts';
 
 const file = groups => ({ groups: new Map(Object.entries(groups)) });
 const bcm = members => {
@@ -35,4 +36,11 @@ test('commands name a cluster only if it is one of several, and not the default'
   const inputs = site => site.clusters.map(cluster => repeatedInputs(cluster).inputs);
   expect(inputs(bcm({ runai: [] }))).toEqual(['']);
   expect(inputs(usual)).toEqual(['', ' -e etcd_cluster=second']);
+});
+
+test('the hosts are asked whether they are nodes of Kubernetes, unless the inventory lists them as such', () => {
+  const cluster = { name: 'etcd', platform: 'kubeadm', group: 'etcd', access: {}, isDefault: true } as const;
+  expect(needsDetection(cluster, group => (group === 'etcd' ? ['etcd1'] : ['cp1']))).toBe(true);
+  expect(needsDetection(cluster, () => ['cp1'])).toBe(false);
+  expect(needsDetection({ ...cluster, platform: 'external' }, group => [group])).toBe(false);
 });

@@ -15,7 +15,7 @@ import { EarlierJobs } from '../../host/transports/earlier-jobs.ts';
 import { withLocalhost } from '../../language/inventory/localhost.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses, readDataPaths } from '../../platforms/describe.ts';
-import { detectPlatform } from '../../platforms/detect.ts';
+import { detectPlatform, needsDetection } from '../../platforms/detect.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
@@ -80,7 +80,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     clusters,
     platform: platformOf(clusters[0]),
     detectPlatform:
-      clusters[0].isPlatformAssumed &&
+      needsDetection(clusters[0], group => shared.inventory.groups.get(group) ?? []) &&
       (isAboutEtcd(plan) || changesHosts(plan, shared.inventory.groups.get(clusters[0].group)))
         ? detectPlatform
         : undefined,

@@ -1,5 +1,6 @@
 // The files that the packages of containerd, the kubelet and kubeadm would install, adapted to hosts that are
 // containers themselves.
+import { loadScript } from '../../host/scripts/load.ts';
 import { CURRENT_ETCD } from '../image/files.ts';
 import { type HostName, isHeadNode } from '../names.ts';
 import type { HostFile } from '../site/host-file.ts';
@@ -34,12 +35,22 @@ export function kubeadmHeadFiles(hosts: readonly HostName[]): HostFile[] {
 export function kubeadmNodeFiles(stack: StackName | undefined): HostFile[] {
   return [
     ...linked(['kubeadm', 'kubectl']),
+    ...(stackOf(stack).needsTools ? olderTools() : []),
     ...kubeletFiles(
       '$KUBELET_KUBEADM_ARGS --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf',
       stack,
     ),
   ];
 }
+
+/**
+ * Neither Debian nor conda-forge has crictl, so a script passes kubeadm's requests on to containerd. Only kube-proxy
+ * would use the other two programs, and it does not run.
+ */
+const olderTools = (): HostFile[] => [
+  { path: '/usr/local/bin/crictl', text: `#!/bin/sh\n${loadScript('lab-crictl')}`, mode: 0o755 },
+  ...['conntrack', 'iptables'].map(name => ({ path: `/usr/sbin/${name}`, linkTo: '/bin/false' })),
+];
 
 /** Returns the files of a real kubelet that is started with `options`, and of its container runtime. */
 export function kubeletFiles(options: string, stack?: StackName): HostFile[] {

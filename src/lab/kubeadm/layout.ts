@@ -19,6 +19,8 @@ export interface Stack {
   readonly pauseImage: string;
   /** The suite of Debian from which containerd comes, if it is not this machine's own. */
   readonly runtimeSuite?: string;
+  /** True if kubeadm insists on crictl, conntrack and iptables. */
+  readonly needsTools?: true;
 }
 
 export const STACK_NAMES = ['1.34', '1.30'] as const;
@@ -26,7 +28,7 @@ export type StackName = (typeof STACK_NAMES)[number];
 
 const STACKS: Readonly<Record<StackName, Stack>> = {
   '1.34': { version: '1.34.3', format: 'v1beta4', pauseImage: 'pause:3.10.1' },
-  '1.30': { version: '1.30.3', format: 'v1beta3', pauseImage: 'pause:3.9', runtimeSuite: 'sid' },
+  '1.30': { version: '1.30.3', format: 'v1beta3', pauseImage: 'pause:3.9', runtimeSuite: 'sid', needsTools: true },
 };
 
 export const stackOf = (name: StackName = '1.34'): Stack => STACKS[name];
