@@ -11,6 +11,8 @@ done
 case $1 in
   info) ctr version > /dev/null && sed -n 's/^sandbox_image = "\(.*\)"$/\1/p' /etc/containerd/config.toml ;;
   inspecti) ctr images ls -q | grep -qxF -- "$2" ;;
+  # There is no registry. Only the images of the add-ons are missing, and these do not run.
+  pull) ;;
   # Each container counts as a pod, so that a reset removes them all.
   pods) ctr containers ls -q ;;
   stopp) ctr tasks rm --force "$2" || true ;;

@@ -8,4 +8,6 @@ mkdir "$work/manifests"
 preview() {
   KUBEADM_INIT_DRYRUN_DIR=$work/manifests kubeadm init phase "$@" --dry-run --config "$work/configuration" > /dev/null
 }
-preview control-plane all && preview etcd local && print_manifests "$work/manifests"
+preview control-plane all && preview etcd local || exit
+# Older versions of kubeadm create a folder of their own below that one, for each phase.
+for folder in "$work/manifests" "$work"/manifests/tmp/* "$work"/manifests/kubeadm-*; do print_manifests "$folder"; done

@@ -37,7 +37,8 @@ export function kubeadmNodeFiles(stack: StackName | undefined): HostFile[] {
     ...linked(['kubeadm', 'kubectl']),
     ...(stackOf(stack).needsTools ? olderTools() : []),
     ...kubeletFiles(
-      '$KUBELET_KUBEADM_ARGS --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf',
+      // The kubelet 1.30 does not accept `none` in its configuration, so a flag empties that list.
+      '$KUBELET_KUBEADM_ARGS --enforce-node-allocatable= --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf',
       stack,
     ),
   ];
@@ -56,8 +57,7 @@ const olderTools = (): HostFile[] => [
 export function kubeletFiles(options: string, stack?: StackName): HostFile[] {
   return [
     ...linked(['kubelet', 'containerd', 'containerd-shim-runc-v2', 'ctr', 'runc']),
-    // The control groups of a host are read-only, so runc is told to go on without them.
-    { path: RUNC, text: '#!/bin/sh\nexec /usr/local/bin/runc --rootless=true "$@"\n', mode: 0o755 },
+    { path: RUNC, text: `#!/bin/sh\n${loadScript('lab-runc')}`, mode: 0o755 },
     { path: '/etc/containerd/config.toml', text: containerdConfig(stackOf(stack).pauseImage) },
     ...enabled('containerd.service', CONTAINERD_UNIT),
     { path: '/etc/kubelet-sysctl/1', text: '1\n' },
