@@ -191,14 +191,14 @@ test('a start that failed while the node was examined is not taken for a stop', 
 });
 
 test.each([
-  ['nothing speaks against it', {}, /^quorate run restore-cluster/, /The newest data are in/],
+  ['nothing speaks against it', {}, /^quorate run restore-cluster/, /The newest usable data are in/],
   [
     'a newer database lies beside the data directory',
     { nearbyMs: NOW_MS },
     /^$/,
     /etcd.old.*on node003.*nothing is lost/,
   ],
-  ['an older database lies there', { nearbyMs: 1 }, /^quorate run restore-cluster/, /The newest data are in/],
+  ['an older database lies there', { nearbyMs: 1 }, /^quorate run restore-cluster/, /The newest usable data are in/],
   [
     'it has no keys, although the cluster had some',
     { revision: 0 },

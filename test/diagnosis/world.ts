@@ -388,7 +388,7 @@ function stateOf(site: FakeSite, node: FakeNode): NodeState {
     address: hostOf(name),
     clockOffsetMs,
     deviceStatus,
-    database: { revision: 9, memberIds: node.apart ? [idOf(name)] : site.members.map(({ id }) => id) },
+    database: node.data && { revision: 9, memberIds: node.apart ? [idOf(name)] : site.members.map(({ id }) => id) },
     role: inOverlay ? { from: 'overlay', name: 'kube-default-etcd' } : null,
     ...(power === 'busy' ? { isSlow: true } : {}),
     ...(power === 'locked' ? { loginProblem: LOGIN_PROBLEM } : {}),
