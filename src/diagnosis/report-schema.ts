@@ -4,12 +4,6 @@ import { KINDS } from './finding.ts';
 const text = (description: string) => Type.String({ description });
 const count = (description: string) => Type.Integer({ minimum: 0, description });
 
-const step = Type.Object({
-  action: Type.String(),
-  command: Type.Optional(text('Absent if a person has to act, or if it depends on the result of an earlier step.')),
-  hint: Type.Optional(text('What to do or wait for, or what to know before typing the command.')),
-});
-
 const run = Type.Object(
   {
     playbook: Type.String(),
@@ -21,6 +15,13 @@ const run = Type.Object(
       'The command as data, if it runs a shipped playbook; without the inventory, the cluster and the login.',
   },
 );
+
+const step = Type.Object({
+  action: Type.String(),
+  command: Type.Optional(text('Absent if a person has to act, or if it depends on the result of an earlier step.')),
+  run: Type.Optional(run),
+  hint: Type.Optional(text('What to do or wait for, or what to know before typing the command.')),
+});
 
 const cause = Type.Object({
   kind: Type.String({ description: 'Stable. Later releases may add kinds.', examples: Object.keys(KINDS) }),

@@ -29,6 +29,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
   const shown = (step: RepairStep): StatusReport['plan'][number] => ({
     action: step.action,
     ...instructions(step, site),
+    ...(step.run && { run: runAsJson(step.run) }),
   });
   const report: StatusReport = {
     cluster: site.cluster?.name ?? '',

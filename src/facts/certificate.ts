@@ -100,6 +100,9 @@ const keyDigest = ({ publicKey }: X509Certificate): string =>
 
 const nameOf = (distinguished = ''): string => distinguished.split('\n').join(', ').slice(0, 100);
 
+/** A certificate may have been issued between the reading of the clock and that of its file. */
+const JUST_ISSUED_MS = 15_000;
+
 /**
  * Explains why others would reject this certificate from the member at `hosts`, as a phrase such as "expired on …".
  * Returns undefined if they would accept it.
@@ -113,7 +116,7 @@ export function certificateFault(
   if (wanted === issuer) return `was not issued by the trusted authority, although both are named ${issuer}`;
   if (wanted !== undefined) return `was issued by ${issuer}, not by ${wanted}`;
   if (nowMs > validToMs) return `expired on ${dayOf(validToMs)}`;
-  if (nowMs < validFromMs) return `is not valid before ${dayOf(validFromMs)}`;
+  if (nowMs + JUST_ISSUED_MS < validFromMs) return `is not valid before ${dayOf(validFromMs)}`;
   const wrong = hosts.find(host => !isValidFor({ names }, host));
   if (wrong === undefined) return undefined;
   const listed = names.join(', ');

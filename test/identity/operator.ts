@@ -32,12 +32,14 @@ export async function followAdvice(cluster: MemoryCluster, afterStep: (step: Ste
   }
 }
 
-async function takeStep(cluster: MemoryCluster, { advice, causes: [cause] }: StatusReport): Promise<Step | undefined> {
-  if (advice.command !== null) {
-    const { run } = advice;
-    if (run) return { typed: advice.command, run: await runOn(cluster, run.playbook, run.inputs, run) };
-    for (const line of advice.command.split(' && ')) await typeInShell(cluster, line);
-    return { typed: advice.command };
+async function takeStep(cluster: MemoryCluster, report: StatusReport): Promise<Step | undefined> {
+  const [cause] = report.causes;
+  // The lost nodes are really off, so the step that makes sure of that needs no action.
+  const { command, run } = report.plan[0]?.action.startsWith('make sure that') ? report.plan[1] : report.advice;
+  if (command) {
+    if (run) return { typed: command, run: await runOn(cluster, run.playbook, run.inputs, run) };
+    for (const line of command.split(' && ')) await typeInShell(cluster, line);
+    return { typed: command };
   }
   if (cause && WAITS.includes(cause.kind)) return { typed: `wait: ${cause.text}` };
   const absent = cluster.nodes.filter(({ name }) => cause?.text.includes(name));

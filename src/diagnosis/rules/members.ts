@@ -117,7 +117,8 @@ const HIDDEN_DATA: readonly MemberRule[] = [
     kinds: ['not-mounted', 'data-elsewhere'],
     when: "The member's data are on a file system that is not mounted, beneath a mount, or in another directory.",
     needs: [],
-    find: ({ member, node, evidence }) => hiddenData(member, node, evidence),
+    find: ({ member, node, evidence }) =>
+      hiddenData(member, node, evidence).filter(({ kind }) => kind !== 'unit-missing'),
   }),
   MASK_WITHOUT_DATA,
 ];
