@@ -1,11 +1,14 @@
 import { isBroken } from '../etcd/client/paths/follow.ts';
 import { allFollowOneLeader, votersOf } from '../etcd/model/cluster.ts';
 import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
+import { isValidFor } from '../facts/certificate.ts';
+import { hostsOf } from '../facts/host/node-report.ts';
+import { platformOf } from '../platforms/registry.ts';
 import { type ClusterEvidence, examinedMembers, labelOf, nodeOfMember } from './checks/check.ts';
 import { refusesWrites } from './checks/compare.ts';
 import { whoIsLockedOut } from './checks/network/clients.ts';
 import { isHalfRestored } from './checks/other-clusters.ts';
-import type { PlacedCluster, PlacedMember } from './situation.ts';
+import type { NodeState, PlacedCluster, PlacedMember } from './situation.ts';
 
 /**
  * Describes how clients are affected and how close the cluster is to failing further. `unknown` means that quorate has
@@ -79,6 +82,17 @@ function mayServe(member: PlacedMember, evidence: ClusterEvidence): boolean {
     path => path.user === 'peer' && path.memberId === member.id && path.end === 'open',
   );
   if (node?.report)
-    return node.report.unit.hasProcess && (evidence.cannotAsk !== undefined || Boolean(isShut && hasPeers));
+    return (
+      node.report.unit.hasProcess &&
+      (evidence.cannotAsk !== undefined || Boolean(isShut && hasPeers) || servesOnlyLocally(node, evidence))
+    );
   return node?.deviceStatus !== 'DOWN' || node.loginProblem !== undefined;
+}
+
+/** A single member whose certificate lacks its address fails quorate's check, but its API server asks at the loopback address. */
+function servesOnlyLocally(node: NodeState, { cluster, site }: ClusterEvidence): boolean {
+  const { report } = node;
+  const certificate = report?.certificate;
+  if (!certificate || cluster.members.length > 1 || !platformOf(site.cluster).traits.local_api_servers) return false;
+  return hostsOf(node, report).some(host => !isValidFor(certificate, host));
 }

@@ -26,7 +26,8 @@ export function presumedCluster(
       return [];
     const urls = report?.settings.get('initial-advertise-peer-urls')?.split(',');
     // Up to 3.5.19, etcd does not store that a member which joined later has started, and a blank host cannot show it.
-    const mayBeNew = !report?.host?.conditions?.isBlank && isStoredAsNew(peerId, storedCluster);
+    const wasReinstalled = report?.host?.conditions?.isBlank && lastHosts.includes(name);
+    const mayBeNew = !wasReinstalled && isStoredAsNew(peerId, storedCluster);
     const isNew = role === null || isJoining(node) || mayBeNew;
     const neverStarted = isNew && report !== undefined && !owner && !isVanished;
     return [

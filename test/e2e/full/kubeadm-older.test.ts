@@ -37,7 +37,7 @@ describeWithKubernetes('Kubernetes 1.30 with containerd 2, through sudo', () => 
       300_000,
     );
     const { advice } = JSON.parse((await asUser('quorate status --json -i hosts')).stdout);
-    expect(advice.command).toContain('replace-failed-member -e node=node002');
+    expect(advice.command).toBe('quorate run replace-failed-member -i hosts -e node=node002');
     await kubectlAt(lab, 'node001', 'delete', 'node', 'node002');
     await run('replace-failed-member -e node=node002 -e stable_for=1');
     expect(await votersAt(lab, 'node002')).toEqual(NODES);

@@ -102,6 +102,20 @@ describeWithKubernetes('kubeadm as sites run it', () => {
     expect((await kindsFound()).filter(kind => kind.includes('certificate'))).toEqual([]);
   });
 
+  test('a certificate for a former address does not count as a lost quorum, and the advice replaces it', async () => {
+    const names = '-addext subjectAltName=IP:127.0.0.1,IP:10.141.0.44';
+    const request = `openssl req -new -key server.key -subj /CN=node001 ${names}`;
+    const signing = 'openssl x509 -req -copy_extensions copy -CA ca.crt -CAkey ca.key -days 300';
+    await sh(
+      'node001',
+      `cd ${PKI}/etcd; ${request} | ${signing} -out former; cp former server.crt; cp former peer.crt; cp server.key peer.key`,
+    );
+    const { impact, advice } = await statusOf(lab);
+    expect([impact.service, advice.command]).toEqual(['unknown', expect.stringContaining('kubeadm init phase certs')]);
+    await sh('headnode', advice.command ?? '');
+    expect((await statusOf(lab)).impact.service).toBe('read-write');
+  });
+
   const ADD = ['add-member', ...inputs('node=node002', 'even=true')];
 
   const addSecondAddress = () =>
