@@ -193,7 +193,7 @@ describeWithKubernetes('kubeadm as sites run it', () => {
     ]);
     expect(output).toContain('node002 will differ from node001 in --profiling of kube-apiserver.yaml');
     expect(output).toMatch(/control plane: add learner.*control plane: promote/s);
-    expect(await kubectlAt(lab, 'node001', 'get', 'nodes', '--output=name')).toBe('node/node001\nnode/node002\n');
+    expect(await kubectlAt(lab, 'node001', 'get', 'nodes', '--output=name')).toBe('node/node001\nnode/node002');
     expect(await etcdctlAt(lab, 'node001', 'member', 'list')).toContain('node002, https://10.141.7.2:2380');
     const secret = ['kubectl', '--server=https://10.141.7.2:6443', 'get', 'secret', 'early'];
     await until(
@@ -213,7 +213,7 @@ describeWithKubernetes('kubeadm as sites run it', () => {
     expect(causes).toContainEqual(
       expect.objectContaining({ kind: 'data-gone', text: expect.stringContaining('reinstallation') }),
     );
-    expect(JSON.stringify(plan)).toMatch(/restore-cluster/);
+    expect(plan[1]?.action).toContain('restore the cluster on node001');
     expect(JSON.stringify(plan)).not.toContain('kubelet');
   });
 
