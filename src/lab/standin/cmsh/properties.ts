@@ -111,7 +111,7 @@ export const KINDS: Record<Kind, KindDescription> = {
       text('Revision'),
       text('Member Certificate', CLUSTER_DEFAULTS.membercertificate),
       text('Member Certificate Key', CLUSTER_DEFAULTS.membercertificatekey),
-      number('Heart Beat Interval', CLUSTER_DEFAULTS.heartbeatinterval),
+      number('Heartbeat Interval', CLUSTER_DEFAULTS.heartbeatinterval),
       number('Election Timeout', CLUSTER_DEFAULTS.electiontimeout),
     ],
     columns: [],
