@@ -1,9 +1,11 @@
 // The formats that 89a3474f was the first release to store. schedule-script.integration.test.ts opens its `.history` files.
+
 import { readdirSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseMemory } from '../../src/diagnosis/evidence/memory.ts';
+import { labelOf } from '../../src/etcd/model/properties.ts';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { withKey } from '../../src/memory-cluster/database.ts';
@@ -31,7 +33,10 @@ test.each(['status-memory.json', 'status-memory-restored.json'])('the record %s 
   const text = fixture(release, `stored/${name}`);
   // A count of no troubles is read as no count.
   const { format: _, ...stored } = JSON.parse(text.replaceAll('"pastTroubles":0,', ''));
-  expect(parseMemory(text)).toMatchObject(stored);
+  const memory = parseMemory(text);
+  // The record has the labels of the properties, which are now read as keys.
+  for (const node of memory.lastHealthy.nodes) node.traits = node.traits.map(([key, value]) => [labelOf(key), value]);
+  expect(memory).toMatchObject(stored);
 });
 
 test('the record of a restore is read whole', () => {

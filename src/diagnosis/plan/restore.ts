@@ -118,7 +118,7 @@ function restore(
     action: `restore the cluster on ${nodes.join(', ')} from ${source}${givenUp === undefined ? '' : `, which gives up ${givenUp}`}`,
     hint:
       snapshot &&
-      `The newest usable data are in ${snapshot.path} (revision ${snapshot.revision}). The restore gives up ${givenUp ?? 'what was written since'}; the data directories are moved aside, not deleted`,
+      `The newest usable data are in ${snapshot.path} (revision ${snapshot.revision}). The restore gives up ${givenUp ?? 'what was written since'}; a copy of the data that it replaces is kept`,
     command: snapshot && checkedAs,
     checkedAs,
     cures: state.open.filter(
