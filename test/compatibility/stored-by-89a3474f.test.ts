@@ -5,7 +5,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseMemory } from '../../src/diagnosis/evidence/memory.ts';
-import { labelOf } from '../../src/etcd/model/properties.ts';
+import { describeProperty } from '../../src/etcd/model/properties.ts';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { withKey } from '../../src/memory-cluster/database.ts';
@@ -35,7 +35,8 @@ test.each(['status-memory.json', 'status-memory-restored.json'])('the record %s 
   const { format: _, ...stored } = JSON.parse(text.replaceAll('"pastTroubles":0,', ''));
   const memory = parseMemory(text);
   // The record has the labels of the properties, which are now read as keys.
-  for (const node of memory.lastHealthy.nodes) node.traits = node.traits.map(([key, value]) => [labelOf(key), value]);
+  for (const node of memory.lastHealthy.hosts)
+    node.traits = node.traits.map(([key, value]) => [describeProperty(key), value]);
   expect(memory).toMatchObject(stored);
 });
 

@@ -51,7 +51,7 @@ test('every field of the pod can be compared, except for the values of variables
   expect(properties).toMatchObject({
     'nodeSelector.disk': 'ssd',
     'env.TOKEN': 'set',
-    'hostPath.path of the volume at /var/lib/etcd': '/srv',
+    'volume:hostPath.path:/var/lib/etcd': '/srv',
   });
   expect(JSON.stringify(properties)).not.toContain('secret');
 });

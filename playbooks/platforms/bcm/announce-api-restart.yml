@@ -10,6 +10,10 @@
 
 - name: Announce the restart of the API servers
   debug:
-    msg: "when {{ node }} gets the role, BCM also restarts the API server of Kubernetes on {{ api_to_restart | join(', ') }}"
+    msg: "BCM also restarts the API server of Kubernetes on {{ api_to_restart | join(', ') }}"
     in_plan: true
-  when: check_mode and api_to_restart != []
+  when: check_mode and api_to_restart != [] and not api_restart_announced | default(false)
+
+- name: Note the announcement, which holds for all nodes
+  set_fact:
+    api_restart_announced: "{{ api_to_restart != [] }}"

@@ -4,8 +4,7 @@ import { ownCluster, probeForRun } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
 import { refusedChanges } from './planned-changes.ts';
 
-const ANNOUNCEMENT =
-  'this run also writes the key quorate/identity, to recognize these data later; QUORATE_IDENTITY=off prevents that';
+const ANNOUNCEMENT = 'this run writes the key quorate/identity, unless QUORATE_IDENTITY=off';
 
 /**
  * Warns and returns true if the run will write the cluster's identity key. Only runs that lock the cluster do, except

@@ -31,6 +31,7 @@ describe('quorate doc', () => {
       'Methods',
       'Risks',
       'Codes',
+      'Findings',
     ]);
     expect(stdout).toMatch(/^ {2}etcd_health +Waits until/m);
     expect(stdout).toMatch(/combine, comment/);

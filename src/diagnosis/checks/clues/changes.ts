@@ -11,7 +11,7 @@ import { ALL_CERTIFICATE_PARTS, certificateTraits, isHiddenByScript, mayBeUnknow
 import { changedSurroundings } from './surroundings.ts';
 
 /** A longer list of one node's changed properties would bury the errors. */
-const MOST_CHANGES = 4;
+const MOST_CHANGES = 2;
 
 const isOfApiServer = (trait: string): boolean => sourceOf(trait) === 'api-server';
 

@@ -3,12 +3,12 @@
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
-import { readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
+import { databaseIn, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
 import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
 import type { Answer } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
 import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
-import { locateDatabase } from '../written-at.ts';
+import { findDeletedDatabase } from '../../../etcd/client/restart/next-start.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type HeldData = Params['data'][number];
@@ -36,7 +36,7 @@ async function compareHost(
   given: Compared,
 ): Promise<DataAtStake | undefined> {
   const { site, snapshot, earlier } = given;
-  const data = await readDatabaseOn(host, await locateDatabase(host, dataDirOf(site, host.name)));
+  const data = await readDataOn(host, dataDirOf(site, host.name));
   const copy = await readingCopy;
   const atStake = (relation: string, revision: number): DataAtStake => {
     const newer_data = `${revision > 0 ? `revision ${revision}, ` : ''}written ${held.written_at}`;
@@ -62,6 +62,13 @@ async function compareHost(
   if ('why' in accounts) return unreadable(accounts.why);
   if (accounts.value.length === 0) return undefined;
   return atStake(`newer users or roles than the snapshot (${firstFew(accounts.value)})`, data.value.revision);
+}
+
+/** Reads a member's database, also if it was deleted while its etcd runs. */
+async function readDataOn(host: Probe, dataDir: string): Promise<Answer<Database>> {
+  const inPlace = await readDatabaseOn(host, databaseIn(dataDir));
+  const deleted = 'why' in inPlace ? await findDeletedDatabase(host) : undefined;
+  return deleted === undefined ? inPlace : await readDatabaseOn(host, deleted);
 }
 
 const MOST_NAMED = 8;
