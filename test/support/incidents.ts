@@ -22,6 +22,8 @@ export interface Incident {
   readonly members?: readonly string[];
   /** The writes since the snapshot are gone. */
   readonly loses?: true;
+  /** True if nothing is wrong afterwards. */
+  readonly isHealthy?: true;
 }
 
 const THREE = ['node001', 'node002', 'node003'];
@@ -344,6 +346,7 @@ export const incidents: readonly Incident[] = [
       expect(await revisionOf(stage)).toBeGreaterThan(before);
     },
     // The new ID is no loss.
+    isHealthy: true,
     says: /^clients can read and write(?![\s\S]*error:)/,
     steps: /^$/,
     loses: true,

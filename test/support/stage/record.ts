@@ -38,7 +38,7 @@ const ALL: readonly Scene[] = [
   ),
   ...scenes,
   ...ofFaults,
-  ...incidents.map(({ site, name, comesAbout }) => ({ site, name, arrange: comesAbout })),
+  ...incidents.map(({ site, name, isHealthy, comesAbout }) => ({ site, name, isHealthy, arrange: comesAbout })),
 ];
 
 async function record(stage: LabStage): Promise<{ text: string; report: StatusReport }> {

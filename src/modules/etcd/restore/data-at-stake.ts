@@ -2,13 +2,13 @@
 
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
+import { findDeletedDatabase } from '../../../etcd/client/restart/next-start.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
 import { databaseIn, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
 import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
 import type { Answer } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
 import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
-import { findDeletedDatabase } from '../../../etcd/client/restart/next-start.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type HeldData = Params['data'][number];
