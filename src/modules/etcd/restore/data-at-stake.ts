@@ -67,7 +67,8 @@ async function compareHost(
 /** Reads a member's database, also if it was deleted while its etcd runs. */
 async function readDataOn(host: Probe, dataDir: string): Promise<Answer<Database>> {
   const inPlace = await readDatabaseOn(host, databaseIn(dataDir));
-  const deleted = 'why' in inPlace ? await findDeletedDatabase(host) : undefined;
+  const isMissing = 'why' in inPlace && inPlace.why.includes('No such file');
+  const deleted = isMissing ? await findDeletedDatabase(host) : undefined;
   return deleted === undefined ? inPlace : await readDatabaseOn(host, deleted);
 }
 
