@@ -1,4 +1,4 @@
-// Replaces the names and addresses of a site in a text that is to leave it.
+// Replaces a site's host names and addresses with placeholders, so that a report can be shared outside the site.
 
 import { isIPv4, isIPv6 } from 'node:net';
 

@@ -6,12 +6,12 @@ import type { Paint } from '../output/text/paint.ts';
 import type { Advice } from './advice.ts';
 import type { Origin } from './reader.ts';
 
-/** What `quorate inspect --json` prints for one snapshot. */
+/** The output of `quorate inspect --json` for one snapshot. */
 export interface Inspection extends Origin, Contents {
   readonly advice: readonly Advice[];
 }
 
-/** What it prints for two. */
+/** The output of `quorate inspect --json` when it compares two snapshots. */
 export interface Comparison extends Differences {
   readonly before: Origin & { readonly revision: number };
   readonly after: Origin & { readonly revision: number };

@@ -30,7 +30,7 @@ function withGuess(finding: Finding, evidence: ClusterEvidence): Finding {
   const guess = lead ? undoing(lead, node, evidence) : finding.guess;
   const restart = finding.suspects === 'anywhere' ? pendingRepair(evidence) : undefined;
   const possibility = guess && `Possible cause: ${guess}`;
-  // What was measured on a path says more than a guess, whereas the hint for a crash only points to the log.
+  // The hint for a network fault rests on a measurement, so it precedes the guess. Other hints only point to the log.
   const isMeasured = finding.suspects === 'network';
   const sentences = isMeasured ? [finding.hint, possibility] : [restart, possibility, finding.hint];
   const hint = sentences.filter(Boolean).join('. ') || undefined;

@@ -133,7 +133,7 @@ function leadsInFiles(node: ExaminedNode, evidence: ClusterEvidence): readonly L
   const related = evidence.closerLooks?.get(node.name)?.relatedFiles ?? [];
   const isRelated = (path: string): boolean =>
     related.includes(path) || /etcd|kubelet|containerd/.test(path) || errors.some(error => error.includes(path));
-  // What these files say is compared as properties, and a run or the platform may write them without any change.
+  // These files are compared by their settings instead, because a run or the platform may rewrite them unchanged.
   const compared = [ETCD_MANIFEST, MANIFEST, ...(node.report.host?.conditions?.settingsFiles ?? [])];
   return changedFiles(node, evidence)
     .filter(path => !compared.includes(path) && isRelated(path))

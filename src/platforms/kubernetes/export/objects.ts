@@ -18,7 +18,7 @@ export interface ReadObjects {
   readonly definitions: readonly KubernetesObject[];
   /** All volumes, if there is a claim among the objects. */
   readonly volumes: readonly KubernetesObject[];
-  /** What kubectl could not read. */
+  /** The errors that kubectl reported for resources that it could not read. */
   readonly errors: readonly string[];
 }
 
