@@ -68,7 +68,7 @@ describe.runIf(hasPrograms)('copies off the site', () => {
 
   test('a copy is compressed and encrypted, and comes back by hand and through quorate', async () => {
     expect(await runScript()).toMatchObject({ exitCode: 0, stderr: '' });
-    expect(await sh('grep -rl team-0 remote || true; find remote -size +50k')).toBe('');
+    expect(await sh('grep -rl team-0 remote || test $? = 1; find remote -size +50k')).toBe('');
     await sh('age --decrypt --identity key remote/etcd/*.age | tar -xz; cmp snapshot source');
     const [copy] = JSON.parse((await place.quorate('snapshots', '--remote', 'offsite:etcd', '--json')).stdout);
     expect(copy).toMatchObject({ cluster: 'etcd', revision: 50, identity: 'aaaa', hasKubernetesFiles: false });
