@@ -3,7 +3,7 @@
 import { Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
-import { healthyStateOf } from './checks/clues/changes.ts';
+import { healthyStateOf, listedAt } from './checks/clues/changes.ts';
 import { disputeAfter } from './checks/data.ts';
 import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
@@ -12,10 +12,11 @@ import { lookCloser } from './evidence/closer-look.ts';
 import type { Memory } from './evidence/memory.ts';
 import { samplesToKeep } from './evidence/metrics.ts';
 import { type Gathered, readSituation, type Surroundings } from './evidence/read-situation.ts';
+import { isUnchanged, withSurroundings } from './evidence/survey-surroundings.ts';
 import { isMalfunction } from './finding.ts';
 import type { Recording } from './recording/recording.ts';
 import { reportOf, type StatusReport } from './report.ts';
-import type { NodeState, PlacedCluster, Situation } from './situation.ts';
+import type { HealthyState, NodeState, PlacedCluster, Situation } from './situation.ts';
 
 export interface Look extends Pick<Gathered, 'failure'> {
   readonly recording: Recording;
@@ -26,15 +27,25 @@ export interface Look extends Pick<Gathered, 'failure'> {
   readonly isSettled: boolean;
 }
 
-export async function lookAt(probe: Probe, surroundings: Surroundings, site: SiteInputs): Promise<Look> {
+/** `isThorough` also gathers the evidence that no check needs, although the cluster is healthy and unchanged. */
+export async function lookAt(
+  probe: Probe,
+  surroundings: Surroundings,
+  site: SiteInputs,
+  isThorough = false,
+): Promise<Look> {
   const askedMs = probe.clock.now();
   const { situation: gathered, readings, failure } = await readSituation(probe, surroundings);
   const atMs = probe.clock.now();
   const first = diagnose(gathered, site, atMs);
   const isHealthy = !first.findings.some(isMalfunction);
-  // A healthy cluster is spared the search for further clues.
-  const situation = isHealthy ? gathered : { ...gathered, closerLooks: await lookCloser(probe, gathered) };
-  const diagnosis = isHealthy ? first : diagnose(situation, site, atMs);
+  const isBrief = isHealthy && !isThorough && isUnchanged(gathered, askedMs);
+  const [nodes, closerLooks] = await Promise.all([
+    isBrief ? gathered.nodes : withSurroundings(probe, gathered.nodes),
+    isHealthy ? undefined : lookCloser(probe, gathered),
+  ]);
+  const situation = { ...gathered, nodes, ...(closerLooks && { closerLooks }) };
+  const diagnosis = isBrief ? first : diagnose(situation, site, atMs);
   const why = failure && (failure instanceof Unreachable ? 'unreachable' : 'failed');
   const recording: Recording = { situation, site, atMs, failure: why };
   const looked = { recording, report: reportOf(diagnosis, situation, site), failure };
@@ -52,10 +63,14 @@ export async function lookAt(probe: Probe, surroundings: Surroundings, site: Sit
   if (!cluster?.linearizable || isDoubted) return { ...looked, memory: { ...memory, ...course }, isSettled: false };
   const samples = readings.flatMap(reading => samplesToKeep(reading, memory.samples, isHealthy));
   const isWhole = situation.nodes.every(({ unread = [] }) => unread.length === 0);
-  const lastHealthy = isHealthy && isWhole ? present : memory.lastHealthy;
+  const lastHealthy = isHealthy && isWhole ? renewed(memory.lastHealthy, present, isBrief) : memory.lastHealthy;
   const sound = soundMemory(memory, { ...situation, cluster }, askedMs);
   return { ...looked, memory: { ...sound, ...course, samples, lastHealthy }, isSettled: true };
 }
+
+/** After a brief check, the hosts are as they were stored, and only the time is new. */
+const renewed = (stored: HealthyState | undefined, present: HealthyState, isBrief: boolean): HealthyState =>
+  stored && isBrief ? { ...stored, atMs: present.atMs, listedMs: listedAt(stored) } : present;
 
 const DOUBTS: readonly string[] = ['started-empty', 'empty-members-run', 'cluster-undecided'];
 

@@ -108,6 +108,8 @@ export interface Dispute {
 /** The properties of the members' hosts at a check that found no error. */
 export interface HealthyState {
   readonly atMs: number;
+  /** When the surroundings were listed, if that was at an earlier check. */
+  readonly listedMs?: number | undefined;
   readonly hosts: readonly {
     readonly name: string;
     readonly traits: readonly (readonly [name: string, value: string])[];

@@ -8,6 +8,7 @@ import { FOLLOW_PATHS } from './scripts/follow-paths.ts';
 import { GATHER_FACTS } from './scripts/gather-facts.ts';
 import { INSPECT_START } from './scripts/inspect-start.ts';
 import { LIST_CERTIFICATES } from './scripts/list-certificates.ts';
+import { LIST_SURROUNDINGS } from './scripts/list-surroundings.ts';
 import { LOOK_CLOSER } from './scripts/look-closer.ts';
 import { OLD_DATA } from './scripts/old-data.ts';
 import { LIST_OWN_PIDS, LIST_PIDS_OUTSIDE_PODS } from './scripts/own-pids.ts';
@@ -201,6 +202,7 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [LIST_PIDS_OUTSIDE_PODS, anyArguments],
   [READ_HANDSHAKE, anyArguments],
   [SAME_FILE, anyArguments],
+  [LIST_SURROUNDINGS, anyArguments],
   [LOOK_CLOSER, anyArguments],
   [OLD_DATA, anyArguments],
   [PATTERN_MATCHES, anyArguments],

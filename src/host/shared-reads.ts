@@ -34,6 +34,17 @@ export async function sharedRead<T>(probe: Probe, key: Key, maxAgeMs: number, re
   return value;
 }
 
+/** Runs `read` once for all callers with the same `key` until it has finished. Do not use this for what a guard judges. */
+export async function joinedRead<T>(probe: Probe, key: Key, read: () => Promise<T>): Promise<T> {
+  const reads = readsOfRuns.get(probe.clusterCache) ?? new Map<Key, Read>();
+  readsOfRuns.set(probe.clusterCache, reads);
+  const last = reads.get(key);
+  if (last) return await join(last, probe, read);
+  const answer = read();
+  reads.set(key, { answer, untilMs: Number.POSITIVE_INFINITY, isFinished: false });
+  return await answer.finally(() => reads.delete(key));
+}
+
 /** Runs a command through `sharedRead`. Only probes with the same host, login and environment share its output. */
 export async function sharedOutput(probe: Probe, command: ReadCommand, maxAgeMs: number): Promise<Out> {
   const key = await probe.memo(JSON.stringify(command), async () => Symbol());

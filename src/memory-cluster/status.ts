@@ -4,7 +4,7 @@ import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
 import { acceptClusterOn } from '../diagnosis/evidence/accept.ts';
 import type { Records } from '../diagnosis/evidence/history.ts';
 import { acceptedAt, type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
-import { lookAt } from '../diagnosis/look.ts';
+import { type Look, lookAt } from '../diagnosis/look.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
 import { readDatabase } from '../etcd/model/database/database.ts';
 import type { Snapshot, SnapshotStore } from '../facts/snapshots/choose.ts';
@@ -58,7 +58,7 @@ export async function acceptOn(cluster: MemoryCluster, host?: string): Promise<S
   return await statusOn(cluster);
 }
 
-function probeOn(cluster: MemoryCluster) {
+export function probeOn(cluster: MemoryCluster) {
   const running = new RunProcess(cluster);
   const inventory = cluster.platform.inventory(cluster);
   const clusters = clustersOf(inventory);
@@ -80,6 +80,14 @@ function probeOn(cluster: MemoryCluster) {
 }
 
 export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): Promise<StatusReport> {
+  return (await lookOn(cluster, { onQuorum })).report;
+}
+
+/** Runs a status check, and also returns its evidence and the commands that it has run. */
+export async function lookOn(
+  cluster: MemoryCluster,
+  { onQuorum, isThorough }: { readonly onQuorum?: (() => void) | undefined; readonly isThorough?: boolean } = {},
+): Promise<Look & { readonly commands: readonly string[] }> {
   const { probe, running, inventory, clusters } = probeOn(cluster);
   const surroundings = {
     inventory,
@@ -88,11 +96,11 @@ export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): P
     records: Promise.resolve(recordsOf(cluster)),
     takesConnections: async (host: string) => cluster.machine(host).isReachable,
   };
-  const looking = lookAt(probe, surroundings, { cluster: clusters[0] });
+  const looking = lookAt(probe, surroundings, { cluster: clusters[0] }, isThorough);
   await running.until(looking);
-  const { report, memory } = await looking;
-  memories.set(cluster, parseMemory(memoryText(memory)));
-  return report;
+  const look = await looking;
+  memories.set(cluster, parseMemory(memoryText(look.memory)));
+  return { ...look, commands: running.commands };
 }
 
 /** The records that `readRecords` finds in the state directory, and on a head node beside the snapshots. */

@@ -2,7 +2,7 @@
 // and whether these hosts are nodes of Kubernetes.
 
 import { type Clusters, CONTROL_PLANE_GROUP, type EtcdCluster, type PlatformVariant } from '../core/cluster.ts';
-import type { Out, Probe } from '../core/host.ts';
+import type { Probe } from '../core/host.ts';
 import { valuesWithin } from '../core/limits/within.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { attempt } from '../etcd/client/reads.ts';
@@ -43,16 +43,10 @@ export function needsDetection(cluster: EtcdCluster, hostsIn: (group: string) =>
 async function detectClusters(probe: Probe): Promise<Clusters> {
   const [cluster, ...others] = probe.clusters;
   if (!needsDetection(cluster, name => probe.group(name))) return probe.clusters;
+  const command = readCommand(['sh', '-c', FIND_PLATFORM, 'platform', RELEASE_FILE], { timeoutMs: LIMIT_MS });
   const ask = async (name: string): Promise<string | undefined> => {
-    const read = async (...argv: readonly string[]): Promise<Out | undefined> =>
-      valueIfRead(
-        await attempt(async () => ({
-          value: await otherHost(probe, name).read(readCommand(argv, { timeoutMs: LIMIT_MS })),
-        })),
-      );
-    const [found, release] = await Promise.all([read('sh', '-c', FIND_PLATFORM), read('test', '-e', RELEASE_FILE)]);
-    const starter = found?.stdout.trim() || undefined;
-    return release?.code === 0 && !PLATFORMS_FOUND.has(starter) ? 'bcm' : starter;
+    const answer = await attempt(async () => ({ value: await otherHost(probe, name).read(command) }));
+    return valueIfRead(answer)?.stdout.trim() || undefined;
   };
   const first = firstAnswer(probe.group(cluster.group).map(ask));
   const found = await valuesWithin(probe, LIMIT_MS, new Map([['platform', first]]));

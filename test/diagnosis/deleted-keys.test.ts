@@ -20,7 +20,7 @@ function statusWith(now, { samples = BEFORE, apiServers = KUBERNETES } = {}) {
 
 test('under Kubernetes it is a warning, and the user chooses between a restore and the loss', () => {
   const { causes, advice } = statusWith(reading(350, 71));
-  expect(causes).toMatchObject([{ kind: 'keys-deleted', text: expect.stringContaining('lost 50 of 400') }]);
+  expect(causes).toMatchObject([{ kind: 'keys-deleted', text: expect.stringContaining('50 of 400 keys') }]);
   expect(advice).toMatchObject({
     command: null,
     reason: expect.stringMatching(/status --accept.*inspect.*export-objects.*restore-cluster/),
@@ -34,7 +34,7 @@ test('the warning outlasts the check that has shown it', () => {
 
 test('for other applications it is a note', () => {
   const report = statusWith(reading(0, 71), { apiServers: [] });
-  expect(report).toMatchObject({ causes: [], remarks: [expect.stringMatching(/lost 400 of 400.*run restore-keys/)] });
+  expect(report).toMatchObject({ causes: [], remarks: [expect.stringMatching(/400 of 400 keys.*run restore-keys/)] });
 });
 
 test.each([

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseSurroundings } from '../../src/facts/host/surroundings.ts';
-import { loadScript } from '../../src/host/scripts/load.ts';
+import { LIST_SURROUNDINGS } from '../../src/host/scripts/list-surroundings.ts';
 
 const IPTABLES = `*filter
 :INPUT DROP [0:0]
@@ -72,10 +72,8 @@ async function listedWith(programs) {
   onTestFinished(() => rm(folder, { recursive: true }));
   for (const [name, script] of Object.entries(programs))
     await writeFile(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  const script = `section() { printf '\\n== %s\\n' "$1"; }${loadScript('examine-surroundings')}true`;
-  const { stdout } = await execa('sh', ['-c', script], { env: { PATH: `${folder}:${process.env.PATH}` } });
-  const sections = stdout.split('\n== ').map(text => [text.split('\n')[0], text.replace(/.*\n?/, '')]);
-  return parseSurroundings(new Map(sections));
+  const env = { PATH: `${folder}:${process.env.PATH}` };
+  return parseSurroundings((await execa('sh', ['-c', LIST_SURROUNDINGS], { env, stripFinalNewline: false })).stdout);
 }
 
 test('each rule is listed once, and those of Kubernetes are left out', async () => {

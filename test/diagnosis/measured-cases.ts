@@ -854,7 +854,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'keys-deleted',
-    says: 'the cluster has lost 48 of 330',
+    says: '48 of 330 keys are gone',
     edits: [
       situation => ({
         ...situation,

@@ -175,7 +175,8 @@ async function look(
   };
   const surroundings = { inventory, roles, platformProblem, records, takesConnections, onQuorum };
   const isAskable = platformProblem === undefined && inventory.hosts.values().some(host => host.connection === 'local');
-  const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject);
+  const isThorough = options.details === true || options.record !== undefined;
+  const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject, isThorough);
   // A run or an `--accept` that has changed the record during this check knows better.
   const isCurrent = (stored: Memory): boolean => site.accepted !== undefined || isDeepStrictEqual(stored, memory);
   const mayStore = options.accept !== true || looked.isSettled;

@@ -7,20 +7,19 @@ import type { EtcdCluster } from '../../core/cluster.ts';
 import type { Records } from '../../diagnosis/evidence/history.ts';
 import type { Memory } from '../../diagnosis/evidence/memory.ts';
 import { drift } from '../../etcd/guards/drift.ts';
-import type { Snapshot, SnapshotDisks, SnapshotStore } from '../../facts/snapshots/choose.ts';
-import { listSnapshotFiles, whyChecksumFails } from '../../facts/snapshots/files.ts';
 import { parseRecord } from '../../modules/etcd/restore/restore-record.ts';
 import { directoriesOf, platformOf } from '../../platforms/registry.ts';
 import { stoppedForBackup } from '../../runner/history/backed-up.ts';
 import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { unfinishedRun } from '../../runner/history/unfinished-run.ts';
-import { readState, type Subject, writeState } from '../history/cluster-memory.ts';
+import type { Subject } from '../history/cluster-memory.ts';
 import { isDead } from '../history/lock-owner.ts';
 import { earlierRuns } from '../history/recorded-runs.ts';
 import { isAbandoned, runningRun, stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
 import { foldersWithKeys } from './exposed-keys.ts';
 import { failedRunIn } from './failed-run.ts';
+import { snapshotStore } from './snapshot-store.ts';
 
 const RECENT_RUNS = 10;
 
@@ -114,31 +113,4 @@ async function restoreIn(path: string): Promise<Records['restores']> {
   } catch {
     return [];
   }
-}
-
-/** Snapshots up to this size are verified at every status check. Larger ones are verified once a day. */
-const ALWAYS_VERIFIED_BYTES = 32 * 1024 * 1024;
-const DAY_MS = 86_400_000;
-
-const THIS_MACHINE: SnapshotDisks = { list: listSnapshotFiles, whyChecksumFails };
-
-export function snapshotStore(
-  io: Io,
-  folders: readonly string[],
-  shared: string | undefined,
-  disks = THIS_MACHINE,
-): SnapshotStore | undefined {
-  const verify = async (snapshot: Snapshot): Promise<string | undefined> => {
-    if (snapshot.sizeBytes <= ALWAYS_VERIFIED_BYTES) return await disks.whyChecksumFails(snapshot);
-    const { path, sizeBytes, writtenMs } = snapshot;
-    const today = `${Math.floor(io.clock.now() / DAY_MS)} `;
-    const line = `${today}${JSON.stringify([path, sizeBytes, writtenMs])}`;
-    const verified = (await readState(io, 'verified-snapshots')).split('\n').filter(one => one.startsWith(today));
-    if (verified.includes(line)) return undefined;
-    const why = await disks.whyChecksumFails(snapshot);
-    if (why === undefined) await writeState(io, 'verified-snapshots', [...verified, line].join('\n'));
-    return why;
-  };
-  const sharedStorage = shared && folders.at(-1)?.startsWith(`${shared}/`) ? shared : undefined;
-  return folders.length === 0 ? undefined : { folders, sharedStorage, list: () => disks.list(folders), verify };
 }

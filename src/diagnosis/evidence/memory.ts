@@ -12,10 +12,11 @@ import type { Sample } from './metrics.ts';
  * The version of the record's format. Version 1 lacks `dispute`; version 2 lacks `verifiedMs`, `identity`,
  * `restore` and `loss`; version 3 lacks `lastHealthy`; version 4 lacks the `pastTroubles` of the samples;
  * version 5 lacks the `surroundings` of the hosts and the `delays` of the samples; version 6 lacks their `pastKeys`;
- * and version 7 lacks `inventory`, `onset` and `firstSeen`, and has labels instead of the keys of properties.
+ * version 7 lacks `inventory`, `onset` and `firstSeen`, and has labels instead of the keys of properties; and version 8
+ * lacks `listedMs`.
  */
-const FORMAT = 8;
-const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, FORMAT];
+const FORMAT = 9;
+const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, 8, FORMAT];
 
 export interface Memory extends KnownCluster {
   readonly samples: readonly Sample[];
@@ -91,7 +92,7 @@ function lossIn(stored: Json | undefined): Memory['loss'] {
 const NOW_SURROUNDINGS = ['the MTU of the peer network', 'the address of localhost'];
 
 function healthyStateIn(stored: Json | undefined): HealthyState | undefined {
-  const { atMs, hosts } = mapIn(stored);
+  const { atMs, listedMs, hosts } = mapIn(stored);
   if (hosts === undefined) return undefined;
   const pairsIn = (list: Json | undefined): readonly [string, string][] =>
     listIn(list)
@@ -99,6 +100,7 @@ function healthyStateIn(stored: Json | undefined): HealthyState | undefined {
       .map(([name = '', value = '']) => [name, value]);
   return {
     atMs: numberIn(atMs),
+    listedMs: numberIn(listedMs) || undefined,
     hosts: listIn(hosts)
       .map(mapIn)
       .map(({ name, traits, surroundings }) => ({

@@ -4,7 +4,7 @@ import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { within } from '../../core/limits/within.ts';
-import { otherHost } from '../../etcd/client/client.ts';
+import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
 import { valueIfRead } from '../../etcd/model/answer.ts';
 import { type Examination, examineNodes } from '../../facts/host/examine.ts';
@@ -64,6 +64,9 @@ export class Nodes {
     const added = [...new Set(names)].filter(name => !this.#names.includes(name));
     this.#names.push(...added);
     const probeOf = (name: string): Probe => otherHost(this.#probe, name);
+    // A client that is opened together with the examination shares its reading of the settings.
+    for (const name of added.filter(one => this.listed.includes(one)))
+      void inBackground(openClient(probeOf(name), this.#probe.cluster.access));
     this.#examinations.push(examineNodes(probeOf, added, name => this.#takesConnections(name)));
   }
 

@@ -4,6 +4,7 @@ import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterCache, Probe } from '../../core/host.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
+import { joinedRead } from '../../host/shared-reads.ts';
 import { certificateForClients, type EtcdSettings, effectiveSettings } from '../model/settings.ts';
 import { readSettings } from './read-settings.ts';
 
@@ -24,7 +25,10 @@ export async function readHostAccess(probe: Probe): Promise<HostAccess> {
   const cache = known.get(probe.clusterCache) ?? new Map<string, HostAccess>();
   known.set(probe.clusterCache, cache);
   const cached = cache.get(probe.name);
-  if (cached) return cached;
+  return cached ?? (await joinedRead(probe, `access of ${probe.name}`, () => readAnew(probe, cache)));
+}
+
+async function readAnew(probe: Probe, cache: Map<string, HostAccess>): Promise<HostAccess> {
   const given = givenByInventory(probe);
   const host = await readSettings(probe);
   if (host.unreadable.length > 0 && !given.endpoints) throw notPermitted(probe.name, host.unreadable);

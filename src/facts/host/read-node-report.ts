@@ -20,7 +20,6 @@ import { factsOf, LATER_FACTS, type PartialReport, type ReportFact, reportFrom }
 import { type Listener, parseListeners } from './listeners.ts';
 import { readLog } from './log/node-log.ts';
 import { type FileSystem, type NodeReport, OTHER_COMMAND_FAILED, OWN_SETTING } from './node-report.ts';
-import { parseSurroundings } from './surroundings.ts';
 
 /** The settings that help with a diagnosis. Others are left out, because they may be long or secret. */
 const REPORTED_SETTINGS = [
@@ -78,7 +77,8 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
   const startedMs = bootMs + Number(unit.get('InactiveExitTimestampMonotonic')) / 1000 - 1000 || 0;
   const newestFiles = timesByPath(sections.get('newest-files'));
   const configuredMs = newestFiles.get(start?.values.get('config-file')?.value ?? '') ?? 0;
-  const changedMs = Math.max(Date.parse(`${sections.get('changed')?.slice(0, 23)}Z`) || 0, configuredMs);
+  const changeTimes = (sections.get('changed') ?? '').split('\n').map(time => Date.parse(`${time.slice(0, 23)}Z`) || 0);
+  const changedMs = Math.max(...changeTimes, configuredMs);
   const log = readLog(sections, clockMs, startedMs);
   const isDeclined = log.declined !== undefined && log.declined.atMs > Math.max(bootMs, changedMs);
   const listeners = parseListeners(sections.get('ports') ?? '');
@@ -123,7 +123,6 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
     recentFailures: Math.max(log.recentFailures, Number(unit.get('earlier-starts')) + 1 || 0),
     mountPoints: (sections.get('mounts') ?? '').split('\n'),
     traits: traitsOf(sections, host),
-    surroundings: parseSurroundings(sections),
     namedPaths: parseFields(sections.get('named-paths')),
     changedMs: Math.max(bootMs, changedMs),
     newestFiles,

@@ -1,5 +1,11 @@
 // What surrounds etcd on a node: its network, its file systems and the other services.
 
+import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { LIST_SURROUNDINGS } from '../../host/scripts/list-surroundings.ts';
+import { parseSections } from '../../host/sections.ts';
+
 interface Kind {
   /** The words that come before a thing of this kind in a sentence. */
   readonly noun: string;
@@ -39,7 +45,19 @@ export interface Thing extends Kind {
   readonly line: string;
 }
 
-export function parseSurroundings(sections: ReadonlyMap<string, string>): Surroundings {
+/** The script gives each list a second, and most take a hundredth. */
+const LIMIT_MS = 5000;
+
+/** Lists the surroundings of a host. Returns undefined if it does not answer in time. */
+export async function readSurroundings(host: Probe): Promise<Surroundings | undefined> {
+  const output = await orNothing(() =>
+    host.read(readCommand(['sh', '-c', LIST_SURROUNDINGS], { timeoutMs: LIMIT_MS })),
+  );
+  return output && parseSurroundings(output.stdout);
+}
+
+export function parseSurroundings(output: string): Surroundings {
+  const sections = new Map(parseSections(output).map(({ kind, text }) => [kind, text]));
   const listed = Object.keys(KINDS).filter(kind => sections.has(kind));
   return Object.fromEntries(listed.map(kind => [kind, [...new Set(sections.get(kind)?.match(/.+/g))]]));
 }

@@ -18,7 +18,8 @@ export interface Snapshot extends DatabaseSummary {
 
 /** Lists and verifies the snapshots on a set of disks. */
 export interface SnapshotDisks {
-  list(folders: readonly string[]): Promise<readonly Snapshot[]>;
+  /** A file need not be read again if `known` describes one with its path, size and date. */
+  list(folders: readonly string[], known?: readonly Snapshot[]): Promise<readonly Snapshot[]>;
   /** Reads the whole snapshot, and returns why its checksum fails, or undefined if it matches. */
   whyChecksumFails(snapshot: Snapshot): Promise<string | undefined>;
 }

@@ -24,11 +24,12 @@ export interface SnapshotsOnHosts {
  */
 const OPTIONS = { timeoutMs: 20_000, environment: { LC_ALL: 'C' } };
 
-/** Lists the snapshots of all clusters on these hosts, reading only a few pages of each. */
+/** Lists the snapshots of all clusters on these hosts, reading only a few pages of each that is not `known`. */
 export async function snapshotsOn(
   probe: Probe,
   hosts: readonly string[],
   folders: readonly string[],
+  known: readonly Snapshot[] = [],
 ): Promise<SnapshotsOnHosts> {
   const unasked = new Map<string, string>();
   const listings = hosts.map(async host => {
@@ -45,7 +46,9 @@ export async function snapshotsOn(
     for (const { host, file } of seen) {
       if (unasked.has(host)) continue;
       try {
-        const snapshot = await describeSnapshot(file, readerOn(otherHost(probe, host), file.path));
+        const snapshot =
+          known.find(one => isSameFile(one, file)) ??
+          (await describeSnapshot(file, readerOn(otherHost(probe, host), file.path)));
         const holders = seen.map(one => one.host).filter(name => !unasked.has(name));
         if (snapshot) snapshots.push({ ...snapshot, hosts: holders });
         break;
@@ -56,12 +59,15 @@ export async function snapshotsOn(
   return { snapshots, unasked };
 }
 
+const isSameFile = (a: SnapshotFile, b: SnapshotFile): boolean =>
+  a.path === b.path && a.sizeBytes === b.sizeBytes && a.writtenMs === b.writtenMs;
+
 /** Gives access to the snapshots on the disks of these hosts, which must be known to be reachable. */
 export function disksOf(probe: Probe, hosts: readonly string[]): SnapshotDisks {
   let listed: readonly PlacedSnapshot[] = [];
   return {
-    async list(folders) {
-      listed = (await snapshotsOn(probe, hosts, folders)).snapshots;
+    async list(folders, known) {
+      listed = (await snapshotsOn(probe, hosts, folders, known)).snapshots;
       return listed;
     },
     async whyChecksumFails(snapshot) {

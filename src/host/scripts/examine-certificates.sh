@@ -1,11 +1,20 @@
 # shellcheck shell=sh
 # Prints the certificates of etcd. Private keys are used only to derive their public keys.
 
+# Prints the section $1 with the first certificates in the file $2, which may also hold a key.
+certificates() {
+  [ -n "$2" ] && section "$1" && [ -f "$2" ] || return
+  is_inside='' room=20000
+  while [ "$room" -gt 0 ] && { IFS= read -r line || [ -n "$line" ]; }; do
+    case $line in *'-BEGIN CERTIFICATE-'*) is_inside=yes; esac
+    [ -z "$is_inside" ] || { printf '%s\n' "$line"; room=$((room - ${#line} - 1)); }
+    case $line in *'-END CERTIFICATE-'*) is_inside=''; esac
+  done 2>/dev/null <"$2"
+}
 print_certificates() {
-  # Only certificates: a key may stand in the same file. Those for peers are left out if they are the same.
   shown=
-  certificates() { [ -n "$2" ] && section "$1" && sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$2" 2>/dev/null | head -c 20000; }
   for kind in server peer; do
+    # Those for peers are left out if they are the same.
     [ "$1 $2 $3" = "$shown" ] && break
     shown="$1 $2 $3"
     certificates "$kind-certificate" "$1"

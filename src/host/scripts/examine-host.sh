@@ -16,7 +16,10 @@ section() { printf '\n\001%s\n' "$1"; }
 # Says that all sections of a fact have been printed.
 delivered() { section "delivered-$1"; }
 # A long line of plain text keeps its end, because a chain of Go errors ends with the cause.
-shorten() { awk '{ if (length($0) <= 700 || /[{]"level"/) print substr($0, 1, 700); else print substr($0, 1, 500) " " substr($0, length($0) - 199) }'; }
+SHORT='function short(line) {
+  return length(line) <= 700 || line ~ /[{]"level"/ ? substr(line, 1, 700) : substr(line, 1, 500) " " substr(line, length(line) - 199)
+}'
+shorten() { awk "$SHORT"' { print short($0) }'; }
 # Prints the last two errors of a process of a unit that etcd needs, or else its last line, or why systemd does not run it.
 # Errors before a clean stop do not count.
 last_error() {
@@ -30,10 +33,14 @@ last_error() {
     END { if (process(before) == process(error) && error !~ / systemd\[1\]: /) show(before); show(error) }'
 }
 read -r uptime </proc/uptime
-section clock; date +%s.%N; echo "$uptime"
-section host-name; uname -n
+now=$(date +%s.%N)
+section clock; printf '%s\n' "$now" "$uptime"
+read -r name </proc/sys/kernel/hostname
+section host-name; printf '%s\n' "$name"
 section addresses; hostname -I 2>/dev/null
-section hardware-addresses; ip link 2>/dev/null | awk '$1 == "link/ether" { print $2 }'
-case $(ip link show lo 2>/dev/null) in *' lo: <LOOPBACK>'*) section loopback-down; esac
+links=$(ip link 2>/dev/null) before=''
+section hardware-addresses
+for word in $links; do [ "$before" != link/ether ] || echo "$word"; before=$word; done
+case $links in *' lo: <LOOPBACK>'*) section loopback-down; esac
 # TCP sockets that listen (state 0A), in hexadecimal.
-section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" && !seen[$2]++ && n++ < 2000 { print $2 }'
+section ports; awk '$4 == "0A" && !seen[$2]++ && n++ < 2000 { print $2 }' /proc/net/tcp /proc/net/tcp6 2>/dev/null

@@ -22,8 +22,18 @@ section port-users
 # Says what is now at the paths that the latest errors name. A directory above is mentioned if the owner of the data may be
 # unable to enter it.
 section named-paths
-named=$(printf '%s\n' "$lines$said" | tail -n 100 | grep -iE "$FILE_ERROR" | tail -n 3 |
-  grep -oE '[ "=]/[A-Za-z0-9_.@+-]+/[A-Za-z0-9_./@+-]+' | cut -c 2- | grep -v '[.]go$' | sort -u | head -n 4)
+named=$(printf '%s\n' "$lines$said" | awk -v pattern="$FILE_ERROR" '
+  { recent[NR % 100] = $0 }
+  END {
+    for (number = NR; number > 0 && number > NR - 100 && errors < 3; number--) {
+      line = recent[number % 100]
+      if (tolower(line) !~ pattern) continue
+      for (errors++; match(line, /[ "=]\/[A-Za-z0-9_.@+-]+\/[A-Za-z0-9_.\/@+-]+/); line = substr(line, RSTART + RLENGTH)) {
+        path = substr(line, RSTART + 1, RLENGTH - 1)
+        if (path !~ /[.]go$/ && !seen[path]++ && shown++ < 4) print path
+      }
+    }
+  }')
 [ -z "$named" ] || timeout 1 sh -c '
   describe() { stat -L -c "a %F of %U:%G with mode %a" -- "$1"; }
   user=$(stat -L -c %U -- "$0")
@@ -41,10 +51,10 @@ named=$(printf '%s\n' "$lines$said" | tail -n 100 | grep -iE "$FILE_ERROR" | tai
     printf "%s=%s\n" "$path" "$state"
   done' "$data" $named 2>/dev/null
 
-# When anything that a repair would touch was last changed. Removing a file changes its directory.
+# When each file that a repair would touch was last changed. Removing a file changes its directory.
 section changed
 stat -L -c %z -- /etc/hosts /etc/systemd/system /etc/systemd/system/etcd.service.d "$file" $changed $variables \
-  "$program" "$data" "$data/member" "$data/member/snap/db" "$wal" "$@" "${1%/*}" "${4%/*}" $named 2>/dev/null | sort | tail -n 1
+  "$program" "$data" "$data/member" "$data/member/snap/db" "$wal" "$@" "${1%/*}" "${4%/*}" $named 2>/dev/null
 
 # Data of a member in another directory: that of the unit's file without its drop-ins, that of an earlier start, and etcd's usual one.
 section elsewhere
@@ -64,20 +74,41 @@ done
 
 # A restore into a mistyped directory leaves its database below the data directory, beside it or above it.
 section nearby-databases
+print_newest() {
+  for path; do [ ! -e "$path" ] || { stat -c '%Y %n' -- "$@" 2>/dev/null | sort -rn | head -n 2; break; }; done
+}
 db=member/snap/db
-stat -c '%Y %n' -- "$data"/*/$db "$data"/*/*/$db "$data"?*/$db "${data%/*}/$db" 2>/dev/null | sort -rn | head -n 2
+print_newest "$data"/*/$db "$data"/*/*/$db "$data"?*/$db "${data%/*}/$db"
 
-section log
-printf '%s\n' "$lines" | grep -iE "systemd\[1\]| kubelet F |ready to serve client|$LOG_SIGNS" | tail -n 60 | shorten
 # 3.4 tells the journal how grave a line is, and not its text.
 section errors; journal --lines=10 --priority=err | shorten
-section complaints; printf '%s\n' "$lines" | grep -E "$COMPLAINT" | grep -vE "$SYMPTOM|$HARMLESS" | tail -n 40 | shorten
-printf '%s\n' "$lines" | grep -E "$DEFRAGMENTATION" | tail -n 5 | shorten
-section slow; printf '%s\n' "$lines" | grep -E '"request stats"|request .*took too long' | tail -n 20 | shorten
-# The reads that have waited for a slow write are logged after it, and may be many.
-printf '%s\n' "$lines" | grep -F '"header:<' | grep -E '("took":"|took too long .)([0-9]+m)?[0-9.]+s' | tail -n 5 | shorten
 section last; [ "$state" = active ] || printf '%s\n' "$lines" | tail -n 12 | shorten
-section shutdowns; printf '%s\n' "$lines" | grep -E "$SHUTDOWN" | tail -n 1 | shorten
-section elections; printf '%s\n' "$lines" | grep -E 'became leader at term|received MsgTimeoutNow' | cut -c 1-250 | tail -n 30
+
+# grep drops the many lines that nothing below could select, which it does much faster than awk.
+SIGN="systemd.1.:| kubelet F |ready to serve client|$LOG_SIGNS"
+SLOW='"request stats"|request .*took too long'
+ELECTION='became leader at term|received MsgTimeoutNow'
+printf '%s\n' "$lines" | grep -iE "$SIGN|$COMPLAINT|$DEFRAGMENTATION|$SLOW|header:<|$SHUTDOWN|$ELECTION" |
+  awk -v sign="$SIGN" -v complaint="$COMPLAINT" -v usual="$SYMPTOM|$HARMLESS" -v defragmentation="$DEFRAGMENTATION" \
+    -v slow="$SLOW" -v shutdown="$SHUTDOWN" -v election="$ELECTION" "$SHORT"'
+    function keep(kind, line) { kept[kind, ++count[kind]] = line }
+    function latest(kind, most,  i) { for (i = count[kind] > most ? count[kind] - most + 1 : 1; i <= count[kind]; i++) print kept[kind, i] }
+    function section(name) { printf "\n\001%s\n", name }
+    BEGIN { sign = tolower(sign) }
+    tolower($0) ~ sign { keep("sign", short($0)) }
+    $0 ~ complaint && $0 !~ usual { keep("complaint", short($0)) }
+    $0 ~ defragmentation { keep("defragmentation", short($0)) }
+    $0 ~ slow { keep("slow", short($0)) }
+    # The reads that have waited for a slow write are logged after it, and may be many.
+    /"header:</ && /("took":"|took too long .)([0-9]+m)?[0-9.]+s/ { keep("slow write", short($0)) }
+    $0 ~ shutdown { keep("shutdown", short($0)) }
+    $0 ~ election { keep("election", substr($0, 1, 250)) }
+    END {
+      section("log"); latest("sign", 60)
+      section("complaints"); latest("complaint", 40); latest("defragmentation", 5)
+      section("slow"); latest("slow", 20); latest("slow write", 5)
+      section("shutdowns"); latest("shutdown", 1)
+      section("elections"); latest("election", 30)
+    }'
 # This is the status of a command that `timeout` has ended.
 [ "$log_status" = 124 ] || delivered log

@@ -30,7 +30,7 @@ export function examineScript({ service, firstStart }: PlatformParts): string {
     '[ ! -x "$program" ] || echo has-program=yes',
     'section data',
     memberData(firstStart),
-    ...['disk', 'certificates', 'log', 'properties', 'surroundings'].map(part => loadScript(`examine-${part}`)),
+    ...['disk', 'certificates', 'log', 'properties'].map(part => loadScript(`examine-${part}`)),
     'delivered properties',
   ];
   return shellVariables({ LIMIT_S: String(EXAMINATION_S), EXAMINATION: parts.join('\n') }) + loadScript('examine');

@@ -5,9 +5,9 @@
 # This is a part of the examination, whose other parts set and read the variables. POD_LOGS is a pattern.
 # shellcheck disable=SC2012,SC2015,SC2034,SC2086,SC2154
 
-pid=$(etcd_pids | head -n 1)
-kubelet=$(own_pids kubelet | head -n 1)
-runtime=$(own_pids containerd | head -n 1)
+pid=$(etcd_pids); pid=${pid%%[!0-9]*}
+kubelet=$(own_pids kubelet); kubelet=${kubelet%%[!0-9]*}
+runtime=$(own_pids containerd); runtime=${runtime%%[!0-9]*}
 load=not-found state=inactive changed='' variables=''
 [ -z "$file" ] || load=loaded
 [ -z "$pid" ] || state=active

@@ -3,33 +3,35 @@
 # `pid`, `changed` and `variables`, and defines the function `journal`.
 #
 # This is a part of the examination, whose other parts set and read the variables. Lists are split into words.
-# shellcheck disable=SC2034,SC2086,SC2154
+# shellcheck disable=SC2013,SC2034,SC2086,SC2154
 
 unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,DropInPaths,EnvironmentFiles,Requires,BindsTo,Requisite \
   --property=ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,InactiveExitTimestampMonotonic \
   --property=UnitFileState,NeedDaemonReload,Conflicts,ConflictedBy,Job)
-job='' load='' state='' changed='' pid='' needed='' rivals='' variables=''
+job='' load='' state='' changed='' pid='' needed='' rivals='' variables='' at_boot='' left_inactive=''
+section unit
 # Not from a here-document, for which bash needs room on the disk.
 set -f; IFS='
 '
 for line in $unit; do
   value=${line#*=}
   case $line in
-    *=) ;;
+    DropInPaths=*) changed=$value; continue ;;
+    Requires=* | BindsTo=* | Requisite=*) needed="$needed $value"; continue ;;
+    Conflicts=* | ConflictedBy=*) rivals="$rivals $value"; continue ;;
+    EnvironmentFile*) variables="$variables${value:+ ${value%% *}}"; continue ;;
     LoadState=*) load=$value ;;
     ActiveState=*) state=$value ;;
-    DropInPaths=*) changed=$value ;;
     Job=[1-9]*) job=$value ;;
     MainPID=*) pid=$value ;;
-    Requires=* | BindsTo=* | Requisite=*) needed="$needed $value" ;;
-    Conflicts=* | ConflictedBy=*) rivals="$rivals $value" ;;
-    EnvironmentFile*) variables="$variables ${value%% *}" ;;
+    UnitFileState=*) at_boot=$value ;;
+    InactiveExitTimestampMonotonic=*) left_inactive=$value ;;
   esac
+  printf '%s\n' "$line"
 done
 set +f; unset IFS
-section unit; printf '%s\n' "$unit" | grep -v -E '^(DropInPaths|EnvironmentFile|Requires|BindsTo|Requisite|Conflict)'
 echo "file=$file"
-[ -n "$changed" ] && grep -lE 'data-dir|DATA_DIR|config-file' -- $changed | sed 's/^/drop-in=/'
+[ -z "$changed" ] || for path in $(grep -lE 'data-dir|DATA_DIR|config-file' -- $changed); do echo "drop-in=$path"; done
 # Prints those of the units that are in the given state.
 units_that_are() {
   wanted=$1; shift
@@ -46,7 +48,7 @@ if [ "$state" != active ]; then
     END { if (waits) printf "%s", running }'
 fi
 # systemd breaks an ordering cycle by dropping a start, which leaves no trace in the state or the log of that unit.
-if [ "$(printf '%s\n' "$unit" | grep -cxE 'UnitFileState=enabled|InactiveExitTimestampMonotonic=0|Job=0?')" = 3 ]; then
+if [ "$at_boot" = enabled ] && [ "$left_inactive" = 0 ] && [ -z "$job" ]; then
   timeout 3 systemd-analyze verify multi-user.target 2>&1 | sed -nE 's,.*Found (ordering cycle|dependency) on ([^/ ]+)/.*,in-cycle=\2,p' | head -n 20
 fi
 journal() { timeout 4 journalctl --unit=etcd --no-pager --output=short-precise "$@" 2>/dev/null; }

@@ -3,7 +3,7 @@
 # manifest's path and `copy=` for each copy of it, or else its unit's properties, and then its options. Nothing but the
 # options is printed from a manifest.
 
-pid=$(own_pids kube-apiserver | head -n 1)
+pid=$(own_pids kube-apiserver); pid=${pid%%[!0-9]*}
 echo "pid=$pid"
 [ -z "$pid" ] || awk 'NR == 1 { up = $1 } NR == 2 { printf "age-ms=%.0f\n", up * 1000 - $22 * 10 }' /proc/uptime "/proc/$pid/stat" 2>/dev/null
 for file in "$MANIFEST" "$STOPPED_MANIFEST"; do

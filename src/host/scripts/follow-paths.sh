@@ -8,8 +8,9 @@
 # shellcheck disable=SC2016,SC2086
 
 LC_ALL=C; export LC_ALL
+# It runs only in a subshell, which curl replaces.
 get() {
-  curl --disable --silent --show-error --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null \
+  exec curl --disable --silent --show-error --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null \
     --write-out ' http=%{http_code} address=%{remote_ip}' "$@" --url "$url/version" 2>&1
 }
 follow() {

@@ -29,7 +29,8 @@ case $program in /*)
   fi
 esac
 
-open_files() { find "/proc/$pid/fd" -mindepth 1 \( -lname '*/snap/db' -o -lname '*/snap/db (deleted)' -o -lname '*.wal' -o -lname '*.wal (deleted)' \) -printf '%p %l\n' 2>/dev/null; }
+# It runs only in a subshell, which find replaces.
+open_files() { exec find "/proc/$pid/fd" -mindepth 1 \( -lname '*/snap/db' -o -lname '*/snap/db (deleted)' -o -lname '*.wal' -o -lname '*.wal (deleted)' \) -printf '%p %l\n' 2>/dev/null; }
 lost_files() {
   while read -r open path; do
     case $path in
@@ -46,8 +47,10 @@ if [ -d "/proc/$pid" ]; then
   # etcd replaces and deletes these files itself, and closes them a moment later.
   [ -z "$(printf '%s\n' "$opened" | lost_files)" ] || { sleep 0.5; open_files | lost_files; }
   while read -r line; do case $line in 0::* | *:name=systemd:*) echo "cgroup=$line"; esac; done <"/proc/$pid/cgroup"
+  while read -r field value _; do
+    case $field in PPid:) shim=/proc/$value ;; RssAnon:) echo "memory-kib=$value" ;; State:) echo "state=$value" ;; esac
+  done <"/proc/$pid/status"
   # The shim of a container calls the runtime that its bundle names, both to stop that container and to start the next.
-  shim=/proc/$(awk '/^PPid:/ { print $2 }' "/proc/$pid/status")
   case $(readlink "$shim/exe") in */containerd-shim-runc-*)
     if runtime=$(cat "$shim/cwd/runtime") && path=$(tr '\0' '\n' <"$shim/environ" | grep '^PATH='); then
       : "${runtime:=runc}"
@@ -57,7 +60,7 @@ if [ -d "/proc/$pid" ]; then
   esac
   count() { echo "open-files=$#"; }
   count "/proc/$pid/fd"/*
-  awk '/^Max open files/ { print "open-limit=" $4 } /^RssAnon:/ { print "memory-kib=" $2 } /^State:/ { print "state=" $2 }' "/proc/$pid/limits" "/proc/$pid/status"
+  while read -r _ first second limit _; do [ "$first $second" != 'open files' ] || echo "open-limit=$limit"; done <"/proc/$pid/limits"
   started=$(awk -v now="$(date +%s.%N)" 'NR == 1 { up = $1 } NR == 2 { printf "%.2f", now - up + $22 / 100 + 0.05 }' /proc/uptime "/proc/$pid/stat")
 fi 2>/dev/null
 
@@ -94,7 +97,7 @@ set -- "$data" "$data/member" "$data/member/snap" "$db" "$wal" "$wal"/*.wal
 set -f; IFS='
 '
 [ -z "$started" ] || [ -z "$watched" ] || find -L $watched -maxdepth 0 -newerct "@$started" -printf 'changed=%p\n'
-[ -z "$readable" ] || grep -lE '^(-----BEGIN |Proc-Type: 4,)ENCRYPTED' -- $readable 2>/dev/null | while read -r path; do echo "encrypted=$path"; done
+[ -z "$readable" ] || for path in $(grep -lsE '^(-----BEGIN |Proc-Type: 4,)ENCRYPTED' -- $readable); do echo "encrypted=$path"; done
 writable=
 for path; do [ ! -e "$path" ] || { [ -w "$path" ] && writable="$writable$path
 "; } || echo "frozen=$path"; done

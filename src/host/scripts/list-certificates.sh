@@ -4,7 +4,7 @@
 # matching name is next to it. Keys themselves are never printed.
 
 show() {
-  grep -qs -e '-BEGIN CERTIFICATE-' -- "$1" || return 0
+  [ -f "$1" ] && grep -qs -e '-BEGIN CERTIFICATE-' -- "$1" || return 0
   printf '== %s\n' "$(readlink -f -- "$1")"
   stem=$(printf %s "$1" | sed 's/[.][a-z]*$//')
   for key in "$stem-key.pem" "$stem.key"; do [ ! -f "$key" ] || printf 'key %s\n' "$(readlink -f -- "$key")"; done

@@ -11,7 +11,8 @@ export const memberData = (firstStart: string): string =>
 export const memberDataScript = (firstStart: string): string => `
 LC_ALL=C; export LC_ALL
 data=$1 wal=$2
-echo "clock=$(date +%s)"
+now=$(date +%s)
+echo "clock=$now"
 echo "addresses=$(hostname -I 2>/dev/null)"
 ${memberData(firstStart)}
 echo end=yes

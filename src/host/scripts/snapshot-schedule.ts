@@ -1,24 +1,3 @@
-/**
- * Runs on a head node and prints the state of the scheduled snapshots of etcd cluster `$1` as `NAME=VALUE` lines. If
- * there is no schedule, it prints only the clock. It reads the files that `playbooks/schedule-snapshots.yml` writes,
- * and `src/facts/snapshots/schedule.ts` parses its output.
- */
-export const SNAPSHOT_SCHEDULE = String.raw`
-LC_ALL=C; export LC_ALL
-unit=etcd-snapshot-$1 units=/etc/systemd/system
-date +clock=%s
-sed 's/^/uptime=/' /proc/uptime
-# The playbook ends a schedule together with this file, so a head node without the timer has lost it.
-[ -e "$units/$unit.timer" ] || { timeout 2 ls -- "/cm/shared/backup/etcd/etcd-$1.nodes" > /dev/null 2>&1 && echo lost=yes; exit 0; }
-sed -n 's|^OnCalendar=|calendar=|p' "$units/$unit.timer"
-stat --format=installedAt=%Y -- "$units/$unit.timer"
-echo "scriptFormat=$(sed -n 's/^# format: //p' "/usr/local/sbin/$unit")"
-systemctl show "$unit.timer" --property=ActiveState
-systemctl show "$unit.service" --property=Result,ExecMainExitTimestampMonotonic
-set -f; set -- "$1" $(sed -n 's/^ExecStart=//p' "$units/$unit.service")
-printf 'directory=%s\nkeep=%s\n' "$4" "$5"
-timeout 2 ls -- "$4" 2> /dev/null | grep -E "^etcd-$1-[0-9]{14}$" | tail -n 1 | sed 's/^/last=/'
-timeout 2 stat --format=commandFailedAt=%Y -- "$4/etcd-$1.failed" 2> /dev/null &&
-  timeout 2 head -n 1 -- "$4/etcd-$1.failed" | cut -c 1-300 | sed 's/^/commandFailed=/'
-journalctl --unit="$unit" --identifier="$unit" --lines=1 --output=cat 2> /dev/null | cut -c 1-300 | sed 's/^/said=/'
-`;
+import { loadScript } from './load.ts';
+
+export const SNAPSHOT_SCHEDULE = loadScript('snapshot-schedule');

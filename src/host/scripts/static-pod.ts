@@ -28,17 +28,12 @@ export const POD_LOGS = '/var/log/pods/kube-system_etcd-*/etcd/*.log';
 export const SAVED_LOG = '/var/log/etcd-stopped.log';
 export const KUBELET_CONF = '/etc/kubernetes/kubelet.conf';
 
-/**
- * Prints `manifest` if the kubelet runs etcd on a node of Kubernetes, `standalone` if it does so on another host, `unit`
- * if systemd runs etcd, and otherwise nothing.
- */
-export const FIND_PLATFORM = `if [ -e ${ETCD_MANIFEST} ] || [ -e ${STOPPED_ETCD_MANIFEST} ]; then
-  if [ -e ${KUBELET_CONF} ] || [ -e ${API_SERVER} ] || [ -e ${STOPPED_API_SERVER} ]; then echo manifest; else echo standalone; fi
-elif systemctl is-active --quiet etcd; then echo unit; fi`;
-
 const PATHS = { MANIFESTS, ETCD_MANIFEST, STOPPED_ETCD_MANIFEST, POD_LOGS, SAVED_LOG, KUBELET_CONF };
 const CONSTANTS = shellVariables({ ...PATHS, API_SERVER, STOPPED_API_SERVER, PROXY_COMMAND });
 const POD_FUNCTIONS = CONSTANTS + OWN_PIDS + AS_CRI + loadScript('pod-functions');
+
+/** Its argument is the file that marks a node of BCM. */
+export const FIND_PLATFORM = CONSTANTS + loadScript('find-platform');
 
 export const READ_STATIC_POD = POD_FUNCTIONS + loadScript('read-static-pod');
 

@@ -25,6 +25,11 @@ const section = (title: string, text = ''): string =>
           .map(line => `|${line}`),
   )}`;
 
+export const findPlatform: Program = ([releaseFile = ''], { machine }) => {
+  if (machine.disk.find(releaseFile)) return 'bcm\n';
+  return machine.pids.has(machine.etcdUnit) ? 'unit\n' : '';
+};
+
 export const readSettings: Program = ([name = ''], { machine }) => {
   const { disk, etcdLaunch } = machine;
   const unit = name.endsWith('.service') ? name : `${name}.service`;

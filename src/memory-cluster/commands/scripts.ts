@@ -17,6 +17,7 @@ import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
 import { API_SERVER_ERROR, FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
 import { FOLLOW_PATHS } from '../../host/scripts/follow-paths.ts';
 import { INSPECT_START } from '../../host/scripts/inspect-start.ts';
+import { LIST_SURROUNDINGS } from '../../host/scripts/list-surroundings.ts';
 import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
 import { LIST_PIDS_OUTSIDE_PODS } from '../../host/scripts/own-pids.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
@@ -32,7 +33,7 @@ import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
 import { changedSinceStart, trySettings } from './etcd.ts';
-import { examineNode, inspectStart, readMemberData, readSettings } from './examine.ts';
+import { examineNode, findPlatform, inspectStart, readMemberData, readSettings } from './examine.ts';
 import { followPaths } from './network.ts';
 import { certificateScripts } from './openssl.ts';
 import { failed, type Program, succeedsIf, unknown } from './program.ts';
@@ -161,10 +162,11 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   // The machines have no load, and run no other programs that could log something.
   [WATCH_LOAD, () => ''],
   [LOOK_CLOSER, () => ''],
+  [LIST_SURROUNDINGS, () => ''],
   [READ_MEMBER_DATA, readMemberData],
   [READ_SETTINGS, readSettings],
   [LIST_PIDS_OUTSIDE_PODS, (_, { machine }) => (machine.server ? `${machine.pids.get(machine.etcdUnit)}\n` : '')],
-  [FIND_PLATFORM, (_, { machine }) => (machine.pids.has(machine.etcdUnit) ? 'unit\n' : '')],
+  [FIND_PLATFORM, findPlatform],
   [CERTIFICATES_IN, ([path = ''], { machine }) => machine.disk.text(path) ?? ''],
   [SNAPSHOT_SCHEDULE, readSchedule],
   // The API servers of the model write no log.

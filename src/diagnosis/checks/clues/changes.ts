@@ -46,6 +46,8 @@ export function healthyStateOf(situation: Situation, atMs: number): HealthyState
   return { atMs, hosts };
 }
 
+export const listedAt = ({ atMs, listedMs = atMs }: HealthyState): number => listedMs;
+
 /** A property of a member's host that has another value than at the last healthy check. */
 export interface Change {
   readonly trait: string;
@@ -105,12 +107,15 @@ export function changesSinceHealth(evidence: ClusterEvidence, hasMalfunction: bo
       ...firstFew(things.filter(({ thing }) => hasMalfunction || thing.isOfNetwork)),
       ...(node && hasMalfunction ? changedFiles(node, evidence) : []),
     ];
-    return parts.length > 0 ? [{ node: host.name, text: parts.join('; ') }] : [];
+    const isOlder = things.length > 0 && lastHealthy.listedMs !== undefined;
+    const since = isOlder
+      ? `a healthy check (${timeOf(listedAt(lastHealthy))})`
+      : `the last healthy check (${timeOf(lastHealthy.atMs)})`;
+    return parts.length > 0 ? [{ node: host.name, text: `since ${since}: ${parts.join('; ')}` }] : [];
   });
-  const since = `since the last healthy check (${timeOf(lastHealthy.atMs)})`;
   return [...Map.groupBy(changes, ({ text }) => text)].map(([text, group]) => {
     const hosts = nodesOf(group).toSorted();
-    return { hosts, text: `changed on ${hosts.join(', ')} ${since}: ${text}` };
+    return { hosts, text: `changed on ${hosts.join(', ')} ${text}` };
   });
 }
 

@@ -26,11 +26,13 @@ export function deletedKeys({ metrics, lastHealthy, apiServers = [], site }: Clu
   );
   if (!loss || !lastHealthy) return { findings: [] };
   const since = `since the last healthy check (${timeOf(lastHealthy.atMs)})`;
-  const text = `a client has deleted a range of keys: ${since}, the cluster has lost ${loss.lost} of ${loss.before}`;
+  const text = `a client has deleted a range of keys: ${since}, ${loss.lost} of ${loss.before} keys are gone`;
   if (apiServers.length === 0) {
     const restore = runCommand(site, 'restore-keys', { prefix: 'PREFIX' });
     return { findings: [], remarks: [`${text}. If that was a mistake, put them back from a snapshot: ${restore}`] };
   }
-  const evidence = ['Kubernetes deletes only single keys, so a guess is `etcdctl del` with --prefix or --from-key'];
+  const evidence = [
+    'Kubernetes deletes only single keys, so this was probably `etcdctl del` with --prefix or --from-key',
+  ];
   return { findings: [{ kind: 'keys-deleted', text, evidence }] };
 }

@@ -5,6 +5,7 @@
 # The words in single quotes are programs for awk.
 # shellcheck disable=SC2016
 
+LC_ALL=C; export LC_ALL
 # Container networks and fail2ban keep changing these interfaces and chains by themselves.
 volatile_interface='(cali|veth|cni|flannel|cilium|lxc|docker|tunl|vxlan|kube-|weave|br-)'
 volatile_chain='(KUBE-|kube-proxy|cali|CNI-|CILIUM|DOCKER|FLANNEL|WEAVE|f2b-)'
@@ -18,9 +19,9 @@ list() {
   kind=$1 selection=$2
   shift 2
   listed=$(timeout 1 "$@" </dev/null) || return
-  section "$kind"
+  echo "== $kind"
   printf '%s\n' "$listed" | awk '
-    function show(line) { gsub(/[ \t]+/, " ", line); gsub(/^ | $/, "", line); if (line != "" && shown++ < 100) print substr(line, 1, 200) }'"
+    function show(line) { gsub(/[ \t]+/, " ", line); gsub(/^ | $/, "", line); if (line != "" && shown++ < 100) print "|" substr(line, 1, 200) }'"
     $selection"
 }
 {
@@ -48,3 +49,4 @@ list() {
   list services '$1 ~ /[.](service|timer)$/ && $1 !~ /^(etcd[.]service|user@|user-runtime|systemd-|ssh|getty|serial-getty|packagekit|polkit)/ { show($1) }' \
     systemctl list-units --type=service,timer --state=running,waiting --no-legend --plain
 } 2>/dev/null
+exit 0

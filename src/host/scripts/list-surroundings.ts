@@ -1,0 +1,3 @@
+import { loadScript } from './load.ts';
+
+export const LIST_SURROUNDINGS = loadScript('list-surroundings');
