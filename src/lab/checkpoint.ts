@@ -13,6 +13,8 @@ interface CheckpointNote {
   readonly serving: readonly string[];
   /** The hosts on which kubeadm's API server was serving at the checkpoint. */
   readonly apiServers?: readonly string[];
+  /** The hosts that were cut off from the network. Checkpoints of earlier releases lack it. */
+  readonly cut?: readonly string[];
 }
 
 /** Saves a copy of all hosts' disks. The running hosts are switched off for a few seconds, and then on again. */
@@ -24,6 +26,7 @@ export async function checkpoint(lab: Lab, name: string): Promise<void> {
   const note: CheckpointNote = {
     serving: await nodesWhere(lab, servesEtcd),
     apiServers: await nodesWhere(lab, servesKubernetes),
+    cut: record.hosts.filter(host => host.cut).map(host => host.name),
   };
   await powerOff(lab, running);
   try {
@@ -43,10 +46,7 @@ export async function checkpoint(lab: Lab, name: string): Promise<void> {
   await waitUntilAsBefore(lab, note);
 }
 
-/**
- * Restores all disks from a checkpoint and switches all hosts on. A host that is cut off from the network stays cut
- * off.
- */
+/** Restores all disks from a checkpoint and switches all hosts on. Only those that were cut off then are cut off now. */
 export async function restore(lab: Lab, name: string): Promise<void> {
   const { paths, record } = lab;
   const directory = join(paths.checkpoints, name);
@@ -66,6 +66,7 @@ export async function restore(lab: Lab, name: string): Promise<void> {
     await rm(original, { recursive: true, force: true });
     await copyTree(lab, join(directory, copy), original);
   }
+  for (const host of record.hosts) host.cut = note.cut?.includes(host.name) ?? false;
   await powerOn(lab, record.hosts);
   await waitUntilAsBefore(lab, note);
 }

@@ -243,7 +243,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
 
   lab
     .command('restore')
-    .description('restore all disks from a checkpoint, and switch all hosts on')
+    .description('restore all disks and network links from a checkpoint, and switch all hosts on')
     .addOption(nameOption())
     .argument('<checkpoint>', 'its name', checkCheckpointName)
     .action(async (checkpointName, { name }) => {
