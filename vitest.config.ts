@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { PARTS, patternsOf } from './scripts/e2e-parts.ts';
 
 // `unit` starts no processes; `types` is only compiled; `integration` starts real shells, sshd, Python and quorate itself; `e2e`
 // needs the practice cluster. CONTRIBUTING.md says what belongs where.
@@ -11,25 +12,15 @@ const fixtures = 'test/compatibility/*releases/**';
 /** It takes too long for CI. */
 const onlyInFull = 'test/playbooks/maintenance/kills.test.ts';
 
-/** They run a sample of their combinations as unit tests, and all of them in `npm run e2e:full`. */
-const inMemory = [
-  'test/playbooks/maintenance/{certificates,kills}.test.ts',
-  'test/playbooks/{platforms,restore-outage,resume,shipped-tests}.test.ts',
-  'test/diagnosis/pairs.test.ts',
-  'test/playbooks/proof/property.test.ts',
-];
-const inCi = ['test/e2e/*.test.ts', 'test/e2e/playbooks/*.test.ts'];
 /** By the value of QUORATE_E2E. */
 const endToEndFiles: Readonly<Record<string, string[]>> = {
-  ci: inCi,
-  full: [...inCi, 'test/e2e/full/**/*.test.ts', ...inMemory],
-  every: ['test/e2e/playbooks/*.test.ts', 'test/e2e/full/kubeadm-stage.test.ts'],
+  ci: ['test/e2e/*.test.ts'],
+  full: Object.keys(PARTS).flatMap(patternsOf),
   record: ['test/e2e/record/*.test.ts'],
-  bench: ['test/e2e/bench/*.test.ts'],
 };
 
-/** The files that run all playbooks, all faults or a real control plane. They take longest. */
-const LONG_FILE = /\/e2e\/(playbooks\/|(full\/)?advice\.|full\/(incidents|kubeadm))/;
+/** The chains of the three platforms take longest. */
+const LONG_FILE = /\/e2e\/(kubeadm|bcm|systemd)\.test/;
 
 /** Starts the long files first, so that none of them ends up running alone. */
 class LongestFirst extends BaseSequencer {

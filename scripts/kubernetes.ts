@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { STACK_NAMES, stackOf } from '../src/lab/kubeadm/layout.ts';
+import { type StackName, stackOf } from '../src/lab/kubeadm/layout.ts';
 import { ensurePrograms, hasMicromamba, NO_MICROMAMBA, programsDirectory } from '../src/lab/kubeadm/programs.ts';
 import type { Machine } from '../src/lab/machine.ts';
 import type { Missing } from '../src/lab/requirements.ts';
@@ -15,9 +15,9 @@ export const kubernetesPrograms: readonly string[] = ['kube-apiserver', 'kubectl
 export const hasKubernetes = (): boolean => existsSync(DIRECTORY);
 
 /** Returns what is still missing. */
-export async function installKubernetes(machine: Machine): Promise<readonly Missing[]> {
-  const isComplete = STACK_NAMES.every(name => existsSync(programsDirectory(CACHE, stackOf(name))));
+export async function installKubernetes(machine: Machine, stacks: readonly StackName[]): Promise<readonly Missing[]> {
+  const isComplete = stacks.every(name => existsSync(programsDirectory(CACHE, stackOf(name))));
   if (!isComplete && !(await hasMicromamba(machine))) return [{ what: 'micromamba', remedy: NO_MICROMAMBA.remedy }];
-  for (const name of STACK_NAMES) await ensurePrograms(machine, stackOf(name));
+  for (const name of stacks) await ensurePrograms(machine, stackOf(name));
   return [];
 }

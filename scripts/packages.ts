@@ -1,7 +1,9 @@
 // Installs the Debian packages that the checks need and this machine lacks. Without the permission to, it says what is missing.
-// With `--full`, also what only `npm run e2e:full` needs.
+// `--kubernetes` adds the programs for CI's chain on kubeadm, and fails if anything is missing. `--full` adds all that
+// `npm run e2e:full` needs.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { STACK_NAMES, USUAL_STACK } from '../src/lab/kubeadm/layout.ts';
 import { thisMachine, thisProcess } from '../src/lab/machine.ts';
 import { installMissing, labRequirements, type Missing } from '../src/lab/requirements.ts';
 import { installKubernetes } from './kubernetes.ts';
@@ -37,6 +39,7 @@ const fullPackages = {
   strace: '/usr/bin/strace',
 };
 const isFull = process.argv.includes('--full');
+const isForKubeadm = process.argv.includes('--kubernetes');
 
 const machine = thisMachine({
   packageRoot: fileURLToPath(new URL('..', import.meta.url)),
@@ -53,6 +56,9 @@ const lacking = [
 const mayInstall = process.getuid?.() === 0 && existsSync('/usr/bin/apt-get');
 const missing = mayInstall ? await installMissing(machine, lacking) : lacking;
 if (isFull && mayInstall) await installPromtool(machine);
-if (isFull && mayInstall) missing.push(...(await installKubernetes(machine)), ...(await installS3Server(machine)));
+if (isFull && mayInstall)
+  missing.push(...(await installKubernetes(machine, STACK_NAMES)), ...(await installS3Server(machine)));
+if (isForKubeadm && mayInstall) missing.push(...(await installKubernetes(machine, [USUAL_STACK])));
 for (const { what, remedy } of missing) console.log(`setup: ${what} is missing: ${remedy}`);
 if (missing.length > 0) console.log('setup: without it the tests that need it are skipped; under CI=true they fail');
+if (missing.length > 0 && isForKubeadm) process.exitCode = 1;

@@ -1,5 +1,5 @@
-// The catalogue of member faults that tests can inject into any test cluster. lab-faults.ts adds the faults that need
-// real hosts.
+// The member faults that tests can inject into any test cluster. The catalogue in test/faults adds those that need real
+// hosts.
 import type { PlatformName } from '../core/cluster.ts';
 import type { FindingKind } from '../diagnosis/finding.ts';
 import type { StatusReport } from '../diagnosis/report.ts';

@@ -4,6 +4,7 @@
 //
 //   npm run campaign:faults -- --combinations 100 --seed 7 --only add-member --faults cut,fill --minutes 15
 import { parseArgs } from 'node:util';
+import { kinds } from '../faults/during-runs.ts';
 import { labNamed } from '../support/lab.ts';
 import { choose } from './faults/choose.ts';
 import {
@@ -15,7 +16,6 @@ import {
   textOf,
   undisturbed,
 } from './faults/combination.ts';
-import { kinds } from './faults/kinds.ts';
 import { makeLab } from './faults/prepared.ts';
 import { campaignPlaybooks, scenarioOf } from './prepare.ts';
 import { remember, remembered } from './progress-file.ts';

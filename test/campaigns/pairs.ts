@@ -6,8 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { strikesOn } from '../../src/stage/faults.ts';
 import { labStage } from '../../src/stage/lab/lab-stage.ts';
+import { memberFaults } from '../faults/catalogue.ts';
 import { labNamed, succeeded } from '../support/lab.ts';
-import { labFaults } from '../support/stage/lab-faults.ts';
 import { expectHealth, healAfter, strikeIfPossible } from '../support/stage/trials.ts';
 import { remember, remembered } from './progress-file.ts';
 import { randomFrom, shuffled } from './random.ts';
@@ -30,7 +30,7 @@ const NODES = ['node001', 'node002', 'node003'];
 const SHOWS_MS = 8000;
 
 const random = randomFrom(Number(values.seed));
-const all = Object.entries(labFaults)
+const all = Object.entries(memberFaults)
   .filter(([, fault]) => !fault.isAlone && strikesOn(fault, platform))
   .toSorted(([, a], [, b]) => Number(b.isEarly ?? false) - Number(a.isEarly ?? false));
 const pairs = shuffled(

@@ -1,16 +1,12 @@
 // The main job, whole: one member becomes three by section 6, with a client writing all the time.
+
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import type { StampedEvent } from '../../src/core/event.ts';
-import { describeOnLab, full, projectRoot, succeeded, type TestLab, withLab } from '../support/lab.ts';
+import { withChain } from '../support/chain.ts';
+import { describeOnLab, projectRoot, succeeded, type TestLab } from '../support/lab.ts';
 
 const RUN = ['quorate', 'run', 'extend-to-three', '-e', 'nodes=node001,node002,node003', '-e', 'stable_for=1'];
-
-/**
- * BCM stops both voters at the same moment (6.3). The leader then tries for 7 s to hand over to a peer that is stopping
- * too, and afterwards they elect one: 1.4 to 6.6 s without a write were seen, more on a busy machine.
- */
-const LONGEST_GAP_MS = 15_000;
 
 function eventsOf(stdout: string): readonly StampedEvent[] {
   return stdout.split('\n').map(line => JSON.parse(line));
@@ -74,11 +70,10 @@ async function extendsToThree(lab: TestLab): Promise<void> {
   const report = JSON.parse(written.stdout);
   expect(report).toMatchObject({ lost: 0, hashesEqual: true });
   expect(report.acknowledged).toBeGreaterThan(100);
-  if (full) expect(report.longestGapMs).toBeLessThan(LONGEST_GAP_MS);
 }
 
 describeOnLab('extend-to-three, cmsh strict', () => {
-  const lab = withLab('e2e-strict', '--nodes', '3', '--members', '1', '--profile', 'strict');
+  const lab = withChain('e2e-strict', '--nodes', '3', '--members', '1', '--profile', 'strict');
 
   test('shows its planned changes and asks; without a terminal and without --yes it changes nothing', async () => {
     const asked = await lab.exec('headnode', RUN);
@@ -121,20 +116,3 @@ describeOnLab('extend-to-three, cmsh strict', () => {
     for (const command of commands) succeeded(await lab.exec('headnode', ['sh', '-c', command]));
   });
 });
-
-if (full) {
-  describeOnLab('extend-to-three, cmsh lax', () => {
-    const lab = withLab('e2e-lax', '--nodes', '3', '--members', '1', '--profile', 'lax');
-    test('one member becomes three; run again, it changes nothing; no acknowledged write is lost', () =>
-      extendsToThree(lab));
-  });
-
-  describeOnLab("extend-to-three, at the article's own delays", () => {
-    const lab = withLab('e2e-realtime', '--nodes', '3', '--members', '1', '--realtime');
-    test(
-      'one member becomes three; run again, it changes nothing; no acknowledged write is lost',
-      () => extendsToThree(lab),
-      900_000,
-    );
-  });
-}

@@ -1,7 +1,9 @@
-// A site that differs from the article's in every way that the practice cluster knows. e2e/full/sites has three others.
+// A site that differs from the article's in every way that the practice cluster knows. full/bcm/sites extends such a one.
+
 import { expect, test } from 'vitest';
 import { traits } from '../../src/lab/site/traits.ts';
-import { describeOnLab, withLab } from '../support/lab.ts';
+import { withChain } from '../support/chain.ts';
+import { describeOnLab } from '../support/lab.ts';
 import { cmsh, runPlaybook, runTasks } from '../support/runs.ts';
 
 const SITE = Object.keys(traits);
@@ -9,7 +11,7 @@ const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
 const MANIFEST = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 
 describeOnLab('a site with many traits', () => {
-  const lab = withLab('e2e-sites', '--bcm', '11', '--nodes', '4', '--members', '3', '--site', SITE.join());
+  const lab = withChain('e2e-sites', '--bcm', '11', '--nodes', '4', '--members', '3', '--site', SITE.join());
   const refusal = async (...words: string[]): Promise<string> => {
     const { exitCode, changes, said } = await runPlaybook(lab, words);
     expect({ exitCode, changes }, said).toEqual({ exitCode: 4, changes: [] });

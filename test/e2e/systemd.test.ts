@@ -1,8 +1,10 @@
-// The shipped playbooks on an etcd that systemd runs as kubespray sets it up, with no stand-in. Other installations are in full/systemd.
+// The chain of CI on an etcd 3.5 that systemd runs as kubespray sets it up. It has no stand-in.
+
 import { expect, test } from 'vitest';
 import type { ListedSnapshot } from '../../src/cli/snapshots/listing.ts';
-import { describeOnLab, succeeded, testInFull, withLab } from '../support/lab.ts';
-import { disturb, newestRun, quickly, runPlaybook } from '../support/runs.ts';
+import { withChain } from '../support/chain.ts';
+import { describeOnLab, succeeded } from '../support/lab.ts';
+import { disturb, inputs, quickly, resumeNewest, runPlaybook } from '../support/runs.ts';
 import { etcdctlAt, mustRun, newestSnapshot, votersAt, whileWriting } from '../support/systemd-lab.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
@@ -10,7 +12,7 @@ const EXTEND = ['extend-to-three', '-e', `nodes=${THREE.join(',')}`];
 const KEY = '/etc/ssl/etcd/ssl/ca-key.pem';
 
 describeOnLab('etcd under systemd', () => {
-  const lab = withLab('e2e-systemd', '--platform', 'systemd', '--nodes', '4');
+  const lab = withChain('e2e-systemd', '--platform', 'systemd', '--etcd', '3.5', '--nodes', '4');
 
   test("without the authority's key, the files to provide are named before any change", async () => {
     await lab.must('headnode', ['mv', KEY, `${KEY}.away`]);
@@ -18,12 +20,6 @@ describeOnLab('etcd under systemd', () => {
     await lab.must('headnode', ['mv', `${KEY}.away`, KEY]);
     expect(run).toMatchObject({ exitCode: 4, changes: [] });
     expect(run.said).toContain('/etc/ssl/etcd/ssl/member-node002.pem for 10.141.0.2');
-  });
-
-  test('a playbook that needs BCM says so before it starts', async () => {
-    const run = await runPlaybook(lab, ['replace-online-member', '-e', 'node=node001']);
-    expect(run).toMatchObject({ exitCode: 4, changes: [] });
-    expect(run.said).toContain('cannot be run on the platform systemd');
   });
 
   test('one member becomes three, although the run is killed', async () => {
@@ -35,7 +31,7 @@ describeOnLab('etcd under systemd', () => {
         () => lab.must('headnode', ['sh', '-c', 'kill -KILL "$(cat run.pid)"']),
       );
       expect(killed.happened, killed.said).toBe(true);
-      await lab.must('headnode', ['quorate', 'resume', (await newestRun(lab)).run, '--yes']);
+      await resumeNewest(lab);
     });
     expect(await votersAt(lab, 'node003')).toEqual(THREE);
     expect(await lab.must('node003', ['ps', '-C', 'etcd', '-o', 'user='])).toBe('etcd');
@@ -55,6 +51,32 @@ describeOnLab('etcd under systemd', () => {
     ]);
   });
 
+  test('the timer prunes, and fails on a stopped member, which the advice of status starts again', async () => {
+    const sh = (host: string, line: string) => lab.must(host, ['sh', '-c', line]);
+    const status = async () => JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json'])).stdout);
+    await mustRun(lab, 'schedule-snapshots', '-e', 'keep=1');
+    const { unit, directory, ...found } = (await status()).snapshotSchedule;
+    expect(found).toMatchObject({ keep: 1, isActive: true, missingOn: [], last: { path: expect.any(String) } });
+    const taken = async () => (await sh('node001', `ls ${directory} | grep -x 'etcd-etcd-[0-9]*'`)).split('\n');
+    const before = await taken();
+
+    await sh('node003', `systemctl stop etcd; ! systemctl start ${unit}`);
+    const { snapshotSchedule, advice } = await status();
+    expect(snapshotSchedule).toMatchObject({
+      host: 'node003',
+      failure: { why: expect.stringContaining('the member on this host does not answer') },
+    });
+    expect(advice.command).toBe('quorate run start-member -e node=node003');
+    await mustRun(lab, ...advice.command.split(' ').slice(2));
+    await sh('node003', `systemctl start ${unit}`);
+
+    // The script finds another etcdctl if the recorded one is gone.
+    await sh('node001', `sed -i 's|^etcdctl=.*|etcdctl=/gone/etcdctl|' /usr/local/sbin/${unit}.env`);
+    await sh('node001', `systemctl start ${unit}`);
+    expect(await taken()).toHaveLength(1);
+    expect(await taken()).not.toEqual(before);
+  });
+
   test('a dead member is replaced, and the guards keep the quorum meanwhile', async () => {
     succeeded(await lab.lab('fault', 'power-off', 'node001'));
     await lab.must(
@@ -67,9 +89,10 @@ describeOnLab('etcd under systemd', () => {
       mustRun(lab, 'replace-failed-member', '-e', 'node=node001', '-e', 'replacement=node004'),
     );
     expect(await votersAt(lab, 'node004')).toEqual(['node002', 'node003', 'node004']);
+    expect(await lab.must('node004', ['systemctl', 'is-active', 'etcd-snapshot-etcd.timer'])).toBe('active');
   });
 
-  testInFull('after the loss of the majority, a snapshot on one host restores three', async () => {
+  test('after the loss of the majority, a snapshot on one host restores three', async () => {
     succeeded(await lab.lab('fault', 'wipe', 'node001'));
     succeeded(await lab.lab('fault', 'power-on', 'node001'));
     await etcdctlAt(lab, 'node002', 'put', 'kept', 'yes');
@@ -77,8 +100,9 @@ describeOnLab('etcd under systemd', () => {
     const snapshot = await newestSnapshot(lab, 'node002');
     for (const fault of ['wipe', 'power-on']) succeeded(await lab.lab('fault', fault, 'node003'));
     succeeded(await lab.lab('fault', 'power-off', 'node004'));
-    const inputs = [`nodes=${THREE.join(',')}`, `snapshot=${snapshot}`, 'lost=node004'].flatMap(input => ['-e', input]);
-    await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'newer-data,quorum-lost');
+    const given = inputs(`nodes=${THREE}`, `snapshot=${snapshot}`, 'lost=node004');
+    // Without a quorum, etcd 3.5 does not list the members.
+    await mustRun(lab, 'restore-cluster', ...given, '--allow', 'newer-data,quorum-lost,unseen');
     expect(await votersAt(lab, 'node001')).toEqual(THREE);
     expect(await etcdctlAt(lab, 'node003', 'get', 'kept', '--print-value-only')).toBe('yes');
   });

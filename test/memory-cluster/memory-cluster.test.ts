@@ -1,4 +1,4 @@
-// What tests rely on besides the rules of etcd, which test/e2e/bench/memory-cluster.test.ts checks against real members.
+// What tests rely on besides the rules of etcd, which test/e2e/full/bench/memory-cluster.test.ts checks against real members.
 import { expect, test } from 'vitest';
 import { ETCD_UNIT } from '../../src/memory-cluster/machine.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';

@@ -61,7 +61,7 @@ export const allScenarios: readonly Scenario[] = tests.flatMap(test =>
 
 export const PLAYBOOKS: readonly string[] = [...new Set(allScenarios.map(({ playbook }) => playbook))];
 
-/** The in-memory cluster has no objects of Kubernetes and no off-site storage, so only e2e/full/kubeadm-offsite.test.ts runs these. */
+/** The in-memory cluster has no objects of Kubernetes and no off-site storage, so only e2e/full/kubeadm-sites/offsite.test.ts runs these. */
 export const NEED_KUBERNETES: readonly string[] = ['export-objects', 'rebuild-control-plane'];
 
 export const scenarioFor = (playbook: string, members: MemberCount): Scenario | undefined =>

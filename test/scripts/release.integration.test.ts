@@ -1,4 +1,4 @@
-// The parts of `npm run release` that need no download. test/e2e/full/release.test.ts makes a whole one.
+// The parts of `npm run release` that need no download. test/e2e/full/install/release.test.ts makes a whole one.
 import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

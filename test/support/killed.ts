@@ -9,8 +9,7 @@ export function killed(lab: TestLab, command: string, at: string, afterS = 0): P
     // Emptied here: what the command before printed may still be there when it is first looked at.
     ': > /tmp/out',
     `${command} > /tmp/out 2>&1 & pid=$!`,
-    'i=0',
-    `until grep -qE '${at}' /tmp/out || [ $i -gt 1200 ]; do sleep 0.05; i=$((i + 1)); done`,
+    `until grep -qE '${at}' /tmp/out || ! kill -0 $pid; do sleep 0.05; done`,
     `sleep ${afterS}; kill -KILL $pid`,
     'wait $pid; echo "status $?"; cat /tmp/out',
   ].join('\n');

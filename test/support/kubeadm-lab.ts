@@ -4,7 +4,7 @@ import { hasKubernetes } from '../../scripts/kubernetes.ts';
 import type { StatusReport } from '../../src/diagnosis/report.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
 import { describeOnLab, type TestLab } from './lab.ts';
-import { addressOf, until } from './runs.ts';
+import { addressOf, runPlaybook, until } from './runs.ts';
 import { etcdctlAt, votersAt } from './systemd-lab.ts';
 
 /** A suite that needs the practice cluster and the programs of Kubernetes. */
@@ -18,6 +18,12 @@ export const kubectlAt = (lab: TestLab, node: string, ...words: string[]): Promi
 
 export async function configMapsAt(lab: TestLab, node: string): Promise<readonly string[]> {
   return (await kubectlAt(lab, node, 'get', 'configmaps', '--output=jsonpath={.items[*].metadata.name}')).split(' ');
+}
+
+/** Lists the tokens, and the certificates that `kubeadm init` has uploaded, with the token that they belong to. */
+export function secretsAt(lab: TestLab, node: string): Promise<string> {
+  const columns = 'NAME:.metadata.name,OWNER:.metadata.ownerReferences[*].name,KEY:.data.sa\\.pub';
+  return kubectlAt(lab, node, 'get', 'secrets', '--namespace=kube-system', `--output=custom-columns=${columns}`);
 }
 
 export async function untilApiServerIsReady(lab: TestLab, node: string): Promise<void> {
@@ -90,4 +96,14 @@ export function runScript(lab: TestLab, host: string, name: string, ...words: st
 /** Returns the report of `quorate status` on the head node. */
 export async function statusOf(lab: TestLab, ...words: string[]): Promise<StatusReport> {
   return JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json', ...words])).stdout);
+}
+
+/** Runs a playbook that must fail for this reason, without restarting etcd on any of the three nodes. */
+export async function expectRefusal(lab: TestLab, words: readonly string[], reason: string | RegExp): Promise<void> {
+  const pids = () => Promise.all(nodesUpTo(3).map(node => lab.must(node, ['pgrep', '-x', 'etcd'])));
+  const before = await pids();
+  const { exitCode, said } = await runPlaybook(lab, words);
+  expect(said).toMatch(reason);
+  expect(exitCode).not.toBe(0);
+  expect(await pids()).toEqual(before);
 }

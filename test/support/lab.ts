@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, test } from 'vitest';
+import { afterAll, beforeAll, describe } from 'vitest';
 import { withEtcd } from '../../src/lab/image/etcd.ts';
 import { ensureImage } from '../../src/lab/image/image.ts';
 import type { KubeadmInstallation } from '../../src/lab/kubeadm/layout.ts';
@@ -11,10 +11,7 @@ import { thisMachine } from '../../src/lab/machine.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
 import { etcdctlArgv, type LabDriver, labDriver, succeeded, withEtcdctl } from '../../src/stage/lab/driver.ts';
 import type { Finished } from '../../src/stage/stage.ts';
-import { full } from './full.ts';
 import { startLab } from './start-lab.ts';
-
-export { full };
 
 export const projectRoot = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -74,16 +71,6 @@ const missing = await labRequirements({
   uid: process.getuid?.() ?? -1,
   path: process.env.PATH ?? '',
 });
-
-/** A suite of `npm run e2e:full` alone. */
-export function describeInFull(title: string, suite: () => void): void {
-  if (full) describe(title, suite);
-}
-
-/** A test of `npm run e2e:full` alone. */
-export function testInFull(title: string, run: () => Promise<unknown>): void {
-  if (full) test(title, run);
-}
 
 /**
  * A suite that needs the practice cluster. Where it cannot run here the suite is skipped, and its title says why; under

@@ -106,6 +106,18 @@ export async function newestRun(lab: TestLab): Promise<{ run: string; outcome: s
   return JSON.parse(await lab.must('headnode', ['quorate', 'runs', '--json']))[0];
 }
 
+/** Resumes the newest run, which must succeed, and returns its output. */
+export async function resumeNewest(lab: TestLab): Promise<string> {
+  return await lab.must('headnode', ['quorate', 'resume', (await newestRun(lab)).run, '--yes']);
+}
+
+/** Kills the run on the head node. It must have been given an input, because only then does its process get this title. */
+export const killRun = (lab: TestLab): Promise<string> =>
+  lab.must('headnode', ['pkill', '-KILL', '-f', '^quorate run ']);
+
+/** Puts `-e` before each assignment. */
+export const inputs = (...assignments: string[]): string[] => assignments.flatMap(one => ['-e', one]);
+
 /** Asks again and again, at most `limitMs`. */
 export async function until(what: string, is: () => Promise<boolean>, limitMs = 60_000): Promise<void> {
   for (const deadlineMs = Date.now() + limitMs; !(await is()); await sleep(300))

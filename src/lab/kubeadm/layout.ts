@@ -31,7 +31,9 @@ const STACKS: Readonly<Record<StackName, Stack>> = {
   '1.30': { version: '1.30.3', format: 'v1beta3', pauseImage: 'pause:3.9', runtimeSuite: 'sid', needsTools: true },
 };
 
-export const stackOf = (name: StackName = '1.34'): Stack => STACKS[name];
+export const USUAL_STACK: StackName = '1.34';
+
+export const stackOf = (name: StackName = USUAL_STACK): Stack => STACKS[name];
 
 export const KUBERNETES_VERSION = stackOf().version;
 /** No image is ever pulled from this registry: each node imports them all when it first boots. */

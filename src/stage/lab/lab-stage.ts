@@ -30,9 +30,6 @@ const SPOILT_VALUE = 'AAAABBBBCCCX';
 /** These findings depend on the load of the machine that runs the test. */
 const LATENCY: readonly FindingKind[] = ['processor-short', 'disk-slow', 'peers-slow'];
 
-export const withoutLatency = <T extends { kind: FindingKind }>(causes: readonly T[]): readonly T[] =>
-  causes.filter(({ kind }) => !LATENCY.includes(kind));
-
 /** Returns the words that follow `quorate run`. */
 export function wordsOf(playbook: string, inputs: Inputs = {}, allow: readonly string[] = []): readonly string[] {
   const given = Object.entries(inputs).flatMap(([name, value]) => ['-e', `${name}=${value}`]);

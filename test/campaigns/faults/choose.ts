@@ -1,7 +1,7 @@
+import { kinds } from '../../faults/during-runs.ts';
 import { scenarioOf } from '../prepare.ts';
 import { shuffled } from '../random.ts';
 import type { Combination } from './combination.ts';
-import { kinds } from './kinds.ts';
 
 const SAMPLE = 400;
 

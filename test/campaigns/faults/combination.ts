@@ -1,11 +1,11 @@
 // One run with one fault at one of its phases: it comes to its goal, or it stops safely and says why, and once the fault is
 // undone it comes to its goal.
 import type { StampedEvent } from '../../../src/core/event.ts';
+import { type FaultKind, kinds } from '../../faults/during-runs.ts';
 import { succeeded, type TestLab } from '../../support/lab.ts';
 import { disturb, isActive, type LabRun, newestRun } from '../../support/runs.ts';
 import { beginsWithQuorum, MEMBERS } from '../prepare.ts';
 import { checkGap, checkGoal, checkWords, mustTakeWrites, someVoters, takesWrites } from './judge.ts';
-import { type FaultKind, kinds } from './kinds.ts';
 import { phasesOf } from './phases.ts';
 import { observed, type Prepared, peakMb, prepare, waitsOf } from './prepared.ts';
 

@@ -1,11 +1,11 @@
 // What is right after a fault, seen by other eyes than quorate's. Each check throws with what is wrong.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import type { FaultKind } from '../../faults/during-runs.ts';
 import { LONGEST_GAP_MS } from '../../playbooks/scenario.ts';
 import type { TestLab } from '../../support/lab.ts';
 import { isActive, type LabRun, memberList, overlays, startByHand, until } from '../../support/runs.ts';
 import { beginsWithQuorum } from '../prepare.ts';
-import type { FaultKind } from './kinds.ts';
 import { NODES, type Prepared } from './prepared.ts';
 
 /** An election, a restart of all voters by BCM, and what was waiting for both. */

@@ -1,6 +1,7 @@
 // Which scenario comes next: quick ones more often than slow ones, and each playbook before the end. Pure but for `random`.
+
+import { kinds } from '../../faults/during-runs.ts';
 import { type Combination, type Course, combinationsOf } from '../faults/combination.ts';
-import { kinds } from '../faults/kinds.ts';
 
 /** A scenario, with a fault or without. */
 export interface Drawn {

@@ -1,7 +1,8 @@
 // One scenario of a soak, with a fault or without, and what must be so after it. Throws with what is wrong.
+
+import { kinds } from '../../faults/during-runs.ts';
 import { type Course, combine, textOf, undisturbed } from '../faults/combination.ts';
 import { checkGoal } from '../faults/judge.ts';
-import { kinds } from '../faults/kinds.ts';
 import { peakMb } from '../faults/prepared.ts';
 import { scenarioOf } from '../prepare.ts';
 import type { Drawn } from './draw.ts';

@@ -1,4 +1,4 @@
-// The join itself is tested with the real kubeadm, in test/e2e/full/kubeadm.test.ts.
+// The join itself is tested with the real kubeadm, in test/e2e/kubeadm.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { podOutput, READ_POD } from '../../support/kubeadm-node.ts';
 

@@ -1,4 +1,4 @@
-// test/e2e/full/kubeadm-offsite.test.ts rebuilds a real control plane.
+// test/e2e/full/kubeadm-sites/offsite.test.ts rebuilds a real control plane.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 export const cases: readonly ModuleCase[] = [

@@ -1,4 +1,4 @@
-// test/e2e/full/kubeadm-offsite.test.ts exports objects with a real API server.
+// test/e2e/full/kubeadm-sites/offsite.test.ts exports objects with a real API server.
 import { FIND_API_SERVER } from '../../../src/host/scripts/find-api-server.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 

@@ -1,31 +1,50 @@
-// Each fault of the catalogue strikes a practice cluster, and what `quorate status` says leads back to health, while a
-// client writes.
-import { beforeAll, test } from 'vitest';
-import { strikesOn } from '../../../src/stage/faults.ts';
-import { labStage } from '../../../src/stage/lab/lab-stage.ts';
-import { describeOnLab, succeeded, withLab } from '../lab.ts';
-import { labFaults } from './lab-faults.ts';
-import { healsAlone } from './trials.ts';
+// Faults of the catalogue strike a practice cluster while a client writes, and the advice of `quorate status` is followed
+// to its end.
+import { expect, test } from 'vitest';
+import { type LabStage, labStage } from '../../../src/stage/lab/lab-stage.ts';
+import { catalogue } from '../../faults/catalogue.ts';
+import { type LabFault, SITES, type Site } from '../../faults/fault.ts';
+import { withCheckpoint } from '../chain.ts';
+import { describeOnLab } from '../lab.ts';
+import { heal } from './heal.ts';
+import { expectHealth } from './trials.ts';
 
-interface AdviceLab {
-  readonly platform: 'bcm' | 'systemd';
-  readonly members: number;
-  readonly etcd: string;
+const NODE = 'node002';
+const PATIENCE = { timeout: 120_000, interval: 2000 };
+
+/** Makes a suite with a test for each of these faults. QUORATE_FAULTS, a regular expression, chooses others. */
+export function describeAdvice(site: Site, usual: readonly string[]): void {
+  const pattern = process.env.QUORATE_FAULTS;
+  const hasAdvice = (fault: LabFault): boolean => fault.site === site && (fault.advice ?? fault.steps) !== undefined;
+  const matches = (name: string): boolean => hasAdvice(catalogue[name]) && new RegExp(pattern).test(name);
+  const names = pattern === undefined ? usual : Object.keys(catalogue).filter(matches);
+  if (names.length === 0) return;
+  describeOnLab(`advice with ${site}`, () => {
+    const lab = withCheckpoint(`advice-${site.toLowerCase().replace(' ', '-')}`, SITES[site]);
+    for (const name of names) test(name, async () => followAdvice(await labStage(lab), catalogue[name]));
+  });
 }
 
-/** Makes a suite with one test for each chosen fault that can strike on the platform. */
-export function describeAdvice({ platform, members, etcd }: AdviceLab, isChosen: (fault: string) => boolean): void {
-  const chosen = Object.entries(labFaults).filter(([name, fault]) => isChosen(name) && strikesOn(fault, platform));
-  describeOnLab(`advice on ${platform}, for ${members} members of etcd ${etcd}`, () => {
-    const options = ['--platform', platform, '--nodes', `${members + 1}`, '--members', `${members}`, '--etcd', etcd];
-    const lab = withLab(`e2e-advice-${platform}-${members}`, ...options);
-    beforeAll(async () => void succeeded(await lab.lab('checkpoint', 'base')));
-    let isFirst = true;
-    for (const [name, fault] of chosen)
-      test(`a member ${name}`, async () => {
-        if (!isFirst) succeeded(await lab.lab('restore', 'base'));
-        isFirst = false;
-        await healsAlone(await labStage(lab), fault);
-      });
-  });
+async function followAdvice(stage: LabStage, fault: LabFault): Promise<void> {
+  const { says, leaves, voters } = fault;
+  await stage.startWriting();
+  await fault.strike(stage, NODE);
+  const screen = async () => (await stage.exec('headnode', ['quorate', 'status'])).stdout;
+  const isNoticed = async () => (await stage.status()).causes.some(({ kind }) => !stage.noise.includes(kind));
+  if (says) await expect.poll(screen, PATIENCE).toMatch(says);
+  else await expect.poll(isNoticed, PATIENCE).toBe(true);
+
+  const noise = leaves ? [...stage.noise, leaves] : stage.noise;
+  const { steps, reasons } = await heal({ ...stage, noise }, fault.repair && [fault.repair(stage, NODE)]);
+  await fault.recovery?.(stage, NODE);
+  const story = [...steps, ...reasons].join('\n');
+  if (fault.advice) expect(story).toMatch(fault.advice);
+  if (fault.steps) expect(steps.join('\n')).toMatch(fault.steps);
+  if (leaves) expect((await stage.status()).causes.map(({ kind }) => kind)).toContain(leaves);
+
+  const members = await expectHealth(stage, story);
+  expect(members, story).toHaveLength(3);
+  if (voters) expect(members).toEqual(voters);
+  const { lost, hashesEqual } = await stage.checkWrites();
+  expect({ lost: fault.loses ? 0 : lost, hashesEqual }, story).toEqual({ lost: 0, hashesEqual: true });
 }

@@ -1,0 +1,32 @@
+// The parts of `npm run e2e:full`. Each but `memory` is a folder of test/e2e/full.
+
+/** What each part shows. They start in this order, so those with the shortest files come last. */
+export const PARTS: Readonly<Record<string, string>> = {
+  kubeadm: 'failures on a real control plane, and routine changes on Kubernetes 1.30',
+  'kubeadm-sites': "unusual control planes, copies off the site, and BCM's API servers under a real kubelet",
+  status: 'advice that is followed to its end, and the alert rules',
+  bcm: 'provisioning, two head nodes, restores, updates and unusual sites',
+  safety: 'guards, locks, resume, and a sample of the campaigns',
+  systemd: 'other installations, sudo, a real API server, harmful changes and foreign clusters',
+  install: 'releases, npm, the first run, and runs that an earlier release began',
+  backups: 'schedules, retention, copies off the site, and single keys',
+  runner: 'gateways, modules of Ansible, checks of etcd versions, and `quorate test --lab`',
+  bench: 'the practice cluster, the stand-in and the in-memory cluster, compared with what they imitate',
+  memory: 'all sizes, seeds and pairs of faults on the in-memory cluster',
+};
+
+/** These run a sample of their combinations as unit tests, and all of them in the part `memory`. */
+const IN_MEMORY = [
+  'test/playbooks/maintenance/{kills,rotate-authority}.test.ts',
+  'test/playbooks/{platforms,restore-outage,resume,shipped-tests}.test.ts',
+  'test/diagnosis/{pairs,replay}.test.ts',
+  'test/playbooks/proof/property.test.ts',
+];
+
+export const patternsOf = (part: string): readonly string[] =>
+  part === 'memory' ? IN_MEMORY : [`test/e2e/full/${part}/*.test.ts`];
+
+export const hasControlPlane = (part: string): boolean => part.startsWith('kubeadm');
+
+/** The one file that has two practice clusters at a time. */
+export const TWO_LABS = 'test/e2e/full/bench/two-labs.test.ts';

@@ -1,0 +1,86 @@
+// How practice clusters begin and end. This file has two at a time.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { execa } from 'execa';
+import { afterAll, expect, test } from 'vitest';
+import { describeOnLab, labNamed, projectRoot, succeeded } from '../../../support/lab.ts';
+import { tracesOf } from '../../../support/traces.ts';
+
+/** Waits for something that comes about some time after a command. */
+const eventually = (what: () => Promise<unknown>, wanted: unknown) =>
+  expect.poll(what, { timeout: 60_000 }).toBe(wanted);
+
+describeOnLab('the life of a lab', () => {
+  const names = ['e2e-life', 'e2e-other'] as const;
+  const [life, other] = [labNamed(names[0]), labNamed(names[1])];
+  afterAll(async () => {
+    for (const lab of [life, other]) await lab.lab('down');
+  });
+
+  test('two labs have the same addresses and nothing in common; `down` removes the one whole and not the other', async () => {
+    const ups = await Promise.all([life, other].map(lab => lab.lab('up', '--nodes', '1')));
+    for (const up of ups) succeeded(up);
+    await life.etcdctl('node001', 'put mine life');
+    expect(await other.etcdctl('node001', 'get mine')).toBe('');
+    expect((await tracesOf('e2e-life')).length).toBeGreaterThan(5);
+    expect(succeeded(await life.lab('down')).stderr).toBe('lab: lab "e2e-life" is removed');
+    expect(await tracesOf('e2e-life')).toEqual([]);
+    expect(await other.etcdctl('node001', 'endpoint health 2>&1')).toContain('is healthy');
+    expect((await life.lab('down')).stderr).toBe('lab: there is no lab "e2e-life"');
+  });
+
+  test('a lab whose processes are gone is cleared by the next `up`', async () => {
+    await other.etcdctl('node001', 'put old thing');
+    for (const trace of await tracesOf('e2e-other')) {
+      const pid = /^process (\d+)/.exec(trace)?.[1];
+      // With a host's first process the others end by themselves.
+      if (pid !== undefined) await execa('kill', ['-KILL', pid], { reject: false });
+    }
+    await eventually(async () => (await tracesOf('e2e-other')).filter(one => one.startsWith('process')).length, 0);
+    const [gone] = JSON.parse((await other.lab('status', '--json')).stdout);
+    expect(gone.state).toBe('not running');
+    const again = succeeded(await other.lab('up', '--nodes', '1'));
+    expect(again.stderr).toContain('clearing what is left of lab "e2e-other", none of whose hosts runs any more');
+    expect(await other.etcdctl('node001', 'get old')).toBe('');
+    succeeded(await other.lab('down'));
+    expect(await tracesOf('e2e-other')).toEqual([]);
+  });
+
+  /** Once `up` has written down what it is about to make. */
+  const isBegun = () => eventually(async () => existsSync(life.paths.record), true);
+  /** Starts an `up` and sends it a signal when `until` is over; answers its exit code, or null where the signal ended it. */
+  const upUntil = async (until: () => Promise<unknown>, signal: NodeJS.Signals): Promise<number | null> => {
+    const up = spawn('bin/quorate', ['lab', 'up', '--name', 'e2e-life', '--nodes', '3', '--members', '3'], {
+      cwd: projectRoot,
+      stdio: 'ignore',
+    });
+    const ended = once(up, 'exit');
+    await until();
+    up.kill(signal);
+    const [code] = await ended;
+    return code;
+  };
+
+  test.each(['netns', 'process'])(
+    'an `up` that is killed as soon as a %s is there leaves only what `down` removes',
+    async kind => {
+      const hasOne = async () => (await tracesOf('e2e-life')).some(trace => trace.includes(kind));
+      expect(await upUntil(() => eventually(hasOne, true), 'SIGKILL')).toBe(null);
+      succeeded(await life.lab('down'));
+      expect(await tracesOf('e2e-life')).toEqual([]);
+    },
+  );
+
+  test('an `up` that is interrupted removes what it made', async () => {
+    expect(await upUntil(isBegun, 'SIGINT')).toBe(130);
+    expect(await tracesOf('e2e-life')).toEqual([]);
+  });
+
+  test('the next `up` clears what a killed one left, and is whole', async () => {
+    expect(await upUntil(isBegun, 'SIGKILL')).toBe(null);
+    const again = succeeded(await life.lab('up', '--nodes', '1'));
+    expect(again.stderr).toContain('clearing what is left of lab "e2e-life", which was never finished');
+    expect(await life.etcdctl('node001', 'endpoint health 2>&1')).toContain('is healthy');
+  });
+});

@@ -1,0 +1,39 @@
+// The global installations with npm, which use the machine's own Node and npm.
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { commitCheckout, inFolder } from '../../../support/checkout.ts';
+import { describeOnLab, projectRoot } from '../../../support/lab.ts';
+
+const folder = await mkdtemp(join(tmpdir(), 'quorate-install-'));
+const clone = join(folder, 'clone');
+beforeAll(() => commitCheckout(clone));
+afterAll(() => rm(folder, { recursive: true, force: true }));
+
+test('a global installation from git, which npm cannot do, fails with a command that works', async () => {
+  const place = await mkdtemp(join(folder, 'refused-'));
+  const inPlace = inFolder(place)({ env: { npm_config_prefix: place } });
+  const { failed, all } = await inPlace({ reject: false })`npm install --global git+file://${clone}`;
+  expect(failed).toBe(true);
+  const [, advised = 'false'] = /→ pack it first: (.*)/.exec(all) ?? [];
+  await inPlace`sh -c ${advised}`;
+  expect((await inPlace`${join(place, 'bin/quorate')} --version`).stdout).toMatch(/^quorate \d/);
+});
+
+describeOnLab("the README's installation", () => {
+  test('has everything that a practice cluster and the shipped playbooks need', async () => {
+    const [command = 'false'] = /^npm install .*/m.exec(await readFile(join(projectRoot, 'README.md'), 'utf8')) ?? [];
+    const place = await mkdtemp(join(folder, 'a place '));
+    await inFolder(clone)({ env: { npm_config_prefix: place } })`sh -ec ${command}`;
+    await rm(clone, { recursive: true });
+
+    const lab = (verb: string, ...words: string[]) =>
+      inFolder(place)`${join(place, 'bin/quorate')} lab ${verb} --name e2e-install ${words}`;
+    onTestFinished(async () => void (await lab('down')));
+    await lab('down');
+    await lab('up', '--nodes', '1', '--members', '1');
+    await lab('exec', 'headnode', '--', 'quorate', 'run', 'snapshot');
+    expect((await lab('exec', 'headnode', '--', 'quorate', 'status')).stdout).toContain('1 voter, 0 learners');
+  });
+});

@@ -1,0 +1,111 @@
+// An update in the middle of a run: an earlier release is built from the history of this repository, and killed while it extends a cluster.
+import { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, expect, test } from 'vitest';
+import { missingFields, releases } from '../../../compatibility/releases.ts';
+import { killed } from '../../../support/killed.ts';
+import { describeOnLab, projectRoot, succeeded, withLab } from '../../../support/lab.ts';
+import { memberList, newestRun, overlays, serve } from '../../../support/runs.ts';
+
+const NODES = ['node001', 'node002', 'node003'];
+
+/** Returns the files that a release needs to run, as a tar archive in base64. */
+async function built(release: string): Promise<string> {
+  const cwd = await mkdtemp(join(tmpdir(), 'quorate-release-'));
+  try {
+    await execa('git', ['archive', release], { cwd: projectRoot }).pipe('tar', ['-x'], { cwd });
+    await symlink(join(projectRoot, 'node_modules'), join(cwd, 'node_modules'));
+    for (const script of ['generate', 'build']) await execa(process.execPath, [`scripts/${script}.ts`], { cwd });
+    const files = ['bin', 'dist', 'playbooks', 'package.json'];
+    return (await execa('tar', ['-cz', '--exclude=dist/types', ...files], { cwd, encoding: 'base64' })).stdout;
+  } finally {
+    await rm(cwd, { recursive: true, force: true });
+  }
+}
+
+/** Installs such an archive beside today's quorate. */
+const UNPACK = 'mkdir /opt/old && base64 -d | tar -xz -C /opt/old && ln -s /opt/quorate/node_modules /opt/old/';
+
+/** The oldest release. test/compatibility has the journals of the others. */
+const [release] = releases;
+
+describeOnLab(`a run that ${release} began`, () => {
+  let archive = '';
+  beforeAll(async () => {
+    archive = await built(release);
+  });
+  const lab = withLab('e2e-upgrade', '--nodes', '3', '--members', '1');
+  const json = async (...words: string[]): Promise<unknown> =>
+    JSON.parse((await lab.exec('headnode', ['quorate', ...words, '--json'])).stdout);
+
+  test('is resumed to three healthy voters, without a question about the shipped playbooks', async () => {
+    await lab.must('headnode', ['sh', '-c', UNPACK], archive);
+    succeeded(await lab.lab('writer', 'start'));
+    const extend = `/opt/old/bin/quorate run extend-to-three -e nodes=${NODES.join()} --yes --json`;
+    expect(await killed(lab, extend, '"type":"changing".*"name":"Move node002')).toMatch(/^status 137$/m);
+    await lab.must('headnode', ['rm', '-r', '/opt/old']);
+
+    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
+    expect(stderr).toBe('');
+    expect(stdout).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
+    expect(stdout.split('\n').slice(-8).join('\n')).not.toContain('unknown');
+    expect(await memberList(lab, 'node001')).toEqual(NODES);
+    expect(await overlays(lab)).toEqual({ members: NODES, learners: [] });
+    await serve(lab, NODES);
+    const written = JSON.parse((await lab.lab('writer', 'check', '--json')).stdout);
+    expect(written).toMatchObject({ lost: 0, hashesEqual: true });
+
+    const { run, outcome } = await newestRun(lab);
+    expect(outcome).toBe('done');
+    const shown = await lab.must('headnode', ['quorate', 'runs', 'show', run]);
+    expect(shown.match(/ changed .* 6\.2 Add/g)).toHaveLength(2);
+  });
+
+  test('and the commands print every field of JSON that it printed', async () => {
+    const plan = await json('plan', 'remove-member', '-e', 'node=node003', '--simulate');
+    expect(missingFields(release, 'output/plan.json', plan)).toEqual([]);
+    expect(missingFields(release, 'output/status-healthy.json', await json('status'))).toEqual([]);
+    expect(missingFields(release, 'output/inventory.json', await json('inventory'))).toEqual([]);
+  });
+});
+
+const CALLER = `- hosts: headnode
+  tasks:
+    - shell: echo before >> /root/log
+    - include_procedure: add-member
+      inputs: { node: node003, even: true, stable_for: 1 }
+    - shell: echo after >> /root/log
+`;
+
+/** The last release before journal 6. */
+const WITH_PROCEDURES = '4a95258d';
+
+describeOnLab(`a playbook that calls a shipped procedure of ${WITH_PROCEDURES}`, () => {
+  let archive = '';
+  beforeAll(async () => {
+    archive = await built(WITH_PROCEDURES);
+  });
+  const lab = withLab('e2e-upgrade-call', '--nodes', '3', '--members', '1');
+
+  test('is resumed inside the procedure after an update, although the procedure has changed', async () => {
+    await lab.must('headnode', ['tee', '/root/caller.yml'], CALLER);
+    await lab.must('headnode', ['sh', '-c', UNPACK], archive);
+    await lab.must('headnode', [
+      'sed',
+      '-i',
+      's/name: Promote /name: Give a vote to /',
+      '/opt/old/playbooks/steps/add-member.yml',
+    ]);
+    const run = '/opt/old/bin/quorate run /root/caller.yml --yes --json';
+    expect(await killed(lab, run, '"type":"changing".*"name":"Move node003')).toMatch(/^status 137$/m);
+    await lab.must('headnode', ['rm', '-r', '/opt/old']);
+
+    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
+    expect(stderr).toBe('');
+    expect(stdout).toContain('Give a vote to node003');
+    expect(await memberList(lab, 'node001')).toEqual(['node001', 'node003']);
+    expect(await lab.must('headnode', ['cat', '/root/log'])).toBe('before\nafter');
+  });
+});

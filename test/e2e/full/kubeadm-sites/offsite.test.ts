@@ -1,0 +1,175 @@
+// The manual's ways back from a deleted namespace and from nothing, on a real control plane with encryption at rest and an
+// S3 server.
+
+import { randomBytes, randomUUID } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { beforeAll, expect, test } from 'vitest';
+import { parseDocument } from 'yaml';
+import type { Inspection } from '../../../../src/cli/inspect/render.ts';
+import { MANIFEST } from '../../../../src/host/scripts/find-api-server.ts';
+import { withChain } from '../../../support/chain.ts';
+import { describeWithKubernetes, untilApiServerIsReady } from '../../../support/kubeadm-lab.ts';
+import { succeeded } from '../../../support/lab.ts';
+import { written } from '../../../support/manual.ts';
+import { installAgeAndRclone, useS3AsRemote } from '../../../support/offsite.ts';
+import { until } from '../../../support/runs.ts';
+import { etcdctlAt, votersAt } from '../../../support/systemd-lab.ts';
+
+const NODES = ['node001', 'node002'];
+const PASSWORD = "kubectl get secret database -n shop -o jsonpath='{.data.password}' | base64 -d";
+const LEFTOVERS =
+  'ls -d /var/tmp/quorate-* /dev/shm/tmp.* 2> /dev/null; grep -lsx "scratch-.*" /proc/[0-9]*/comm; true';
+
+describeWithKubernetes('parts of a snapshot, and copies off the site, under kubeadm', () => {
+  const lab = withChain('e2e-kubeadm-offsite', '--platform', 'kubeadm', '--nodes', '2', '--members', '1');
+  const shell = (commands: string) => ['bash', '--login', '-ec', `cd /root\n${commands}`];
+  const type = (commands: string, input?: string) => lab.must('headnode', shell(commands), input);
+  const attempt = (commands: string) => lab.exec('headnode', shell(commands));
+  const succeeds = async (commands: string) => (await attempt(commands)).exitCode === 0;
+  const leftovers = async () =>
+    (await Promise.all(['headnode', 'node001'].map(host => lab.must(host, ['sh', '-c', LEFTOVERS])))).join('');
+
+  /** Edits the manifest by hand, as the manual of Kubernetes does. The container sees the file at another path. */
+  async function encryptAtRest(): Promise<void> {
+    const keys = [{ name: 'first', secret: randomBytes(32).toString('base64') }];
+    const resources = [{ resources: ['secrets'], providers: [{ aescbc: { keys } }, { identity: {} }] }];
+    const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources };
+    await lab.must(
+      'node001',
+      ['sh', '-c', 'umask 077; mkdir /srv/keys; cat > /srv/keys/at-rest'],
+      JSON.stringify(config),
+    );
+    const pod = parseDocument(await lab.must('node001', ['cat', MANIFEST]));
+    pod.addIn(['spec', 'containers', 0, 'command'], '--encryption-provider-config=/keys/at-rest');
+    pod.addIn(['spec', 'containers', 0, 'volumeMounts'], { name: 'keys', mountPath: '/keys' });
+    pod.addIn(['spec', 'volumes'], { name: 'keys', hostPath: { path: '/srv/keys' } });
+    await lab.must('node001', ['sh', '-c', `cat > /root/edited; mv /root/edited ${MANIFEST}`], pod.toString());
+    const runs = ['pgrep', '-f', '^kube-apiserver .*encryption-provider'];
+    await until('the API server restarts', async () => (await lab.exec('node001', runs)).exitCode === 0, 180_000);
+    await untilApiServerIsReady(lab, 'node001');
+  }
+
+  /** Creates a custom resource that belongs to the deployment with this UID. */
+  async function createWidget(name: string, uid: string): Promise<void> {
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid }];
+    const metadata = { name, namespace: 'shop', ownerReferences };
+    await type(
+      'kubectl create -f -',
+      JSON.stringify({ apiVersion: 'example.com/v1', kind: 'Widget', metadata, spec: { answer: 'no' } }),
+    );
+  }
+
+  beforeAll(async () => {
+    await installAgeAndRclone(lab, ['headnode', 'node001']);
+    await Promise.all([encryptAtRest(), useS3AsRemote(lab)]);
+    await type('kubectl create -f -', await readFile(new URL('objects.yaml', import.meta.url), 'utf8'));
+    await type('kubectl wait --for=condition=Established crd/widgets.example.com');
+    await type('kubectl wait --for=jsonpath={.status.phase}=Bound --timeout=300s -n shop pvc/data');
+    const uid = await type("kubectl get deployment web -n shop -o jsonpath='{.metadata.uid}'");
+    await createWidget('blue', uid);
+  }, 900_000);
+
+  test('the schedule sends a copy to S3, which restores and has the key of its Secrets', async () => {
+    await type(await written('backups', 'age-keygen'));
+    const said = await type(await written('backups', 'snapshots --remote'));
+    expect(said).toMatch(/offsite:etcd\/etcd-etcd-\d{14}-node001\.tar\.gz\.age .* snapshot, files/);
+    expect(said).toMatch(/can be restored.*aescbc\s+first,\s+which\s+the\s+copy\s+names/s);
+    expect(await type('quorate snapshots')).toMatch(/\/var\/backups\/etcd.*offsite:etcd\//s);
+    expect(await lab.must('node001', ['ls', '/var/backups/etcd'])).toMatch(/^(etcd-etcd-\d{14}(\.history)?\n?)+$/);
+    expect(await leftovers()).toBe('');
+  });
+
+  test('inspect counts the objects as etcdctl does', async () => {
+    const { resources, namespaces }: Inspection = JSON.parse(await type('quorate inspect --json --top 100'));
+    const keys = (await etcdctlAt(lab, 'node001', 'get', '/registry/', '--prefix', '--keys-only')).split('\n');
+    const count = (part: string): number => keys.filter(key => key.includes(part)).length;
+    expect(resources).toContainEqual(expect.objectContaining({ name: 'clusterroles', keys: count('/clusterroles/') }));
+    expect(resources).toContainEqual(expect.objectContaining({ name: 'widgets.example.com', keys: 1 }));
+    expect(namespaces.map(({ name }) => name)).toContain('shop');
+  });
+
+  test('an export that fails leaves nothing behind, and restore-keys refuses', async () => {
+    const failed = await attempt('quorate run export-objects -e namespace=shop -e encryption_config=/etc/hostname');
+    expect(failed).toMatchObject({
+      exitCode: 4,
+      stdout: expect.stringMatching(/scratch\s+API\s+server\s+has\s+ended/),
+    });
+    expect(await leftovers()).toBe('');
+    expect(await succeeds('test -e exported')).toBe(false);
+    expect((await attempt('quorate run restore-keys -e prefix=/ --yes')).stdout).toContain('export-objects');
+  });
+
+  test('nor does one that is interrupted at once', async () => {
+    const start =
+      'quorate run export-objects -e namespace=shop -e snapshot=offsite:etcd -e offsite_key=etcd-offsite.key';
+    const wait = 'until ssh node001 pgrep scratch-api; do kill -0 $!; done';
+    const interrupted = await attempt(`${start} & ${wait}; kill $!; sleep 0.2; kill $!; wait $!`);
+    expect([interrupted.exitCode, await leftovers()]).toEqual([130, '']);
+  });
+
+  test('a deleted namespace comes back and stays, and newer objects are untouched', async () => {
+    await type('kubectl delete namespace shop --timeout=300s; kubectl create configmap newer');
+    const newer = "kubectl get configmap newer -o jsonpath='{.metadata.resourceVersion}'";
+    const version = await type(newer);
+    const said = await type(await written('backups', 'export-objects -e'));
+    expect(said).toMatch(/left out: Job migrate: it would run again/);
+    expect(await type('stat -c %a shop shop/*-secret.yaml')).toMatch(/^700\n600\s*$/);
+    expect(await attempt("grep -rE 'uid|ownerReferences|resourceVersion' shop")).toMatchObject({
+      exitCode: 1,
+      stdout: '',
+    });
+    await type(/kubectl patch pv disk -p '.*?'/.exec(said)?.[0] ?? expect.unreachable(said));
+    await type('kubectl wait --for=jsonpath={.status.phase}=Bound --timeout=300s -n shop pvc/data');
+    // Once the garbage collector has removed a later object whose owner is gone, it has also seen the restored ones.
+    await createWidget('orphan', randomUUID());
+    await type('kubectl wait --for=delete --timeout=300s -n shop widget/orphan');
+    await type('kubectl get -n shop deployment/web service/web');
+    expect(await type("kubectl get widget blue -n shop -o jsonpath='{.spec.answer}'")).toBe('no');
+    expect(await type('kubectl get pods -n shop -o name')).toMatch(/^pod\/web-\S+\s*$/);
+    expect(await type(PASSWORD)).toBe('very-secret');
+    expect(await type(newer)).toBe(version);
+    expect(await leftovers()).toBe('');
+  });
+
+  test('a control plane that still exists is not rebuilt', async () => {
+    const refused = await attempt(`${await written('backups', 'rebuild-control-plane -e')} --yes`);
+    expect(refused).toMatchObject({ exitCode: 4, stdout: expect.stringMatching(/is\s+not\s+gone/) });
+  });
+
+  test('after every node is wiped, the copy brings the cluster back on another one, despite two kills', async () => {
+    for (const fault of ['wipe', 'power-on']) for (const node of NODES) succeeded(await lab.lab('fault', fault, node));
+    expect((await attempt('quorate status')).stdout).toContain('rebuild-control-plane');
+    const rebuild = `${await written('backups', 'rebuild-control-plane -e')} --yes`;
+    for (const file of ['/etc/kubernetes/pki/apiserver.crt', MANIFEST]) {
+      const wait = `until ssh node002 test -e ${file}; do kill -0 $!; done`;
+      expect((await attempt(`${rebuild} & ${wait}; kill -KILL $!; wait $!`)).exitCode, file).toBe(137);
+    }
+    const said = await type(rebuild);
+    const [, fingerprint] = (await type(await written('backups', '-fingerprint'))).trim().split('=');
+    expect(said).toContain(fingerprint);
+    expect(said).toContain('install /srv/keys/at-rest');
+    expect(await type(PASSWORD)).toBe('very-secret');
+    await type(/kubectl delete node node001/.exec(said)?.[0] ?? expect.unreachable(said));
+    expect(JSON.parse((await attempt('quorate status --json')).stdout).quorumStatus).toMatchObject({ healthy: 1 });
+  });
+
+  test("no journal has the remote's password, a key or a Secret", async () => {
+    const journals = await type('find /root /var/lib /var/log -name journal.jsonl -exec cat {} +');
+    expect(journals).toContain('Write the configuration of rclone');
+    expect(journals.match(/practice-secret|AGE-SECRET|PRIVATE KEY|LS0tLS1CRUdJTi|dmVyeS1zZWNyZXQ/g)).toBeNull();
+  });
+
+  test('a further node joins the rebuilt control plane', async () => {
+    // kubeadm knows nothing of the edit by hand, so a join needs it in the configuration, and the key on the node.
+    const configMap = 'configmap kubeadm-config -n kube-system';
+    const stored = parseDocument(await type(`kubectl get ${configMap} -o jsonpath='{.data.ClusterConfiguration}'`));
+    stored.set('apiServer', {
+      extraArgs: [{ name: 'encryption-provider-config', value: '/keys/at-rest' }],
+      extraVolumes: [{ name: 'keys', hostPath: '/srv/keys', mountPath: '/keys' }],
+    });
+    const patch = JSON.stringify({ data: { ClusterConfiguration: stored.toString() } });
+    await type(`kubectl patch ${configMap} --patch "$(cat)"`, patch);
+    await type('scp -3 -r node002:/srv/keys node001:/srv/; quorate run add-member -e node=node001 -e even=true --yes');
+    expect(await votersAt(lab, 'node001')).toEqual(NODES);
+  });
+});

@@ -1,0 +1,172 @@
+// Failures of the kubelet, of containerd and of whole nodes on a real control plane, and the ways back from them.
+
+import { expect, test } from 'vitest';
+import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
+import { nodesUpTo } from '../../../../src/stage/stage.ts';
+import { withChain } from '../../../support/chain.ts';
+import {
+  configMapsAt,
+  describeWithKubernetes,
+  expectRefusal,
+  kubectlAt,
+  secretsAt,
+  statusOf,
+  untilApiServerIsReady,
+  whileCreating,
+} from '../../../support/kubeadm-lab.ts';
+import { succeeded } from '../../../support/lab.ts';
+import { written } from '../../../support/manual.ts';
+import { killRun, resumeNewest, runPlaybook, until } from '../../../support/runs.ts';
+import { mustRun, votersAt } from '../../../support/systemd-lab.ts';
+
+const NODES = nodesUpTo(3);
+const PKI = '/etc/kubernetes/pki';
+const FOLDER = '/var/backups/etcd';
+
+describeWithKubernetes('failures under kubeadm', () => {
+  const lab = withChain('e2e-kubeadm-failures', '--platform', 'kubeadm', '--nodes', '3', '--members', '3');
+  const sh = (host: string, script: string) => lab.must(host, ['bash', '--login', '-ec', script]);
+  const status = async (host = 'headnode') => (await lab.exec(host, ['quorate', 'status'])).stdout;
+  /** `--yes` stands for the answer to the confirmation prompt. */
+  const confirm = (command: string) => sh('headnode', `${command} --yes`);
+
+  test('a node needs no inventory, and hosts in the group etcd are recognized', async () => {
+    expect(await status('node002')).toContain('3 voters');
+    await sh('node002', 'quorate run snapshot');
+    await sh('headnode', 'sed s/kube_control_plane/etcd/ /etc/ansible/hosts > /root/etcd.ini');
+    expect((await runPlaybook(lab, ['update-etcd', '-i', '/root/etcd.ini'])).said).toContain('kubeadm upgrade node');
+  });
+
+  test('status compares the nested settings of the kubelets', async () => {
+    const config = '/var/lib/kubelet/config.yaml';
+    await sh('node003', `cp ${config} /root/config; printf 'kubeReserved:\\n  cpu: 100m\\n' >> ${config}`);
+    const said = await status();
+    await sh('node003', `cp /root/config ${config}`);
+    expect(said).toContain('node003 has kubeReserved of the kubelet (cpu: 100m), unlike node001, node002');
+  });
+
+  test('status names a full file system on which the kubelet would have to write a log', async () => {
+    await sh('node003', 'mount -t tmpfs -o nr_inodes=2 small /var/log/pods');
+    const said = await status();
+    await sh('node003', 'umount --lazy /var/log/pods');
+    expect(said).toContain('error: the kubelet on node003 can start no container, because /var/log/pods is full');
+    expect(await sh('headnode', 'quorate status')).not.toContain('is full');
+  });
+
+  test('status gives the command that creates a certificate in whose place there is a directory', async () => {
+    await sh('node003', `cd ${PKI}/etcd; rm peer.crt; mkdir peer.crt`);
+    const [, command] = /^type next: (.*)$/m.exec(await status()) ?? [];
+    await sh('headnode', command);
+    expect(await sh('node003', `openssl x509 -noout -ext subjectAltName -in ${PKI}/etcd/peer.crt`)).toMatch(
+      /DNS:node003.*10\.141\.0\.3/,
+    );
+    expect(await sh('headnode', 'quorate status')).not.toContain('certificate of etcd');
+  });
+
+  test('no member is restarted while runc is missing, and status names a kubelet that keeps failing', async () => {
+    await sh('node003', 'mv /usr/local/bin/runc /root/');
+    expect(await status()).toContain('which starts and stops its container, is missing');
+    await expectRefusal(lab, ['rolling-restart'], 'which starts and stops its container, is missing');
+    await sh('node003', 'mv /root/runc /usr/local/bin/');
+
+    await sh('node003', 'mv /var/lib/kubelet/config.yaml /root/; systemctl restart kubelet');
+    await expect.poll(status, { timeout: 60_000 }).toContain('systemd keeps starting kubelet');
+    await sh('node003', 'mv /root/config.yaml /var/lib/kubelet/');
+    await expect.poll(status, { timeout: 60_000 }).not.toContain('kubelet');
+    expect(await sh('headnode', 'quorate status')).toContain('1 of 3 voters may fail');
+  });
+
+  test('status names a kubelet that hangs, and an API server that was left stopped', async () => {
+    await sh('node003', 'pkill -STOP -x kubelet; pkill -x etcd');
+    await expect.poll(status, { timeout: 60_000 }).toContain('the kubelet does not answer its own health check');
+    await sh('node003', 'pkill -CONT -x kubelet');
+
+    await sh('node002', 'cd /etc/kubernetes; mv manifests/kube-apiserver.yaml kube-apiserver.yaml.stopped');
+    await expect
+      .poll(status, { timeout: 180_000, interval: 5000 })
+      .toContain('type next: quorate run start-api-servers');
+    await mustRun(lab, 'start-api-servers');
+    expect(await status()).not.toContain('start-api-servers');
+  });
+
+  test('status quotes containerd if that runs without its plugin for the kubelet', async () => {
+    const config = '/etc/containerd/config.toml';
+    const restart = 'systemctl restart containerd kubelet';
+    const table = '[plugins."io.containerd.grpc.v1.cri".containerd]\\nsnapshotter = "zfs"';
+    await sh('node003', `sed -i.good '/^.plugins.*runtimes.runc]/i ${table}' ${config}; ${restart}`);
+    await expect.poll(status, { timeout: 60_000 }).toMatch(/containerd.service logs: .*snapshotter.*zfs/);
+    await sh('node003', `mv ${config}.good ${config}; ${restart}`);
+    await expect.poll(status, { timeout: 60_000 }).not.toContain('kubelet');
+  });
+
+  test('status names a pod that the kubelet refuses, and start-member does not wait for it', async () => {
+    const request = (pod: string, from: string, to: string) =>
+      sh('node003', `sed -i 's/cpu: ${from}/cpu: ${to}/' /etc/kubernetes/manifests/${pod}.yaml`);
+    const soon = { timeout: 120_000, interval: 3000 };
+    await request('etcd', '100m', '100000m');
+    await expect.poll(status, soon).toMatch(/etcd on node003 failed .*: the kubelet refuses its pod/);
+    const { said } = await runPlaybook(lab, ['start-member', '-e', 'node=node003']);
+    expect(said).toContain('node003 cannot become healthy: the kubelet refuses its pod');
+    await request('etcd', '100000m', '100m');
+    await mustRun(lab, 'start-member', '-e', 'node=node003');
+    await expect.poll(status, soon).toContain('1 of 3 voters may fail');
+  });
+
+  test('a setting of set-options survives kubeadm upgrade', async () => {
+    await whileCreating(lab, NODES, () => mustRun(lab, 'set-options', '-e', '{options: {snapshot-count: 5000}}'));
+    await sh('node002', 'kubeadm upgrade node');
+    for (const node of NODES) expect((await sh(node, 'pgrep -ax etcd')).split(' ')).toContain('--snapshot-count=5000');
+  });
+
+  test('the schedule takes snapshots that can be restored, also while a member is down', async () => {
+    await sh('headnode', await written('backups', 'every=12'));
+    const { snapshotSchedule: schedule } = await statusOf(lab);
+    expect(schedule).toMatchObject({ keep: 14, isActive: true, missingOn: [] });
+    const counts = () => Promise.all(NODES.map(async node => Number(await sh(node, `ls ${FOLDER}/*.history | wc -l`))));
+    const [first = 0, second = 0, third = 0] = await counts();
+    await (await labStage(lab)).stop('node002');
+    for (const node of ['node001', 'node003']) await sh(node, `systemctl start ${schedule?.unit}`);
+    expect(await counts()).toEqual([first + 1, second, third + 1]);
+    expect(await sh('headnode', 'quorate run test-restore')).toMatch(/can be restored.*configmaps \d+/s);
+    await confirm(await written('lost-quorum', 'start-member'));
+    await untilApiServerIsReady(lab, 'node002');
+  });
+
+  test('a reinstalled node is replaced as status advises, although the run is killed during the join', async () => {
+    const before = await secretsAt(lab, 'node001');
+    expect(before).toContain('kubeadm-certs');
+    await whileCreating(lab, NODES, async () => {
+      for (const fault of ['wipe', 'power-on']) succeeded(await lab.lab('fault', fault, 'node003'));
+      await expect
+        .poll(status, { timeout: 180_000, interval: 2000 })
+        .toContain('type next: quorate run replace-failed-member -e node=node003');
+      await kubectlAt(lab, 'node001', 'delete', 'node', 'node003');
+      const run = runPlaybook(lab, ['replace-failed-member', '-e', 'node=node003']);
+      const isJoining = async () =>
+        (await lab.exec('node003', ['pgrep', '-f', '^kubeadm join --config'])).exitCode === 0;
+      await until('kubeadm joins', isJoining, 300_000);
+      await killRun(lab);
+      await run;
+      expect(await secretsAt(lab, 'node001')).not.toBe(before);
+      await resumeNewest(lab);
+    });
+    expect(await secretsAt(lab, 'node001')).toBe(before);
+  });
+
+  // After a reboot without a quorum, the kubelet ignores the removal of a manifest until it reaches an API server.
+  test('only one node survives a power cut, and the runbook restores the cluster there with all objects', async () => {
+    const before = await configMapsAt(lab, 'node001');
+    for (const node of NODES.toReversed()) succeeded(await lab.lab('fault', 'power-off', node));
+    succeeded(await lab.lab('fault', 'power-on', 'node001'));
+    await until('etcd runs again', async () => (await lab.exec('node001', ['pgrep', '-x', 'etcd'])).exitCode === 0);
+    await expect
+      .poll(status, { timeout: 60_000 })
+      .toMatch(/^it is unknown whether .*: node002, node003 can't be asked/);
+
+    const saved = await confirm(await written('lost-quorum', 'snapshot-without-quorum'));
+    const [snapshot = ''] = /\/\S+\/etcd-\S+-\d{14}/.exec(saved) ?? [];
+    await confirm((await written('lost-quorum', 'nodes=node001 -e')).replace('FILE', snapshot));
+    expect(await votersAt(lab, 'node001')).toEqual(['node001']);
+    expect(await configMapsAt(lab, 'node001')).toEqual(before);
+  });
+});

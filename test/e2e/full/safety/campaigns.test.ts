@@ -1,0 +1,67 @@
+// A short choice of the campaigns (docs/develop/campaigns.md), by the functions that those use: kills, and faults that are judged as in a soak.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Combination, textOf } from '../../../campaigns/faults/combination.ts';
+import { makeLab, NODES } from '../../../campaigns/faults/prepared.ts';
+import { nothing } from '../../../campaigns/kill-progress.ts';
+import { killing, makeLab as makeLabForKills } from '../../../campaigns/kill-runs.ts';
+import { randomFrom } from '../../../campaigns/random.ts';
+import { type History, keepingHistory } from '../../../campaigns/soak/journals.ts';
+import { play } from '../../../campaigns/soak/play.ts';
+import { type Tallies, tallies } from '../../../campaigns/soak/tally.ts';
+import { describeOnLab, labNamed } from '../../../support/lab.ts';
+
+const struck = (playbook: string, fault: string, host: string, phase: string): Combination => ({
+  playbook,
+  fault,
+  host,
+  phase,
+});
+
+describeOnLab('campaigns, a short choice', () => {
+  const lab = labNamed('e2e-campaigns');
+  let folder: string;
+  let history: History;
+  let before: Tallies;
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'quorate-journals-'));
+    history = keepingHistory(lab, folder);
+    await makeLab(history.lab);
+    before = await tallies(history.lab, ['headnode', ...NODES]);
+  });
+  afterAll(async () => {
+    await lab.lab('down');
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  test.each(
+    [
+      struck('remove-member', 'power-off', 'node001', 'agreed'),
+      struck('snapshot', 'head-full', 'headnode', 'changing: Take and verify a snapshot of each healthy voter'),
+      struck('move-leader', 'drop-ssh', 'node002', 'changing: Move leadership'),
+    ].map(one => [textOf(one), one] as const),
+  )('fault: %s', async (_, combination) => {
+    const { playbook } = combination;
+    const { end, fault } = await play({ playbook, combination }, history, before, {});
+    expect(['goal', 'resumed', 'ran again']).toContain(end);
+    expect(fault).toBe(combination.fault);
+  });
+});
+
+/** With it the first process dies at a boundary of the journal, however fast it is. */
+const SEED = 11;
+
+describeOnLab('killed anywhere, a short choice', () => {
+  const lab = labNamed('e2e-kills');
+  beforeAll(() => makeLabForKills(lab));
+  afterAll(async () => void (await lab.lab('down')));
+
+  test('remove-member comes to the end of an undisturbed run', async () => {
+    const done = nothing();
+    const told = await killing(lab, randomFrom(SEED), done).chain('remove-member', 3);
+    expect(told).toContain('the same end');
+    expect(done.kills).toBeGreaterThan(0);
+  });
+});

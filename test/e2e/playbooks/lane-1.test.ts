@@ -1,3 +1,0 @@
-import { playLane } from './lanes.ts';
-
-playLane(0);
