@@ -1,7 +1,7 @@
 // The names of all facts on which a diagnosis rests. Rules and recordings refer to facts by these keys.
 
 import { REPORT_FACTS } from '../facts/host/host-facts.ts';
-import type { ClusterFact, HostFact, NodeFact, Situation } from './situation.ts';
+import type { ClusterFact, HostFact, NodeFact, NodeState, Situation } from './situation.ts';
 
 /** The words for each fact about the cluster in messages. */
 export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
@@ -64,6 +64,7 @@ export const NODE_FACTS: Readonly<Record<NodeFact, string>> = {
   damage: 'the checksums of the log',
   status: 'the status of the member',
   revision: 'the revision of the data',
+  surplus: 'the comparison with the snapshot',
   database: 'the database',
 };
 
@@ -81,6 +82,10 @@ export function describeUnread(
   const missing = [...ofCluster, ...ofHosts];
   return missing.length > 0 ? `these were not read: ${missing.join(', ')}` : undefined;
 }
+
+/** Returns the parts of its examination that a host has not delivered. */
+export const lateFacts = ({ unread = [] }: Pick<NodeState, 'unread'>): readonly HostFact[] =>
+  unread.filter(fact => fact in REPORT_FACTS);
 
 /** Returns the keys of a table with their type. */
 export const keysOf = <Key extends string>(table: Readonly<Record<Key, unknown>>): readonly Key[] =>

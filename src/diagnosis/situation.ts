@@ -3,6 +3,7 @@ import type { LockHolder } from '../core/lock.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import type { Path } from '../etcd/client/paths/follow.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
+import type { Surplus } from '../etcd/client/snapshot/surplus.ts';
 import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
 import type { Database, DatabaseSummary } from '../etcd/model/database/database.ts';
@@ -41,6 +42,8 @@ export interface NodeState {
   readonly status?: MemberStatus;
   /** The revision of the node's data, or -1 if it is unknown. It is read only if there is no quorum. */
   readonly revision?: number;
+  /** The node's data that the newest snapshot lacks. They are compared together with reading `revision`. */
+  readonly surplus?: Surplus | undefined;
   /** The members and the revision in the node's database. It is read only if a node with data does not serve. */
   readonly database?: (DatabaseSummary & Partial<Pick<Database, 'members'>>) | undefined;
   /** Set if the login fails or lacks rights. The node may still be running. */

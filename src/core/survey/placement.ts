@@ -3,6 +3,11 @@ import type { Probe } from '../host.ts';
 /** The part of a `Probe` that maps addresses and members to inventory hosts. */
 export type HostLocator = Pick<Probe, 'hostAt' | 'clusterCache'>;
 
+/** The part of a `HostLocator` by which members are placed. */
+export interface MemberLocator extends Pick<Probe, 'hostAt'> {
+  readonly clusterCache: { readonly memberHosts: ReadonlyMap<string, string> };
+}
+
 /** Each of these addresses refers to the local machine, so none identifies a host. */
 const LOOPBACK: ReadonlySet<string> = new Set(['', 'localhost', '127.0.0.1', '::1']);
 
@@ -13,7 +18,7 @@ export function addressesIn(urls: readonly string[]): readonly string[] {
 }
 
 /** Returns the inventory hosts that these URLs lead to, each once. */
-export function hostsAt(locator: HostLocator, urls: readonly string[]): readonly string[] {
+export function hostsAt(locator: MemberLocator, urls: readonly string[]): readonly string[] {
   return [...new Set(addressesIn(urls).flatMap(address => locator.hostAt(address) ?? []))];
 }
 
@@ -21,7 +26,7 @@ export function hostsAt(locator: HostLocator, urls: readonly string[]): readonly
  * Returns the inventory host on which a member runs. If its URLs lead to no host or to several, the place of its data
  * decides. The member's name is ignored, because it may equal the name of any host.
  */
-export function hostOfMember(locator: HostLocator, id: string, urls: readonly string[]): string | undefined {
+export function hostOfMember(locator: MemberLocator, id: string, urls: readonly string[]): string | undefined {
   const [first, second] = hostsAt(locator, urls);
   const withData = locator.clusterCache.memberHosts.get(id);
   return second === undefined ? (first ?? withData) : (withData ?? first);

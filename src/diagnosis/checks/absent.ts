@@ -1,9 +1,8 @@
 // Reports members that cannot be examined, because their host is unknown or unreachable.
 
-import { REPORT_FACTS } from '../../facts/host/host-facts.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { onNode } from '../commands.ts';
-import { HOST_FACTS } from '../facts.ts';
+import { HOST_FACTS, lateFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
 import { sentence } from '../words.ts';
@@ -66,8 +65,25 @@ export function whyUnexamined(node: NodeState): Finding {
   };
 }
 
+/** Besides the examination, these facts can tell why a member is down. Earlier recordings lack any that is added later. */
+const TELLING_FACTS: readonly HostFact[] = [
+  'isSlow',
+  'loginProblem',
+  'clockOffsetMs',
+  'deviceStatus',
+  'role',
+  'nextStart',
+  'installedVersion',
+  'damage',
+  'status',
+  'revision',
+  'database',
+];
+
 /** Reports a member that is down, if a fact is missing that could tell why. */
-export function partlyExamined({ name, unread = [] }: NodeState): Finding | undefined {
+export function partlyExamined(node: NodeState): Finding | undefined {
+  const { name } = node;
+  const unread = [...lateFacts(node), ...TELLING_FACTS.filter(fact => node.unread?.includes(fact))];
   if (unread.length === 0) return undefined;
   return {
     kind: 'node-slow',
@@ -86,7 +102,7 @@ export function servingUnexamined(evidence: ClusterEvidence): readonly Finding[]
   const needsHosts = platformOf(evidence.site.cluster).traits.starts_members;
   return evidence.cluster.members.flatMap((member): Finding[] => {
     const node = nodeOfMember(evidence, member);
-    const late = node?.unread?.filter(fact => fact in REPORT_FACTS) ?? [];
+    const late = node ? lateFacts(node) : [];
     if (member.health !== 'healthy' || (isExamined(node) && late.length === 0) || !(node || needsHosts)) return [];
     const { why, hint } = node ? obstacleToExamination(node, late) : HOST_UNKNOWN;
     const text = `etcd on ${labelOf(member)} serves, but its host was not ${node?.report ? 'fully ' : ''}examined: ${why}`;

@@ -1,14 +1,14 @@
 // Detects a member that has split off into a cluster of its own. It keeps its member ID and cluster ID, and looks
 // healthy. The survey notices the split only while both clusters serve, but the nodes' data show it at any time.
 
+import { type ListingMember, lists, splitByMembership } from '../../etcd/model/survey/split.ts';
 import type { NodeReport } from '../../facts/host/node-report.ts';
 import { startsAtBoot } from '../../host/boot.ts';
 import type { NodeState } from '../situation.ts';
 
-interface WithData {
+interface WithData extends ListingMember {
   readonly node: NodeState;
   readonly report: NodeReport;
-  readonly memberId: string;
   readonly clusterId: string;
 }
 
@@ -22,17 +22,14 @@ function isRetired(member: WithData): boolean {
     : node.role === null;
 }
 
-const lists = ({ node }: WithData, { memberId }: WithData): boolean =>
-  node.database?.memberIds.includes(memberId) === true;
-
 /**
  * Returns the members that `breakaway` has dropped from its database, while theirs still list it and each other. If
  * they are a majority, it was started with --force-new-cluster, because some would have recorded a proper removal.
  */
 function forcedOutBy(breakaway: WithData, peers: readonly WithData[]): readonly WithData[] {
   if (!lists(breakaway, breakaway)) return [];
-  const dropped = peers.filter(peer => !lists(breakaway, peer) && lists(peer, breakaway));
-  return dropped.filter(peer => dropped.every(other => lists(peer, other)));
+  const [, ...others] = splitByMembership([breakaway, ...peers.filter(peer => lists(peer, breakaway))]);
+  return others.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }
 
 /**
@@ -51,7 +48,9 @@ function hasBegunAlone({ report }: WithData, other: WithData): boolean {
  */
 function findBreakaway(nodes: readonly NodeState[]): WithData | undefined {
   const members = nodes.flatMap((node): WithData[] =>
-    node.report?.data.owner ? [{ node, report: node.report, ...node.report.data.owner }] : [],
+    node.report?.data.owner
+      ? [{ node, report: node.report, listedIds: node.database?.memberIds ?? [], ...node.report.data.owner }]
+      : [],
   );
   for (const breakaway of members) {
     const peers = members.filter(

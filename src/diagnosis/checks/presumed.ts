@@ -1,4 +1,5 @@
-import { isStarted } from '../../etcd/model/cluster.ts';
+import { addressesIn, hostOfMember, type MemberLocator } from '../../core/survey/placement.ts';
+import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 import { isJoining } from './check.ts';
 
@@ -12,16 +13,20 @@ export function presumedCluster(
 ): PlacedCluster {
   const { lastHosts = [] } = situation;
   const storedCluster = storedMembers({ ...situation, nodes });
-  const stored = storedCluster?.members.map(({ id, peerUrls: [url = ''] }) => [id, url] as const);
-  const peers = new Map(stored ?? nodes.flatMap(({ report }) => [...(report?.peers ?? [])]));
-  const peerOn = (node: NodeState) => [...peers].find(([, url]) => isAt(node, url));
+  const locator = locatorOf(nodes);
+  const peers = (storedCluster?.members ?? membersInLogs(nodes)).map(({ id, peerUrls }) => ({
+    id,
+    url: peerUrls[0] ?? '',
+    node: hostOfMember(locator, id, peerUrls),
+  }));
+  const peerOn = ({ name }: NodeState) => peers.find(({ node }) => node === name);
   const hasTrace = (node: NodeState) => node.role !== null || node.report?.data.owner || peerOn(node);
   // If no trace of the cluster is left, only the previous status check shows which hosts it ran on.
   const isVanished = !nodes.some(hasTrace);
   const known = nodes.flatMap((node): readonly PlacedMember[] => {
     const { name, role, report, status } = node;
     const owner = report?.data.owner;
-    const [peerId, peerUrl] = peerOn(node) ?? [];
+    const { id: peerId, url: peerUrl } = peerOn(node) ?? {};
     if (!(isVanished ? lastHosts.includes(name) : hasTrace(node)) || wasRemoved(owner?.memberId ?? '', nodes))
       return [];
     const urls = report?.settings.get('initial-advertise-peer-urls')?.split(',');
@@ -47,16 +52,14 @@ export function presumedCluster(
       },
     ];
   });
-  const absent = [...peers].filter(
-    ([id, url]) => !known.some(one => one.id === id) && !nodes.some(node => isAt(node, url)),
-  );
+  const absent = peers.filter(({ id, node }) => node === undefined && !known.some(one => one.id === id));
   // An unreachable node is already counted as a member and may own one of the unmatched peer URLs, so avoid counting it
   // twice.
   const silent = known.filter(
     ({ peerUrls, node }) => peerUrls.length === 0 && !nodes.some(one => one.name === node && one.report),
   );
   const strangers = absent.slice(silent.length).map(
-    ([id, url]): PlacedMember => ({
+    ({ id, url }): PlacedMember => ({
       id,
       name: '',
       role: 'voter',
@@ -100,7 +103,24 @@ function isStoredAsNew(memberId: string | undefined, stored: PlacedCluster | und
 const wasRemoved = (memberId: string, nodes: readonly NodeState[]): boolean =>
   nodes.filter(({ report }) => report?.removed.has(memberId)).length > 1;
 
-function isAt({ name, address, report }: NodeState, url: string): boolean {
-  const own = report?.settings.get('initial-advertise-peer-urls')?.split(',');
-  return own?.includes(url) || [name, address, ...(report?.addresses ?? [])].includes(URL.parse(url)?.hostname ?? '');
+/** Returns the members that the logs of these nodes name. */
+export function membersInLogs(nodes: readonly NodeState[]): readonly Pick<Member, 'id' | 'peerUrls'>[] {
+  const peers = new Map(nodes.flatMap(({ report }) => [...(report?.peers ?? [])]));
+  return [...peers].map(([id, url]) => ({ id, peerUrls: [url] }));
+}
+
+/** Gives the rule that places members what a survey would have noted about these nodes. */
+function locatorOf(nodes: readonly NodeState[]): MemberLocator {
+  const actual = ({ name, address, report }: NodeState) => [name, address, ...(report?.addresses ?? [])];
+  const advertised = ({ report }: NodeState) =>
+    addressesIn(report?.settings.get('initial-advertise-peer-urls')?.split(',') ?? []);
+  const owners = nodes.flatMap(({ name, report }) =>
+    report?.data.owner ? [[report.data.owner.memberId, name] as const] : [],
+  );
+  return {
+    hostAt: address =>
+      (nodes.find(node => actual(node).includes(address)) ?? nodes.find(node => advertised(node).includes(address)))
+        ?.name,
+    clusterCache: { memberHosts: new Map(owners) },
+  };
 }

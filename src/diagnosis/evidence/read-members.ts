@@ -11,6 +11,7 @@ import { observeCluster } from '../../etcd/client/survey/observe.ts';
 import { placeMembers } from '../../etcd/client/survey/placement.ts';
 import type { Cluster } from '../../etcd/model/cluster.ts';
 import { runningBreakaway } from '../checks/breakaway.ts';
+import { membersInLogs } from '../checks/presumed.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import type { Memory } from './memory.ts';
 
@@ -108,7 +109,6 @@ export function lastKnownMembers(
 ): readonly { node: string | undefined }[] {
   const { clusterId } = memory.seen;
   const ofCluster = nodes.filter(({ report }) => clusterId === '' || report?.data.owner?.clusterId === clusterId);
-  const peers = ofCluster.flatMap(({ report }) => [...(report?.peers ?? [])]);
-  const named = peers.map(([id, url]) => hostOfMember(probe, id, [url]));
+  const named = membersInLogs(ofCluster).map(({ id, peerUrls }) => hostOfMember(probe, id, peerUrls));
   return (named.length > 0 ? named : memory.hosts.map(({ name }) => probe.hostAt(name))).map(node => ({ node }));
 }

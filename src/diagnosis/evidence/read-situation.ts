@@ -35,6 +35,7 @@ import {
   readAuthentication,
   whyCannotAsk,
 } from './clients.ts';
+import { withSurplus } from './compare-snapshot.ts';
 import { readProvisions } from './control-plane.ts';
 import { type Records, readHistory } from './history.ts';
 import { inBackground } from './in-background.ts';
@@ -230,8 +231,11 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     metrics: new Map(readings.map(reading => [reading.memberId, overWindow(reading, records.memory.samples)])),
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),
   };
-  const survivorSnapshots = await readSurvivorSnapshots(probe, situation);
-  return { situation: { ...situation, survivorSnapshots }, readings, failure };
+  const [survivorSnapshots, withData] = await Promise.all([
+    readSurvivorSnapshots(probe, situation),
+    withSurplus(probe, situation),
+  ]);
+  return { situation: { ...situation, nodes: withData, survivorSnapshots }, readings, failure };
 }
 
 /**

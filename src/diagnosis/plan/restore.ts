@@ -19,9 +19,13 @@ import { timeOf } from '../words.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
 
-/** True if a node's data may be newer than the snapshot. `restore-cluster` compares their contents before it acts. */
+/**
+ * True if a node's data may be newer than the snapshot. Revisions and times decide only if the contents could not be
+ * compared, or are of another history.
+ */
 function isNewer(node: ExaminedNode, snapshot: Snapshot | undefined): boolean {
-  const { report, revision = node.database?.revision } = node;
+  const { report, surplus, revision = node.database?.revision } = node;
+  if (surplus && surplus.kind !== 'other-history') return surplus.kind !== 'none';
   // A running etcd keeps writing its database, so the times are compared only if no revision was read.
   if (revision === undefined) return report.data.writtenMs > (snapshot?.writtenMs ?? 0);
   return revision < 0 || revision > Math.max(snapshot?.revision ?? 0, EMPTY_REVISION);
@@ -197,8 +201,10 @@ const afterLossOfMajority: Remedy = {
     const damaged = `the newer data on ${newer.map(({ name }) => name).join(', ')}, which are too damaged to be saved`;
     if (newer.length > 0) return restore(snapshot, state, evidence, damaged);
     const isOfOtherMembers = snapshot !== evidence.backups?.newest;
-    const revision = Math.max(0, ...evidence.nodes.map(node => node.revision ?? 0));
-    return restore(snapshot, state, evidence, isOfOtherMembers ? otherHistory(revision) : undefined);
+    const apart = evidence.nodes.filter(({ surplus }) =>
+      surplus ? surplus.kind === 'other-history' : isOfOtherMembers,
+    );
+    return restore(snapshot, state, evidence, otherHistory(Math.max(0, ...apart.map(node => node.revision ?? 0))));
   },
 };
 

@@ -4,11 +4,11 @@
 # This is a part of the examination, whose other parts set and read the variables. Lists are split into words.
 # shellcheck disable=SC2015,SC2016,SC2086,SC2154
 
-lines=$(journal --lines=1500)
+lines=$(journal --lines="$LOG_LINES")
 log_status=$?
 # The stacks that a crashing etcd prints can fill all of those lines, and hide the reason before them.
 case $lines in *'goroutine '*)
-  more=$(journal --lines=8000) && lines=$(printf '%s\n' "$more" | grep -vE "$STACK_FRAME" | tail -n 1500)
+  more=$(journal --lines=8000) && lines=$(printf '%s\n' "$more" | grep -vE "$STACK_FRAME" | tail -n "$LOG_LINES")
 esac
 
 # An outgoing connection can hold a port too, so all sockets count on the port that etcd last failed to get.

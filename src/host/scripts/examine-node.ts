@@ -25,6 +25,7 @@ const LOG_SIGNS = patterns.LOG_SIGNS.map(({ pattern }) => pattern).join('|');
 export function examineScript({ service, firstStart }: PlatformParts): string {
   const parts = [
     shellVariables({ COMPLAINT, DEFRAGMENTATION, FILE_ERROR, HARMLESS, LOG_SIGNS, SHUTDOWN, STACK_FRAME, SYMPTOM }),
+    shellVariables({ LOG_LINES: String(patterns.LOG_LINES) }),
     loadScript('examine-host'),
     service,
     '[ ! -x "$program" ] || echo has-program=yes',

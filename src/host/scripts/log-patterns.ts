@@ -1,5 +1,8 @@
 // The patterns with which the examination of a node selects lines of etcd's log.
 
+/** The number of lines at the end of the log that are searched. */
+export const LOG_LINES = 1500;
+
 /**
  * Patterns for significant lines in etcd's log (plain text in 3.4, JSON since 3.5). They must work in both grep and
  * JavaScript.

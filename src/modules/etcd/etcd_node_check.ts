@@ -11,9 +11,10 @@ import { readSettings } from '../../etcd/client/read-settings.ts';
 import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { type CertificateFiles, separateWalDir } from '../../etcd/model/settings.ts';
 import { certificateFault, readCertificate } from '../../facts/certificate.ts';
-import { showsUnusableData } from '../../facts/host/log/node-log.ts';
+import { dataFaultIn, signsOfLastStart } from '../../facts/host/log/node-log.ts';
 import { freeMegabytes } from '../../host/disk-usage.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { LOG_LINES } from '../../host/scripts/log-patterns.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
 import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
 import type { Platform } from '../../platforms/platform.ts';
@@ -151,6 +152,9 @@ async function certificateProblem(
 const OTHER_FAILURE =
   /no space left|permission denied|x509|tls: |address already in use|cannot assign requested address/i;
 
+/** The reason for a failure is among this many lines at the end of the log. */
+const LAST_WORDS = 40;
+
 async function isStartable(probe: Probe, { data_dir, unit }: Params, walDir: string): Promise<boolean> {
   for (const part of [walDir, posix.join(data_dir, 'member/snap/db')]) {
     const there = await probe.read(readCommand(['test', '-s', part]));
@@ -159,6 +163,7 @@ async function isStartable(probe: Probe, { data_dir, unit }: Params, walDir: str
   // BCM may have started etcd meanwhile, which creates these files on an empty disk.
   const { state } = (await readSettings(probe, unit)).unit;
   if (!isStopped(state)) return false;
-  const log = await serviceNamed(probe, unit).readLog(probe, { lines: 40 });
-  return log !== undefined && (state === 'inactive' || OTHER_FAILURE.test(log)) && !showsUnusableData(log);
+  const log = await serviceNamed(probe, unit).readLog(probe, { lines: LOG_LINES });
+  if (log === undefined || dataFaultIn(signsOfLastStart(log))) return false;
+  return state === 'inactive' || OTHER_FAILURE.test(log.split('\n').slice(-LAST_WORDS).join('\n'));
 }

@@ -7,8 +7,9 @@ import { type Static, Type } from '../../core/schema.ts';
 import { lastLine } from '../../etcd/client/client.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
-import { dataProblemFor36, flagProblem } from '../../etcd/client/update-checks.ts';
-import { isSameSeries, knownFaults, updateProblem } from '../../etcd/model/version.ts';
+import { versionProblem } from '../../etcd/client/restart/version-change.ts';
+import { flagProblem } from '../../etcd/client/update-checks.ts';
+import { isSameSeries, knownFaults } from '../../etcd/model/version.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
@@ -73,12 +74,9 @@ export async function checkInstalledVersion(probe: Probe, running: string): Prom
   const members = isSameSeries(running, installed)
     ? []
     : (await readCluster(probe, probe.cluster.access)).cluster.members;
-  const others = members.flatMap(({ status }) => status?.version ?? []);
-  const entersV3Only = isSameSeries(running, '3.5') && isSameSeries(installed, '3.6');
   const problem =
-    updateProblem(running, installed, others) ??
-    (await flagProblem(probe, program, settings)) ??
-    (entersV3Only ? await dataProblemFor36(probe, settings, members) : undefined);
+    (await versionProblem(probe, settings, { from: running, installed, members })) ??
+    (await flagProblem(probe, program, settings));
   const advice = completeCommands(problem ?? '', { ...probe.caller, cluster: probe.cluster });
   return { installed, differs: true, problem: advice, warnings: [...knownFaults(installed, 'server')] };
 }

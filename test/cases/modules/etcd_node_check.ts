@@ -17,7 +17,7 @@ const unit = (state: string) => ({
 });
 const data = (there: boolean): Record<string, Answer> =>
   Object.fromEntries(['wal', 'snap/db'].map(part => [`test -s ${DIRECTORY}/member/${part}`, { code: there ? 0 : 1 }]));
-const log = (text: string) => ({ 'journalctl --unit=etcd --output=cat --lines=40 --no-pager': text });
+const log = (text: string) => ({ 'journalctl --unit=etcd --output=cat --lines=1500 --no-pager': text });
 
 const params = { peer_url: 'https://10.141.0.4:2380' };
 const nowMs = Date.UTC(2030, 0, 1);

@@ -2,6 +2,7 @@
 
 import { describeProperty, isOfCertificate, keyOf, sourceOf } from '../../../etcd/model/properties.ts';
 import { writtenSinceHealth } from '../../evidence/closer-look.ts';
+import { lateFacts } from '../../facts.ts';
 import { nodesOf } from '../../finding.ts';
 import type { HealthyState, NodeState, Situation } from '../../situation.ts';
 import { timeOf } from '../../words.ts';
@@ -36,7 +37,7 @@ function propertiesOf({ name, report }: Host, { apiServers }: Situation): Readon
 
 export function healthyStateOf(situation: Situation, atMs: number): HealthyState {
   const hosts = withApiServerHosts(
-    situation.nodes.filter(node => isExamined(node) && !node.unread?.length),
+    situation.nodes.filter(node => isExamined(node) && lateFacts(node).length === 0),
     situation,
   ).map(host => ({
     name: host.name,
@@ -57,7 +58,7 @@ export interface Change {
 
 export function changedTraits(node: Host, evidence: ClusterEvidence, since = evidence.lastHealthy): readonly Change[] {
   const stored = since?.hosts.find(({ name }) => name === node.name);
-  if (!stored || node.unread?.length) return [];
+  if (!stored || lateFacts(node).length > 0) return [];
   const [before, now] = [new Map(stored.traits), propertiesOf(node, evidence)];
   // API servers are examined only while there is a quorum.
   const hasApiServer = [before, now].every(traits => [...traits.keys()].some(isOfApiServer));

@@ -1,4 +1,5 @@
 import { isStarted } from '../../../etcd/model/cluster.ts';
+import { dataFaultIn } from '../../../facts/host/log/node-log.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
@@ -22,7 +23,8 @@ function lossIn(
 ): Finding | undefined {
   const { directory, owner } = report.data;
   const signs = currentSigns(report);
-  if (signs.has('corrupt') || damage !== undefined)
+  const fault = dataFaultIn(signs);
+  if (fault === 'corrupt' || damage !== undefined)
     return {
       kind: 'data-corrupt',
       text: `the data of etcd on ${name} are damaged: ${damage ?? report.lastWords ?? ''}`,
@@ -33,7 +35,7 @@ function lossIn(
   const isOther = evidence.isPresumed
     ? signs.has('other-cluster') && isOutvoted(owner.clusterId, evidence)
     : owner.memberId !== member.id || owner.clusterId !== evidence.cluster.id;
-  if (!isOther && signs.has('data-gone'))
+  if (!isOther && fault === 'data-gone')
     return {
       kind: 'data-gone',
       text: `${directory} on ${name} lacks data that the member had: it was emptied, or replaced by an older copy`,
@@ -43,7 +45,7 @@ function lossIn(
       kind: 'data-gone',
       text: `${directory} on ${name} has data of another member, or of an earlier membership, so the member can't start`,
     };
-  if (!signs.has('removed')) return undefined;
+  if (fault !== 'removed') return undefined;
   return {
     kind: 'data-gone',
     text: `etcd on ${name} exits, because it is marked as removed; its data are still there`,

@@ -1,6 +1,6 @@
 // Starting a member with a different etcd version is an update, so it is checked like one, whichever task starts it.
 
-import type { Probe } from '../../../core/host.ts';
+import type { DataPaths, Probe } from '../../../core/host.ts';
 import type { HostSettings } from '../../../core/platform/settings.ts';
 import { readerOn } from '../../../host/read-bytes.ts';
 import { readCommand } from '../../../host/read-command.ts';
@@ -47,10 +47,7 @@ export async function versionObstacles(
   const members = await readMembers();
   const others = members.flatMap(({ status }) => status?.version ?? []);
   const from = running ?? others.find(version => isSameSeries(version, last)) ?? last;
-  const entersV3Only = isSameSeries(from, '3.5') && isSameSeries(installed, '3.6');
-  const problem =
-    updateProblem(from, installed, others) ??
-    (entersV3Only ? await dataProblemFor36(probe, paths, members) : undefined);
+  const problem = await versionProblem(probe, paths, { from, installed, members });
   if (problem === undefined) return [];
   return [
     {
@@ -59,6 +56,23 @@ export async function versionObstacles(
       fix: `install etcd ${from} there again`,
     },
   ];
+}
+
+/** Explains why a member may not go from one version to the installed one. */
+export async function versionProblem(
+  probe: Probe,
+  paths: DataPaths,
+  {
+    from,
+    installed,
+    members,
+  }: { readonly from: string; readonly installed: string; readonly members: readonly ObservedMember[] },
+): Promise<string | undefined> {
+  const others = members.flatMap(({ status }) => status?.version ?? []);
+  const entersV3Only = isSameSeries(from, '3.5') && isSameSeries(installed, '3.6');
+  return (
+    updateProblem(from, installed, others) ?? (entersV3Only ? await dataProblemFor36(probe, paths, members) : undefined)
+  );
 }
 
 /** Reads the minor cluster version, such as `3.5`, that is recorded in a member's database. */

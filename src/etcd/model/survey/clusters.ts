@@ -3,6 +3,7 @@ import { valueIfRead } from '../answer.ts';
 import type { Cluster, Member, ObservedMember } from '../cluster.ts';
 import { effectiveSettings } from '../settings.ts';
 import { dataFoundOn, isServing, isUnconfigured, ownerOn, revisionOn, type SurveyedHost } from './host.ts';
+import { splitByMembership } from './split.ts';
 
 /** The revision that a cluster reports if nothing was ever written to it. Its database file has revision 0. */
 export const EMPTY_REVISION = 1;
@@ -34,29 +35,23 @@ export function groupClusters(hosts: readonly SurveyedHost[]): readonly FoundClu
   const owned = hosts.filter(host => ownerOn(host) !== undefined);
   // All unconfigured etcd servers have the same IDs although they are unrelated, so each forms its own group.
   const byId = Map.groupBy(owned, host => (isUnconfigured(host) ? host : ownerOn(host)?.clusterId));
-  return [...byId.values()].flatMap(splitByMembership).map(summarize);
+  return [...byId.values()].flatMap(splitServing).map(summarize);
 }
 
 const listedIds = ({ members }: SurveyedHost): readonly string[] => valueIfRead(members)?.map(({ id }) => id) ?? [];
 
-const lists = (host: SurveyedHost, other: SurveyedHost): boolean =>
-  listedIds(host).includes(ownerOn(other)?.memberId ?? '');
-
-/**
- * Splits hosts with the same cluster ID into groups whose members list each other. Two clusters can serve under one ID
- * after `--force-new-cluster`, or after the first member has started without its data.
- */
-function splitByMembership(hosts: readonly SurveyedHost[]): readonly (readonly SurveyedHost[])[] {
-  const groups: [SurveyedHost, ...SurveyedHost[]][] = [];
-  for (const host of hosts.filter(isServing)) {
-    const group = groups.find(([first]) => lists(first, host) && lists(host, first));
-    if (group) group.push(host);
-    else groups.push([host]);
-  }
-  const [largest] = groups.toSorted(([a], [b]) => listedIds(b).length - listedIds(a).length);
+/** Splits the hosts with one cluster ID by the lists of those that serve. The others go with the largest cluster. */
+function splitServing(hosts: readonly SurveyedHost[]): readonly (readonly SurveyedHost[])[] {
+  const groups = splitByMembership(
+    hosts
+      .filter(isServing)
+      .map(host => ({ host, memberId: ownerOn(host)?.memberId ?? '', listedIds: listedIds(host) })),
+  );
+  const [largest] = groups.toSorted(([a], [b]) => b.listedIds.length - a.listedIds.length);
   if (!largest) return [hosts];
-  largest.push(...hosts.filter(host => !isServing(host)));
-  return groups.map(group => hosts.filter(host => group.includes(host)));
+  return groups.map(group =>
+    hosts.filter(host => (isServing(host) ? group.some(one => one.host === host) : group === largest)),
+  );
 }
 
 function summarize(hosts: readonly SurveyedHost[]): FoundCluster {

@@ -67,14 +67,16 @@ const PATTERNS = LOG_SIGNS.map(({ sign, pattern }) => ({ sign, pattern: new RegE
 const signsIn = ({ text }: Pick<LogLine, 'text'>): readonly LogSign[] =>
   PATTERNS.flatMap(({ sign, pattern }) => (pattern.test(text) ? [sign] : []));
 
-/** A mismatch of cluster IDs is not among these signs, because the sound side logs it too. */
-const DATA_SIGNS: readonly LogSign[] = ['data-gone', 'removed', 'corrupt'];
+/** The gravest comes first. A mismatch of cluster IDs is not among these signs, because the sound side logs it too. */
+const DATA_SIGNS = ['corrupt', 'data-gone', 'removed'] as const satisfies readonly LogSign[];
 
-/** True if a log without times shows that etcd could not use its data at its last start. */
-export function showsUnusableData(log: string): boolean {
-  const text = log.split(/^Starting /m).at(-1) ?? '';
-  return signsIn({ text }).some(sign => DATA_SIGNS.includes(sign));
-}
+/** Returns why etcd could not use its data, according to the signs in its log since its last start. */
+export const dataFaultIn = (signs: ReadonlySet<LogSign>): (typeof DATA_SIGNS)[number] | undefined =>
+  DATA_SIGNS.find(sign => signs.has(sign));
+
+/** Returns the signs since etcd's last start in a log without times. */
+export const signsOfLastStart = (log: string): ReadonlySet<LogSign> =>
+  new Set(signsIn({ text: log.split(/^Starting /m).at(-1) ?? '' }));
 
 /**
  * Returns the log lines that mark a start of etcd. systemd logs only "Started", without "Starting", for a unit that

@@ -2,13 +2,11 @@
 
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
-import { findDeletedDatabase } from '../../../etcd/client/restart/next-start.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
-import { databaseIn, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
-import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
+import { findSurplus, readDataOn } from '../../../etcd/client/snapshot/surplus.ts';
+import { readDatabaseOn } from '../../../etcd/client/stored-database.ts';
 import type { Answer } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
-import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type HeldData = Params['data'][number];
@@ -43,33 +41,21 @@ async function compareHost(
     const sides = `${newer_data}${membersIn(data)}. The snapshot ends at revision ${snapshot.revision}${membersIn(copy)}`;
     return { newer_node: host.name, newer_data, conflict: `${host.name} holds ${relation}: ${sides}` };
   };
-  const unreadable = (why: string) => atStake(`data that may be newer than the snapshot (${why})`, held.revision);
-  if ('why' in data) return unreadable(data.why);
-  if ('why' in copy) return unreadable(copy.why);
-
-  const { identity } = await readKnownCluster(host, host.cluster.access);
   const isRestored = earlier.record.sha256 === snapshot.sha256 || earlier.record.fenced.includes(host.name);
-  const coverage = await readCoverage(data.value, copy.value, { identityRevision: identity?.revision, isRestored });
-  if ('why' in coverage) return unreadable(coverage.why);
-  const { value } = coverage;
-  if (value.kind === 'other-history') return atStake('data of another history than the snapshot', value.revision);
-  if (value.kind === 'newer') return atStake('newer data than the snapshot', value.revision);
-  // Check the host's reported revision too, because a running etcd writes its latest changes to the database with a
-  // short delay.
-  const isAhead = held.revision > Math.max(data.value.revision, snapshot.revision, EMPTY_REVISION);
-  if (isAhead) return atStake('newer data than the snapshot', held.revision);
-  const accounts = await readNewerAccounts(data.value, copy.value);
-  if ('why' in accounts) return unreadable(accounts.why);
-  if (accounts.value.length === 0) return undefined;
-  return atStake(`newer users or roles than the snapshot (${firstFew(accounts.value)})`, data.value.revision);
-}
-
-/** Reads a member's database, also if it was deleted while its etcd runs. */
-async function readDataOn(host: Probe, dataDir: string): Promise<Answer<Database>> {
-  const inPlace = await readDatabaseOn(host, databaseIn(dataDir));
-  const isMissing = 'why' in inPlace && inPlace.why.includes('No such file');
-  const deleted = isMissing ? await findDeletedDatabase(host) : undefined;
-  return deleted === undefined ? inPlace : await readDatabaseOn(host, deleted);
+  const circumstances = { reportedRevision: held.revision, snapshotRevision: snapshot.revision, isRestored };
+  const answer = await findSurplus(host, data, copy, circumstances);
+  if ('why' in answer) return atStake(`data that may be newer than the snapshot (${answer.why})`, held.revision);
+  const surplus = answer.value;
+  switch (surplus.kind) {
+    case 'none':
+      return undefined;
+    case 'newer':
+      return atStake('newer data than the snapshot', surplus.revision);
+    case 'other-history':
+      return atStake('data of another history than the snapshot', surplus.revision);
+    case 'accounts':
+      return atStake(`newer users or roles than the snapshot (${firstFew(surplus.accounts)})`, surplus.revision);
+  }
 }
 
 const MOST_NAMED = 8;

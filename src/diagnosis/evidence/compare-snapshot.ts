@@ -1,0 +1,40 @@
+// Compares the nodes' data with the snapshot that a plan would restore, as the restore itself will.
+
+import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
+import { within } from '../../core/limits/within.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
+import { findSurplus, readDataOn } from '../../etcd/client/snapshot/surplus.ts';
+import { readDatabaseOn } from '../../etcd/client/stored-database.ts';
+import { valueIfRead } from '../../etcd/model/answer.ts';
+import { isExamined } from '../checks/check.ts';
+import type { NodeState, Situation } from '../situation.ts';
+import { inBackground } from './in-background.ts';
+
+/** The comparison reads some dozens of pages. A disk that needs longer for them hangs. */
+const LIMIT_MS = 5000;
+
+/** Adds the `surplus` of each node whose revision was read, which happens only if the quorum may be lost for good. */
+export async function withSurplus(probe: Probe, { nodes, backups }: Situation): Promise<readonly NodeState[]> {
+  const snapshot = backups?.newest ?? backups?.former;
+  const holders = nodes.filter(isExamined).filter(({ revision = 0 }) => revision > 0);
+  const [first] = holders;
+  if (!snapshot || !first) return nodes;
+  const { path } = snapshot;
+  const hosts = snapshotHosts(probe).filter(host => !probe.clusterCache.unresponsive.has(host));
+  const finding = snapshotHolder(otherHost(probe, first.name), path, hosts);
+  const copy = inBackground(finding.then(holder => readDatabaseOn(holder, path)));
+  const compared = nodes.map(async (node): Promise<NodeState> => {
+    const { report, revision = 0 } = node;
+    if (!report || !holders.some(one => one === node)) return node;
+    const host = otherHost(probe, node.name);
+    const circumstances = { reportedRevision: revision, snapshotRevision: snapshot.revision, isRestored: false };
+    const comparing = orNothing(async () =>
+      findSurplus(host, await readDataOn(host, report.data.directory), await copy, circumstances),
+    );
+    const surplus = await within(probe, LIMIT_MS, comparing);
+    return { ...node, surplus: surplus && valueIfRead(surplus) };
+  });
+  return await Promise.all(compared);
+}
