@@ -12,7 +12,7 @@ import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { Moment } from '../../src/memory-cluster/process.ts';
 import { readMarker } from '../../src/modules/files/rsync_dir-marker.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
-import { type FakeSite, healthySite, NOW_MS, situationOf } from '../diagnosis/world.ts';
+import { after, NOW_MS, spared } from '../diagnosis/edits.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixture, laterReleases, missingFields, releases } from './releases.ts';
 
@@ -77,13 +77,13 @@ describe.each(releases)('of %s', release => {
 
   test('status --json has all fields', () => {
     const lock = { run: 'r', who: 'root', sinceMs: 0, process: 'p', cluster: 'c' };
-    const printed = (site: FakeSite): object => {
-      const found = statusReport({ ...situationOf(site), bcmVersion: '9.1' }, {}, NOW_MS);
+    const printed = (...edits): object => {
+      const found = statusReport({ ...after(...edits), bcmVersion: '9.1' }, {}, NOW_MS);
       const report: StatusReport = { ...found, lock, notes: ['a known bug'] };
       return withFormerStatusFields(report);
     };
-    expect(missingFields(release, 'output/status-healthy.json', printed(healthySite(3)))).toEqual([]);
-    expect(missingFields(release, 'output/status-learner.json', printed(healthySite(1, 3)))).toEqual([]);
+    expect(missingFields(release, 'output/status-healthy.json', printed())).toEqual([]);
+    expect(missingFields(release, 'output/status-learner.json', printed(spared('node002', 'node003')))).toEqual([]);
   });
 
   test('plan --json has all fields', async () => {

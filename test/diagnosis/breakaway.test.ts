@@ -3,7 +3,7 @@ import { runningBreakaway, withoutHearsay } from '../../src/diagnosis/checks/bre
 import { statusReport } from '../../src/diagnosis/report.ts';
 import type { NodeState } from '../../src/diagnosis/situation.ts';
 import type { NodeReport } from '../../src/facts/host/node-report.ts';
-import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
+import { after, idOf, NOW_MS } from './edits.ts';
 
 interface Told {
   /** The ID of the cluster of its data. */
@@ -17,7 +17,7 @@ interface Told {
 
 /** Three nodes with data of members, and what differs on each. */
 function nodesWith(told: Readonly<Record<string, Told>>): readonly NodeState[] {
-  return situationOf(healthySite(3)).nodes.map(node => {
+  return after().nodes.map(node => {
     const { cluster: clusterId = 'c1', state = 'active', removed = [], outside, atBoot } = told[node.name] ?? {};
     if (!node.report) return node;
     const memberIds = node.database.memberIds.filter(id => !removed.map(idOf).includes(id));
@@ -86,7 +86,7 @@ test('what one that is apart says of the others does not count', () => {
 });
 
 test('the real members are not taken for leftovers if the breakaway member has given the member list', () => {
-  const situation = situationOf(healthySite(3));
+  const situation = after();
   const cluster = { ...situation.cluster, members: situation.cluster.members.slice(2) };
   const nodes = nodesWith({ node003: { removed: others } });
   const { causes, plan } = statusReport({ ...situation, cluster, nodes }, {}, NOW_MS);

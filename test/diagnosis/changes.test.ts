@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { after, NOW_MS } from './edits.ts';
 import { differing, report, silent } from './measured-cases.ts';
-import { healthySite, NOW_MS, situationOf } from './world.ts';
 
 const HOUR_MS = 3_600_000;
-const withTraits = traits => differing(traits, traits)(situationOf(healthySite(3)));
+const withTraits = traits => differing(traits, traits)(after());
 
 /** Returns the notes about `now`, after an earlier check has stored `before`. */
 function notesAbout(before, now) {
@@ -17,7 +17,7 @@ function notesAbout(before, now) {
 test('a setting that was changed on all members is shown, with or without an error', () => {
   const [before, now] = [withTraits({}), withTraits({ '--cipher-suites': 'A' })];
   expect(notesAbout(before, silent(now))).toEqual([
-    'changed on node001, node002, node003 since the last healthy check (2026-12-17 02:00 UTC): --cipher-suites is A, and was not set',
+    'changed on node001, node002, node003 since the last healthy check (2026-12-30 06:46 UTC): --cipher-suites is A, and was not set',
   ]);
   expect(notesAbout(before, now)).toEqual(notesAbout(before, silent(now)));
 });
@@ -63,7 +63,7 @@ test('a change on all members is the guess for a crash', () => {
 });
 
 test('a new difference is suspected before one with which the member has served', () => {
-  const healthy = situationOf(healthySite(3));
+  const healthy = after();
   const now = differing({ CPUWeight: '90', TasksMax: '5' }, {})(healthy);
   const [cause] = statusSince(differing({ CPUWeight: '90' }, {})(healthy), crashed(silent(now))).causes;
   expect(cause.hint).toMatch(/^Possible cause: node003 has TasksMax/);
@@ -98,5 +98,5 @@ test.each(['node003', 'headnode'])('a changed option of an API server on %s is s
   expect(notesAbout(withOptions(), withOptions(['watch-cache', 'false']))).toEqual([
     expect.stringContaining('--watch-cache of the API server is false, and was not set'),
   ]);
-  expect(notesAbout(withOptions(), withTraits({}))).toEqual([]);
+  expect(notesAbout(withOptions(), { ...withTraits({}), apiServers: [] })).toEqual([]);
 });

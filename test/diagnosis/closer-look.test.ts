@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { parseCloserLook } from '../../src/diagnosis/evidence/closer-look.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { after, NOW_MS } from './edits.ts';
 import { crashedWith, differing, report, silent } from './measured-cases.ts';
-import { healthySite, NOW_MS, situationOf } from './world.ts';
 
-const healthy = differing({}, {})(situationOf(healthySite(3)));
+const healthy = differing({}, {})(after());
 const section = (heading, lines = []) => [`== ${heading}`, ...lines.map(line => `|${line}`), ''].join('\n');
 
 /** Returns the status after a crash on node003. `printedOn` gives the output of the second look at a host. */

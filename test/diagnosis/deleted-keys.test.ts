@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { overWindow, parseMetrics, samplesToKeep } from '../../src/diagnosis/evidence/metrics.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
-import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
+import { after, idOf, NOW_MS } from './edits.ts';
 
-const healthy = { ...situationOf(healthySite(3)), lastHealthy: { atMs: NOW_MS - 60_000, hosts: [] } };
+const healthy = { ...after(), lastHealthy: { atMs: NOW_MS - 60_000, hosts: [] } };
 const KUBERNETES = [{ host: 'node001', isRunning: true, prefix: '/registry' }];
 
 const reading = (keys, deletions) =>

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import type { Situation } from '../../src/diagnosis/situation.ts';
-import { causeCases } from './cases.ts';
-import { healthySite, NOW_MS, situationOf } from './world.ts';
+import { allSituations } from './situations.ts';
 
 /** What a shell, cmsh or a person would take for something else than a name. */
 const names = [
@@ -30,11 +29,8 @@ function withName(situation: Situation, name: string): Situation {
 }
 
 test.each(names)('a member that calls itself %j gets into no command, whatever is wrong', name => {
-  for (const { breaks, members = 3 } of causeCases) {
-    const site = healthySite(members);
-    breaks(site, 'node003');
-    const situation = withName(situationOf(site), name);
-    const { causes, plan, fallback } = statusReport(situation, {}, NOW_MS);
+  for (const { situation, site, atMs } of allSituations()) {
+    const { causes, plan, fallback } = statusReport(withName(situation, name), site, atMs);
     for (const { command = '', hint = '' } of [...causes, ...plan, ...(fallback?.plan ?? [])])
       expect(`${command} ${hint}`).not.toContain(name);
   }

@@ -3,33 +3,24 @@
 import type { PlatformName } from '../../src/core/cluster.ts';
 import type { Provisions } from '../../src/diagnosis/evidence/control-plane.ts';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
-import type { ApiServerReport, NodeState, Situation } from '../../src/diagnosis/situation.ts';
+import type { ApiServerReport, NodeState } from '../../src/diagnosis/situation.ts';
 import { type Path, parseAttempt } from '../../src/etcd/client/paths/follow.ts';
 import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
 import { findStartObstacles } from '../../src/etcd/model/restart/obstacles.ts';
 import type { NodeReport } from '../../src/facts/host/node-report.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { settingsPrinted } from '../support/settings-printed.ts';
+import { clusterOn, type Edit, idOf, inReports, inUnits, NOW_MS, onNodes, withoutApiServers } from './edits.ts';
 import { watched } from './watched.ts';
-import { clusterOn, idOf, NOW_MS } from './world.ts';
-
-export type Edit = (situation: Situation) => Situation;
 
 const NODE = 'node003';
 const OF_KUBEADM = { '--cert-file': '/etc/kubernetes/pki/etcd/server.crt' };
 const CONFIG_FLAG = '--config-file=/etc/etcd.env';
 const FLAGS = ['--data-dir=/var/lib/etcd', '--listen-peer-urls=https://10.141.0.3:2380'];
 
-const node =
-  (change: (state: NodeState) => Partial<NodeState>): Edit =>
-  situation => ({
-    ...situation,
-    nodes: situation.nodes.map(one => (one.name === NODE ? { ...one, ...change(one) } : one)),
-  });
-export const report = (change: (old: NodeReport) => Partial<NodeReport>): Edit =>
-  node(({ report: old }) => ({ report: old && { ...old, ...change(old) } }));
-export const unit = (fields: Partial<NodeReport['unit']>): Edit =>
-  report(old => ({ unit: { ...old.unit, ...fields } }));
+const node = (change: (state: NodeState) => Partial<NodeState>): Edit => onNodes([NODE], change);
+export const report = (change: (old: NodeReport) => Partial<NodeReport>): Edit => inReports([NODE], change);
+export const unit = (fields: Partial<NodeReport['unit']>): Edit => inUnits([NODE], fields);
 export const member =
   (change: (old: { status?: object }) => object): Edit =>
   ({ cluster, ...rest }) => ({
@@ -114,7 +105,10 @@ const apiServerHangsAfter =
 const stoppedKubelet = node(({ report: old, nextStart }) => ({
   nextStart: {
     ...nextStart,
-    obstacles: findStartObstacles({ ...old.host, conditions: { stoppedStarter: 'kubelet' } }, nextStart.facts),
+    obstacles: findStartObstacles(
+      { ...old.host, conditions: { ...old.host.conditions, stoppedStarter: 'kubelet' } },
+      nextStart.facts,
+    ),
   },
 }));
 
@@ -147,7 +141,6 @@ const trusting: Edit = situation => ({
   }),
 });
 
-/** Gives node003 a database of 200 MB at revision 5000. */
 /** Gives all members the default quota, and these fields of their status. */
 export const withDatabases =
   fields =>
@@ -605,7 +598,7 @@ export const measuredCases: readonly {
   {
     cause: 'clients-blocked',
     says: 'clients can neither read nor write: there is a quorum',
-    edits: [paths(({ user }) => user === 'client', { end: 'connection' })],
+    edits: [withoutApiServers, paths(({ user }) => user === 'client', { end: 'connection' })],
   },
   {
     cause: 'api-server-cut-off',
@@ -666,7 +659,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'versions-differ',
-    says: '3.5.31 on node001, node002; 3.6.14 on node003',
+    says: '3.4.23 on node001, node002; 3.6.14 on node003',
     edits: [member(({ status }) => ({ status: { ...status, version: '3.6.14' } }))],
   },
   {
@@ -931,8 +924,8 @@ export const measuredCases: readonly {
     says: 'kubeadm would look for etcd on node003 at https://10.141.0.3:2379, where it does not listen',
     platform: 'kubeadm',
     edits: [
-      report(() => ({
-        host: { conditions: { annotatedUrls: 'https://10.141.0.3:2379' } },
+      report(({ host }) => ({
+        host: { ...host, conditions: { ...host.conditions, annotatedUrls: 'https://10.141.0.3:2379' } },
         settings: new Map([['listen-client-urls', 'https://127.0.0.1:2379,https://10.141.0.3:12379']]),
       })),
     ],
@@ -1020,7 +1013,7 @@ export const measuredCases: readonly {
   {
     cause: 'history-grows',
     says: `set-options -e 'options={"auto-compaction-retention":"1h"}'`,
-    edits: [withHistory({ keys: 1, wasCompacted: false })],
+    edits: [withoutApiServers, withHistory({ keys: 1, wasCompacted: false })],
   },
   {
     cause: 'cannot-start',

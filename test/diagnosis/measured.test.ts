@@ -9,20 +9,23 @@ import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { settingsPrinted } from '../support/settings-printed.ts';
 import {
-  added,
-  answeredBy,
-  differing,
+  after,
+  clusterOn,
   type Edit,
-  measuredCases,
-  paths,
-  report,
-  silent,
-  unit,
-} from './measured-cases.ts';
-import { clusterOn, healthySite, idOf, NOW_MS, situationOf } from './world.ts';
+  idOf,
+  inData,
+  inReports,
+  NODES,
+  NOW_MS,
+  onNodes,
+  silenced,
+  stopped,
+  withoutApiServers,
+} from './edits.ts';
+import { added, answeredBy, differing, measuredCases, paths, report, silent, unit } from './measured-cases.ts';
 
 function statusOn(platform: PlatformName, edits: readonly Edit[]) {
-  const situation = edits.reduce((before, edit) => edit(before), situationOf(healthySite(3)));
+  const situation = after(...edits);
   return statusReport(situation, { cluster: { ...bcmCluster('kube-default'), platform } }, NOW_MS);
 }
 
@@ -65,7 +68,8 @@ test('a quorum that could not be confirmed is not reported as lost', () => {
 
 test('harmless differences and past failures are notes, and all is well', () => {
   const { advice, remarks } = statusAfter(
-    report(() => ({ recentFailures: 11, traits: new Map([['--log-level', 'warn']]) })),
+    report(() => ({ recentFailures: 11, lastFailureMs: NOW_MS - 1000 })),
+    differing({ '--log-level': 'warn' }, {}),
   );
   expect(advice.reason).toMatch(/^all is well/);
   expect(remarks).toEqual([
@@ -97,11 +101,8 @@ test('a restore that was interrupted between two clusters is resumed, unless one
 });
 
 test('an extreme value is shown even if all members have it', () => {
-  const site = healthySite(3);
-  for (const node of site.nodes) node.traits = new Map([['--election-timeout', '50000']]);
-  expect(statusReport(situationOf(site), {}, NOW_MS).remarks).toEqual([
-    expect.stringContaining('--election-timeout=50000'),
-  ]);
+  const situation = after(inReports(NODES, () => ({ traits: new Map([['--election-timeout', '50000']]) })));
+  expect(statusReport(situation, {}, NOW_MS).remarks).toEqual([expect.stringContaining('--election-timeout=50000')]);
 });
 
 test('files that differ share one note', () => {
@@ -138,6 +139,7 @@ test('a port without TLS is not said to reject a certificate', () => {
   const textWith = (urls: string): string =>
     renderStatus(
       statusAfter(
+        withoutApiServers,
         paths(({ user, memberId }) => user === 'client' && memberId === idOf('node003'), { end: 'client-rejected' }),
         report(() => ({ settings: new Map([['listen-client-urls', urls]]) })),
       ),
@@ -177,9 +179,11 @@ test('a harmless difference does not keep a hanging member from being restarted'
 test.each([true, false])(
   'swapped addresses are given back, and nothing else is changed (member list: %s)',
   isListed => {
-    const site = healthySite(3);
-    for (const node of site.nodes.slice(1, 3)) node.etcd = 'stopped';
-    const swapped = answeredBy('node002', 'node003')(answeredBy('node003', 'node002')(situationOf(site)));
+    const swapped = after(
+      stopped('node002', 'node003'),
+      answeredBy('node003', 'node002'),
+      answeredBy('node002', 'node003'),
+    );
     // Without a member list, each node that runs etcd is asked for its own status.
     const nodes = swapped.nodes.map((node, i) => ({ ...node, status: swapped.cluster.members[i].status }));
     const status = statusReport(
@@ -239,11 +243,12 @@ test.each([
   [9, 60_000, 'etcd-hangs'],
   [50, 0, 'etcd-hangs'],
 ])('in a young cluster at revision 9, a silent member at %i, written %i ms ago: %s', (revision, ageMs, kind) => {
-  const site = healthySite(3);
-  for (const node of site.nodes) Object.assign(node, { startedEmpty: true, createdMs: NOW_MS - 120_000 });
-  Object.assign(site.nodes[2], { etcd: 'hangs', createdMs: NOW_MS - 150_000 });
-  const situation = report(({ data }) => ({ data: { ...data, writtenMs: NOW_MS - ageMs } }))(situationOf(site));
-  situation.nodes[2].database.revision = revision;
+  const situation = after(
+    silenced('node003'),
+    inData(NODES, { isFounder: true, createdMs: NOW_MS - 120_000 }),
+    inData(['node003'], { createdMs: NOW_MS - 150_000, writtenMs: NOW_MS - ageMs }),
+    onNodes(['node003'], ({ database }) => ({ database: { ...database, revision } })),
+  );
   expect(statusReport(situation, {}, NOW_MS).causes[0].kind).toBe(kind);
 });
 

@@ -8,6 +8,7 @@ import { statusReport } from '../../src/diagnosis/report.ts';
 import { readLog } from '../../src/facts/host/log/node-log.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { settingsPrinted } from '../support/settings-printed.ts';
+import { after, announced, idOf, inData, NODES, NOW_MS, spared, wiped } from './edits.ts';
 import {
   added,
   crashedWith,
@@ -19,25 +20,22 @@ import {
   silent,
   withAuthorityForClients,
 } from './measured-cases.ts';
-import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
 
-const after = (...edits) => edits.reduce((before, edit) => edit(before), situationOf(healthySite(3)));
 const statusOf = situation => statusReport(situation, {}, NOW_MS);
 const since = (before, now) => ({ ...now, lastHealthy: healthyStateOf(before, NOW_MS - 3_600_000) });
 
 test('members that were given another data directory are corrected, not restored', () => {
-  const site = healthySite(3);
-  for (const node of site.nodes) Object.assign(node, { startedEmpty: true, createdMs: NOW_MS - 60_000 });
+  const empty = after(inData(NODES, { isFounder: true, createdMs: NOW_MS - 60_000 }));
   const sightings = [{ source: 'quorate status', atMs: NOW_MS - 3_600_000, revision: 500 }];
   const moved = report(({ data }) => ({ data: { ...data, elsewhere: new Map([['/var/lib/old', data.owner]]) } }));
   const before = after(differing({ '--data-dir': '/var/lib/old' }, {}));
-  const { causes, plan } = statusOf(since(before, { ...moved(situationOf(site)), sightings }));
+  const { causes, plan } = statusOf(since(before, { ...moved(empty), sightings }));
   expect(causes).toMatchObject([{ kind: 'empty-members-run', text: expect.stringContaining('still in /var/lib/old') }]);
   expect(plan).toHaveLength(1);
-  const withoutRecord = statusOf({ ...moved(situationOf(site)), sightings });
+  const withoutRecord = statusOf({ ...moved(empty), sightings });
   expect(withoutRecord.causes).toMatchObject([{ text: expect.stringContaining('may still be in /var/lib/old') }]);
   expect(withoutRecord.plan).toHaveLength(1);
-  const neverUsed = since(after(differing({ '--data-dir': '/var/lib/etcd' }, {})), moved(situationOf(site)));
+  const neverUsed = since(after(differing({ '--data-dir': '/var/lib/etcd' }, {})), moved(empty));
   expect(statusOf({ ...neverUsed, sightings }).causes.map(({ kind }) => kind)).not.toContain('empty-members-run');
 });
 
@@ -206,10 +204,11 @@ test.each([
     /has no keys, but quorate status had.* find \/ /,
   ],
 ])('all data are gone, and there is a snapshot: %s', (_, { nearbyMs, revision }, command, reason) => {
-  const site = healthySite(3);
-  for (const node of site.nodes) Object.assign(node, { data: undefined, etcd: 'stopped' });
   const nearbyDatabases = new Map(nearbyMs ? [['/var/lib/etcd.old/member/snap/db', nearbyMs]] : []);
-  const { backups, ...situation } = report(() => ({ nearbyDatabases }))(situationOf(site));
+  const { backups, ...situation } = after(
+    wiped(...NODES),
+    report(() => ({ nearbyDatabases })),
+  );
   const snapshot = backups.newest ?? backups.former;
   const { advice } = statusOf({
     ...situation,
@@ -252,9 +251,7 @@ test('two causes with the same step show it once', () => {
 });
 
 test('under BCM, the replacement of a member announces that the others are restarted', () => {
-  const site = healthySite(3);
-  Object.assign(site.nodes[2], { data: undefined, etcd: 'stopped' });
-  expect(statusOf(situationOf(site)).advice.reason).toContain('BCM may restart the other voters');
+  expect(statusOf(after(wiped('node003'))).advice.reason).toContain('BCM may restart the other voters');
 });
 
 test('an API server that rejects etcd after a change is told about that change', () => {
@@ -293,9 +290,7 @@ test('a new member that keeps looking up a wrong name is corrected while it runs
 });
 
 test('a second voter is not waited for if the first is registered on localhost', () => {
-  const site = healthySite(1);
-  site.members.push({ id: idOf('node002'), node: 'node002', role: 'voter', started: false });
-  const { cluster, ...rest } = situationOf(site);
+  const { cluster, ...rest } = after(spared('node002', 'node003'), announced('node002', 'voter'));
   const members = cluster.members.map(one => (one.name ? { ...one, peerUrls: ['http://localhost:2380'] } : one));
   // A start that fails to join leaves an empty database, which is newer than any other.
   const failedToJoin = one => ({
@@ -307,7 +302,7 @@ test('a second voter is not waited for if the first is registered on localhost',
       data: { ...one.report.data, owner: undefined, writtenMs: NOW_MS + 1000 },
     },
   });
-  const nodes = [rest.nodes[0], failedToJoin(situationOf(healthySite(2)).nodes[1])];
+  const nodes = [rest.nodes[0], failedToJoin(after().nodes[1])];
   const { plan } = statusOf({ ...rest, nodes, cluster: { ...cluster, members } });
   expect(plan.map(({ action }) => action).join()).toContain('restore the cluster');
   expect(plan[0].command).toContain('snapshot-without-quorum -e node=node001');

@@ -2,15 +2,10 @@
 import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { after, idOf, NOW_MS } from './edits.ts';
 import { apiServers, crashedWith, holdingPages, paths, report, silent, unit, withDatabases } from './measured-cases.ts';
-import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
 
-const statusAfter = (...edits) =>
-  statusReport(
-    edits.reduce((before, edit) => edit(before), situationOf(healthySite(3))),
-    {},
-    NOW_MS,
-  );
+const statusAfter = (...edits) => statusReport(after(...edits), {}, NOW_MS);
 
 const withMetrics = change => situation => ({
   ...situation,

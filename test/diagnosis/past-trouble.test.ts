@@ -3,10 +3,8 @@ import { expect, test } from 'vitest';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { overWindow, parseMetrics, samplesToKeep } from '../../src/diagnosis/evidence/metrics.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { healthy, idOf, NOW_MS } from './edits.ts';
 import { report } from './measured-cases.ts';
-import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
-
-const healthy = situationOf(healthySite(3));
 
 test.each([
   [[20, 25, 30], ['leader-unstable']],

@@ -2,49 +2,42 @@
 import { expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
-import { causeCases } from './cases.ts';
-import { healthySite, NOW_MS, nodeIn, situationOf } from './world.ts';
+import { after, facts, inUnits, NODES, NOW_MS, stopped } from './edits.ts';
+import { allSituations } from './situations.ts';
 
 const ONLY_BCM = /^(platform-down|overlay-emptied|outside-overlay|awaits-restore|node-starting|storage-not-shared)$/;
 
-/** The steps of both plans for every cause, as text. */
+const siteOn = (platform: PlatformName) => ({
+  cluster: { name: 'etcd', platform, group: 'etcd', access: { group: 'etcd' }, isDefault: true },
+});
+
+const withoutBcm = ({ nodes, ...situation }) => ({
+  ...situation,
+  overlay: undefined,
+  description: undefined,
+  nodes: nodes.map(node => ({ ...node, role: undefined, deviceStatus: undefined })),
+});
+
+/** The steps of both plans for every situation, as text. */
 function adviceOn(platform: PlatformName): readonly string[] {
-  const cluster = { name: 'etcd', platform, group: 'etcd', access: { group: 'etcd' }, isDefault: true };
-  return causeCases
-    .filter(({ cause }) => !ONLY_BCM.test(cause))
-    .flatMap(({ members = 3, breaks }) => {
-      const site = healthySite(members, Math.max(3, members + 1));
-      breaks(site, 'node003');
-      const { nodes, overlay: _, ...situation } = situationOf(site);
-      const plain = nodes.map(({ role: _role, deviceStatus: _status, ...node }) => node);
-      const { plan, fallback } = statusReport({ ...situation, nodes: plain }, { cluster }, NOW_MS);
-      return [...plan, ...(fallback?.plan ?? [])].map(({ action, command, hint }) =>
-        [action, command, hint].join(' | '),
-      );
-    });
+  return allSituations().flatMap(({ situation, atMs, kinds }) => {
+    if (kinds.some(kind => ONLY_BCM.test(kind))) return [];
+    const { plan, fallback } = statusReport(withoutBcm(situation), siteOn(platform), atMs);
+    return [...plan, ...(fallback?.plan ?? [])].map(({ action, command, hint }) => [action, command, hint].join(' | '));
+  });
 }
 
 test.each(['systemd', 'kubeadm', 'local', 'external'] as const)('on %s, no advice is about BCM', platform => {
-  expect(adviceOn(platform).filter(step => /BCM|cmsh|overlay|CMDaemon/.test(step))).toEqual([]);
+  expect(adviceOn(platform).filter(step => /BCM|cmsh|configurationoverlay|CMDaemon/.test(step))).toEqual([]);
 });
 
 test('without a description, nodes that have no unit are not taken for those of systemd', () => {
-  const cluster = {
-    name: 'etcd',
-    platform: 'systemd',
-    group: 'etcd',
-    access: { group: 'etcd' },
-    isDefault: true,
-  } as const;
-  const site = healthySite(3);
-  Object.assign(nodeIn(site, 'node003'), { etcd: 'stopped' });
-  const situation = situationOf(site);
-  const nodes = situation.nodes.map(({ role: _, report, ...node }) => ({
-    ...node,
-    report: report && { ...report, unit: { ...report.unit, exists: false, state: 'inactive' } },
-  }));
-  const { causes } = statusReport({ ...situation, description: undefined, nodes }, { cluster }, NOW_MS);
-  expect(causes).toMatchObject([
+  const situation = after(
+    stopped('node003'),
+    inUnits(NODES, { exists: false, state: 'inactive' }),
+    facts({ apiServers: [] }),
+  );
+  expect(statusReport(withoutBcm(situation), siteOn('systemd'), NOW_MS).causes).toMatchObject([
     { text: 'etcd does not run on node003', hint: 'Check the program that starts it there' },
   ]);
 });

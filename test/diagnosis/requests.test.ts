@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { sparesAmong } from '../../src/diagnosis/evidence/node-states.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { readLog } from '../../src/facts/host/log/node-log.ts';
+import { after, NOW_MS } from './edits.ts';
 import { report } from './measured-cases.ts';
 import { watched } from './watched.ts';
-import { healthySite, NOW_MS, situationOf } from './world.ts';
 
-const statusWith = (...readings) => statusReport(watched(...readings)(situationOf(healthySite(3))), {}, NOW_MS);
+const statusWith = (...readings) => statusReport(watched(...readings)(after()), {}, NOW_MS);
 
 test.each([
   ['Put InvalidArgument', '--max-request-bytes'],
@@ -95,7 +95,7 @@ test.each([
   ],
 ])('a request that has held up all others is quoted: %s', (line, expected) => {
   const log = readLog(new Map([['slow', `${new Date(NOW_MS).toISOString()} stderr F ${line}`]]), NOW_MS, 0);
-  const situation = report(() => ({ blockingRequest: log.blockingRequest }))(situationOf(healthySite(3)));
+  const situation = report(() => ({ blockingRequest: log.blockingRequest }))(after());
   expect(statusReport(situation, {}, NOW_MS).remarks).toEqual(expected ? [`etcd on node003 has just ${expected}`] : []);
 });
 

@@ -3,15 +3,10 @@ import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { readLog } from '../../src/facts/host/log/node-log.ts';
+import { after, DISARM, databasesOf, idOf, NOW_MS, withoutApiServers } from './edits.ts';
 import { differing, report, withHistory } from './measured-cases.ts';
-import { DISARM, healthySite, idOf, NOW_MS, situationOf } from './world.ts';
 
-const statusAfter = (...edits) =>
-  statusReport(
-    edits.reduce((before, edit) => edit(before), situationOf(healthySite(3))),
-    {},
-    NOW_MS,
-  );
+const statusAfter = (...edits) => statusReport(after(...edits), {}, NOW_MS);
 const onAll = traits => differing(traits, traits);
 const alarms =
   (...list) =>
@@ -33,7 +28,7 @@ test.each([
   ['/livez', false],
 ])('a liveness probe of %s kills members during an alarm: %s', (path, kills) => {
   const alarm = alarms({ memberId: idOf('node001'), kind: 'NOSPACE' });
-  const text = renderStatus(statusAfter(alarm, onAll({ 'livenessProbe.httpGet.path': path })));
+  const text = renderStatus(statusAfter(alarm, databasesOf(2 ** 31), onAll({ 'livenessProbe.httpGet.path': path })));
   expect(text.includes('the kubelet keeps killing etcd on node001, node002, node003')).toBe(kills);
 });
 
@@ -118,7 +113,10 @@ test('an API server that exits with an error of its own is not restarted', () =>
 });
 
 test('a full database is shown with the command that finds what fills it', () => {
-  const [{ evidence }] = statusAfter(alarms({ memberId: idOf('node001'), kind: 'NOSPACE' })).causes;
+  const [{ evidence }] = statusAfter(
+    alarms({ memberId: idOf('node001'), kind: 'NOSPACE' }),
+    databasesOf(2 ** 31),
+  ).causes;
   expect(evidence).toEqual(['to see what fills it: quorate inspect']);
 });
 
@@ -127,7 +125,7 @@ test.each([
   ['it holds live keys', { keys: 4000, wasCompacted: false }, {}],
   ['etcd will compact it', { keys: 1, wasCompacted: false }, { '--auto-compaction-retention': '1h' }],
 ])('a large database is no problem if %s', (_, history, traits) => {
-  expect(statusAfter(withHistory(history), onAll(traits)).causes).toEqual([]);
+  expect(statusAfter(withoutApiServers, withHistory(history), onAll(traits)).causes).toEqual([]);
 });
 
 test('an API server that uses only a learner is pointed to the voters, and two members may share a node', () => {

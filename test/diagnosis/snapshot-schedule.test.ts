@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { isLate, parseSchedule } from '../../src/facts/snapshots/schedule.ts';
-import { type FakeSite, healthySite, reportOn } from './world.ts';
+import { scheduled } from './cases.ts';
+import { facts, statusAfter } from './edits.ts';
 
 const TAKEN = 'etcd-kube-default-20261223060000';
 const TAKEN_MS = Date.UTC(2026, 11, 23, 6);
@@ -63,12 +64,12 @@ test('a new schedule has a whole period for its first snapshot', () => {
   expect([isLateAfter(1), isLateAfter(8)]).toEqual([false, true]);
 });
 
-test.each<[NonNullable<FakeSite['schedule']>, string | undefined]>([
-  ['good', undefined],
-  ['stopped', 'systemctl enable --now etcd-snapshot-kube-default.timer'],
-  ['lost', 'quorate run schedule-snapshots'],
-])('a schedule that is %s', (schedule, command) => {
-  const { causes } = reportOn({ ...healthySite(3), schedule });
+test.each([
+  ['good', scheduled(), undefined],
+  ['stopped', scheduled({ isActive: false }), 'systemctl enable --now etcd-snapshot-kube-default.timer'],
+  ['lost', facts({ snapshotSchedule: 'lost' }), 'quorate run schedule-snapshots'],
+])('a schedule that is %s', (_, edit, command) => {
+  const { causes } = statusAfter(edit);
   expect(causes.map(cause => cause.command)).toEqual(command === undefined ? [] : [command]);
 });
 

@@ -1,119 +1,103 @@
 import { expect, test } from 'vitest';
 import { statusReport } from '../../src/diagnosis/report.ts';
-import { type FakeSite, healthySite, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { lookOn } from '../../src/memory-cluster/status.ts';
+import { nodesUpTo } from '../../src/stage/stage.ts';
+import {
+  all,
+  type Edit,
+  facts,
+  healthy,
+  inData,
+  inMemberList,
+  inStatuses,
+  NODES,
+  NOW_MS,
+  otherDataOn,
+  statusAfter,
+  withoutMemberList,
+} from './edits.ts';
 
 const MINUTE_MS = 60_000;
 
-/** These nodes started with empty data directories a minute ago, and `old` still has the old data. */
-function startedEmpty(site: FakeSite, names = ['node001', 'node002'], old = 'node003'): void {
-  for (const name of names) Object.assign(nodeIn(site, name), { createdMs: NOW_MS - MINUTE_MS, startedEmpty: true });
-  site.odd = old;
-}
+const emptyStartOn = (names: readonly string[], agoMs = MINUTE_MS): Edit =>
+  inData(names, { createdMs: NOW_MS - agoMs, isFounder: true });
+
+const majorityStartedEmpty = emptyStartOn(['node001', 'node002']);
+/** Only node003 still has the old data. */
+const refounded = all(majorityStartedEmpty, otherDataOn('node003'));
+
+const snapshotOf = (node: string): Edit =>
+  facts({ survivorSnapshots: new Map([[node, { ...healthy.backups.newest, path: '/backup/old', revision: 9 }]]) });
 
 const SAVE = 'quorate run snapshot-without-quorum -e node=node003 -e nodes=node001,node002,node003';
 const RESTORE =
-  'quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/backup/etcd-node003-1 -e despite_quorum=true --allow quorum-lost --allow unseen --allow newer-data';
+  'quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/backup/old -e despite_quorum=true --allow quorum-lost --allow unseen --allow newer-data';
+const REMOVE = 'quorate run remove-member -e node=node003';
 
-test.each<[string, (site: FakeSite) => void, string | undefined]>([
-  ['the old data are saved first', site => startedEmpty(site), SAVE],
-  [
-    'then they are restored',
-    site => Object.assign(site, { snapshotMs: NOW_MS, snapshotOf: 'node003' }) && startedEmpty(site),
-    RESTORE,
-  ],
-  [
-    'a snapshot of another member holds the new data',
-    site => Object.assign(site, { snapshotMs: NOW_MS, snapshotOf: 'node001' }) && startedEmpty(site),
-    SAVE,
-  ],
+test.each<[string, Edit, string]>([
+  ['the old data are saved first', refounded, SAVE],
+  ['then they are restored', all(refounded, snapshotOf('node003')), RESTORE],
+  ['a snapshot of another member holds the new data', all(refounded, snapshotOf('node001')), SAVE],
   [
     'members that were restored from copies did not start empty: the odd one out is corrupt',
-    site => {
-      startedEmpty(site);
-      for (const node of site.nodes) node.startedEmpty = false;
-    },
-    'quorate run remove-member -e node=node003',
+    all(refounded, inData(NODES, { isFounder: false })),
+    REMOVE,
   ],
   [
     'the member with the old data was added later, so the new cluster does not know it',
-    site => {
-      startedEmpty(site);
-      delete site.odd;
-      nodeIn(site, 'node003').data = 'abc';
-      site.members = site.members.filter(({ node }) => node !== 'node003');
-    },
+    all(
+      majorityStartedEmpty,
+      inData(['node003'], { owner: { memberId: 'abc', clusterId: healthy.cluster.id } }),
+      inMemberList(members => members.slice(0, 2)),
+    ),
     SAVE,
   ],
   [
     'the members of a new cluster may start minutes apart',
-    site => {
-      startedEmpty(site);
-      Object.assign(nodeIn(site, 'node003'), { createdMs: NOW_MS - 5 * MINUTE_MS, startedEmpty: true });
-    },
-    'quorate run remove-member -e node=node003',
+    all(refounded, emptyStartOn(['node003'], 5 * MINUTE_MS)),
+    REMOVE,
   ],
   [
     'a member that was restored from a copy later has no older data',
-    site => {
-      startedEmpty(site);
-      nodeIn(site, 'node003').createdMs = NOW_MS;
-    },
-    'quorate run remove-member -e node=node003',
+    all(refounded, inData(['node003'], { createdMs: NOW_MS })),
+    REMOVE,
   ],
   [
     'a minority that started empty has nothing that the others lack',
-    site => {
-      startedEmpty(site, ['node003']);
-    },
-    'quorate run remove-member -e node=node003',
+    all(emptyStartOn(['node003']), otherDataOn('node003')),
+    REMOVE,
   ],
-])('%s', (_, breaks, command) => {
-  const site = healthySite(3);
-  breaks(site);
-  expect(reportOn(site).advice.command).toBe(command);
+])('%s', (_, edit, command) => {
+  expect(statusAfter(edit).advice.command).toBe(command);
 });
 
 test('old and new members can keep each other from electing a leader', () => {
-  const site = healthySite(3);
-  startedEmpty(site);
-  const { cluster: _, hashes: _hashes, ...silent } = situationOf(site);
-  const [first] = statusReport(silent, {}, NOW_MS).causes;
-  expect(first).toMatchObject({ kind: 'started-empty', command: SAVE });
+  expect(statusAfter(refounded, withoutMemberList).causes[0]).toMatchObject({ kind: 'started-empty', command: SAVE });
 });
 
 test('while nothing was written to the new cluster, the data of its members do not differ at its revision', () => {
-  const site = healthySite(3);
-  startedEmpty(site);
-  delete site.odd;
-  const { cluster, ...rest } = situationOf(site);
-  const members = (cluster?.members ?? []).map(member => ({
-    ...member,
-    ...(member.status ? { status: { ...member.status, revision: member.name === 'node003' ? 33 : 1 } } : {}),
-  }));
-  const [first] = statusReport(
-    { ...rest, ...(cluster ? { cluster: { ...cluster, members } } : {}) },
-    {},
-    NOW_MS,
-  ).causes;
-  expect(first).toMatchObject({
+  const revisions = all(inStatuses(NODES, { revision: 1 }), inStatuses(['node003'], { revision: 33 }));
+  expect(statusAfter(majorityStartedEmpty, revisions).causes[0]).toMatchObject({
     kind: 'started-empty',
     text: expect.stringMatching(/^node001, node002 started.* only on node003$/),
   });
 });
 
-test('of several members with the old data, the one with the newest is saved', () => {
-  const site = healthySite(5);
-  startedEmpty(site, ['node001', 'node002', 'node003'], 'node004');
-  const { cluster, ...rest } = situationOf(site);
-  const members = (cluster?.members ?? []).map(member => ({
-    ...member,
-    ...(member.status ? { status: { ...member.status, revision: member.name === 'node005' ? 900 : 800 } } : {}),
-  }));
-  const hashes = members.map(({ id, name }) => ({ memberId: id, hash: name < 'node004' ? 2 : 1 }));
-  const [first] = statusReport(
-    { ...rest, hashes, ...(cluster ? { cluster: { ...cluster, members } } : {}) },
-    {},
-    NOW_MS,
-  ).causes;
-  expect(first).toMatchObject({ kind: 'started-empty', command: expect.stringContaining('-e node=node005 ') });
+test('of several members with the old data, the one with the newest is saved', async () => {
+  const cluster = await memoryCluster({ voters: 5 });
+  cluster.write();
+  const { situation, site, atMs } = (await lookOn(cluster)).recording;
+  const edit = all(
+    inData(nodesUpTo(5), { createdMs: atMs - 60 * MINUTE_MS, isFounder: false }),
+    inData(NODES, { createdMs: atMs - MINUTE_MS, isFounder: true }),
+    inStatuses(nodesUpTo(5), { revision: 800 }),
+    inStatuses(['node005'], { revision: 900 }),
+    otherDataOn('node004'),
+    otherDataOn('node005'),
+  );
+  expect(statusReport(edit(situation), site, atMs).causes[0]).toMatchObject({
+    kind: 'started-empty',
+    command: expect.stringContaining('-e node=node005 '),
+  });
 });

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { after, idOf, NOW_MS } from './edits.ts';
 import { crashedWith, differing, member, paths, report, silent } from './measured-cases.ts';
-import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
 
 const USUAL = {
   nftables: [],
@@ -25,7 +25,7 @@ const surrounded =
     })),
   });
 
-const healthy = surrounded()(situationOf(healthySite(3)));
+const healthy = after(differing({}, {}), surrounded());
 const stored = situation =>
   parseMemory(memoryText({ ...parseMemory(''), lastHealthy: healthyStateOf(situation, NOW_MS - 60_000) })).lastHealthy;
 

@@ -7,11 +7,10 @@ import { setLogin } from '../../src/memory-cluster/events.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { MACHINES } from '../../src/stage/stage.ts';
+import { after, alarm, DISARM, databasesOf, healthy, NOW_MS, slowOn } from './edits.ts';
 import { differing, report } from './measured-cases.ts';
-import { DISARM, healthySite, NOW_MS, situationOf } from './world.ts';
 
 const statusOf = situation => statusReport(situation, { cluster: bcmCluster('kube-default') }, NOW_MS);
-const healthy = situationOf(healthySite(3));
 
 const unexamined = (situation, fields) => ({
   ...situation,
@@ -40,7 +39,7 @@ test.each([
 });
 
 test('a repair comes before the warning about a host that was not examined', () => {
-  const full = situationOf({ ...healthySite(3), nospace: true, sizeBytes: 2.2e9 });
+  const full = after(alarm('NOSPACE'), databasesOf(2.2e9));
   expect(statusOf(unexamined(full, { isSlow: true })).causes.map(({ kind }) => kind)).toEqual([
     'quota-exceeded',
     'not-examined',
@@ -48,25 +47,23 @@ test('a repair comes before the warning about a host that was not examined', () 
 });
 
 test('after the quota was raised by hand, only the alarm is left to clear', () => {
-  const alarmed = situationOf({ ...healthySite(3), nospace: true, sizeBytes: 7.5e6, quotaBytes: 2 ** 32 });
+  const alarmed = after(alarm('NOSPACE'), databasesOf(7.5e6, 7.5e6));
   const raised = runningWith(alarmed, { 'quota-backend-bytes': String(2 ** 32) });
   expect(statusOf(raised).plan).toMatchObject([{ action: 'clear the alarm', command: DISARM }]);
 });
 
 test('the alarm is not cleared while the members still run with the old quota', () => {
-  const alarmed = situationOf({ ...healthySite(3), nospace: true, sizeBytes: 7.5e6, quotaBytes: 2 ** 32 });
+  const alarmed = after(alarm('NOSPACE'), databasesOf(7.5e6, 7.5e6));
   const pending = runningWith(alarmed, { 'quota-backend-bytes': '8000000' });
   expect(statusOf(pending).advice.command).not.toBe(DISARM);
 });
 
 test('a recent change is not offered as the cause of a symptom while a rule names one', () => {
   const before = differing({ '--quota-backend-bytes': '8000000' }, { '--quota-backend-bytes': '8000000' })(healthy);
-  const site = { ...healthySite(3), nospace: true, sizeBytes: 2.2e9 };
-  site.nodes[2].slow = 'fsync';
   const now = differing(
     { '--quota-backend-bytes': '100000000' },
     { '--quota-backend-bytes': '100000000' },
-  )(situationOf(site));
+  )(after(alarm('NOSPACE'), databasesOf(2.2e9), slowOn('node003', 'fsync')));
   const { causes } = statusOf({ ...now, lastHealthy: healthyStateOf(before, NOW_MS - 60_000) });
   expect(causes.map(({ kind }) => kind)).toContain('disk-slow');
   expect(causes.map(({ hint }) => hint).join()).not.toContain('quota-backend-bytes');

@@ -1,6 +1,6 @@
 import { parseRequests, trafficBetween } from '../../src/diagnosis/evidence/requests.ts';
 import { parseHostLoad } from '../../src/diagnosis/evidence/workload.ts';
-import { idOf } from './world.ts';
+import { idOf } from './edits.ts';
 
 const SERVICES = { Watch: 'Watch', Authenticate: 'Auth', MemberList: 'Cluster' };
 

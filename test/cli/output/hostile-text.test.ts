@@ -22,7 +22,7 @@ import { asGitlab } from '../../../src/lint/formats/gitlab.ts';
 import { asJson } from '../../../src/lint/formats/json.ts';
 import { asJunit } from '../../../src/lint/formats/junit.ts';
 import { asSarif } from '../../../src/lint/formats/sarif.ts';
-import { healthySite, NOW_MS, situationOf } from '../../diagnosis/world.ts';
+import { after, NOW_MS } from '../../diagnosis/edits.ts';
 import { attacks, dangerIn } from '../../support/attacks.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import { goodRun, stamped, stoppedRun } from '../../support/run-events.ts';
@@ -117,7 +117,7 @@ const outputs: Readonly<Record<string, (attack: string) => string>> = {
   },
   status: attack => {
     const holder = attacked({ run: 'r', who: 'w', sinceMs: 1, process: 'p' }, attack);
-    const situation = situationOf(healthySite(3));
+    const situation = after();
     const { cluster } = situation;
     const members = cluster?.members.map(member => ({ ...member, name: `${member.name}${attack}` })) ?? [];
     const seen = { ...situation, lock: holder, ...(cluster ? { cluster: { ...cluster, members } } : {}) };

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { foldersWithKeys } from '../../../src/cli/status/exposed-keys.ts';
 import { renderStatus, statusReport } from '../../../src/cli/status/status-report.ts';
-import { healthySite, NOW_MS, situationOf } from '../../diagnosis/world.ts';
+import { after, NOW_MS } from '../../diagnosis/edits.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -31,7 +31,7 @@ test.each<[string, readonly string[], boolean]>([
 });
 
 test('status names them, with the command that removes them and nothing else', () => {
-  const report = statusReport({ ...situationOf(healthySite(3)), exposedKeys: ['/cm/shared/etcd-backups'] }, {}, NOW_MS);
+  const report = statusReport({ ...after(), exposedKeys: ['/cm/shared/etcd-backups'] }, {}, NOW_MS);
   expect(renderStatus(report)).toContain(
     "left in /cm/shared/etcd-backups; to remove them: find /cm/shared/etcd-backups -path '/cm/shared/etcd-backups/*/etc/*' -delete\n",
   );

@@ -6,20 +6,33 @@ import { nagiosReport, prometheusText } from '../../../src/cli/status/monitoring
 import { renderStatus, statusReport } from '../../../src/cli/status/status-report.ts';
 import { withFormerStatusFields } from '../../../src/compatibility/status.ts';
 import { bcmCluster } from '../../../src/platforms/bcm/cluster.ts';
-import { causeCases } from '../../diagnosis/cases.ts';
-import { type FakeSite, healthySite, NOW_MS, nodeIn, reportOn, situationOf } from '../../diagnosis/world.ts';
+import { scheduled } from '../../diagnosis/cases.ts';
+import {
+  after,
+  alarm,
+  all,
+  facts,
+  inMembers,
+  inStatuses,
+  inUnits,
+  NODES,
+  NOW_MS,
+  off,
+  silenced,
+  spared,
+  statusAfter,
+  statusOfRecording,
+  stopped,
+  unexamined,
+  withoutMemberList,
+} from '../../diagnosis/edits.ts';
+import { allSituations } from '../../diagnosis/situations.ts';
 
 const page = (name: string) => readFile(new URL(`../../../docs/operate/${name}.md`, import.meta.url), 'utf8');
 
-function siteWith(change: (site: FakeSite) => unknown): FakeSite {
-  const site = healthySite(3);
-  change(site);
-  return site;
-}
-
 test('the impact first, and the command to type next at the very end', () => {
-  const site = siteWith(one => Object.assign(nodeIn(one, 'node003'), { etcd: 'stopped', lastExit: 'signal 9' }));
-  expect(renderStatus(reportOn(site)).split('\n')).toEqual([
+  const report = statusAfter(stopped('node003'), inUnits(['node003'], { lastExit: 'signal 9' }));
+  expect(renderStatus(report).split('\n')).toEqual([
     'clients can read and write; one more failure would stop the cluster',
     'NAME     ROLE   HEALTH     LEADER  LAG  ID                PEER URL',
     'node001  voter  healthy    leader    0  4a336cbcb0bafdc0  https://10.141.0.1:2380',
@@ -34,17 +47,20 @@ test('the impact first, and the command to type next at the very end', () => {
 });
 
 test('the manual shows what it prints', async () => {
-  const site = Object.assign(healthySite(3), { nospace: true, sizeBytes: 1e8 });
-  nodeIn(site, 'node003').power = 'off';
-  const [text, report] = [await page('status'), reportOn(site)];
+  const [text, report] = [
+    await page('status'),
+    statusOfRecording('the alarm NOSPACE, and a node that is off for good'),
+  ];
   expect(/# quorate status\n([^`]*)/.exec(text)?.[1]).toBe(renderStatus(report));
 });
 
 test('without quorum, where nobody tells who the members are, the nodes do', () => {
-  const site = Object.assign(healthySite(3), { tellsWithoutQuorum: false });
-  for (const name of ['node002', 'node003']) nodeIn(site, name).etcd = 'stopped';
-  nodeIn(site, 'node001').upMs = 1000;
-  expect(renderStatus(reportOn(site))).toMatch(
+  const report = statusAfter(
+    stopped('node002', 'node003'),
+    inUnits(['node001'], { sinceMs: NOW_MS - 1000 }),
+    withoutMemberList,
+  );
+  expect(renderStatus(report)).toMatch(
     /^clients can neither read nor write: there is no quorum\nerror: etcd on node002, node003 is stopped.*\n[\s\S]*type next: quorate run start-member -e node=node002,node003\n$/,
   );
 });
@@ -56,73 +72,69 @@ test('nodes that never ran etcd have lost nothing', () => {
 });
 
 test('where all is well it says so, and what it has checked', () => {
-  expect(renderStatus(reportOn(healthySite(3)))).toMatch(
+  expect(renderStatus(statusAfter())).toMatch(
     /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, restart, settings, alarms, other-clusters, identity, .*backups, runs\nnothing to do\n$/,
   );
 });
 
 test('every advised command repeats what differs from the defaults', () => {
   const inputs = { inventory: 'my hosts.yml', cluster: bcmCluster('second') };
-  expect(statusReport(situationOf(healthySite(2, 3)), inputs, NOW_MS).advice.command).toBe(
+  expect(statusReport(after(spared('node003')), inputs, NOW_MS).advice.command).toBe(
     "quorate run extend-to-three -i 'my hosts.yml' -e nodes=node001,node002,node003 -e etcd_cluster=second",
   );
 });
 
 test('where something else starts etcd, no playbook that would start it is advised', () => {
-  const site = siteWith(one => Object.assign(nodeIn(one, 'node003'), { etcd: 'hangs' }));
   const cluster = { ...bcmCluster('etcd'), platform: 'external' } as const;
-  expect(statusReport(situationOf(site), { cluster }, NOW_MS).advice).toMatchObject({
+  expect(statusReport(after(silenced('node003')), { cluster }, NOW_MS).advice).toMatchObject({
     command: null,
     reason: expect.stringContaining('start-member cannot be run on the platform external'),
   });
 });
 
 test('members are shown with their nodes, and commands name the nodes', () => {
-  const situation = situationOf(siteWith(one => Object.assign(nodeIn(one, 'node003'), { etcd: 'stopped' })));
-  const members = (situation.cluster?.members ?? []).map((member, i) => ({ ...member, name: `etcd${i + 1}` }));
   const text = renderStatus(
-    statusReport({ ...situation, cluster: situation.cluster && { ...situation.cluster, members } }, {}, NOW_MS),
+    statusAfter(
+      stopped('node003'),
+      inMembers(NODES, ({ name }) => ({ name: `etcd${name.at(-1)}` })),
+    ),
   );
   expect(text).toMatch(/^node003 \(etcd3\) +voter +unhealthy[\s\S]*start-member -e node=node003\n$/m);
 });
 
 test('a member that is behind the leader, and one that is ahead of what the leader said before', () => {
-  const situation = situationOf(healthySite(3));
-  const behind = (situation.cluster?.members ?? []).map((member, i) => ({
-    ...member,
-    ...(member.status && { status: { ...member.status, raftAppliedIndex: [9, 12, 4][i] ?? 0 } }),
-  }));
-  const cluster = situation.cluster && { ...situation.cluster, members: behind };
-  expect(statusReport({ ...situation, cluster }, {}, NOW_MS).members.map(({ lag }) => lag)).toEqual([0, 0, 5]);
+  const { members } = statusAfter(
+    inStatuses(['node002'], { raftAppliedIndex: 12 }),
+    inStatuses(['node003'], { raftAppliedIndex: 4 }),
+  );
+  expect(members.map(({ lag }) => lag)).toEqual([0, 0, 5]);
 });
 
 test('the published schema describes every report', () => {
   const validate = new Ajv2020({ strict: false }).compile(publishedSchema('status', []));
-  for (const { breaks, members = 3 } of causeCases) {
-    const site = healthySite(members);
-    breaks(site, 'node003');
-    validate(JSON.parse(JSON.stringify(withFormerStatusFields(reportOn(site)))));
+  for (const { situation, site, atMs } of allSituations()) {
+    validate(JSON.parse(JSON.stringify(withFormerStatusFields(statusReport(situation, site, atMs)))));
     expect(validate.errors).toBeNull();
   }
-  expect(validate({ ...reportOn(healthySite(3)), impact: 'fine' })).toBe(false);
+  expect(validate({ ...statusAfter(), impact: 'fine' })).toBe(false);
 });
 
 describe('for monitoring', () => {
-  test.each<[number, string, (site: FakeSite) => unknown]>([
-    [0, 'OK - all is well', () => undefined],
-    [
-      1,
-      'WARNING - clients can read and write; 1 of 3 voters may fail; the schedule',
-      site => Object.assign(site, { schedule: 'stopped' }),
-    ],
+  test.each([
+    [0, 'OK - all is well', all()],
+    [1, 'WARNING - clients can read and write; 1 of 3 voters may fail; the schedule', scheduled({ isActive: false })],
     [
       2,
       'CRITICAL - clients can read and write; 1 of 3 voters may fail; the newest snapshot',
-      site => Object.assign(site, { isSnapshotEmpty: true }),
+      situation => ({ ...situation, backups: { ...situation.backups, unusable: { path: '/a', why: 'it is empty' } } }),
     ],
-    [3, 'UNKNOWN - it is unknown whether', site => site.nodes.map(node => Object.assign(node, { power: 'locked' }))],
+    [
+      3,
+      'UNKNOWN - it is unknown whether',
+      all(withoutMemberList, unexamined(NODES, { loginProblem: { why: 'no key', fix: 'add one' } })),
+    ],
   ])('nagios gets %i and one line: %s', (expected, beginning, change) => {
-    const { line, code } = nagiosReport(reportOn(siteWith(change)));
+    const { line, code } = nagiosReport(statusAfter(change));
     expect({ code, line }).toEqual({
       code: expected,
       line: expect.stringMatching(`^ETCD ${beginning}[^|\\n]*(\\| [\\w =]+)?\\n$`),
@@ -130,7 +142,7 @@ describe('for monitoring', () => {
   });
 
   test('prometheus gets the metrics that the manual and its rules name', async () => {
-    const text = prometheusText(reportOn(siteWith(site => Object.assign(site, { nospace: true }))), NOW_MS);
+    const text = prometheusText(statusAfter(alarm('NOSPACE')), NOW_MS);
     expect(text).toContain('quorate_service{etcd_cluster="kube-default",state="read-only"} 1\n');
     expect(text).toContain('quorate_findings{etcd_cluster="kube-default",kind="quota-exceeded",severity="error"} 1\n');
     expect(new Set(text.match(/quorate_\w+/g))).toEqual(new Set((await page('monitoring')).match(/quorate_\w+/g)));
@@ -138,16 +150,15 @@ describe('for monitoring', () => {
 });
 
 test.each([[['node003']], [['node002', 'node003']]])('while %j are off, the last line gives up nothing', names => {
-  const site = siteWith(one => {
-    for (const name of names) Object.assign(nodeIn(one, name), { power: 'off' });
-  });
-  const lines = renderStatus(reportOn(site)).trimEnd().split('\n');
+  const lines = renderStatus(statusAfter(off(...names)))
+    .trimEnd()
+    .split('\n');
   expect(lines).toContainEqual(expect.stringMatching(/^Only if .* never comes? back:$/));
   expect(lines.at(-1)).toBe(`do next: bring ${names.join(', ')} back, as described above`);
 });
 
 test('the command for another cluster has the inventory and the login', () => {
-  const report = { ...reportOn(healthySite(3)), otherClusters: ['events'] };
+  const report = statusAfter(facts({ otherClusters: ['events'] }));
   expect(renderStatus(report, undefined, false, 80, { inventory: 'hosts.ini', login: ['--become'] })).toContain(
     'another etcd cluster: quorate status -i hosts.ini --become --etcd-cluster events\n',
   );

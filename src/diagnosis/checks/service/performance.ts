@@ -196,7 +196,7 @@ export function slowPeers(evidence: ClusterEvidence): Finding | undefined {
 export function tooSlowToMeasure(evidence: ClusterEvidence): readonly Finding[] {
   const { cluster, paths, metrics } = evidence;
   const hasNoResult = ({ node }: PlacedMember): boolean =>
-    paths?.some(({ from, message }) => from === node && message === NO_RESULT) === true;
+    paths?.some(({ from, end, message }) => from === node && end === 'unknown' && message === NO_RESULT) === true;
   return cluster.members
     .filter(member => member.status && member.health === 'healthy' && hasNoResult(member) && !metrics?.has(member.id))
     .map(member => ({

@@ -4,9 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+
+
 import { PROMTOOL } from '../../../../scripts/promtool.ts';
 import { prometheusText } from '../../../../src/cli/status/monitoring.ts';
-import { healthySite, NOW_MS, reportOn } from '../../../diagnosis/world.ts';
+import { alarm, NOW_MS, statusAfter } from '../../../diagnosis/edits.ts';
+
 
 const folder = await mkdtemp(join(tmpdir(), 'quorate-promtool-'));
 const promtool = (words: readonly string[], input = '') =>
@@ -18,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-const metrics = prometheusText({ ...reportOn({ ...healthySite(3), nospace: true }), cluster: 'a"\\\nb' }, NOW_MS);
+const metrics = prometheusText({ ...statusAfter(alarm('NOSPACE')), cluster: 'a"\\\nb' }, NOW_MS);
 
 test('the metrics are valid, whatever a name holds', async () => {
   expect(await promtool(['check', 'metrics'], metrics)).toMatchObject({ exitCode: 0, all: '' });
@@ -29,7 +32,7 @@ test('the rules are valid, and fire for a cluster that takes no writes', async (
     exitCode: 0,
     all: expect.stringContaining('5 rules'),
   });
-  const lines = prometheusText(reportOn({ ...healthySite(3), nospace: true }), NOW_MS).matchAll(
+  const lines = prometheusText(statusAfter(alarm('NOSPACE')), NOW_MS).matchAll(
     /^(quorate\S+) (\d+)$/gm,
   );
   const alert = {
