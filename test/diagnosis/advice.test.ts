@@ -241,6 +241,17 @@ describe('after the loss of a majority', () => {
     expect(statusAfter(lost, edit).advice.command).toMatch(command);
   });
 
+  test('the user decides if an earlier restore has saved newer data than the snapshot', () => {
+    const saved = ({ backups, ...situation }) => ({
+      ...situation,
+      backups: { ...backups, replaced: { path: '/b/replaced/etcd-node001-2', revision: 50 } },
+    });
+    expect(statusAfter(wiped(...NODES), saved).advice).toMatchObject({
+      command: null,
+      reason: expect.stringContaining('(revision 50) in /b/replaced/etcd-node001-2'),
+    });
+  });
+
   test('a restore is told which old members do not come back', () => {
     const { fallback } = statusAfter(off('node002', 'node003'), facts({ spares: [] }), newestSnapshot({ revision: 9 }));
     expect(fallback?.plan[1]?.command).toMatch(

@@ -115,3 +115,14 @@ test('damaged pages give an error or an answer, after few reads', async () => {
     expect(reads).toBeLessThan(1200);
   }
 });
+
+test.each([
+  ['ahead of the newest snapshot', { revision: 9, takenMs: 2 }, '/b/replaced/etcd-node001-2'],
+  ['not ahead of it', { revision: 5, takenMs: 2 }, undefined],
+  ['from before it, when the cluster had another history', { revision: 9, takenMs: 0 }, undefined],
+])('the data that a restore has replaced are %s', async (_, fields, path) => {
+  const newest = { path: '/b/etcd-node001-1', revision: 5, takenMs: 1, memberIds: MEMBER_IDS, peerUrls: [] };
+  const list = async () => [newest, { ...newest, path: '/b/replaced/etcd-node001-2', ...fields }];
+  const backups = await chooseBackups({ folders: ['/b'], list, verify: async () => undefined }, lineage);
+  expect([backups.newest, backups.all, backups.replaced?.path]).toEqual([newest, [newest], path]);
+});

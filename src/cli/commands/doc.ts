@@ -166,13 +166,16 @@ function unknown(io: Io, entries: readonly DocEntry[], name: string, kind?: Kind
   const plain = name.replace(/^ansible\.builtin\./, '');
   if (/[/.]/.test(plain))
     return refuse(io, `there is no file ${name} that can be read`, 'quorate doc lists all entries');
-  const known = entries.filter(entry => kind === undefined || entry.kind === kind);
+  // Only a limited number of names is compared, and there are many modules of Ansible.
+  const known = entries
+    .filter(entry => kind === undefined || entry.kind === kind)
+    .toSorted((a, b) => Number(a.kind === 'ansible') - Number(b.kind === 'ansible'));
   const hint =
     didYouMean(
       plain,
       known.flatMap(entry => [entry.name, ...entry.aliases]),
     ) ?? 'quorate doc lists all entries';
-  return refuse(io, `there is no ${kind ?? 'module, playbook, keyword or filter'} called ${name}`, hint);
+  return refuse(io, `there is no ${kind ?? 'module, playbook, keyword, filter or finding'} called ${name}`, hint);
 }
 
 function refuse(io: Io, message: string, hint: string): number {

@@ -1,8 +1,9 @@
 // Gives access to the snapshots, and keeps for a day what was costly to learn about files that have not changed since.
 
+import { join } from 'node:path/posix';
 import type { Json } from '../../core/value.ts';
 import { mapIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
-import type { Snapshot, SnapshotDisks, SnapshotStore } from '../../facts/snapshots/choose.ts';
+import { REPLACED, type Snapshot, type SnapshotDisks, type SnapshotStore } from '../../facts/snapshots/choose.ts';
 import { listSnapshotFiles, whyChecksumFails } from '../../facts/snapshots/files.ts';
 import { readState, writeState } from '../history/cluster-memory.ts';
 import type { Io } from '../io.ts';
@@ -24,10 +25,11 @@ export function snapshotStore(
   disks = THIS_MACHINE,
 ): SnapshotStore | undefined {
   if (folders.length === 0) return undefined;
+  const searched = folders.flatMap(folder => [folder, join(folder, REPLACED)]);
   return {
     folders,
     sharedStorage: shared && folders.at(-1)?.startsWith(`${shared}/`) ? shared : undefined,
-    list: () => (disks === THIS_MACHINE ? disks.list(folders) : listOnHosts(io, disks, folders)),
+    list: () => (disks === THIS_MACHINE ? disks.list(searched) : listOnHosts(io, disks, searched)),
     verify: snapshot => verify(io, disks, snapshot),
   };
 }

@@ -133,7 +133,10 @@ function restore(
 }
 
 /** Explains why restoring the newest known snapshot may give up data that still exist. */
-function whyNotRestore(snapshot: Snapshot, { nodes, sightings = [] }: ClusterEvidence): string | undefined {
+function whyNotRestore(snapshot: Snapshot, { nodes, backups, sightings = [] }: ClusterEvidence): string | undefined {
+  const { replaced } = backups ?? {};
+  if (replaced)
+    return `A restore has saved newer data (revision ${replaced.revision}) in ${replaced.path} before it replaced them. Unless they were given up on purpose, restore that file with the command below`;
   const newer = nodes.flatMap(({ name, report, clockOffsetMs }) =>
     [...(report?.nearbyDatabases ?? [])]
       .filter(([, writtenMs]) => writtenMs - clockOffsetMs > snapshot.writtenMs)

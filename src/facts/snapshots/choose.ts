@@ -1,5 +1,6 @@
 // Chooses the newest snapshot that can be restored. Snapshots are compared by revision, because copying a file changes
 // its date.
+import { dirname, join } from 'node:path/posix';
 import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
 
 export interface Snapshot extends DatabaseSummary {
@@ -44,6 +45,8 @@ export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'
    * only if `newest` is absent.
    */
   readonly former?: Snapshot | undefined;
+  /** The data that a restore has saved before it replaced them, if no snapshot was taken since and they are ahead. */
+  readonly replaced?: Snapshot | undefined;
   /** A damaged snapshot that is newer than `newest`. */
   readonly unusable?: { readonly path: string; readonly why: string } | undefined;
 }
@@ -80,23 +83,31 @@ export function isOfHosts({ path, peerUrls }: Snapshot, { addresses, names }: Li
   return hostsInUrls(peerUrls).some(host => addresses.includes(host));
 }
 
+/** The folder below that of the snapshots in which a restore saves the data that it replaces. */
+export const REPLACED = 'replaced';
+
 export const newestFirst = (a: Snapshot, b: Snapshot): number => b.revision - a.revision || b.takenMs - a.takenMs;
 
 export async function chooseBackups(store: SnapshotStore, lineage: Lineage): Promise<Backups> {
   const { memberIds, sinceMs = 0 } = lineage;
   const isOwn = (snapshot: Snapshot): boolean =>
     snapshot.takenMs >= sinceMs - 1000 && snapshot.memberIds.some(id => memberIds.includes(id));
-  const listed = (await store.list()).filter(one => isOwn(one) || isOfHosts(one, lineage)).toSorted(newestFirst);
+  const found = (await store.list()).filter(one => isOwn(one) || isOfHosts(one, lineage)).toSorted(newestFirst);
+  const isReplaced = ({ path }: Snapshot): boolean => store.folders.some(one => dirname(path) === join(one, REPLACED));
+  const listed = found.filter(one => !isReplaced(one));
   const all = listed.filter(({ damage }) => damage === undefined);
   const { whole: newest, broken } = await firstWhole(all.filter(isOwn), store);
   const damaged = listed.find(({ damage, takenMs }) => damage !== undefined && takenMs >= (newest?.takenMs ?? 0));
   const others = newest ? [] : all.filter(one => !isOwn(one));
+  const former = (await firstWhole(others, store)).whole;
+  const { revision = 0, takenMs = 0 } = newest ?? former ?? {};
   return {
     folders: store.folders,
     sharedStorage: store.sharedStorage,
     all,
     newest,
-    former: (await firstWhole(others, store)).whole,
+    former,
+    replaced: found.find(one => isReplaced(one) && one.revision > revision && one.takenMs >= takenMs),
     unusable: broken ?? (damaged && { path: damaged.path, why: damaged.damage ?? '' }),
   };
 }

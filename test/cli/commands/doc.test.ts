@@ -115,7 +115,12 @@ describe('quorate doc', () => {
   });
 
   test.each<[string[], number, RegExp]>([
-    [['etcd_helth'], 2, /no module, playbook, keyword or filter called etcd_helth\n {2}→ did you mean `etcd_health`\?/],
+    [
+      ['etcd_helth'],
+      2,
+      /no module, playbook, keyword, filter or finding called etcd_helth\n {2}→ did you mean `etcd_health`\?/,
+    ],
+    [['quota-exeeded'], 2, /did you mean `quota-exceeded`\?/],
     [['test', 'succeded'], 2, /no test called succeded\n {2}→ did you mean `succeeded`\?/],
     [['test', 'to_json'], 2, /no test called to_json/],
     [['filtr', 'default'], 2, /did you mean `filter`\?/],

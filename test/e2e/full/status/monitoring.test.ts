@@ -5,11 +5,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-
 import { PROMTOOL } from '../../../../scripts/promtool.ts';
 import { prometheusText } from '../../../../src/cli/status/monitoring.ts';
 import { alarm, NOW_MS, statusAfter } from '../../../diagnosis/edits.ts';
-
 
 const folder = await mkdtemp(join(tmpdir(), 'quorate-promtool-'));
 const promtool = (words: readonly string[], input = '') =>
@@ -32,9 +30,7 @@ test('the rules are valid, and fire for a cluster that takes no writes', async (
     exitCode: 0,
     all: expect.stringContaining('5 rules'),
   });
-  const lines = prometheusText(statusAfter(alarm('NOSPACE')), NOW_MS).matchAll(
-    /^(quorate\S+) (\d+)$/gm,
-  );
+  const lines = prometheusText(statusAfter(alarm('NOSPACE')), NOW_MS).matchAll(/^(quorate\S+) (\d+)$/gm);
   const alert = {
     exp_labels: { etcd_cluster: 'kube-default', state: 'read-only', severity: 'critical' },
     exp_annotations: { summary: 'etcd kube-default is read-only: quorate status' },
