@@ -100,7 +100,8 @@ export async function statusOf(lab: TestLab, ...words: string[]): Promise<Status
 
 /** Runs a playbook that must fail for this reason, without restarting etcd on any of the three nodes. */
 export async function expectRefusal(lab: TestLab, words: readonly string[], reason: string | RegExp): Promise<void> {
-  const pids = () => Promise.all(nodesUpTo(3).map(node => lab.must(node, ['pgrep', '-x', 'etcd'])));
+  const pids = () =>
+    Promise.all(nodesUpTo(3).map(async node => (await lab.exec(node, ['pgrep', '-x', 'etcd'])).stdout));
   const before = await pids();
   const { exitCode, said } = await runPlaybook(lab, words);
   expect(said).toMatch(reason);

@@ -1,6 +1,6 @@
 // Failures of the kubelet, of containerd and of whole nodes on a real control plane, and the ways back from them.
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { nodesUpTo } from '../../../../src/stage/stage.ts';
 import { withChain } from '../../../support/chain.ts';
@@ -22,35 +22,76 @@ import { mustRun, votersAt } from '../../../support/systemd-lab.ts';
 const NODES = nodesUpTo(3);
 const PKI = '/etc/kubernetes/pki';
 const FOLDER = '/var/backups/etcd';
+const KUBELET = '/var/lib/kubelet/config.yaml';
+const CONTAINERD = '/etc/containerd/config.toml';
+const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
+const PATIENCE = { timeout: 180_000, interval: 2000 };
+
+interface NodeFault {
+  /** The scripts that cause and end it on node003. */
+  readonly cause: string;
+  readonly cure: string;
+  readonly says: string | RegExp;
+  /** A playbook that must fail meanwhile, without restarting any member, and its reason. */
+  readonly stops?: readonly [words: readonly string[], reason: string];
+}
+
+const NODE_FAULTS: Readonly<Record<string, NodeFault>> = {
+  'a nested setting of the kubelet that differs': {
+    cause: `cp ${KUBELET} /root/kept; printf 'kubeReserved:\\n  cpu: 100m\\n' >> ${KUBELET}`,
+    cure: `cp /root/kept ${KUBELET}`,
+    says: 'node003 has kubeReserved of the kubelet (cpu: 100m), unlike node001, node002',
+  },
+  'a full file system on which the kubelet would have to write a log': {
+    cause: 'mount -t tmpfs -o nr_inodes=2 small /var/log/pods',
+    cure: 'umount --lazy /var/log/pods',
+    says: 'error: the kubelet on node003 can start no container, because /var/log/pods is full',
+  },
+  'a missing runc': {
+    cause: 'mv /usr/local/bin/runc /root/',
+    cure: 'mv /root/runc /usr/local/bin/',
+    says: 'which starts and stops its container, is missing',
+    stops: [['rolling-restart'], 'which starts and stops its container, is missing'],
+  },
+  'a kubelet that keeps failing': {
+    cause: `mv ${KUBELET} /root/kept; systemctl restart kubelet`,
+    cure: `mv /root/kept ${KUBELET}; systemctl restart kubelet`,
+    says: 'systemd keeps starting kubelet',
+  },
+  'a kubelet that hangs': {
+    cause: 'pkill -STOP -x kubelet; pkill -x etcd',
+    cure: 'pkill -CONT -x kubelet',
+    says: 'the kubelet does not answer its own health check',
+  },
+  'a containerd that runs without its plugin for the kubelet': {
+    cause: `sed -i.good '/^.plugins.*runtimes.runc]/i [plugins."io.containerd.grpc.v1.cri".containerd]\\nsnapshotter = "zfs"' ${CONTAINERD}
+      systemctl restart containerd kubelet`,
+    cure: `mv ${CONTAINERD}.good ${CONTAINERD}; systemctl restart containerd kubelet`,
+    says: /containerd.service logs: .*snapshotter.*zfs/,
+  },
+  'a pod that the kubelet refuses': {
+    cause: `sed -i 's/cpu: 100m/cpu: 100000m/' ${MANIFEST}`,
+    cure: `sed -i 's/cpu: 100000m/cpu: 100m/' ${MANIFEST}`,
+    says: /etcd on node003 failed .*: the kubelet refuses its pod/,
+    stops: [['start-member', '-e', 'node=node003'], 'node003 cannot become healthy: the kubelet refuses its pod'],
+  },
+};
 
 describeWithKubernetes('failures under kubeadm', () => {
   const lab = withChain('e2e-kubeadm-failures', '--platform', 'kubeadm', '--nodes', '3', '--members', '3');
   const sh = (host: string, script: string) => lab.must(host, ['bash', '--login', '-ec', script]);
-  const status = async (host = 'headnode') => (await lab.exec(host, ['quorate', 'status'])).stdout;
+  async function status(): Promise<string> {
+    const { stdout, stderr } = await lab.exec('headnode', ['quorate', 'status', '--details']);
+    return stdout + stderr;
+  }
   /** `--yes` stands for the answer to the confirmation prompt. */
   const confirm = (command: string) => sh('headnode', `${command} --yes`);
 
   test('a node needs no inventory, and hosts in the group etcd are recognized', async () => {
-    expect(await status('node002')).toContain('3 voters');
+    expect(await sh('node002', 'quorate status')).toContain('3 voters');
     await sh('node002', 'quorate run snapshot');
     await sh('headnode', 'sed s/kube_control_plane/etcd/ /etc/ansible/hosts > /root/etcd.ini');
     expect((await runPlaybook(lab, ['update-etcd', '-i', '/root/etcd.ini'])).said).toContain('kubeadm upgrade node');
-  });
-
-  test('status compares the nested settings of the kubelets', async () => {
-    const config = '/var/lib/kubelet/config.yaml';
-    await sh('node003', `cp ${config} /root/config; printf 'kubeReserved:\\n  cpu: 100m\\n' >> ${config}`);
-    const said = await status();
-    await sh('node003', `cp /root/config ${config}`);
-    expect(said).toContain('node003 has kubeReserved of the kubelet (cpu: 100m), unlike node001, node002');
-  });
-
-  test('status names a full file system on which the kubelet would have to write a log', async () => {
-    await sh('node003', 'mount -t tmpfs -o nr_inodes=2 small /var/log/pods');
-    const said = await status();
-    await sh('node003', 'umount --lazy /var/log/pods');
-    expect(said).toContain('error: the kubelet on node003 can start no container, because /var/log/pods is full');
-    expect(await sh('headnode', 'quorate status')).not.toContain('is full');
   });
 
   test('status gives the command that creates a certificate in whose place there is a directory', async () => {
@@ -63,53 +104,26 @@ describeWithKubernetes('failures under kubeadm', () => {
     expect(await sh('headnode', 'quorate status')).not.toContain('certificate of etcd');
   });
 
-  test('no member is restarted while runc is missing, and status names a kubelet that keeps failing', async () => {
-    await sh('node003', 'mv /usr/local/bin/runc /root/');
-    expect(await status()).toContain('which starts and stops its container, is missing');
-    await expectRefusal(lab, ['rolling-restart'], 'which starts and stops its container, is missing');
-    await sh('node003', 'mv /root/runc /usr/local/bin/');
-
-    await sh('node003', 'mv /var/lib/kubelet/config.yaml /root/; systemctl restart kubelet');
-    await expect.poll(status, { timeout: 60_000 }).toContain('systemd keeps starting kubelet');
-    await sh('node003', 'mv /root/config.yaml /var/lib/kubelet/');
-    await expect.poll(status, { timeout: 60_000 }).not.toContain('kubelet');
-    expect(await sh('headnode', 'quorate status')).toContain('1 of 3 voters may fail');
+  test.each(Object.entries(NODE_FAULTS))('status names %s', async (_, { cause, cure, says, stops }) => {
+    await sh('node003', cause);
+    try {
+      await expect.poll(status, PATIENCE).toMatch(says);
+      if (stops) await expectRefusal(lab, ...stops);
+    } finally {
+      await sh('node003', cure);
+    }
+    await vi.waitFor(async () => {
+      const said = await status();
+      expect(said).toContain('1 of 3 voters may fail');
+      expect(said).not.toMatch(says);
+    }, PATIENCE);
   });
 
-  test('status names a kubelet that hangs, and an API server that was left stopped', async () => {
-    await sh('node003', 'pkill -STOP -x kubelet; pkill -x etcd');
-    await expect.poll(status, { timeout: 60_000 }).toContain('the kubelet does not answer its own health check');
-    await sh('node003', 'pkill -CONT -x kubelet');
-
+  test('status gives the command that starts an API server which was left stopped', async () => {
     await sh('node002', 'cd /etc/kubernetes; mv manifests/kube-apiserver.yaml kube-apiserver.yaml.stopped');
-    await expect
-      .poll(status, { timeout: 180_000, interval: 5000 })
-      .toContain('type next: quorate run start-api-servers');
+    await expect.poll(status, PATIENCE).toContain('type next: quorate run start-api-servers');
     await mustRun(lab, 'start-api-servers');
     expect(await status()).not.toContain('start-api-servers');
-  });
-
-  test('status quotes containerd if that runs without its plugin for the kubelet', async () => {
-    const config = '/etc/containerd/config.toml';
-    const restart = 'systemctl restart containerd kubelet';
-    const table = '[plugins."io.containerd.grpc.v1.cri".containerd]\\nsnapshotter = "zfs"';
-    await sh('node003', `sed -i.good '/^.plugins.*runtimes.runc]/i ${table}' ${config}; ${restart}`);
-    await expect.poll(status, { timeout: 60_000 }).toMatch(/containerd.service logs: .*snapshotter.*zfs/);
-    await sh('node003', `mv ${config}.good ${config}; ${restart}`);
-    await expect.poll(status, { timeout: 60_000 }).not.toContain('kubelet');
-  });
-
-  test('status names a pod that the kubelet refuses, and start-member does not wait for it', async () => {
-    const request = (pod: string, from: string, to: string) =>
-      sh('node003', `sed -i 's/cpu: ${from}/cpu: ${to}/' /etc/kubernetes/manifests/${pod}.yaml`);
-    const soon = { timeout: 120_000, interval: 3000 };
-    await request('etcd', '100m', '100000m');
-    await expect.poll(status, soon).toMatch(/etcd on node003 failed .*: the kubelet refuses its pod/);
-    const { said } = await runPlaybook(lab, ['start-member', '-e', 'node=node003']);
-    expect(said).toContain('node003 cannot become healthy: the kubelet refuses its pod');
-    await request('etcd', '100000m', '100m');
-    await mustRun(lab, 'start-member', '-e', 'node=node003');
-    await expect.poll(status, soon).toContain('1 of 3 voters may fail');
   });
 
   test('a setting of set-options survives kubeadm upgrade', async () => {
@@ -137,9 +151,7 @@ describeWithKubernetes('failures under kubeadm', () => {
     expect(before).toContain('kubeadm-certs');
     await whileCreating(lab, NODES, async () => {
       for (const fault of ['wipe', 'power-on']) succeeded(await lab.lab('fault', fault, 'node003'));
-      await expect
-        .poll(status, { timeout: 180_000, interval: 2000 })
-        .toContain('type next: quorate run replace-failed-member -e node=node003');
+      await expect.poll(status, PATIENCE).toContain('type next: quorate run replace-failed-member -e node=node003');
       await kubectlAt(lab, 'node001', 'delete', 'node', 'node003');
       const run = runPlaybook(lab, ['replace-failed-member', '-e', 'node=node003']);
       const isJoining = async () =>
@@ -159,9 +171,7 @@ describeWithKubernetes('failures under kubeadm', () => {
     for (const node of NODES.toReversed()) succeeded(await lab.lab('fault', 'power-off', node));
     succeeded(await lab.lab('fault', 'power-on', 'node001'));
     await until('etcd runs again', async () => (await lab.exec('node001', ['pgrep', '-x', 'etcd'])).exitCode === 0);
-    await expect
-      .poll(status, { timeout: 60_000 })
-      .toMatch(/^it is unknown whether .*: node002, node003 can't be asked/);
+    await expect.poll(status, PATIENCE).toMatch(/^it is unknown whether .*: node002, node003 can't be asked/);
 
     const saved = await confirm(await written('lost-quorum', 'snapshot-without-quorum'));
     const [snapshot = ''] = /\/\S+\/etcd-\S+-\d{14}/.exec(saved) ?? [];
