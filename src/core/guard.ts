@@ -107,6 +107,8 @@ export interface Guard {
   judge(risk: Risk, context: GuardContext): Promise<Judgement>;
   /** Reads the current members for the run's summary. Returns undefined if no cluster can be read from this host. */
   membership(probe: Probe, access: ClusterAccess): Promise<MembershipView | undefined>;
+  /** Keeps reading the members between the run's own readings, until the probe's signal fires. */
+  watch?(probe: Probe): void;
   /**
    * Describes the changes that somebody else has made to the cluster's identity or members, in one clause each. It has
    * no side effects.

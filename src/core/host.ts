@@ -131,6 +131,8 @@ export interface ClusterCache {
   readonly clusterIds: Map<string, string>;
   /** Maps the addresses that etcd advertises to hosts. The inventory may list different addresses. */
   readonly addresses: Map<string, string>;
+  /** When the run last changed the member on each host, its files or its process. */
+  readonly changedAtMs: Map<string, number>;
 }
 
 export function newClusterCache(memory?: ClusterMemory): ClusterCache {
@@ -143,6 +145,7 @@ export function newClusterCache(memory?: ClusterMemory): ClusterCache {
     lastClient: new Map(),
     clusterIds: new Map(),
     addresses: new Map(),
+    changedAtMs: new Map(),
   };
 }
 
@@ -155,6 +158,15 @@ export interface TaskHost extends InventoryHost {
 /** Options for a module's access to another host. With `becomes: false`, the task's `become` is not applied there. */
 export interface PeerOptions {
   readonly becomes: false;
+}
+
+/** Which earlier answers a probe takes in a real run (see `host/shared-reads.ts`). */
+export interface ReadReuse {
+  /** The number of the last read before the present observation. */
+  readonly afterSerial: number;
+  readonly takesDryRun: boolean;
+  /** The same probe without reuse. */
+  readonly direct: Probe;
 }
 
 /**
@@ -177,6 +189,10 @@ export interface Probe {
   readonly diff?: true;
   /** True in a simulation: the hosts never change, so nothing needs to be read twice. */
   readonly frozen?: true;
+  /** Set if a reading of the cluster that has only just ended will do. A guard's probe never has this. */
+  readonly takesRecentReadings?: true;
+  /** Set if `read` and `readFile` may return earlier answers. */
+  readonly reuse?: ReadReuse;
   /** In check mode: the risks of all earlier changes that a real run would have made, in order. Empty in a real run. */
   readonly assumed: readonly Risk[];
   /** The facts that earlier tasks of the run have proved. */

@@ -38,6 +38,8 @@ export interface MembershipLock {
    * released expires anyway.
    */
   free(host: Host, access: ClusterAccess): Promise<void>;
+  /** True if the cluster was read and nobody holds its lock. */
+  isFree?(host: Host, access: ClusterAccess): Promise<boolean>;
 }
 
 export interface HeldLock {

@@ -112,6 +112,13 @@ interface ModuleBase<P extends TObject, R extends TSchema> {
    * also available as `NAME`, as with Ansible's modules.
    */
   readonly setsFacts?: true | 'as-named';
+  /**
+   * Returns true if `observe` does not wait with these parameters, and reads only how hosts are set up, which does not
+   * change by itself. It then shares its reads with other such tasks of the dry run, and may start before its turn.
+   */
+  readonly checksSetup?: (params: Static<P>) => boolean;
+  /** True if the module counts the time in which the run has seen the members healthy. The run then watches them. */
+  readonly needsWatch?: true;
   /** Only for a custom module: the file that defines it, as shown in messages. */
   readonly file?: string;
   /** Only in lint, for a custom module whose code was not run: only its name is known. */

@@ -1,12 +1,21 @@
 // Helpers for retrying and polling, both built on p-retry.
 import pRetry from 'p-retry';
 import { Cancelled } from '../core/failure.ts';
-import type { Clock } from '../core/host.ts';
+import type { Clock, ClusterCache } from '../core/host.ts';
+import { forgetSharedReads } from './shared-reads.ts';
 
 interface Waiter {
   readonly clock: Clock;
   /** Ends a wait between two attempts with `Cancelled`. It never discards the result of an attempt. */
   readonly signal: AbortSignal;
+  /** If given, nothing that was read before a wait is reused after it. */
+  readonly clusterCache?: ClusterCache;
+}
+
+/** Waits for something to happen on the hosts. */
+export async function pause({ clock, signal, clusterCache }: Waiter, ms: number): Promise<void> {
+  await clock.sleep(ms, signal);
+  if (clusterCache) forgetSharedReads(clusterCache);
 }
 
 export interface RetryOptions {
@@ -25,7 +34,7 @@ export interface RetryOptions {
  * error.
  */
 export async function retry<T>(
-  { clock, signal }: Waiter,
+  { clock, signal, clusterCache }: Waiter,
   { retries, delayMs, factor = 1, mostDelayMs = Infinity, shouldRetry, onWait }: RetryOptions,
   attempt: (number: number) => Promise<T>,
 ): Promise<T> {
@@ -33,6 +42,7 @@ export async function retry<T>(
   const cancel = (): void => waiting.abort(new Cancelled('the wait was ended'));
   const run = (number: number): Promise<T> => {
     signal.removeEventListener('abort', cancel);
+    if (number > 1 && clusterCache) forgetSharedReads(clusterCache);
     return attempt(number);
   };
   return await pRetry(run, {
@@ -57,7 +67,16 @@ export async function retry<T>(
 /** The callback of `poll` returns this to be called again. */
 export const AGAIN = Symbol('again');
 
-type Look<T> = () => Promise<T | typeof AGAIN>;
+/** The callback returns this instead if it knows when the next call is due, such as at the end of a period. */
+export class AgainIn {
+  readonly ms: number;
+
+  constructor(ms: number) {
+    this.ms = Math.max(0, Math.ceil(ms));
+  }
+}
+
+type Look<T> = () => Promise<T | typeof AGAIN | AgainIn>;
 
 const FIRST_WAIT_MS = 100;
 
@@ -86,7 +105,8 @@ async function pollWith<T>(
 ): Promise<T> {
   const options = { ...delays, retries: Infinity, shouldRetry: (error: Error) => error === NOT_YET };
   return await retry(waiter, options, async () => {
-    const found = await look();
+    let found = await look();
+    for (; found instanceof AgainIn; found = await look()) await pause(waiter, found.ms);
     if (found === AGAIN) throw NOT_YET;
     return found;
   });

@@ -17,7 +17,7 @@ import type { Login } from '../core/inventory.ts';
 import type { Connection, Job } from '../core/transport.ts';
 import type { Value } from '../core/value.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
-import { forgetSharedReads } from '../host/shared-reads.ts';
+import { forgetLiveReads, forgetSharedReads } from '../host/shared-reads.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
 import type { Variables } from './tasks/environment.ts';
@@ -44,6 +44,9 @@ export interface ConnectionOptions {
   /** If true, cached facts remain valid for the whole run. */
   readonly frozen?: true | undefined;
   readonly diff?: true | undefined;
+  readonly takesRecentReadings?: true | undefined;
+  /** Set for the lock and the identity, whose commands leave the files and the settings of hosts as they are. */
+  readonly writesOnlyOwnKeys?: true;
   /** Sets `Job.isPipelined` on read-only jobs. */
   readonly isPipelined?: true;
   readonly assumed: readonly Risk[];
@@ -82,6 +85,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     ...withoutUndefined({
       frozen: connectionOptions.frozen,
       diff: connectionOptions.diff,
+      takesRecentReadings: connectionOptions.takesRecentReadings,
       paramsForm: connectionOptions.paramsForm,
     }),
     assumed: connectionOptions.assumed,
@@ -122,11 +126,13 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
 /** Access that can change a host; only `apply` in a real run gets one. */
 export function hostOf(name: string, connectionOptions: ConnectionOptions): Host {
   const { connections, signal } = connectionOptions;
-  const changed = (): void => forgetSharedReads(connections.clusterCache);
+  const forget = connectionOptions.writesOnlyOwnKeys ? forgetLiveReads : forgetSharedReads;
+  const changed = (): void => forget(connections.clusterCache);
   return {
     ...probeOf(name, connectionOptions),
     run: async (argv: readonly string[], { stop, cleansUp, ...options }: RunOptions = {}) => {
       await connectionOptions.beforeChange?.(name);
+      changed();
       const signals = [cleansUp ? [] : signal, stop ?? []].flat();
       return await execute(name, connectionOptions, {
         ...folderOn(name, connectionOptions),
@@ -139,6 +145,7 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
     },
     writeFile: async (path, bytes, mode) => {
       await connectionOptions.beforeChange?.(name);
+      changed();
       const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
       await connection.writeFile(path, bytes, mode, signal).finally(changed);
     },
@@ -203,12 +210,13 @@ export function withoutGateways(connectionOptions: ConnectionOptions): Connectio
 }
 
 /**
- * Returns the connection options for guards and locks, which connect directly, ignore the task's environment, and never
- * switch to a less privileged user.
+ * Returns the connection options for guards and locks, which connect directly, ignore the task's environment, never
+ * switch to a less privileged user, and make their own readings.
  */
 export function withoutTaskOptions({
   environment: _environment,
   folder: _folder,
+  takesRecentReadings: _takesRecentReadings,
   login,
   ...connectionOptions
 }: ConnectionOptions): ConnectionOptions {

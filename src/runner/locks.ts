@@ -51,6 +51,14 @@ export class Locks {
     }
   }
 
+  /** True unless the run's own cluster is known to be unlocked. Never throws. */
+  async mayBeTaken(): Promise<boolean> {
+    const { access, hosts } = ownCluster({ deps: this.#deps, inventory: this.#deps.inventory });
+    const [host] = hosts;
+    if (host === undefined) return true;
+    return (await this.#deps.lock.isFree?.(this.#hostFor({ host }), access).catch(() => false)) !== true;
+  }
+
   /** Writes the identity of the run's own cluster, if the run holds its lock. */
   async writeIdentity(): Promise<void> {
     const { access, hosts } = ownCluster({ deps: this.#deps, inventory: this.#deps.inventory });
@@ -91,6 +99,7 @@ export class Locks {
       signal: new AbortController().signal,
       clock: this.#deps.clock,
       check: false,
+      writesOnlyOwnKeys: true as const,
       assumed: [],
       progress: () => {},
     };

@@ -3,6 +3,7 @@ import { Failure } from '../core/failure.ts';
 import type { ClusterAccess, MembershipView, Risk } from '../core/guard.ts';
 import type { Host, Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
+import { type Plan, tasksOfPlay } from '../core/plan.ts';
 import { type HostLocator, hostOfMember } from '../core/survey/placement.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import { type ConnectionOptions, hostOf, probeOf, withoutGateways } from './host.ts';
@@ -54,6 +55,15 @@ export function hostForRun(host: string, runState: RunContext): Host {
   return hostOf(host, optionsForRun(runState));
 }
 
+/** Watches the members until `signal` fires, if a task of the plan counts the time in which they were seen healthy. */
+export function startWatch({ plays }: Plan, runState: RunContext, signal: AbortSignal): void {
+  const isNeeded = plays.some(play => tasksOfPlay(play).some(({ module }) => module.needsWatch));
+  const [host] = ownCluster(runState).hosts;
+  if (runState.check || !isNeeded || host === undefined) return;
+  const options = { ...optionsForRun(runState), task: 'watch', signal: AbortSignal.any([signal, runState.deps.abort]) };
+  runState.deps.guard.watch?.(probeOf(host, options));
+}
+
 function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Risk[]): ConnectionOptions {
   const connectionOptions = {
     connections,
@@ -63,6 +73,7 @@ function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Ris
     clock: deps.clock,
     check: assumed !== undefined,
     frozen: connections.frozen ? (true as const) : undefined,
+    takesRecentReadings: true as const,
     assumed: assumed ?? [],
     progress: () => {},
   };

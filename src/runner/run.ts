@@ -11,7 +11,7 @@ import { type Fault, faultOf } from './fault.ts';
 import { predictLoss } from './fault-tolerance.ts';
 import { loginOfRun } from './login.ts';
 import { secretsOfPlan } from './masking/role-secrets.ts';
-import { probeForRun } from './membership.ts';
+import { probeForRun, startWatch } from './membership.ts';
 import { refuseRivalClusters } from './other-clusters.ts';
 import { checkFinalState } from './proof/final-check.ts';
 import { proveBeforeStopping } from './proof/prove-members.ts';
@@ -33,8 +33,10 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   const runState = startRun(plan, deps, startMs);
   let pass = runState;
   let fault: Fault | undefined;
+  const ended = new AbortController();
   try {
     Object.assign(runState.connections, await deps.detectPlatform?.(probeForRun('localhost', runState)));
+    startWatch(plan, runState, ended.signal);
     if (deps.recordedRun?.undoes) await undoRun(plan, runState);
     else pass = await runPasses(plan, runState);
   } catch (error) {
@@ -48,6 +50,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     if (!deps.recordedRun?.undoes) await windDown(plan, summary.outcome, runState);
     return await endRun(runState, { pass, summary, startMs });
   } finally {
+    ended.abort();
     await runState.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));
     await runState.connections.close(pass.resumeState.unsettledHosts);
   }

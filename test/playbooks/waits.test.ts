@@ -39,9 +39,9 @@ test('the time since an earlier look counts, but only on request', async () => {
   expect(await secondsOf(await settled(3), `${LOOK_AND_PAUSE}, etcd_health: { stable_for: 6 }`)).toBe(6);
 });
 
-test('an election between two looks begins the time anew', async () => {
+test('an election during another task begins the time anew', async () => {
   const cluster = await settled(3);
-  expect(await secondsOf(cluster, `${LOOK_AND_PAUSE}, ${WAIT}`, () => elect(cluster))).toBe(6);
+  expect(await secondsOf(cluster, `${LOOK_AND_PAUSE}, ${WAIT}`, () => elect(cluster))).toBeOneOf([4, 5]);
 });
 
 test('so does one during the wait', async () => {

@@ -3,3 +3,4 @@
   etcd_unit: { members: "{{ members | default([]) }}", started: true }
   delegate_to: "{{ item }}"
   loop: "{{ nodes }}"
+  loop_control: { parallel: true }

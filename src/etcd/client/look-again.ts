@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import type { Json } from '../../core/value.ts';
 import { CLUSTER_LOOK, readCommand } from '../../host/read-command.ts';
-import { type Cluster, type ObservedMember, votersOf } from '../model/cluster.ts';
+import { type Cluster, isStarted, type Member, type ObservedMember, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { listIn, mapIn, parseEtcdJson, textIn } from './json.ts';
 import { alarmsIn, isHealthy, memberIn, statusIn } from './reads.ts';
@@ -18,15 +18,38 @@ export const canLookAgain = ({ linearizable, members }: Cluster): boolean =>
   linearizable && members.every(({ health, status }) => health === 'healthy' || status === undefined);
 
 /**
- * Quickly rereads a cluster, and returns undefined if its members or their health have changed. It sends all queries at
- * once from one host, which is much faster than a full read. `outdated` is called if a member that was down answers,
+ * Quickly rereads a cluster: it sends all queries at once from one host, which is much faster than a full read. It
+ * follows a member that is added, started or promoted, and the removal of one that was no healthy voter. After any other
+ * change of the members or their health it returns undefined. `outdated` is called if a member that was down answers,
  * even after this returns.
  */
 export async function lookAgain(client: Client, last: Cluster, outdated: () => void): Promise<Cluster | undefined> {
-  const [up, down] = [last.members.filter(isUp), last.members.filter(member => !isUp(member))];
   const { clock } = client.probe;
   const startMs = clock.now();
-  const answers = await askAll(client, up);
+  const first = await look(client, last, last.members.filter(isUp));
+  // A member that has just started or got its vote was not asked all that its new role needs.
+  const isUnasked = (member: ObservedMember): boolean =>
+    !isUp(member) && isStarted(member) && !last.members.some(known => isListedAlike(known, member));
+  const asked = first?.members.filter(member => isUp(member) || isUnasked(member)) ?? [];
+  const cluster = first?.members.some(isUnasked) ? await look(client, last, asked) : first;
+  if (!cluster) return undefined;
+
+  const down = cluster.members.filter(member => !isUp(member) && isStarted(member));
+  const wasDown = (member: Member): boolean => last.members.some(known => !isUp(known) && isListedAlike(known, member));
+  const hasStayed = (voter: Member): boolean => cluster.members.some(member => isListedAlike(member, voter));
+  if (!down.every(wasDown) || !votersOf(last.members).filter(isUp).every(hasStayed)) return undefined;
+  const tookMs = clock.now() - startMs;
+  const stillDown = await Promise.all(down.map(member => isStillDown(client, member, tookMs, outdated)));
+  return stillDown.includes(false) ? undefined : cluster;
+}
+
+/** True if both readings list the same members, with the same roles and URLs. */
+export const hasSameMembers = (a: Cluster, b: Cluster): boolean =>
+  isDeepStrictEqual(a.members.map(asListed), b.members.map(asListed));
+
+/** Lists the members and queries those in `asked`. Returns undefined unless the voters that answer agree on a leader. */
+async function look(client: Client, last: Cluster, asked: readonly Member[]): Promise<Cluster | undefined> {
+  const answers = await askAll(client, asked);
   const list = answers.find(({ members }) => members !== undefined);
   // If there are no alarms, etcd 3.4 prints {}.
   const alarms = answers.find(answer => answer !== list && !answer.Status && !answer.endpoint);
@@ -34,33 +57,35 @@ export async function lookAgain(client: Client, last: Cluster, outdated: () => v
   const healthy = new Set(answers.filter(isHealthy).map(({ endpoint }) => textIn(endpoint)));
   const members = listIn(list?.members).map((value): ObservedMember => {
     const member = memberIn(value);
-    const before = down.find(({ id }) => id === member.id);
-    if (before) return { ...before, ...member };
+    const down = last.members.find(known => !isUp(known) && isListedAlike(known, member));
+    if (down) return down;
+    if (!isStarted(member)) return { ...member, health: member.role === 'learner' ? 'unknown' : 'unhealthy' };
     const status = statuses.find(({ memberId, clusterId }) => memberId === member.id && clusterId === last.id);
     const reads = member.role === 'learner' || healthy.has(member.clientUrls[0] ?? '');
     return status && reads ? { ...member, health: 'healthy', status } : { ...member, health: 'unhealthy' };
   });
   const [leaderId, ...others] = new Set(votersOf(members.filter(isUp)).map(({ status }) => status?.leaderId));
-  const isSame = isDeepStrictEqual(members.map(withoutStatus), last.members.map(withoutStatus));
   const hasLeader = leaderId !== undefined && others.length === 0 && members.some(({ id }) => id === leaderId);
-  if (!isSame || !alarms || !hasLeader) return undefined;
-  const tookMs = clock.now() - startMs;
-  const stillDown = await Promise.all(down.map(member => isStillDown(client, member, tookMs, outdated)));
-  if (stillDown.includes(false)) return undefined;
+  if (!alarms || !hasLeader) return undefined;
   return { id: last.id, members, leaderId, alarms: alarmsIn(alarms), linearizable: true };
 }
 
 const isUp = ({ health }: ObservedMember): boolean => health === 'healthy';
 
-const withoutStatus = ({ status: _, ...member }: ObservedMember) => member;
+const asListed = ({ id, name, role, peerUrls, clientUrls }: Member): Member => ({
+  id,
+  name,
+  role,
+  peerUrls,
+  clientUrls,
+});
+
+const isListedAlike = (a: Member, b: Member): boolean => isDeepStrictEqual(asListed(a), asListed(b));
 
 /**
  * Runs all queries in one command and returns their JSON results as a flat list, which is empty if the command fails.
  */
-async function askAll(
-  client: Client,
-  members: readonly ObservedMember[],
-): Promise<readonly Readonly<Record<string, Json>>[]> {
+async function askAll(client: Client, members: readonly Member[]): Promise<readonly Readonly<Record<string, Json>>[]> {
   const { cacert, cert, key } = client.tls;
   const tls = Object.entries({ cacert, cert, key }).flatMap(([name, path]) => (path ? [`--${name}=${path}`] : []));
   const etcdctl = [client.etcdctl, ...tls, `--command-timeout=${TIMEOUT_S}s`, '--write-out=json'];

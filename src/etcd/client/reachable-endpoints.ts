@@ -1,4 +1,4 @@
-import type { Probe } from '../../core/host.ts';
+import type { Out, Probe } from '../../core/host.ts';
 import { PORT_OPEN, readCommand } from '../../host/read-command.ts';
 
 /** The connection timeout allows for one lost packet, which TCP retransmits after a second. */
@@ -23,15 +23,30 @@ async function isOpen(probe: Probe, url: string): Promise<boolean> {
   const door = `${url} from ${probe.name}`;
   const isSilent = unresponsive.has(door) || unresponsive.has(probe.hostAt(address.host) ?? '');
   const seconds = isSilent ? AGAIN_S : PATIENCE_S;
-  const argv = ['timeout', String(seconds), 'bash', '-c', PORT_OPEN, 'port', address.host, address.port];
-  const out = await probe.read(readCommand(argv, { timeoutMs: 10_000 }));
+  const out = await connect(probe, address, seconds);
   if (out.code === 0) unresponsive.delete(door);
   else unresponsive.add(door);
   return out.code === 0;
 }
 
+/** True if a connection to the URL fails at once. A timeout proves nothing, because the probe's host may be busy. */
+export async function refusesConnections(probe: Probe, url: string): Promise<boolean> {
+  const address = addressOf(url);
+  return address !== undefined && (await connect(probe, address, PATIENCE_S)).code === 1;
+}
+
+function connect(probe: Probe, { host, port }: Address, seconds: number): Promise<Out> {
+  const argv = ['timeout', String(seconds), 'bash', '-c', PORT_OPEN, 'port', host, port];
+  return probe.read(readCommand(argv, { timeoutMs: 10_000 }));
+}
+
+interface Address {
+  readonly host: string;
+  readonly port: string;
+}
+
 /** Extracts the host and port from an endpoint. Like etcdctl, it accepts a URL or a plain `host:port`. */
-function addressOf(endpoint: string): { readonly host: string; readonly port: string } | undefined {
+export function addressOf(endpoint: string): Address | undefined {
   const text = endpoint.includes('://') ? endpoint : `http://${endpoint}`;
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (!url || !/^https?:$/.test(url.protocol)) return undefined;

@@ -1,21 +1,22 @@
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { ClusterCache, Probe } from '../../core/host.ts';
-import { sharedRead } from '../../host/shared-reads.ts';
+import { sharedRead, withoutReuse } from '../../host/shared-reads.ts';
 import type { Cluster, ObservedMember } from '../model/cluster.ts';
 import { agreedList } from '../model/member-list.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
 import { askHost, settleWithin } from './ask-hosts.ts';
 import { applyAssumedChanges } from './assumed.ts';
 import { etcdctlHosts, otherHost } from './client.ts';
-import { canLookAgain, lookAgain } from './look-again.ts';
+import { canLookAgain, hasSameMembers, lookAgain } from './look-again.ts';
 import { listMembers } from './reads.ts';
-import { noteLook } from './stability.ts';
 import { findCluster } from './survey/find-cluster.ts';
 import { type ClusterView, observeCluster, withAgreedLeader } from './survey/observe.ts';
 import { placeMembers } from './survey/placement.ts';
 import { rememberCluster } from './survey/remember.ts';
 import { SURVEY_MS } from './survey/survey.ts';
+import { noteFailedLook, noteLook } from './watch/stability.ts';
+import { continueWatch, pauseWatch } from './watch/watch.ts';
 
 export type { ClusterView };
 
@@ -27,7 +28,8 @@ export type { ClusterView };
  * Throws `Unreachable` if no host can be reached, Failure `no-quorum` if no member lists the others, `wrong-cluster` if
  * the evidence does not decide between several clusters, and `task-failed` if etcdctl can't be used anywhere.
  */
-export async function readCluster(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
+export async function readCluster(asker: Probe, access: ClusterAccess): Promise<ClusterView> {
+  const probe = withoutReuse(asker);
   // Finding out that there is no quorum takes seconds, so tasks share that answer too.
   const look = () => readNow(probe, access).catch(keepNoQuorum);
   const key = `cluster ${JSON.stringify(access)}`;
@@ -58,20 +60,42 @@ export function forgetLastLooks({ clusterCache }: Probe): void {
   lastLooks.delete(clusterCache);
 }
 
-/** Reads the current cluster. A quick read is enough if nothing has changed. */
+/** Reads the current cluster, and records the result for the stability of its members. */
 async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   const looks = lastLooks.get(probe.clusterCache) ?? new Map<string, ClusterView>();
   lastLooks.set(probe.clusterCache, looks);
   const key = JSON.stringify(access);
+  const outdated = (): void => void looks.delete(key);
   const last = probe.frozen ? undefined : looks.get(key);
-  const client = last && { ...last.client, probe: otherHost(probe, last.client.probe.name) };
-  const cluster = client && (await lookAgain(client, last.cluster, () => looks.delete(key)));
+  pauseWatch(probe);
+  try {
+    const seen = (last && (await readQuickly(probe, access, last, outdated))) ?? (await readWhole(probe, access));
+    noteLook(probe, seen.cluster);
+    if (canLookAgain(seen.cluster) && !seesTooFew(seen.cluster)) {
+      looks.set(key, seen);
+      continueWatch(seen, outdated);
+    }
+    return seen;
+  } catch (error) {
+    noteFailedLook(probe);
+    throw error;
+  }
+}
+
+/** Reads the cluster with one job. Returns undefined if it has changed in a way that needs a full read. */
+async function readQuickly(
+  probe: Probe,
+  access: ClusterAccess,
+  last: ClusterView,
+  outdated: () => void,
+): Promise<ClusterView | undefined> {
+  const client = { ...last.client, probe: otherHost(probe, last.client.probe.name) };
+  const cluster = await lookAgain(client, last.cluster, outdated);
   // Drop the entry even if the full read fails, or every later quick read would wait for members that are gone.
-  looks.delete(key);
-  const seen = cluster ? { client, cluster } : await readWhole(probe, access);
-  if (canLookAgain(seen.cluster) && !seesTooFew(seen.cluster)) looks.set(key, seen);
-  noteLook(probe, seen.cluster);
-  return seen;
+  outdated();
+  if (!cluster) return undefined;
+  if (!hasSameMembers(cluster, last.cluster)) await recordMembers(probe, access, { client, cluster });
+  return { client, cluster };
 }
 
 /**
@@ -81,11 +105,15 @@ async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView
 async function readWhole(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   const found = await findCluster(probe, access);
   const view = seesTooFew(found.cluster) ? await readByMost(probe, access, found) : found;
-  const { client, cluster } = view;
+  await recordMembers(probe, access, view);
+  return view;
+}
+
+/** Finds the hosts of the members, and remembers them for later reads and commands. */
+async function recordMembers(probe: Probe, access: ClusterAccess, { client, cluster }: ClusterView): Promise<void> {
   if (access.endpoints === undefined) await placeMembers(client.probe, access, cluster.members);
   await rememberCluster(probe, access, cluster);
   if (cluster.linearizable) probe.clusterCache.lastClient.set(JSON.stringify(access), client.probe.name);
-  return view;
 }
 
 /** True if the cluster has a quorum, yet too few voters appear healthy to form one. */

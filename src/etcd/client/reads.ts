@@ -8,6 +8,7 @@ import { describeFailure, lastLine, readEtcdctl } from './client.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson, textIn, textsIn } from './json.ts';
 import { reachableEndpoints } from './reachable-endpoints.ts';
 import { readStatusPages } from './status-pages.ts';
+import { unlessUnable } from './survey/cannot-answer.ts';
 
 const NO_ANSWER = 'its output is not JSON';
 
@@ -71,14 +72,18 @@ export async function readStatus(client: Client, endpoints: readonly string[]): 
   return attempt(async () => {
     const open = await reachableEndpoints(client.probe, endpoints);
     if (open.length === 0) return { why: `nothing listens at ${endpoints.join(', ')}`, isClosed: true };
-    const out = await readEtcdctl(client, ['endpoint', 'status'], { endpoints: open, timeoutS: 3 });
-    // If only some of the URLs answer, etcdctl exits with 1 but still prints their results.
-    const [first] = listIn(parseEtcdJson(out.stdout));
-    if (first !== undefined) return { value: statusIn(mapIn(first).Status) };
-    if (CANNOT_EXECUTE.includes(out.code)) return { why: lastLine(out.stderr), lacksProgram: true };
-    const isLearner = client.login !== undefined && out.stderr.includes('rpc not supported for learner');
-    return (isLearner ? await readLearnerStatus(client, open) : undefined) ?? { why: lastLine(out.stderr) };
+    return await unlessUnable(client.probe, open, askStatus(client, open));
   });
+}
+
+async function askStatus(client: Client, open: readonly string[]): Promise<Answer<MemberStatus>> {
+  const out = await readEtcdctl(client, ['endpoint', 'status'], { endpoints: open, timeoutS: 3 });
+  // If only some of the URLs answer, etcdctl exits with 1 but still prints their results.
+  const [first] = listIn(parseEtcdJson(out.stdout));
+  if (first !== undefined) return { value: statusIn(mapIn(first).Status) };
+  if (CANNOT_EXECUTE.includes(out.code)) return { why: lastLine(out.stderr), lacksProgram: true };
+  const isLearner = client.login !== undefined && out.stderr.includes('rpc not supported for learner');
+  return (isLearner ? await readLearnerStatus(client, open) : undefined) ?? { why: lastLine(out.stderr) };
 }
 
 /**

@@ -18,6 +18,7 @@ import type { Probe } from '../../core/host.ts';
 import { applyAssumedChanges, startedLearner } from '../client/assumed.ts';
 import { type ClusterView, readCluster } from '../client/read-cluster.ts';
 import { readStoredCluster } from '../client/survey/survey.ts';
+import { watchMembers } from '../client/watch/watch.ts';
 import { type Cluster, fingerprint } from '../model/cluster.ts';
 import { assessChange } from '../model/quorum-impact.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
@@ -42,7 +43,17 @@ import { connectedLongEnough } from './wait-for-members.ts';
  * what it cannot check.
  */
 export function membershipGuard(): Guard {
-  return { judge, membership, drift, locate, examine, filesOfEtcd, rivalClusters, clustersFoundedSince };
+  return {
+    judge,
+    membership,
+    watch: watchMembers,
+    drift,
+    locate,
+    examine,
+    filesOfEtcd,
+    rivalClusters,
+    clustersFoundedSince,
+  };
 }
 
 async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {

@@ -1,8 +1,8 @@
 import type { GuardContext, MembershipRisk, ServiceRisk } from '../../core/guard.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { AgainIn, poll } from '../../host/retry.ts';
 import { whyNotPromotable } from '../client/promote.ts';
 import { type ClusterView, readCluster } from '../client/read-cluster.ts';
-import { provenStableMs } from '../client/stability.ts';
+import { provenStableMs } from '../client/watch/stability.ts';
 import { votersOf } from '../model/cluster.ts';
 import { problemsOf } from '../model/problems.ts';
 
@@ -36,6 +36,7 @@ export async function connectedLongEnough(
   let seen: ClusterView | undefined;
   return await poll(probe, POLL_MS, async () => {
     seen = seen ? await readCluster(probe, risk.access) : first;
-    return probe.clock.now() >= untilMs || problemsOf(seen.cluster).length > 0 ? seen : AGAIN;
+    const leftMs = untilMs - probe.clock.now();
+    return leftMs <= 0 || problemsOf(seen.cluster).length > 0 ? seen : new AgainIn(Math.min(POLL_MS, leftMs));
   });
 }

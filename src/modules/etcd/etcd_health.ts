@@ -10,13 +10,13 @@ import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd/client/schemas.ts';
-import { provenStableMs } from '../../etcd/client/stability.ts';
+import { provenStableMs } from '../../etcd/client/watch/stability.ts';
 import type { Alarm, Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, learnersOf, termOf, votersOf } from '../../etcd/model/cluster.ts';
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { AGAIN, AgainIn, pollEagerly } from '../../host/retry.ts';
 
 const params = Type.Object(
   {
@@ -31,7 +31,7 @@ const params = Type.Object(
     count_proven: Type.Boolean({
       default: false,
       description:
-        'Count the earlier time in which the run saw these voters healthy, without an election or restart, toward `stable_for`. Not for a change that takes effect later.',
+        'Count the earlier time in which the run has watched these voters and seen them healthy, without an election, restart or change, toward `stable_for`. Not for a change that takes effect later.',
     }),
     timeout: Type.Number({
       default: 60,
@@ -74,6 +74,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   name: 'etcd_health',
   foresees: true,
   members: 'judged',
+  needsWatch: true,
   byHand(p, { cluster, etcdHosts: [first = ''] }) {
     // Avoid `endpoint health --cluster`, which reports learners as unhealthy.
     const host = p.via?.[0] ?? first;
@@ -112,7 +113,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   async observe(probe, p) {
     const deadlineMs = probe.clock.now() + p.timeout * 1000;
     let healthy: { readonly sinceMs: number; readonly term: number | undefined } | undefined;
-    const check = async (): Promise<Static<typeof returns> | typeof AGAIN> => {
+    return await pollEagerly(probe, POLL_MS, async () => {
       const look = await lookAt(probe, p);
       const nowMs = probe.clock.now();
       if (look.wrong === undefined) {
@@ -130,17 +131,13 @@ export const etcdHealth = observe<typeof params, typeof returns>({
           text: `healthy for ${Math.floor(stableMs / 1000)} of ${p.stable_for} s`,
           fraction: stableMs / (p.stable_for * 1000),
         });
-        // The last check is made when the period ends, without waiting for the next poll.
-        const leftMs = Math.ceil(p.stable_for * 1000 - stableMs);
-        if (leftMs < POLL_MS) return await probe.clock.sleep(leftMs, probe.signal).then(check);
-      } else {
-        healthy = undefined;
-        probe.progress({ text: look.wrong.message });
-        if (look.final || nowMs >= deadlineMs || probe.assumed.length > 0) throw look.wrong;
+        return new AgainIn(Math.min(POLL_MS, p.stable_for * 1000 - stableMs));
       }
+      healthy = undefined;
+      probe.progress({ text: look.wrong.message });
+      if (look.final || nowMs >= deadlineMs || probe.assumed.length > 0) throw look.wrong;
       return AGAIN;
-    };
-    return await poll(probe, POLL_MS, check);
+    });
   },
 });
 

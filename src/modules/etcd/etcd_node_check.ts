@@ -15,6 +15,7 @@ import { dataFaultIn, signsOfLastStart } from '../../facts/host/log/node-log.ts'
 import { freeMegabytes } from '../../host/disk-usage.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOG_LINES } from '../../host/scripts/log-patterns.ts';
+import { withoutReuse } from '../../host/shared-reads.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
 import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
 import type { Platform } from '../../platforms/platform.ts';
@@ -60,6 +61,7 @@ type Params = Static<typeof params>;
 export const etcdNodeCheck = observe<typeof params, typeof returns>({
   name: 'etcd_node_check',
   foresees: true,
+  checksSetup: () => true,
   summary: 'Checks whether a node can run an etcd member, before anything is changed.',
   description: [
     'Fails if there is not enough disk space, or if other members would not accept the certificate of etcd on the node: because it is from another CA,',
@@ -111,7 +113,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
       });
     }
     const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');
-    const startable = isStopped(unit.state) && (await isStartable(probe, given, walDir));
+    const startable = isStopped(unit.state) && (await isStartable(withoutReuse(probe), given, walDir));
     return { state: unit.state, free_mb, startable };
   },
 });

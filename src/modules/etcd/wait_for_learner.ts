@@ -14,7 +14,7 @@ import { accessParams } from '../../etcd/client/schemas.ts';
 import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
 import type { Answer } from '../../etcd/model/answer.ts';
 import { displayName, isStarted, type ObservedMember } from '../../etcd/model/cluster.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { AGAIN, AgainIn, pollEagerly } from '../../host/retry.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
 const params = Type.Object(
@@ -109,7 +109,8 @@ export const waitForLearner = observe<typeof params, typeof returns>({
     const wait: Wait = { movedMs: startMs, best: -1, inARow: 0, arrival: new Arrival() };
     let found: Found | undefined;
     const checkProspects = watchProspects(probe, 'stalled');
-    return await poll(probe, POLL_MS, async () => {
+    return await pollEagerly(probe, POLL_MS, async () => {
+      const polledMs = probe.clock.now();
       const look = await lookAt(probe, p, found);
       if (look.kind === 'found') {
         const { member } = look.found;
@@ -133,7 +134,7 @@ export const waitForLearner = observe<typeof params, typeof returns>({
       // List the members again only if the leader stops reporting the progress of this learner.
       const isUnchanged = progress?.answers === true && progress.source === 'debug/vars';
       found = look.kind === 'found' && isUnchanged ? look.found : undefined;
-      return AGAIN;
+      return wait.inARow > 0 ? new AgainIn(polledMs + POLL_MS - probe.clock.now()) : AGAIN;
     });
   },
 });

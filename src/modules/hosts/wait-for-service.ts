@@ -6,7 +6,7 @@ import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { AGAIN, AgainIn, poll } from '../../host/retry.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
@@ -63,6 +63,8 @@ type Params = Static<typeof serviceParams>;
 type Unit = Omit<Static<typeof serviceResult>, 'waited'>;
 
 const POLL_MS = 250;
+/** A restart between two polls shows in the ID of the process, so a unit that has the state is read less often. */
+const STEADY_POLL_MS = 1000;
 
 export async function waitForService(
   probe: Probe,
@@ -95,7 +97,7 @@ export async function waitForService(
     if (awaitsEtcd && unit.state === 'activating' && !arriving)
       await checkProspects(probe, { result: { ...unit, waited: waitedMs / 1000 } });
     probe.progress(arriving || progressOf(unit, given, missing, stableMs));
-    return AGAIN;
+    return missing === undefined ? new AgainIn(Math.min(STEADY_POLL_MS, given.stable_for * 1000 - stableMs)) : AGAIN;
   });
 }
 

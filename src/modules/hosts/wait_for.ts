@@ -5,7 +5,7 @@ import { type ModuleFinding, observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { PORT_OPEN, PORT_TEXT, readCommand } from '../../host/read-command.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { AGAIN, pause, poll } from '../../host/retry.ts';
 import { fileStatus } from '../files/file-status.ts';
 import { HOST_PATH } from '../paths.ts';
 import { ACTIVE_STATES, countConnections } from './tcp-connections.ts';
@@ -101,7 +101,7 @@ export const waitFor = observe<typeof params, typeof returns>({
     const startedMs = probe.clock.now();
     const elapsed = (): number => (probe.clock.now() - startedMs) / 1000;
     const what = describeGoal(given);
-    if (given.delay > 0) await probe.clock.sleep(given.delay * 1000, probe.signal);
+    if (given.delay > 0) await pause(probe, given.delay * 1000);
     const check = async (): Promise<Static<typeof returns> | typeof AGAIN> => {
       const match = await look(probe, given);
       const isOnlyTime = given.port === undefined && given.path === undefined;
@@ -120,7 +120,7 @@ export const waitFor = observe<typeof params, typeof returns>({
       probe.progress({ text: `waiting until ${what}`, fraction: Math.min(elapsed() / given.timeout, 1) });
       const leftS = given.timeout - elapsed();
       if (leftS >= given.sleep) return AGAIN;
-      await probe.clock.sleep(leftS * 1000, probe.signal);
+      await pause(probe, leftS * 1000);
       return await check();
     };
     return await poll(probe, given.sleep * 1000, check);

@@ -99,6 +99,7 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
   ],
   guarded: false,
   ofHost: true,
+  checksSetup: () => true,
   async observe(probe, { days }) {
     const planned = await planUnit(probe);
     const pairs = pairsOf(settingsOf(planned.unit));

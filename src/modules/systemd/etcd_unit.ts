@@ -82,6 +82,7 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
   ],
   guarded: true,
   ofHost: true,
+  checksSetup: () => true,
   async observe(probe, given, applied) {
     const planned = await planUnit(probe);
     const unit = withOptions(planned.unit, await wantedOptions(probe, given, settingsOf(planned.unit)), probe.name);

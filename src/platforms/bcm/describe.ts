@@ -3,7 +3,6 @@ import type { EtcdCluster } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { parseOptions } from '../../etcd/model/settings.ts';
-import { inheritedRead } from '../../host/shared-reads.ts';
 import type { Layout, Overrides } from '../description.ts';
 import { repeatedInputs } from '../description.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
@@ -19,7 +18,6 @@ import {
   readEtcdRoleOf,
   readNodesWithApiServer,
   readOverlayNames,
-  SHARED_MS,
   Unreadable,
 } from './session.ts';
 
@@ -46,9 +44,8 @@ const TRIAL_SUFFIX = /-new-options$/;
 /** Reads how BCM runs a cluster. `probe` is the active head node. */
 export async function describeOverlays(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout> {
   const given = { ...NO_OVERRIDES, ...overrides, etcd_cluster: cluster.name };
-  const key = JSON.stringify(['layout', probe.name, cluster, given, [...assumedOverlays(probe)]]);
   try {
-    return await inheritedRead(probe, key, SHARED_MS, () => describe(probe, cluster, given));
+    return await describe(probe, cluster, given);
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
     throw new Failure('bcm-refused', error.message, {

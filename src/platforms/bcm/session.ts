@@ -46,7 +46,7 @@ const COMMIT_LIMIT_MS = 180_000;
 /**
  * How long the results of reads are reused, which is enough for a dry run. Each change reads again before it is made.
  */
-export const SHARED_MS = 10_000;
+const SHARED_MS = 10_000;
 
 /** cmsh did not run, or its output could not be parsed. */
 export class Unreadable extends Error {}

@@ -12,6 +12,7 @@ import { refusalFailure } from '../tasks/refusal.ts';
 import { announceIdentity } from './announce-identity.ts';
 import { CLUSTER_CHANGED, confirmChanges, describeDifferences } from './confirm.ts';
 import { dryRun, needsConfirmation } from './dry-run.ts';
+import { prepareHandOver } from './hand-over.ts';
 import { refusedChanges } from './planned-changes.ts';
 
 /**
@@ -26,6 +27,7 @@ export async function planChanges(
 ): Promise<RunState | undefined> {
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;
   if (realRun.check || !needsDryRun || realRun.halted(false)) return undefined;
+  const handOver = prepareHandOver(realRun, before);
   const { runState: dryRunState, events, refusal } = await dryRun(plan, realRun);
   if (events) {
     for (const event of events) realRun.emit(event);
@@ -37,6 +39,7 @@ export async function planChanges(
   if (refusal && refusedChanges(dryRunState.plannedChanges, realRun.allowed).length === 0) throw refusal;
   await predictLoss(plan, dryRunState, before);
   if (!realRun.halted(false)) await confirmPlannedChanges(plan, dryRunState.plannedChanges, realRun);
+  if (!realRun.halted(false)) await handOver();
   realRun.adoptDryRun(dryRunState);
   return undefined;
 }

@@ -3,6 +3,7 @@ import type { Where } from '../../core/event.ts';
 import type { LocalFiles, Probe, TaskHost } from '../../core/host.ts';
 import type { Json } from '../../core/value.ts';
 import { withAbsolutePaths } from '../../host/host-path.ts';
+import { reusingReads } from '../../host/shared-reads.ts';
 import { type ConnectionOptions, probeOf, withoutGateways } from '../host.ts';
 import { isSurelyTrue } from '../values.ts';
 import { moduleVariables, type Variables } from './environment.ts';
@@ -53,6 +54,7 @@ export async function attemptContext(
     check: mode !== 'real',
     frozen: connections.frozen ? true : undefined,
     diff: showsDiff ? true : undefined,
+    takesRecentReadings: true,
     assumed: runState.assumed,
     evidence: runState.evidence,
     ofTask: {
@@ -72,6 +74,15 @@ export async function attemptContext(
   const probe = probeOf(where.on, connectionOptions);
   const withPaths = await withAbsolutePaths(task.module, params, probe);
   return { ...execution, params: withPaths, probe, connectionOptions, mode, onceOnly };
+}
+
+/**
+ * Returns the probe for one call of the module's `observe`. Only a task that changes nothing takes answers from the dry
+ * run, so a change always starts from the present state.
+ */
+export function probeForObservation({ task, params, probe }: AttemptContext): Probe {
+  const { module } = task;
+  return module.checksSetup?.(params) ? reusingReads(probe, { takesDryRun: module.kind === 'observe' }) : probe;
 }
 
 /**

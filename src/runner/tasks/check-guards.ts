@@ -17,7 +17,7 @@ import { hostOf, probeOf, withoutGateways, withoutTaskOptions } from '../host.ts
 import type { LockClient } from '../locks.ts';
 import { clusterOn, reportMembers, reportView } from '../membership.ts';
 import { examineBeforeChange } from '../proof/prove-members.ts';
-import { concernsEtcd, hasProvenConnections } from '../proof/touches.ts';
+import { concernsEtcd, hasProvenConnections, touchesOf } from '../proof/touches.ts';
 import type { RunState } from '../run-state.ts';
 import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../steps/rolling-restart.ts';
 import { isPermittedUndo } from '../undo/waived-risks.ts';
@@ -195,14 +195,15 @@ async function judgeAndRecord(
  * them in the meantime, the run is halted, but the task has succeeded. If the cluster cannot be read, the next guard
  * check decides.
  */
-export async function recordMembership(
-  risks: readonly Risk[],
-  { runState, where, connectionOptions }: AttemptContext,
-): Promise<void> {
-  const { guard } = runState.deps;
+export async function recordMembership(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
+  const { runState, where, connectionOptions } = attempt;
+  const { guard, clock } = runState.deps;
+  const touched = touchesOf(risks, undefined, attempt).flatMap(({ hosts }) => hosts);
+  for (const host of touched) runState.connections.clusterCache.changedAtMs.set(host, clock.now());
+  const probe = probeOf(where.on, { ...withoutTaskOptions(connectionOptions), takesRecentReadings: true });
   for (const access of affectedClusters(risks)) {
     const known = runState.history.known(access);
-    const readMembers = () => guard.membership(probeOf(where.on, withoutTaskOptions(connectionOptions)), access);
+    const readMembers = () => guard.membership(probe, access);
     const view = isSingleRestart(risks)
       ? await waitForHealthyMembers(readMembers, known?.view, connectionOptions)
       : await readMembers();

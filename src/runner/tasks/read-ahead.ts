@@ -1,23 +1,17 @@
 // Prefetches reads. Consecutive read-only tasks, and the items of their loops, send their requests together instead of
 // waiting for a round trip each. The tasks still run in order, and each uses its prefetched answer only if its actual
 // request matches the predicted one exactly.
+
 import type { ObserveModule } from '../../core/module.ts';
 import type { Step, Task } from '../../core/plan.ts';
-import { Unknown, unknownIn } from '../../core/value.ts';
+import { Unknown } from '../../core/value.ts';
 import { probeOf } from '../host.ts';
-import { type Names, valuesLayer, varsLayer } from '../scope.ts';
+import { valuesLayer } from '../scope.ts';
 import type { HostContext, StepContext } from '../steps/host-context.ts';
-import { iterationsOf } from '../steps/loop.ts';
-import { allHold, jsonOf, withoutOmitted } from '../values.ts';
-import { type AttemptContext, attemptContext } from './attempt-context.ts';
-import { environmentOf } from './environment.ts';
-import { conditionsOf, type Execution } from './execution.ts';
-import { modeOf } from './mode.ts';
+import { type AttemptContext, probeForObservation } from './attempt-context.ts';
+import { foresee, MOST_AHEAD } from './foresee.ts';
 import type { Window } from './read-ahead-state.ts';
-import { targetOn } from './target.ts';
 
-/** The maximum number of read-ahead requests per host. */
-const MOST_AHEAD = 100;
 /** The maximum age of a read-ahead request whose answer may still be used. */
 const FRESH_MS = 5_000;
 
@@ -58,7 +52,7 @@ export function observeOrTakeAnswer(module: ObserveModule, attempt: AttemptConte
   const isFresh = window && attempt.probe.clock.now() - window.requestedAtMs < FRESH_MS;
   const answer = isFresh ? window.answers.get(keyOf(attempt)) : undefined;
   window?.answers.delete(keyOf(attempt));
-  return answer ?? module.observe(attempt.probe, attempt.params);
+  return answer ?? module.observe(probeForObservation(attempt), attempt.params);
 }
 
 /**
@@ -85,34 +79,6 @@ function* instantTasksFrom(task: Task, siblings: readonly Step[] = []): Generato
     if (step.kind !== 'task' || !isInstant(step)) return;
     yield step;
   }
-}
-
-/** Predicts the attempts that a task will make, as far as they can be determined in advance. Throws Failure. */
-async function foresee(task: Task, context: HostContext, stepContext: StepContext): Promise<readonly AttemptContext[]> {
-  const { host } = context;
-  const where = { task: task.id, name: '', module: task.module.name, host, on: host, within: stepContext.within };
-  const attempts = scopesOf(task, context.names.with(...varsLayer('task', task.vars))).map(names =>
-    foreseeAttempt({ ...stepContext, task, names, where }),
-  );
-  return (await Promise.all(attempts)).filter(attempt => attempt !== undefined);
-}
-
-function scopesOf({ loop }: Task, names: Names): readonly Names[] {
-  const iterations = loop ? iterationsOf(loop, names) : [{ names }];
-  return iterations instanceof Unknown ? [] : iterations.slice(0, MOST_AHEAD).map(iteration => iteration.names);
-}
-
-async function foreseeAttempt(execution: Execution): Promise<AttemptContext | undefined> {
-  const { task, names, runState, cleaning } = execution;
-  if (allHold(conditionsOf(execution), names) !== true) return undefined;
-  const args = withoutOmitted(task.args.render(names));
-  const variables = environmentOf(task, names);
-  const target = targetOn(execution, execution.where.host);
-  if (unknownIn(args) || variables instanceof Unknown || target instanceof Unknown) return undefined;
-  const where = { ...execution.where, ...target };
-  const params = runState.deps.validate(task.module, jsonOf(args));
-  const inputs = { params, variables, mode: modeOf(execution, params) };
-  return await attemptContext({ ...execution, where }, inputs, runState.waitSignal(cleaning), () => {});
 }
 
 function request(attempt: AttemptContext, answers: Window['answers']): void {

@@ -11,6 +11,7 @@ import { restartOrder } from '../steps/rolling-restart.ts';
 import { handlerName, notifiedBy } from '../steps/run-handlers.ts';
 import { taskName } from '../steps/step-name.ts';
 import { isSurelyTrue, numberIfKnown } from '../values.ts';
+import { startChecksAhead } from './check-ahead.ts';
 import { failedResult } from './end-execution.ts';
 import type { Execution } from './execution.ts';
 import { runLoopItems } from './loop-items.ts';
@@ -130,6 +131,7 @@ async function runOnHost(
   try {
     if (runState.halted(cleaning)) return undefined;
     await startReadAhead(task, { host, names: hostNames }, stepContext);
+    await startChecksAhead(task, { host, names: hostNames }, stepContext);
     const names = hostNames.with(...loginNamesOfKeywords(task.login), ...varsLayer('task', task.vars));
     const name = taskName(task, names);
     const phase = phaseOf(task, name, stepContext);

@@ -37,7 +37,11 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
   };
   const isCounted = task.until.length > 0 || task.retries !== undefined;
 
-  const waiter = { clock: runState.deps.clock, signal: runState.waitSignal(cleaning) };
+  const waiter = {
+    clock: runState.deps.clock,
+    signal: runState.waitSignal(cleaning),
+    clusterCache: runState.connections.clusterCache,
+  };
   const options: RetryOptions = {
     retries: attempts - 1,
     delayMs,

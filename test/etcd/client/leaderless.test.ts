@@ -7,7 +7,7 @@ import { runOn } from '../../support/memory-cluster/runs.ts';
 
 const READ_TIMEOUT_MS = 3000;
 const READS = 4;
-const PLAYBOOK = `- hosts: node001\n  tasks:\n${'    - etcd_status: { without_quorum: tell }\n'.repeat(READS)}`;
+const PLAYBOOK = `- hosts: node001\n  tasks:\n${'    - etcd_status: { without_quorum: tell }\n    - pause: { seconds: 0.3 }\n'.repeat(READS)}`;
 
 test.each([
   ['3.4.23', READS],

@@ -13,9 +13,7 @@ function printed(cluster: FakeCluster): string {
   const answers = answersOn('node001', cluster);
   const text = (on: string[], words: string, seconds: number) =>
     String(answers[etcdctl(on, `${words} --write-out=json`, seconds)] ?? '');
-  const voters = cluster.members
-    .filter(m => m.name !== '' && !('learner' in m) && !('down' in m))
-    .map(({ name }) => name);
+  const voters = cluster.members.filter(m => m.name !== '' && !m.learner && !m.down).map(({ name }) => name);
   return [
     text(['node001'], 'member list', 5),
     text(['node001'], 'alarm list', 5),
@@ -51,10 +49,10 @@ function watched(cluster: FakeCluster) {
 }
 
 /** Reads a cluster, and again after it has become like `now`. Returns how many commands the second look took. */
-async function readAgain(now: FakeCluster, first: FakeCluster = before) {
+async function readAgain(now: FakeCluster, first: FakeCluster = before, more = {}) {
   const { answers, asked, look } = watched(first);
   await look();
-  Object.assign(answers, first === before ? {} : answersOn('node001', now), { [shortLook(first)]: printed(now) });
+  Object.assign(answers, first === before ? {} : answersOn('node001', now), { [shortLook(first)]: printed(now) }, more);
   return { cluster: await look(), commands: asked.length };
 }
 
@@ -68,9 +66,7 @@ test('a healthy cluster is looked at again with one command', async () => {
 test.each<[string, FakeCluster]>([
   ['a member is down', { members: [NODE1, NODE2, { ...NODE3, down: true }, LEARNER] }],
   ['the learner is down', { members: [NODE1, NODE2, NODE3, { ...LEARNER, down: true }] }],
-  ['the learner was promoted', { members: [NODE1, NODE2, NODE3, { ...LEARNER, learner: false }] }],
-  ['a member was removed', { members: [NODE1, NODE2, LEARNER] }],
-  ['a member was added', { members: [...before.members, { id: 'abcd', name: '' }] }],
+  ['a healthy voter is no longer listed', { members: [NODE1, NODE2, LEARNER] }],
   ['another member answers', { members: [NODE1, NODE2, { ...NODE3, answersAs: 'abcd' }, LEARNER] }],
   ['there is no leader', { ...before, leader: 'none' }],
 ])('with all commands if %s', async (_, now) => {
@@ -80,6 +76,26 @@ test.each<[string, FakeCluster]>([
 const three = { members: [NODE1, NODE2, NODE3] };
 const oneDown = { members: [NODE1, NODE2, { ...NODE3, down: true }] };
 const healthOf = ({ members }) => members.map(({ health }) => health);
+
+test('one command follows an added member, and the removal of a learner', async () => {
+  const added = await readAgain({ members: [...before.members, { id: 'abcd', name: '', learner: true }] });
+  expect([added.commands, added.cluster.members.at(-1)]).toMatchObject([1, { id: 'abcd', health: 'unknown' }]);
+  const removed = await readAgain(three);
+  expect([removed.commands, removed.cluster.members.length]).toEqual([1, 3]);
+});
+
+test('a promoted member counts as a healthy voter only after a second command has read through it', async () => {
+  const promoted = { members: [NODE1, NODE2, NODE3, { ...LEARNER, learner: false }] };
+  const withThreeHealthy = printed(promoted).split('\n').with(2, printed(before).split('\n')[2]).join('\n');
+  const first = { [shortLook(before)]: withThreeHealthy };
+  const { cluster, commands } = await readAgain(promoted, before, {
+    ...first,
+    [shortLook(promoted)]: printed(promoted),
+  });
+  expect([commands, cluster.members.at(-1)]).toMatchObject([2, { role: 'voter', health: 'healthy' }]);
+  const refusing = await readAgain(promoted, before, { ...first, [shortLook(promoted)]: withThreeHealthy });
+  expect(refusing.commands).toBeGreaterThan(2);
+});
 
 test('of a member that is still down, only the port is tried', async () => {
   const { cluster, commands } = await readAgain(oneDown, oneDown);

@@ -59,6 +59,10 @@ export function etcdLock(owner: LockOwner): MembershipLock {
         for (const { role, holder } of roles) if (holder?.run === owner.run) await deleteLockRole(host, client, role);
       });
     },
+    isFree: async (host, access) => {
+      const locks = await readThroughAny(host, access, readLocks);
+      return locks !== undefined && locks.entry === undefined && locks.roles.length === 0;
+    },
   };
 }
 

@@ -1,7 +1,7 @@
 // Confirms that a member is still down, without waiting again for one that is known to hang.
 import type { ClusterCache } from '../../../core/host.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
-import { isStarted, type ObservedMember } from '../../model/cluster.ts';
+import type { ObservedMember } from '../../model/cluster.ts';
 import type { Client } from '../client.ts';
 import { readStatus } from '../reads.ts';
 
@@ -28,7 +28,7 @@ export async function isStillDown(
   const asked = unanswered.get(probe.clusterCache) ?? new Set<string>();
   unanswered.set(probe.clusterCache, asked);
   // A member that had recovered would have answered the request that is still open.
-  if (!isStarted(member) || (!member.isClosed && asked.has(member.id))) return true;
+  if (!member.isClosed && asked.has(member.id)) return true;
 
   const asking = readStatus(client, member.clientUrls).then(answer => {
     const isSame = 'why' in answer && answer.isClosed === member.isClosed;

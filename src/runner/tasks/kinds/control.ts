@@ -4,6 +4,7 @@ import { unreachable } from '../../../core/event.ts';
 import { Cancelled, Failure } from '../../../core/failure.ts';
 import type { ControlModule, RunEffect } from '../../../core/module.ts';
 import { type Json, mergedMaps, type ValueMap } from '../../../core/value.ts';
+import { pause } from '../../../host/retry.ts';
 import { growInventory } from '../../steps/grow-inventory.ts';
 import { includeVars } from '../../steps/included-vars.ts';
 import { jsonOf } from '../../values.ts';
@@ -135,7 +136,7 @@ function jobResult({ id, forget }: Extract<RunEffect, { kind: 'job' }>, { runSta
 async function wait(ms: number, { probe }: AttemptContext): Promise<void> {
   if (probe.check) return;
   probe.progress({ text: `waiting ${ms / 1000} s` });
-  await probe.clock.sleep(ms, probe.signal);
+  await pause(probe, ms);
 }
 
 /** Prompts the user once, for the first host. The other hosts reuse the answer. */

@@ -7,7 +7,7 @@ import { AGAIN, pollEagerly } from '../../../host/retry.ts';
 import { backupsOf } from '../../dry-run/kept-files.ts';
 import { faultOf } from '../../fault.ts';
 import { jsonOf, resultMap } from '../../values.ts';
-import { type AttemptContext, describeResult } from '../attempt-context.ts';
+import { type AttemptContext, describeResult, probeForObservation } from '../attempt-context.ts';
 import { hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { manualStepContext, recordedCommands } from '../manual-steps.ts';
 import { type Done, type ModuleOutcome, unknownRegister } from '../result.ts';
@@ -107,7 +107,7 @@ async function observeState(
   attempt: AttemptContext,
 ): Promise<Same<unknown, unknown> | Differs<unknown>> {
   const before = attempt.runState.resumeState.interruptedChange(attempt.where)?.state;
-  const observation = await module.observe(attempt.probe, attempt.params, before);
+  const observation = await module.observe(probeForObservation(attempt), attempt.params, before);
   if (observation.kind !== 'unknown') return observation;
   throw new Failure(
     'unknown-state',
@@ -167,7 +167,7 @@ async function checkSettled(
   before: Differs<unknown>,
 ): Promise<{ reached?: Same<unknown, unknown>; still: string; cause?: unknown }> {
   try {
-    const observation = await module.observe(attempt.probe, attempt.params, before.state);
+    const observation = await module.observe(probeForObservation(attempt), attempt.params, before.state);
     if (observation.kind === 'same') return { reached: observation, still: '' };
     if (observation.kind === 'unknown') return { still: observation.why };
     return { still: `still to do: ${observation.changes.map(({ what }) => what).join(', ')}` };

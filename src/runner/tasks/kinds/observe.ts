@@ -1,5 +1,6 @@
 import type { ObserveModule } from '../../../core/module.ts';
 import { Unknown } from '../../../core/value.ts';
+import { forgetLiveReads } from '../../../host/shared-reads.ts';
 import { resultMap } from '../../values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import { addFacts, withAnsibleNames } from '../facts.ts';
@@ -22,6 +23,8 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
     const text = 'not run: the module cannot take the skipped changes into account';
     return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes: [], text };
   }
+  // A verdict on the members never rests on a reading from before its task.
+  if (module.members === 'judged' && !runState.check) forgetLiveReads(runState.connections.clusterCache);
   const returned = await observeOrTakeAnswer(module, attempt);
   if (runState.check && module.awaitsStart) runState.assumeStarted();
   const result = resultMap(returned);

@@ -1,0 +1,61 @@
+// Keeps a run's view of the members continuous. Whenever its tasks leave the cluster unread for a second, the watch
+// makes a quick reading over the connection that they used. Each reading is an ordinary short job, so nothing stays
+// behind on a host, however the run ends.
+import type { ClusterCache, Probe } from '../../../core/host.ts';
+import { NOT_NEEDED } from '../../../core/timer.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { otherHost } from '../client.ts';
+import { lookAgain } from '../look-again.ts';
+import type { ClusterView } from '../survey/observe.ts';
+import { noteFailedLook, noteLook } from './stability.ts';
+
+const EVERY_MS = 1000;
+
+/** The watch pauses if no task has read the cluster for this long, as at a prompt that nobody answers. */
+const UNATTENDED_MS = 300_000;
+
+interface Watch {
+  readonly probe: Probe;
+  /** Ends the readings that follow a task's last one. */
+  interlude?: AbortController;
+}
+
+const watches = new WeakMap<ClusterCache, Watch>();
+
+/** Watches whichever cluster the run reads from now on, until the probe's signal fires. */
+export function watchMembers(probe: Probe): void {
+  watches.set(probe.clusterCache, { probe });
+}
+
+/** Call this before a task reads the cluster, because the watch would only ask the same. */
+export function pauseWatch({ clusterCache }: Probe): void {
+  watches.get(clusterCache)?.interlude?.abort(NOT_NEEDED);
+}
+
+/**
+ * Continues the watch from a task's reading. It stops at the first reading that fails or finds a member down, and calls `outdated`,
+ * so that it never adds to the load of a cluster in trouble.
+ */
+export function continueWatch(view: ClusterView, outdated: () => void): void {
+  const watch = watches.get(view.client.probe.clusterCache);
+  if (!watch) return;
+  pauseWatch(watch.probe);
+  watch.interlude = new AbortController();
+  // The rejection is that of the sleep, which the next task or the end of the run cuts short.
+  keepReading(watch.probe, view, watch.interlude.signal, outdated).catch(() => undefined);
+}
+
+async function keepReading(probe: Probe, view: ClusterView, paused: AbortSignal, outdated: () => void): Promise<void> {
+  const { clock } = probe;
+  const client = { ...view.client, probe: otherHost(probe, view.client.probe.name) };
+  const untilMs = clock.now() + UNATTENDED_MS;
+  let cluster: Cluster | undefined = view.cluster;
+  while (cluster && clock.now() < untilMs) {
+    await clock.sleep(EVERY_MS, AbortSignal.any([probe.signal, paused]));
+    cluster = await lookAgain(client, cluster, outdated);
+    if (cluster && !paused.aborted) noteLook(probe, cluster);
+  }
+  if (cluster) return;
+  noteFailedLook(probe);
+  outdated();
+}

@@ -1,0 +1,133 @@
+// A run watches the members between its own readings, and only time without a gap counts toward `stable_for`.
+
+import { describe, expect, test } from 'vitest';
+import { CLUSTER_LOOK } from '../../src/host/read-command.ts';
+import { leadingServer, peerUrlOf } from '../../src/memory-cluster/by-hand.ts';
+import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { setLogin } from '../../src/memory-cluster/events.ts';
+import { ETCD_UNIT } from '../../src/memory-cluster/machine.ts';
+import type { Moment } from '../../src/memory-cluster/process.ts';
+import { type ProcessOptions, runOn } from '../support/memory-cluster/runs.ts';
+
+const NODES = ['node001', 'node002', 'node003'];
+const WAIT = 'etcd_health: { stable_for: 6, count_proven: true }';
+const playbook = (tasks: string): string => `- hosts: node001\n  lowers_fault_tolerance: true\n  tasks: [${tasks}]\n`;
+const pausingFor = (seconds: number): string => playbook(`etcd_status: {}, pause: { seconds: ${seconds} }, ${WAIT}`);
+const isLook = (command: string): boolean => command.includes(CLUSTER_LOOK);
+
+/** The whole seconds that the last task takes. */
+async function secondsOfLastTask(cluster: MemoryCluster, text: string, options?: ProcessOptions): Promise<number> {
+  const { error, events } = await runOn(cluster, text, {}, options);
+  expect(error).toBeUndefined();
+  return Math.floor(events.findLast(event => event.type === 'ended').durationMs / 1000);
+}
+
+describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
+  async function settled(): Promise<MemoryCluster> {
+    const cluster = await memoryCluster({ platform, voters: 3 });
+    await cluster.pass(60);
+    return cluster;
+  }
+
+  test('time in which other tasks run counts, because the members are read each second', async () => {
+    const cluster = await settled();
+    const lookedAtMs: number[] = [];
+    const at = (moment: Moment) => {
+      if ('job' in moment && moment.job.argv.includes(CLUSTER_LOOK)) lookedAtMs.push(cluster.clock.now());
+      return undefined;
+    };
+    expect(await secondsOfLastTask(cluster, pausingFor(10), { at })).toBe(0);
+    expect(lookedAtMs.length).toBeGreaterThanOrEqual(9);
+    expect(Math.max(...lookedAtMs.slice(1).map((ms, i) => ms - lookedAtMs[i]))).toBeLessThanOrEqual(1000);
+  });
+
+  test('a member that is cut off for a moment begins the time anew, although it neither restarts nor calls an election', async () => {
+    const cluster = await settled();
+    const follower = cluster.healthyVoters.findLast(one => one !== leadingServer(cluster));
+    const machine = cluster.machine(follower.host.name);
+    const { term } = follower.data.log;
+    cluster.clock.after(6500, () => machine.setCut(true));
+    cluster.clock.after(7500, () => machine.setCut(false));
+    expect(await secondsOfLastTask(cluster, pausingFor(10))).toBe(6);
+    expect(leadingServer(cluster).data.log.term).toBe(term);
+  });
+
+  test('time in which the connection hangs does not count, and does not fail the run', async () => {
+    const cluster = await settled();
+    const setLogins = login => () => {
+      for (const node of NODES) setLogin(cluster, node, login);
+    };
+    cluster.clock.after(2500, setLogins('hangs'));
+    cluster.clock.after(8500, setLogins('root'));
+    expect(await secondsOfLastTask(cluster, pausingFor(10))).toBeOneOf([4, 5, 6]);
+  });
+
+  test('the watch pauses after five minutes without a task that reads the cluster', async () => {
+    const { commands } = await runOn(await settled(), pausingFor(3600));
+    expect(commands.filter(isLook).length).toBeLessThan(320);
+  });
+
+  test('a playbook that counts no earlier time is not watched', async () => {
+    const { commands } = await runOn(await settled(), playbook('etcd_status: {}, pause: { seconds: 10 }'));
+    expect(commands.filter(isLook)).toEqual([]);
+  });
+
+  test('Ctrl-C ends the watch with the run', async () => {
+    const cluster = await settled();
+    const at = (moment: Moment) => ('job' in moment && moment.job.id.startsWith('watch') ? 'stop' : undefined);
+    const { outcome, commands } = await runOn(cluster, pausingFor(60), {}, { at });
+    expect([outcome, commands.filter(isLook).length]).toEqual(['interrupted', 1]);
+  });
+
+  test('a guard sees a voter fail after the reading that its own task has just made', async () => {
+    const cluster = await settled();
+    const remove = `etcdctl_member: { peer_url: "${peerUrlOf(cluster, 'node003')}", state: absent }`;
+    let isPlaying = false;
+    // The run confirms its lock after the task's observation, and right before the guard is asked.
+    const at = (moment: Moment) => {
+      if ('event' in moment) isPlaying ||= moment.event.type === 'play-started';
+      else if (isPlaying && moment.job.argv.includes('quorate/lock')) cluster.machine('node002').setCut(true);
+      return undefined;
+    };
+    const { outcome, events } = await runOn(cluster, playbook(remove), {}, { at });
+    expect(events.findLast(event => event.type === 'judged').verdict).toMatchObject({ before: { healthy: 2 } });
+    expect([outcome, events.filter(({ type }) => type === 'changing')]).toEqual(['refused', []]);
+  });
+
+  test('in a whole procedure, each guard reads the cluster after the last change and after the lock is confirmed', async () => {
+    const cluster = await settled();
+    let hasRead = false;
+    const verdicts: boolean[] = [];
+    const at = (moment: Moment) => {
+      if ('event' in moment) {
+        const { event } = moment;
+        if (event.type === 'judged' && 'access' in event.verdict.risk) verdicts.push(hasRead);
+      } else if (moment.job.id.includes('.do-') || moment.job.id.startsWith('lock')) hasRead = false;
+      else if (moment.job.id.startsWith('p0') && /endpoint status/.test(moment.job.argv.join(' '))) hasRead = true;
+      return undefined;
+    };
+    const { error } = await runOn(cluster, 'remove-member', { node: 'node003' }, { at });
+    expect(error).toBeUndefined();
+    expect(new Set(verdicts)).toEqual(new Set([true]));
+  });
+});
+
+test('a change of a member begins the time anew, even if its process stays', async () => {
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
+  await cluster.pass(60);
+  const change = 'etcd_unit: { options: { snapshot-count: 5000 } }';
+  const tasks = `etcd_status: {}, pause: { seconds: 10 }, ${change}, ${WAIT}`;
+  expect(await secondsOfLastTask(cluster, playbook(tasks))).toBe(6);
+});
+
+test.each(['bcm', 'systemd'] as const)('on %s, a member that is still starting is not waited for', async platform => {
+  const cluster = await memoryCluster({ platform, voters: 3 });
+  await cluster.pass(60);
+  for (const node of NODES) cluster.machine(node).stop(ETCD_UNIT);
+  // Without a quorum, etcd opens its port and never becomes ready.
+  cluster.machine('node001').start(ETCD_UNIT);
+  const { events } = await runOn(cluster, playbook('etcd_status: { without_quorum: tell }'));
+  const { result, durationMs } = events.findLast(event => event.type === 'ended');
+  expect(result.unseen).toContain('node001: it is still starting');
+  expect(durationMs).toBeLessThan(1000);
+});
