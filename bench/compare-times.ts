@@ -42,7 +42,7 @@ export function printHead(...titles: readonly string[]): void {
 
 /** Empty if the time was not measured. */
 export const ratio = (ms: number | undefined, floorMs = Number.NaN): string =>
-  ms === undefined ? '' : (ms / floorMs).toFixed(1);
+  ms === undefined ? '' : (ms / floorMs).toFixed(ms / floorMs < 2 ? 2 : 1);
 
 export const seconds = (ms = Number.NaN): string =>
   `${ms < 99_500 ? (ms / 1000).toPrecision(2) : Math.round(ms / 1000)} s`;

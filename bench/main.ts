@@ -1,23 +1,50 @@
 // `npm run bench -- [PART…] [--alone]` prints the tables of docs/performance.md. `--alone` leaves out pdsh and Ansible.
+// `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured.
 
 import { mkdtemp, rm } from 'node:fs/promises';
+import { parseArgs } from 'node:util';
 import { siteMissing } from '../test/support/site.ts';
 import { compareGuards } from './guards.ts';
 import { compareInspect } from './inspect.ts';
 import { compareLint } from './lint.ts';
 import { measureLongRun } from './long-run.ts';
-import { kubeadm, systemd } from './procedures/platforms.ts';
-import { compareProcedures, kubeadmProcedures, procedures, restores } from './procedures.ts';
+import { bcm, kubeadm, systemd } from './procedures/platforms.ts';
+import {
+  compareProcedures,
+  extendEmpty,
+  kubeadmProcedures,
+  procedures,
+  replace,
+  restore,
+  restores,
+} from './procedures.ts';
 import { compareGateways, compareManyHosts, compareRuns } from './run.ts';
 import { compareStatus } from './status.ts';
 
+const { values, positionals: named } = parseArgs({
+  allowPositionals: true,
+  options: {
+    alone: { type: 'boolean', default: false },
+    rounds: { type: 'string', default: '3' },
+    'baseline-rounds': { type: 'string' },
+  },
+});
+const rounds = { all: Number(values.rounds), baseline: Number(values['baseline-rounds'] ?? values.rounds) };
+if (!Object.values(rounds).every(count => Number.isInteger(count) && count > 0)) {
+  console.error('the number of rounds must be a whole number, and at least 1');
+  process.exit(2);
+}
+
 const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>>([
-  ['procedures', () => compareProcedures([0, 200])],
-  ['large', () => compareProcedures([2000])],
-  ['restores', () => compareProcedures([200], restores)],
-  ['large-restores', () => compareProcedures([2000], restores)],
-  ['systemd', () => compareProcedures([200], procedures, systemd)],
-  ['kubeadm', () => compareProcedures([200], kubeadmProcedures, kubeadm)],
+  ['procedures', () => compareProcedures(bcm, 200, [extendEmpty, ...procedures], rounds)],
+  ['large', () => compareProcedures(bcm, 2000, procedures, rounds)],
+  ['restores', () => compareProcedures(bcm, 200, restores, rounds)],
+  ['large-restores', () => compareProcedures(bcm, 2000, restores, rounds)],
+  ['systemd', () => compareProcedures(systemd, 200, procedures, rounds)],
+  ['kubeadm', () => compareProcedures(kubeadm, 200, kubeadmProcedures, rounds)],
+  ['extend', () => compareProcedures(bcm, 0, [extendEmpty], rounds)],
+  ['recovery', () => compareProcedures(bcm, 200, [replace, restore], rounds)],
+  ['systemd-recovery', () => compareProcedures(systemd, 200, [replace, restore], rounds)],
   ['status', compareStatus],
   ['inspect', compareInspect],
   ['runs', compareRuns],
@@ -28,7 +55,6 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['long', measureLongRun],
 ]);
 
-const named = process.argv.slice(2).filter(word => word !== '--alone');
 const chosen = named.length > 0 ? named : ['runs', 'lint'];
 const unknown = chosen.find(name => !parts.has(name));
 if (unknown !== undefined) {
@@ -43,7 +69,7 @@ if (siteMissing && chosen.some(name => name !== 'lint' && name !== 'inspect')) {
 delete process.env.NODE_EXTRA_CA_CERTS;
 const scratch = await mkdtemp('/var/tmp/quorate-bench-');
 try {
-  for (const name of chosen) await parts.get(name)?.(scratch, process.argv.includes('--alone'));
+  for (const name of chosen) await parts.get(name)?.(scratch, values.alone);
 } finally {
   await rm(scratch, { recursive: true, force: true });
 }

@@ -1,19 +1,20 @@
 // The main procedures on the practice cluster, with a client writing, beside a script that only types their commands.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CURRENT_ETCD } from '../src/lab/image/files.ts';
 import { printHead, printRow, ratio, seconds } from './compare-times.ts';
 import { Practice } from './practice.ts';
-import { type BenchPlatform, bcm } from './procedures/platforms.ts';
+import { commandOf, HERE, install, type Version, versions } from './procedures/contenders.ts';
+import type { BenchPlatform } from './procedures/platforms.ts';
 import { measure, medianTrial, type Trial } from './procedures/trial.ts';
 
-const HERE = '/opt/quorate/bench/procedures';
 const NODES = 'nodes=node001,node002,node003';
 const SNAPSHOT = '/cm/shared/bench.db';
 
 interface Procedure {
   readonly name: string;
   readonly variant?: string;
-  /** The checkpoint that it starts from. */
-  readonly from: 'one' | 'three';
+  /** The checkpoint that it starts from: one member before or after the database is filled, or three members. */
+  readonly from: 'empty' | 'one' | 'three';
   /** Its name in the script, if that is another. */
   readonly script?: string;
   /** A node that is switched off first. node004 takes its place. */
@@ -21,21 +22,23 @@ interface Procedure {
   /** Nodes that lose their data first. */
   readonly wiped: readonly string[];
   readonly options: readonly string[];
-  /** How often it is measured, if one run is too much a matter of chance. */
-  readonly rounds?: number;
 }
 
 const extend: Procedure = { name: 'extend-to-three', from: 'one', wiped: [], options: ['-e', NODES] };
+export const extendEmpty: Procedure = { ...extend, from: 'empty' };
 const RESTORE = ['-e', NODES, '-e', `snapshot=${SNAPSHOT}`, '--allow', 'quorum-lost,unseen,newer-data'];
-const replace: Procedure = {
+export const replace: Procedure = {
   name: 'replace-failed-member',
   from: 'three',
   wiped: ['node003'],
   options: ['-e', 'node=node003'],
-  // When both voters restart at once, the leader may wait 5 s to hand over, and the learner as long to announce itself.
-  rounds: 3,
 };
-const restore: Procedure = { name: 'restore-cluster', from: 'three', wiped: ['node002', 'node003'], options: RESTORE };
+export const restore: Procedure = {
+  name: 'restore-cluster',
+  from: 'three',
+  wiped: ['node002', 'node003'],
+  options: RESTORE,
+};
 export const restores: readonly Procedure[] = [
   restore,
   {
@@ -65,30 +68,53 @@ export const kubeadmProcedures: readonly Procedure[] = [
   restore,
 ];
 
-/** On an empty database only `extend-to-three` is measured. */
-export async function compareProcedures(sizes: readonly number[], chosen = procedures, platform = bcm): Promise<void> {
-  printHead(
-    'procedure',
-    'database',
-    'floor',
-    'quorate',
+/** etcd adds a member only once its voters have been connected for 5 s, and quorate wants them to be 6 s old. */
+const SETTLED_MS = 7000;
+/** The time in which the members notice a loss, and BCM's stand-in has started etcd on an emptied node. */
+const NOTICED_MS = 4000;
+
+export interface Rounds {
+  readonly all: number;
+  /** The baseline can have fewer rounds, because it takes the longest. */
+  readonly baseline: number;
+}
+
+type Contender = Version | { readonly name: 'floor' };
+
+/** Measures procedures on one practice cluster, which goes back to a checkpoint before each trial. */
+export async function compareProcedures(
+  platform: BenchPlatform,
+  megabytes: number,
+  chosen: readonly Procedure[],
+  rounds: Rounds,
+): Promise<void> {
+  const figures = [
+    'time',
     'at fault tolerance 0',
-    'longest pause: floor, quorate',
+    'longest pause of writes',
+    'watching',
+    'jobs',
+    'processes',
     'memory',
-  );
-  for (const megabytes of sizes) {
-    const size = ['--nodes', `${platform.nodes}`, '--members', `${platform.members}`];
-    await using practice = await Practice.up(`bench-${platform.name}`, '--platform', platform.name, ...size);
-    await prepare(practice, platform, megabytes);
-    for (const procedure of megabytes === 0 ? [extend] : chosen) {
-      const floors: Trial[] = [];
-      const runs: Trial[] = [];
-      for (let round = 0; round < (procedure.rounds ?? 1); round += 1) {
-        floors.push(await play(practice, platform, procedure, 'floor'));
-        runs.push(await play(practice, platform, procedure, 'quorate'));
+  ];
+  printHead(`procedure under ${platform.name}`, 'database', 'by', ...figures);
+  const size = ['--nodes', `${platform.nodes}`, '--members', `${platform.members}`];
+  await using practice = await Practice.up(`bench-${platform.name}`, '--platform', platform.name, ...size);
+  await prepare(practice, platform, megabytes, new Set(chosen.map(({ from }) => from)));
+  const contenders: readonly Contender[] = [{ name: 'floor' }, ...versions];
+  for (const procedure of chosen) {
+    const trials = new Map(contenders.map(({ name }): [string, Trial[]] => [name, []]));
+    for (let round = 1; round <= rounds.all; round += 1)
+      for (const contender of contenders.filter(({ name }) => name !== 'baseline' || round <= rounds.baseline)) {
+        const trial = await play(practice, platform, procedure, contender);
+        trials.get(contender.name)?.push(trial);
+        console.error(`round ${round}, ${contender.name}: ${cellsOf(procedure, trial).join(' | ')}`);
       }
-      printResult(procedure, megabytes, medianTrial(floors), medianTrial(runs));
-    }
+    const floor = medianTrial(trials.get('floor') ?? []);
+    const title = `\`${procedure.name}\` ${procedure.variant ?? ''}`.trim();
+    const database = procedure.from === 'empty' ? 'empty' : `${megabytes} MB`;
+    for (const [name, own] of trials)
+      printRow(title, database, name, ...cellsOf(procedure, medianTrial(own), name === 'floor' ? undefined : floor));
   }
 }
 
@@ -99,44 +125,59 @@ const floorOf = ({ name }: BenchPlatform, procedure: string): readonly string[] 
   SNAPSHOT,
 ];
 
-/** Makes the checkpoints. */
-export async function prepare(practice: Practice, platform: BenchPlatform, megabytes: number): Promise<void> {
+/** Installs the versions, and makes the checkpoints that are needed. */
+async function prepare(
+  practice: Practice,
+  platform: BenchPlatform,
+  megabytes: number,
+  needed: ReadonlySet<Procedure['from']>,
+): Promise<void> {
+  await Promise.all(versions.map(version => install(practice, version)));
+  if (needed.has('empty')) await practice.lab('checkpoint', 'empty');
+  if (!needed.has('one') && !needed.has('three')) return;
   if (megabytes > 1000) await practice.on('headnode', 'quorate', 'run', 'raise-quota', '--yes');
   await practice.on('headnode', '/opt/quorate-node', `${HERE}/fill.ts`, `${megabytes}`, ...platform.clientFiles);
-  if (platform.members === 1) {
-    await practice.lab('checkpoint', 'one');
-    if (megabytes === 0) return;
-    await practice.on('headnode', ...floorOf(platform, extend.name));
-  }
+  if (needed.has('one')) await practice.lab('checkpoint', 'one');
+  if (platform.members === 1) await practice.on('headnode', ...floorOf(platform, extend.name));
   const [authority, cert, key] = platform.clientFiles;
   const access = ['--endpoints=https://10.141.0.1:2379', `--cacert=${authority}`, `--cert=${cert}`, `--key=${key}`];
   await practice.on('headnode', `${CURRENT_ETCD}/bin/etcdctl`, ...access, 'snapshot', 'save', SNAPSHOT);
   await practice.lab('checkpoint', 'three');
 }
 
-export async function play(
+async function play(
   practice: Practice,
   platform: BenchPlatform,
   { name, script = name, from, dead, wiped, options }: Procedure,
-  by: 'floor' | 'quorate',
+  contender: Contender,
 ): Promise<Trial> {
   await practice.lab('restore', from);
+  const settled = sleep(SETTLED_MS);
   await practice.lab('writer', 'start');
   await platform.loseData(practice, wiped);
   if (dead !== undefined) await practice.lab('fault', 'power-off', dead);
-  await practice.settle();
-  const command = by === 'floor' ? floorOf(platform, script) : ['quorate', 'run', name, ...options, '--yes'];
-  return await measure(practice, platform, command, dead === undefined ? 'node003' : 'node004');
+  await Promise.all([settled, sleep(NOTICED_MS)]);
+  const command =
+    contender.name === 'floor'
+      ? floorOf(platform, script)
+      : [...commandOf(contender), 'run', name, ...options, '--yes', '--json'];
+  const nodes = Array.from({ length: platform.nodes }, (_, i) => `node00${i + 1}`);
+  const hosts = ['headnode', ...nodes.filter(node => node !== dead)];
+  return await measure(practice, platform, command, { hosts, thirdNode: dead === undefined ? 'node003' : 'node004' });
 }
 
-function printResult({ name, variant = '' }: Procedure, megabytes: number, floor: Trial, run: Trial): void {
-  printRow(
-    `\`${name}\` ${variant}`.trim(),
-    megabytes === 0 ? 'empty' : `${megabytes} MB`,
-    seconds(floor.totalMs),
-    ratio(run.totalMs, floor.totalMs),
-    name === 'replace-failed-member' ? ratio(run.untilVoterMs, floor.untilVoterMs) : '',
-    `${seconds(floor.longestPauseMs)}, ${seconds(run.longestPauseMs)}`,
-    `${Math.round(run.peakBytes / 1e6)} MB`,
-  );
+/** The figures of a trial. With `floor`, times are also given as its multiples. */
+function cellsOf({ name }: Procedure, trial: Trial, floor?: Trial): readonly string[] {
+  const time = (figure: keyof Trial): string =>
+    floor ? `${seconds(trial[figure])} (${ratio(trial[figure], floor[figure])})` : seconds(trial[figure]);
+  const isFloor = trial.jobs === 0;
+  return [
+    time('totalMs'),
+    name === 'replace-failed-member' ? time('untilVoterMs') : '',
+    time('longestPauseMs'),
+    isFloor ? '' : seconds(trial.watchingMs),
+    isFloor ? '' : String(trial.jobs),
+    String(trial.processes),
+    isFloor ? '' : `${Math.round(trial.peakBytes / 1e6)} MB`,
+  ];
 }

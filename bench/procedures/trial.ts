@@ -1,7 +1,10 @@
 // One run of a procedure with a client writing, measured on the head node.
+
 import { median } from '../compare-times.ts';
+import { countProcesses } from '../count-processes.ts';
 import type { Practice } from '../practice.ts';
 import type { BenchPlatform } from './platforms.ts';
+import { watchingMs } from './watching.ts';
 
 export interface Trial {
   readonly totalMs: number;
@@ -10,6 +13,12 @@ export interface Trial {
   readonly longestPauseMs: number;
   /** The peak resident memory of the largest process. */
   readonly peakBytes: number;
+  /** The processes and threads that began on all hosts, including those of etcd and of BCM's stand-in. */
+  readonly processes: number;
+  /** The remote jobs; 0 for the floor. */
+  readonly jobs: number;
+  /** The time spent only on `stable_for` and on the polls of a learner that is in sync; 0 for the floor. */
+  readonly watchingMs: number;
 }
 
 const MEASURE = `
@@ -26,15 +35,22 @@ export async function measure(
   practice: Practice,
   platform: BenchPlatform,
   command: readonly string[],
-  thirdNode: string,
+  { hosts, thirdNode }: { readonly hosts: readonly string[]; readonly thirdNode: string },
 ): Promise<Trial> {
-  const measured = await practice.on('headnode', 'python3', '-c', MEASURE, ...command);
-  const [startMs = 0, endMs = 0, peakBytes = 0] = measured.split(' ').map(Number);
+  const run = () => practice.on('headnode', 'python3', '-c', MEASURE, ...command);
+  const { result, processes } = await countProcesses(practice, hosts, run);
+  const [startMs = 0, endMs = 0, peakBytes = 0] = result.split(' ').map(Number);
   await practice.lab('writer', 'stop');
-  const written = timesIn(await practice.on('headnode', 'cat', '/var/lib/quorate-writer/acknowledged'));
+  const read = (path: string) => practice.on('headnode', 'sh', '-c', '! [ -e "$1" ] || cat "$1"', 'read', path);
   const search = (node: string, text: string) => practice.on(node, 'sh', '-c', platform.searchLog, 'search', text);
-  const log = await search('node001', 'switched to configuration');
-  const serving = timesIn(await search(thirdNode, 'ready to serve client requests'));
+  const [acknowledged, output, jobs, log, ready] = await Promise.all([
+    read('/var/lib/quorate-writer/acknowledged'),
+    read('/root/trial.log'),
+    read('/root/trial.jobs'),
+    search('node001', 'switched to configuration'),
+    search(thirdNode, 'ready to serve client requests'),
+  ]);
+  const [written, serving] = [timesIn(acknowledged), timesIn(ready)];
   // A member that restarts prints its earlier configurations again.
   const promoted = timesIn(
     log
@@ -47,6 +63,9 @@ export async function measure(
     untilVoterMs: Math.max(promoted.at(-1) ?? Number.NaN, ...serving) * 1000 - startMs,
     longestPauseMs: longestGap([startMs, ...written.filter(ms => ms > startMs && ms < endMs), endMs]),
     peakBytes,
+    processes,
+    jobs: Number(jobs),
+    watchingMs: watchingMs(output),
   };
 }
 
@@ -58,6 +77,9 @@ export function medianTrial(trials: readonly Trial[]): Trial {
     untilVoterMs: of('untilVoterMs'),
     longestPauseMs: of('longestPauseMs'),
     peakBytes: of('peakBytes'),
+    processes: of('processes'),
+    jobs: of('jobs'),
+    watchingMs: of('watchingMs'),
   };
 }
 
