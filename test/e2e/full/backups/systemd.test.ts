@@ -39,7 +39,9 @@ describeOnLab('schedule-snapshots under systemd', () => {
     await type((await written('backups', 'age-keygen')).replace(' -e kubernetes_files=true', ''));
     const said = await type(await written('backups', 'snapshots --remote'));
     expect(said).toMatch(/node001\.tar\.gz\.age.*can be restored/s);
-    expect(await sh('node002', 'cat /var/backups/etcd/*.history')).toMatch(/host=node002.*sent_to=offsite:etcd/s);
+    expect(
+      await sh('node002', `systemctl start ${(await schedule()).unit} && cat /var/backups/etcd/*.history`),
+    ).toMatch(/host=node002.*sent_to=offsite:etcd/s);
   });
 
   test('a deleted prefix comes back while a client writes, despite a kill', async () => {

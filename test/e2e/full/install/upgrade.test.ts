@@ -63,11 +63,12 @@ describeOnLab(`a run that ${release} began`, () => {
     expect(shown.match(/ changed .* 6\.2 Add/g)).toHaveLength(2);
   });
 
-  test('and the commands print every field of JSON that it printed', async () => {
+  test('and the commands print every field of JSON that the first releases printed', async () => {
     const plan = await json('plan', 'remove-member', '-e', 'node=node003', '--simulate');
-    expect(missingFields(release, 'output/plan.json', plan)).toEqual([]);
-    expect(missingFields(release, 'output/status-healthy.json', await json('status'))).toEqual([]);
-    expect(missingFields(release, 'output/inventory.json', await json('inventory'))).toEqual([]);
+    const outputs = { plan, 'status-healthy': await json('status'), inventory: await json('inventory') };
+    for (const earlier of releases)
+      for (const [name, output] of Object.entries(outputs))
+        expect(missingFields(earlier, `output/${name}.json`, output), `${name} of ${earlier}`).toEqual([]);
   });
 });
 
