@@ -1,59 +1,102 @@
-// `quorate status` on a practice cluster of three members, beside one question to etcd over ssh.
+// `quorate status` on a practice cluster of three members under systemd, beside one question to etcd over ssh.
 import { median, printHead, printRow, ratio, seconds } from './compare-times.ts';
+import { countProcesses } from './count-processes.ts';
 import { Practice } from './practice.ts';
+import { commandOf, install, type Version, versions } from './procedures/contenders.ts';
 
 const ROUNDS = 7;
-const WARM_UP_ROUNDS = 5;
-const FLOOR = ['ssh', 'node001', 'module load etcd; etcdctl endpoint status --cluster'];
+const ROUNDS_WITH_SILENT_NODE = 3;
+const WARM_UP_ROUNDS = 3;
+const HOSTS = ['headnode', 'node001', 'node002', 'node003'];
 
-/** Prints the milliseconds until the first line of output and until the end, and the exit status. */
+const SSL = '/etc/ssl/etcd/ssl';
+const TLS = `--cacert=${SSL}/ca.pem --cert=${SSL}/member-node001.pem --key=${SSL}/member-node001-key.pem`;
+const FLOOR = ['ssh', 'node001', `etcdctl --endpoints=https://127.0.0.1:2379 ${TLS} endpoint status --cluster`];
+
+/** Prints the milliseconds until the first line of output and until the end, the exit status, and the peak memory. */
 const TIME = `
-import subprocess, sys, time
+import os, subprocess, sys, time
 start = time.time()
 process = subprocess.Popen(sys.argv[1:], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
 process.stdout.readline()
 first = time.time()
-process.communicate()
-print((first - start) * 1000, (time.time() - start) * 1000, process.returncode)`;
+process.stdout.read()
+_, status, usage = os.wait4(process.pid, 0)
+print((first - start) * 1000, (time.time() - start) * 1000, os.waitstatus_to_exitcode(status), usage.ru_maxrss)`;
 
-export async function compareStatus(): Promise<void> {
-  await using practice = await Practice.up('bench-status', '--nodes', '3', '--members', '3');
-  await practice.on('headnode', 'quorate', 'run', 'snapshot', '--yes');
-  // An installation keeps its compiled code from the first runs on. The lab's is mounted read-only.
-  await practice.on('headnode', 'mount', '-t', 'tmpfs', 'tmpfs', '/opt/quorate/dist/compiled');
-  await practice.settle();
-  for (let round = 0; round < WARM_UP_ROUNDS; round += 1) await practice.on('headnode', 'quorate', 'status');
-  printHead('`status`', 'floor', 'first answer', 'whole answer');
-  const floors: Times[] = [];
-  const healthy: Times[] = [];
-  for (let round = 0; round < ROUNDS; round += 1) {
-    floors.push(await time(practice, FLOOR, 0));
-    healthy.push(await time(practice, ['quorate', 'status'], 0));
-  }
-  const floorMs = medianOf(floors, 'wholeMs');
-  printRow(
-    'healthy',
-    seconds(floorMs),
-    ratio(medianOf(healthy, 'firstMs'), floorMs),
-    ratio(medianOf(healthy, 'wholeMs'), floorMs),
-  );
-  await practice.lab('fault', 'cut', 'node003');
-  await practice.settle();
-  const silent: Times[] = [];
-  for (let round = 0; round < 3; round += 1) silent.push(await time(practice, ['quorate', 'status'], 4));
-  printRow('a node is silent', '', seconds(medianOf(silent, 'firstMs')), seconds(medianOf(silent, 'wholeMs')));
-}
-
-interface Times {
+interface Figures {
   readonly firstMs: number;
   readonly wholeMs: number;
+  readonly processes: number;
+  readonly memoryKib: number;
 }
 
-async function time(practice: Practice, command: readonly string[], expectedCode: number): Promise<Times> {
-  const printed = await practice.on('headnode', 'python3', '-c', TIME, ...command);
-  const [firstMs = 0, wholeMs = 0, code] = printed.split(' ').map(Number);
+interface Contender {
+  readonly title: string;
+  readonly command: readonly string[];
+}
+
+/** Each version has a state directory of its own, because one cannot read the other's record of the cluster. */
+const statusOf = (version: Version, ...options: readonly string[]): Contender => ({
+  title: [version.name, ...options].join(' '),
+  command: ['env', `QUORATE_STATE_DIR=/root/${version.name}-state`, ...commandOf(version), 'status', ...options],
+});
+
+export async function compareStatus(): Promise<void> {
+  await using practice = await Practice.up('bench-status', '--platform', 'systemd', '--nodes', '3', '--members', '3');
+  await practice.on('headnode', 'quorate', 'run', 'snapshot', '--yes');
+  for (const version of versions) await install(practice, version);
+  const plain = versions.map(version => statusOf(version));
+  await practice.settle();
+  await inTurns(practice, plain, WARM_UP_ROUNDS, 0);
+
+  printHead('cluster', 'command', 'first line', 'end', 'times the floor', 'processes and threads', 'memory');
+  const thorough = versions.slice(-1).map(version => statusOf(version, '--details'));
+  const healthy = await inTurns(practice, [{ title: 'floor', command: FLOOR }, ...plain, ...thorough], ROUNDS, 0);
+  printRows('healthy', healthy, healthy.get('floor')?.wholeMs);
+  await practice.lab('fault', 'cut', 'node003');
+  await practice.settle();
+  printRows('a node is silent', await inTurns(practice, plain, ROUNDS_WITH_SILENT_NODE, 4));
+}
+
+function printRows(state: string, rows: ReadonlyMap<string, Figures>, floorMs?: number): void {
+  for (const [title, { firstMs, wholeMs, processes, memoryKib }] of rows) {
+    const relative = floorMs === undefined ? '' : ratio(wholeMs, floorMs);
+    printRow(
+      state,
+      title,
+      seconds(firstMs),
+      seconds(wholeMs),
+      relative,
+      processes,
+      `${Math.round(memoryKib / 1024)} MB`,
+    );
+  }
+}
+
+/** Returns the medians of each contender by its title. */
+async function inTurns(
+  practice: Practice,
+  contenders: readonly Contender[],
+  rounds: number,
+  expectedCode: number,
+): Promise<ReadonlyMap<string, Figures>> {
+  const measured = new Map(contenders.map(({ title }): [string, Figures[]] => [title, []]));
+  for (let round = 0; round < rounds; round += 1)
+    for (const { title, command } of contenders)
+      measured.get(title)?.push(await measure(practice, command, expectedCode));
+  return new Map([...measured].map(([title, all]) => [title, mediansOf(all)]));
+}
+
+async function measure(practice: Practice, command: readonly string[], expectedCode: number): Promise<Figures> {
+  const timed = () => practice.on('headnode', 'python3', '-c', TIME, ...command);
+  const { result, processes } = await countProcesses(practice, HOSTS, timed);
+  const [firstMs = 0, wholeMs = 0, code, memoryKib = 0] = result.split(' ').map(Number);
   if (code !== expectedCode) throw new Error(`${command.join(' ')} ended with ${code}`);
-  return { firstMs, wholeMs };
+  return { firstMs, wholeMs, processes, memoryKib };
 }
 
-const medianOf = (all: readonly Times[], figure: keyof Times): number => median(all.map(times => times[figure]));
+function mediansOf(all: readonly Figures[]): Figures {
+  const of = (figure: keyof Figures): number => median(all.map(one => one[figure]));
+  return { firstMs: of('firstMs'), wholeMs: of('wholeMs'), processes: of('processes'), memoryKib: of('memoryKib') };
+}

@@ -42,7 +42,7 @@ export interface NodeState {
   readonly status?: MemberStatus;
   /** The revision of the node's data, or -1 if it is unknown. It is read only if there is no quorum. */
   readonly revision?: number;
-  /** The node's data that the newest snapshot lacks. They are compared together with reading `revision`. */
+  /** The node's data that the newest snapshot lacks. They are compared only if there is no quorum. */
   readonly surplus?: Surplus | undefined;
   /** The members and the revision in the node's database. It is read only if a node with data does not serve. */
   readonly database?: (DatabaseSummary & Partial<Pick<Database, 'members'>>) | undefined;

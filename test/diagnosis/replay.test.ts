@@ -32,6 +32,7 @@ describe.each(names)('%s', name => {
     const height = lines.reduce((sum, line) => sum + Math.ceil(line.length / 120), 0);
     if (!SEVERAL_CAUSES.test(name)) expect(height, lines.join('\n')).toBeLessThanOrEqual(24);
     expect(lines.at(-1)).toMatch(/^(nothing to do|type next: .+|do next: ((?!\. [A-Z]).)+)$/);
+    expect(lines.filter((line, at) => line.startsWith('  → ') && lines[at - 2] === line)).toEqual([]);
     for (const { hint = '' } of report.causes) expect(hint.split('Possible cause:').length).toBeLessThanOrEqual(2);
   });
 

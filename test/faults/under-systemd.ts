@@ -97,7 +97,8 @@ export const underSystemd: LabFaults = {
     site: 'systemd',
     async strike(stage) {
       await stage.pause(8);
-      await stage.sh('node003', overwriteLog(2000, 'bytes(100) + b"U" * 300'));
+      // etcd would take zeros for the end of its log, and start.
+      await stage.sh('node003', overwriteLog(500, 'b"U" * 300'));
       for (const node of stage.members) await stage.takeAway(node);
       for (const node of stage.members) await stage.bringBack(node);
       await stage.pause(10);

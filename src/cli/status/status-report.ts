@@ -29,7 +29,9 @@ export function renderStatus(
 ): string {
   const { advice, causes, plan, fallback, notes, remarks = [], relevantRemarks = [], otherClusters } = report;
   const lines = [
-    ...(causes.length === 0 ? [advice.reason] : causes.flatMap(cause => causeLines(cause, paint, details))),
+    ...(causes.length === 0
+      ? [advice.reason]
+      : withoutRepeatedHints(causes).flatMap(cause => causeLines(cause, paint, details))),
     ...(details ? detailLines(report) : checkSummary(report)),
     ...(details ? [...remarks, ...notes] : relevantRemarks).map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
     ...otherClusters.map(
@@ -74,6 +76,13 @@ function memberLines(overview: Overview, paint: Paint, columns: number): readonl
   const spareVoters = impact.text === NO_QUORUM.text ? -1 : quorumStatus.spareVoters;
   const view = { clusterId, members: named, quorumStatus: { ...quorumStatus, spareVoters } };
   return [renderMembership(view, paint, lags, columns, impact.service !== 'unknown').trimEnd()];
+}
+
+/** Findings that one step removes together have that step's hint, which is shown only with the first of them. */
+function withoutRepeatedHints(causes: StatusReport['causes']): StatusReport['causes'] {
+  return causes.map(({ hint, ...cause }, at) =>
+    hint === undefined || hint === causes[at - 1]?.hint ? cause : { ...cause, hint },
+  );
 }
 
 function causeLines(cause: StatusReport['causes'][number], paint: Paint, details: boolean): readonly string[] {

@@ -15,21 +15,27 @@ import { inBackground } from './in-background.ts';
 /** The comparison reads some dozens of pages. A disk that needs longer for them hangs. */
 const LIMIT_MS = 5000;
 
-/** Adds the `surplus` of each node whose revision was read, which happens only if the quorum may be lost for good. */
-export async function withSurplus(probe: Probe, { nodes, backups }: Situation): Promise<readonly NodeState[]> {
+const revisionOf = ({ revision, database }: NodeState): number => revision ?? database?.revision ?? 0;
+
+/** Without a quorum, adds the `surplus` of each node whose revision is known. */
+export async function withSurplus(probe: Probe, { cluster, nodes, backups }: Situation): Promise<readonly NodeState[]> {
   const snapshot = backups?.newest ?? backups?.former;
-  const holders = nodes.filter(isExamined).filter(({ revision = 0 }) => revision > 0);
+  const holders = nodes.filter(isExamined).filter(node => revisionOf(node) > 0);
   const [first] = holders;
-  if (!snapshot || !first) return nodes;
+  if (cluster?.linearizable || !snapshot || !first) return nodes;
   const { path } = snapshot;
   const hosts = snapshotHosts(probe).filter(host => !probe.clusterCache.unresponsive.has(host));
   const finding = snapshotHolder(otherHost(probe, first.name), path, hosts);
   const copy = inBackground(finding.then(holder => readDatabaseOn(holder, path)));
   const compared = nodes.map(async (node): Promise<NodeState> => {
-    const { report, revision = 0 } = node;
+    const { report } = node;
     if (!report || !holders.some(one => one === node)) return node;
     const host = otherHost(probe, node.name);
-    const circumstances = { reportedRevision: revision, snapshotRevision: snapshot.revision, isRestored: false };
+    const circumstances = {
+      reportedRevision: revisionOf(node),
+      snapshotRevision: snapshot.revision,
+      isRestored: false,
+    };
     const comparing = orNothing(async () =>
       findSurplus(host, await readDataOn(host, report.data.directory), await copy, circumstances),
     );
