@@ -50,10 +50,10 @@ export const scheduled = (fields: object = {}): Edit =>
   });
 
 const clientsEndIn =
-  (days: number): Edit =>
+  (days: number, lifetime = 400): Edit =>
   ({ clientCertificates, ...situation }) => {
     const ofServer = clientCertificates.find(({ client }) => client === 'the API server');
-    const times = { validFromMs: NOW_MS - 400 * DAY_MS, validToMs: NOW_MS + days * DAY_MS };
+    const times = { validFromMs: NOW_MS + (days - lifetime) * DAY_MS, validToMs: NOW_MS + days * DAY_MS };
     return { ...situation, clientCertificates: [{ ...ofServer, certificate: { ...ofServer.certificate, ...times } }] };
   };
 
@@ -110,6 +110,8 @@ export const causeCases: readonly CauseCase[] = [
   },
   { cause: 'client-certificate-wrong', edit: clientsEndIn(-1), command: null },
   { cause: 'client-certificate-expires', edit: clientsEndIn(9), command: null },
+  // A short-lived certificate is no reason to keep silent an hour before its end.
+  { cause: 'client-certificate-expires', edit: clientsEndIn(1 / 24, 90), command: null },
   {
     cause: 'own-clock-wrong',
     edit: all(

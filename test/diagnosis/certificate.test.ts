@@ -5,6 +5,7 @@ import { AUTHORITY, EXPIRED, MEMBER } from '../support/certificates.ts';
 test.each([
   ['what is for the address', {}, undefined],
   ['what is for the name', { host: 'node004' }, undefined],
+  ['the name in capitals', { host: 'NODE004' }, undefined],
   ['another name', { host: 'node005' }, 'is for 10.141.0.4, node004, not for node005'],
   ['one of several authorities', { authorities: `${MEMBER}${AUTHORITY}` }, undefined],
   ['another authority', { authorities: MEMBER }, 'was issued by CN=ca, not by CN=m'],
