@@ -23,6 +23,7 @@ export interface Trial {
 
 const MEASURE = `
 import resource, subprocess, sys, time
+open("/root/trial.jobs", "w").close()
 start = time.time()
 with open("/root/trial.log", "w") as log:
     failed = subprocess.call(sys.argv[1:], stdout=log, stderr=log)
@@ -41,7 +42,7 @@ export async function measure(
   const { result, processes } = await countProcesses(practice, hosts, run);
   const [startMs = 0, endMs = 0, peakBytes = 0] = result.split(' ').map(Number);
   await practice.lab('writer', 'stop');
-  const read = (path: string) => practice.on('headnode', 'sh', '-c', '! [ -e "$1" ] || cat "$1"', 'read', path);
+  const read = (path: string) => practice.on('headnode', 'cat', path);
   const search = (node: string, text: string) => practice.on(node, 'sh', '-c', platform.searchLog, 'search', text);
   const [acknowledged, output, jobs, log, ready] = await Promise.all([
     read('/var/lib/quorate-writer/acknowledged'),

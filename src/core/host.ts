@@ -133,6 +133,8 @@ export interface ClusterCache {
   readonly addresses: Map<string, string>;
   /** When the run last changed the member on each host, its files or its process. */
   readonly changedAtMs: Map<string, number>;
+  /** Grows whenever a command or a write of the run begins or ends on a host. */
+  readonly writeCounts: Map<string, number>;
 }
 
 export function newClusterCache(memory?: ClusterMemory): ClusterCache {
@@ -146,6 +148,7 @@ export function newClusterCache(memory?: ClusterMemory): ClusterCache {
     clusterIds: new Map(),
     addresses: new Map(),
     changedAtMs: new Map(),
+    writeCounts: new Map(),
   };
 }
 

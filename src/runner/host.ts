@@ -127,7 +127,11 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
 export function hostOf(name: string, connectionOptions: ConnectionOptions): Host {
   const { connections, signal } = connectionOptions;
   const forget = connectionOptions.writesOnlyOwnKeys ? forgetLiveReads : forgetSharedReads;
-  const changed = (): void => forget(connections.clusterCache);
+  const changed = (): void => {
+    const { clusterCache } = connections;
+    clusterCache.writeCounts.set(name, (clusterCache.writeCounts.get(name) ?? 0) + 1);
+    forget(clusterCache);
+  };
   return {
     ...probeOf(name, connectionOptions),
     run: async (argv: readonly string[], { stop, cleansUp, ...options }: RunOptions = {}) => {

@@ -62,6 +62,20 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(await secondsOfLastTask(cluster, pausingFor(10))).toBeOneOf([4, 5, 6]);
   });
 
+  test('a member that is down is not asked by the watch, and costs the others none of their time', async () => {
+    const cluster = await settled();
+    const machine = cluster.machine(cluster.healthyVoters.findLast(one => one !== leadingServer(cluster)).host.name);
+    const remove = `etcdctl_member: { peer_url: "${peerUrlOf(cluster, machine.name)}", state: absent }`;
+    machine.setCut(true);
+    const asked: string[] = [];
+    const at = (moment: Moment) => {
+      if ('job' in moment && moment.job.id.startsWith('watch')) asked.push(moment.job.argv.join(' '));
+      return undefined;
+    };
+    expect(await secondsOfLastTask(cluster, playbook(`pause: { seconds: 10 }, ${remove}, ${WAIT}`), { at })).toBe(0);
+    expect(new Set(asked.map(command => command.includes(machine.address)))).toEqual(new Set([false]));
+  });
+
   test('the watch pauses after five minutes without a task that reads the cluster', async () => {
     const { commands } = await runOn(await settled(), pausingFor(3600));
     expect(commands.filter(isLook).length).toBeLessThan(320);

@@ -1,34 +1,46 @@
 // A host without an environment module reaches its own member by using that etcd's settings, unless the inventory
 // overrides them.
+
 import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterCache, Probe } from '../../core/host.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { joinedRead } from '../../host/shared-reads.ts';
 import { certificateForClients, type EtcdSettings, effectiveSettings } from '../model/settings.ts';
+import { isDefaultPeerUrl } from '../model/survey/host.ts';
 import { readSettings } from './read-settings.ts';
 
 /** How etcdctl reaches a host's own member. `endpoints` is empty if the host has no etcd. */
 export type HostAccess = Omit<ClusterAccess, 'via' | 'module' | 'group'> & { readonly endpoints: readonly string[] };
 
+interface KnownAccess {
+  readonly access: HostAccess;
+  /** For a stopped member: the host's entry in `writeCounts` before it was read. */
+  readonly writeCount?: number;
+}
+
 /**
- * Caches the access of each host. Only the settings of a running etcd are cached, because other hosts may be configured
- * later in the run.
+ * Caches the access of each host with a running etcd, and that of a stopped member until the run writes to its host.
+ * Other hosts may be configured at any time, as may those whose platform writes their settings or runs them from an image.
  */
-const known = new WeakMap<ClusterCache, Map<string, HostAccess>>();
+const known = new WeakMap<ClusterCache, Map<string, KnownAccess>>();
+
+const writeCountOf = ({ clusterCache, name }: Probe): number => clusterCache.writeCounts.get(name) ?? 0;
 
 /**
  * Determines how etcdctl reaches the host's own member. Throws Failure `task-failed` if the user may not read etcd's
  * settings, and passes on errors from `read`.
  */
 export async function readHostAccess(probe: Probe): Promise<HostAccess> {
-  const cache = known.get(probe.clusterCache) ?? new Map<string, HostAccess>();
+  const cache = known.get(probe.clusterCache) ?? new Map<string, KnownAccess>();
   known.set(probe.clusterCache, cache);
   const cached = cache.get(probe.name);
-  return cached ?? (await joinedRead(probe, `access of ${probe.name}`, () => readAnew(probe, cache)));
+  if (cached && (cached.writeCount === undefined || cached.writeCount === writeCountOf(probe))) return cached.access;
+  return await joinedRead(probe, `access of ${probe.name}`, () => readAnew(probe, cache));
 }
 
-async function readAnew(probe: Probe, cache: Map<string, HostAccess>): Promise<HostAccess> {
+async function readAnew(probe: Probe, cache: Map<string, KnownAccess>): Promise<HostAccess> {
+  const writeCount = writeCountOf(probe);
   const given = givenByInventory(probe);
   const host = await readSettings(probe);
   if (host.unreadable.length > 0 && !given.endpoints) throw notPermitted(probe.name, host.unreadable);
@@ -40,7 +52,11 @@ async function readAnew(probe: Probe, cache: Map<string, HostAccess>): Promise<H
     ...given,
     etcdctl,
   };
-  if (host.running && !endsWithProcess(etcdctl)) cache.set(probe.name, access);
+  if (endsWithProcess(etcdctl)) return access;
+  const hasMemberUnit = host.unit.load === 'loaded' && settings?.peerUrls.some(url => !isDefaultPeerUrl(url)) === true;
+  if (host.running) cache.set(probe.name, { access });
+  else if (hasMemberUnit && !probe.platform.provisioner && !probe.platform.imagePrograms)
+    cache.set(probe.name, { access, writeCount });
   return access;
 }
 

@@ -26,12 +26,7 @@ export const canLookAgain = ({ linearizable, members }: Cluster): boolean =>
 export async function lookAgain(client: Client, last: Cluster, outdated: () => void): Promise<Cluster | undefined> {
   const { clock } = client.probe;
   const startMs = clock.now();
-  const first = await look(client, last, last.members.filter(isUp));
-  // A member that has just started or got its vote was not asked all that its new role needs.
-  const isUnasked = (member: ObservedMember): boolean =>
-    !isUp(member) && isStarted(member) && !last.members.some(known => isListedAlike(known, member));
-  const asked = first?.members.filter(member => isUp(member) || isUnasked(member)) ?? [];
-  const cluster = first?.members.some(isUnasked) ? await look(client, last, asked) : first;
+  const cluster = await lookAtHealthy(client, last);
   if (!cluster) return undefined;
 
   const down = cluster.members.filter(member => !isUp(member) && isStarted(member));
@@ -41,6 +36,19 @@ export async function lookAgain(client: Client, last: Cluster, outdated: () => v
   const tookMs = clock.now() - startMs;
   const stillDown = await Promise.all(down.map(member => isStillDown(client, member, tookMs, outdated)));
   return stillDown.includes(false) ? undefined : cluster;
+}
+
+/**
+ * Rereads the members that were healthy and those that have joined since, and takes the others to be down still.
+ * Returns undefined if the cluster cannot be read in this way.
+ */
+export async function lookAtHealthy(client: Client, last: Cluster): Promise<Cluster | undefined> {
+  const first = await look(client, last, last.members.filter(isUp));
+  // A member that has just started or got its vote was not asked all that its new role needs.
+  const isUnasked = (member: ObservedMember): boolean =>
+    !isUp(member) && isStarted(member) && !last.members.some(known => isListedAlike(known, member));
+  const asked = first?.members.filter(member => isUp(member) || isUnasked(member)) ?? [];
+  return first?.members.some(isUnasked) ? await look(client, last, asked) : first;
 }
 
 /** True if both readings list the same members, with the same roles and URLs. */

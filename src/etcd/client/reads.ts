@@ -67,12 +67,20 @@ export function memberIn(value: Json): Member {
   };
 }
 
-/** Reads the status of the member whose client URLs are `endpoints`. This works without quorum, and on learners. */
-export async function readStatus(client: Client, endpoints: readonly string[]): Promise<Answer<MemberStatus>> {
+/**
+ * Reads the status of the member whose client URLs are `endpoints`. This works without quorum, and on learners. With
+ * `isPatient`, it waits for the answer even if the member is known to be unable to give one now.
+ */
+export async function readStatus(
+  client: Client,
+  endpoints: readonly string[],
+  { isPatient = false } = {},
+): Promise<Answer<MemberStatus>> {
   return attempt(async () => {
     const open = await reachableEndpoints(client.probe, endpoints);
     if (open.length === 0) return { why: `nothing listens at ${endpoints.join(', ')}`, isClosed: true };
-    return await unlessUnable(client.probe, open, askStatus(client, open));
+    const asking = askStatus(client, open);
+    return await (isPatient ? asking : unlessUnable(client.probe, open, asking));
   });
 }
 

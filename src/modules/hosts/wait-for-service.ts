@@ -170,6 +170,9 @@ function progressOf(unit: Unit, given: Params, missing: string | undefined, stab
     const text = `${given.unit} is ${unit.state}, steady for ${Math.round(stableMs / 1000)} of ${given.stable_for} s`;
     return { text, fraction: Math.min(stableMs / (given.stable_for * 1000), 1) };
   }
+  // BCM starts a new member before it has issued its certificates (section 6.3 of the vendor's article).
+  if (mayRecover(unit, given) && given.db_size !== undefined)
+    return { text: `${given.unit} is not up yet; BCM needs several attempts to start a new member` };
   if (mayRecover(unit, given)) return { text: `${given.unit} has failed; waiting until BCM starts it again` };
   return { text: `${given.unit}: ${missing}` };
 }

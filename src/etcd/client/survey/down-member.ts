@@ -30,7 +30,7 @@ export async function isStillDown(
   // A member that had recovered would have answered the request that is still open.
   if (!member.isClosed && asked.has(member.id)) return true;
 
-  const asking = readStatus(client, member.clientUrls).then(answer => {
+  const asking = readStatus(client, member.clientUrls, { isPatient: !member.isClosed }).then(answer => {
     const isSame = 'why' in answer && answer.isClosed === member.isClosed;
     if (!isSame) outdated();
     return isSame;

@@ -5,7 +5,7 @@ import type { ClusterCache, Probe } from '../../../core/host.ts';
 import { NOT_NEEDED } from '../../../core/timer.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { otherHost } from '../client.ts';
-import { lookAgain } from '../look-again.ts';
+import { lookAtHealthy } from '../look-again.ts';
 import type { ClusterView } from '../survey/observe.ts';
 import { noteFailedLook, noteLook } from './stability.ts';
 
@@ -49,13 +49,20 @@ async function keepReading(probe: Probe, view: ClusterView, paused: AbortSignal,
   const { clock } = probe;
   const client = { ...view.client, probe: otherHost(probe, view.client.probe.name) };
   const untilMs = clock.now() + UNATTENDED_MS;
-  let cluster: Cluster | undefined = view.cluster;
-  while (cluster && clock.now() < untilMs) {
+  let last = view.cluster;
+  while (clock.now() < untilMs) {
     await clock.sleep(EVERY_MS, AbortSignal.any([probe.signal, paused]));
-    cluster = await lookAgain(client, cluster, outdated);
-    if (cluster && !paused.aborted) noteLook(probe, cluster);
+    const cluster = await lookAtHealthy(client, last);
+    const isWorse = cluster === undefined || hasLostMember(last, cluster);
+    // A task's reading is the newer one, but must not hide a failure.
+    if (!cluster) noteFailedLook(probe);
+    else if (isWorse || !paused.aborted) noteLook(probe, cluster);
+    if (isWorse) return outdated();
+    last = cluster;
   }
-  if (cluster) return;
-  noteFailedLook(probe);
-  outdated();
+}
+
+function hasLostMember(last: Cluster, now: Cluster): boolean {
+  const healthyIds = ({ members }: Cluster) => members.filter(({ health }) => health === 'healthy').map(({ id }) => id);
+  return healthyIds(last).some(id => !healthyIds(now).includes(id));
 }
