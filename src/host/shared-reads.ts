@@ -11,8 +11,8 @@ interface Read {
   endedMs?: number;
   /** True for the state of etcd itself, which even taking the lock changes. */
   readonly isLive: boolean;
-  /** Set if the real run may use this answer of its dry run. */
-  isHandedOver?: true;
+  /** True for an answer of the dry run that the real run may use, and for a newer one that has taken its place. */
+  isHandedOver: boolean;
 }
 
 type Key = string | symbol;
@@ -114,14 +114,15 @@ async function share<T>(probe: Probe, key: Key, sharing: Sharing, read: () => Pr
   if (last && mayAnswer(last, probe, sharing)) return await join(last, probe, read);
 
   const answer = read();
+  const isHandedOver = last?.isHandedOver ?? false;
   lastSerial += 1;
-  const own: Read = { answer, serial: lastSerial, startedMs: clock.now(), isLive };
+  const own: Read = { answer, serial: lastSerial, startedMs: clock.now(), isLive, isHandedOver };
   reads.set(key, own);
   let isKept = false;
   try {
     const value = await answer;
     own.endedMs = clock.now();
-    isKept = check || (isLive ? takesRecentReadings === true : reuse !== undefined);
+    isKept = check || isHandedOver || (isLive ? takesRecentReadings === true : reuse !== undefined);
     return value;
   } finally {
     if (!isKept && reads.get(key) === own) reads.delete(key);
@@ -137,7 +138,7 @@ function mayAnswer(read: Read, probe: Probe, { maxAgeMs, joinsWithinMs = SIMULTA
   if (check) return ageMs < maxAgeMs;
   if (isLive) return takesRecentReadings === true && ageMs < RECENT_MS;
   if (!reuse || ageMs >= maxAgeMs) return false;
-  return serial > reuse.afterSerial || (reuse.takesDryRun && isHandedOver === true);
+  return serial > reuse.afterSerial || (reuse.takesDryRun && isHandedOver);
 }
 
 /** Waits for a read that another task started. If that task is cancelled but this one is not, the read is repeated. */

@@ -88,7 +88,8 @@ test('an answer of the dry run serves a real check only after the hand-over, and
   handOverReads(real.clusterCache);
   expect([await check(real), await check(real, false)]).toEqual([2, 3]);
   handOverReads(real.clusterCache);
-  expect(await sharedOutput(real, COMMAND, MAX_AGE_MS)).toBe(4);
+  // A later check gets the newer answer.
+  expect([await sharedOutput(real, COMMAND, MAX_AGE_MS), await check(real)]).toEqual([4, 4]);
 });
 
 test.each([

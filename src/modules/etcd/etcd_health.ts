@@ -16,7 +16,7 @@ import { displayName, learnersOf, termOf, votersOf } from '../../etcd/model/clus
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
-import { AGAIN, AgainIn, pollEagerly } from '../../host/retry.ts';
+import { AGAIN, AgainIn, poll } from '../../host/retry.ts';
 
 const params = Type.Object(
   {
@@ -113,7 +113,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   async observe(probe, p) {
     const deadlineMs = probe.clock.now() + p.timeout * 1000;
     let healthy: { readonly sinceMs: number; readonly term: number | undefined } | undefined;
-    return await pollEagerly(probe, POLL_MS, async () => {
+    return await poll(probe, POLL_MS, async () => {
       const look = await lookAt(probe, p);
       const nowMs = probe.clock.now();
       if (look.wrong === undefined) {

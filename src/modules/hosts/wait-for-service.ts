@@ -63,8 +63,6 @@ type Params = Static<typeof serviceParams>;
 type Unit = Omit<Static<typeof serviceResult>, 'waited'>;
 
 const POLL_MS = 250;
-/** A restart between two polls shows in the ID of the process, so a unit that has the state is read less often. */
-const STEADY_POLL_MS = 1000;
 
 export async function waitForService(
   probe: Probe,
@@ -97,7 +95,7 @@ export async function waitForService(
     if (awaitsEtcd && unit.state === 'activating' && !arriving)
       await checkProspects(probe, { result: { ...unit, waited: waitedMs / 1000 } });
     probe.progress(arriving || progressOf(unit, given, missing, stableMs));
-    return missing === undefined ? new AgainIn(Math.min(STEADY_POLL_MS, given.stable_for * 1000 - stableMs)) : AGAIN;
+    return missing === undefined ? new AgainIn(Math.min(POLL_MS, given.stable_for * 1000 - stableMs)) : AGAIN;
   });
 }
 

@@ -35,7 +35,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: hosts([1, at(188)], [1, at(900)], [1, at(995)]),
     expect: {
       progress: [/^node002 is 812 entries behind$/, /^node002 is 100 entries behind$/, /5 entries behind \(seen 1/],
-      result: { lag: 5, waited_ms: 4000 },
+      result: { lag: 5, waited_ms: 2300 },
     },
   },
   {
@@ -61,7 +61,7 @@ export const cases: readonly ModuleCase[] = [
         answers: { 'ls -A -n -- /data/member/snap': { ...arrived(1), later: [2, 3, 4, 5, 6, 7].map(arrived) } },
       },
     },
-    expect: { failure: { code: 'stalled' }, sleptMs: 9000, progress: [/^node002 receives the database: 7 .*MB/] },
+    expect: { failure: { code: 'stalled' }, sleptMs: 6500, progress: [/^node002 receives the database: 7 .*MB/] },
   },
   {
     name: 'a dead learner that the leader still takes for a live one',
@@ -75,13 +75,13 @@ export const cases: readonly ModuleCase[] = [
     params: { name: 'node002' },
     groups,
     hosts: hosts([2, at(1000)], [1, at(1000, 'StateProbe')], [1, at(1000)]),
-    expect: { sleptMs: 5000, result: { lag: 0 } },
+    expect: { sleptMs: 4100, result: { lag: 0 } },
   },
   {
     name: 'progress, however slow, is no stall; the time limit ends it',
     params: { name: 'node002', stall: 3, timeout: 8 },
     groups,
-    hosts: hosts(...[10, 20, 30, 40, 50, 60, 70, 80, 90].map(match => [1, at(match)] as const)),
+    hosts: hosts(...[10, 20, 30, 40, 50, 60, 70, 80, 90, 100, 110, 120].map(match => [1, at(match)] as const)),
     expect: { failure: { code: 'timed-out', message: /not in sync within 8 s/ } },
   },
   {
