@@ -13,9 +13,9 @@ const reading = (keys, deletions) =>
 const stored = samples => parseMemory(memoryText({ ...parseMemory(''), samples })).samples;
 const BEFORE = stored(samplesToKeep(reading(400, 70), [], true));
 
-function statusWith(now, { samples = BEFORE, apiServers = KUBERNETES } = {}) {
+function statusWith(now, { samples = BEFORE, apiServers = KUBERNETES, backups = healthy.backups } = {}) {
   const metrics = new Map([...healthy.metrics, [idOf('node003'), overWindow(now, samples)]]);
-  return statusReport({ ...healthy, metrics, apiServers }, {}, NOW_MS);
+  return statusReport({ ...healthy, metrics, apiServers, backups }, {}, NOW_MS);
 }
 
 test('under Kubernetes it is a warning, and the user chooses between a restore and the loss', () => {
@@ -25,6 +25,20 @@ test('under Kubernetes it is a warning, and the user chooses between a restore a
     command: null,
     reason: expect.stringMatching(/status --accept.*inspect.*export-objects.*restore-cluster/),
   });
+});
+
+test('the snapshot that is offered is the newest from before the deletion', () => {
+  const takenAt = (path, takenMs) => ({
+    path,
+    takenMs,
+    writtenMs: takenMs,
+    revision: 1,
+    sizeBytes: 1e7,
+    memberIds: [],
+  });
+  const all = [takenAt('/backup/after', NOW_MS), takenAt('/backup/before', NOW_MS - 120_000)];
+  const { advice } = statusWith(reading(350, 71), { backups: { ...healthy.backups, all, newest: all[0] } });
+  expect(advice.reason).toContain('quorate inspect /backup/before live');
 });
 
 test('the warning outlasts the check that has shown it', () => {

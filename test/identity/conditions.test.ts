@@ -6,8 +6,19 @@ import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, type Database, withKey, withoutKeys } from '../../src/memory-cluster/database.ts';
 import type { Content } from '../../src/memory-cluster/disk.ts';
-import { emptyDisk, foundEmptyMajority, setLogin, startEtcd, takeAway } from '../../src/memory-cluster/events.ts';
+import {
+  emptyDisk,
+  foundEmptyMajority,
+  mountDisk,
+  setLogin,
+  startEtcd,
+  startStrayCluster,
+  takeAway,
+  unmountDisk,
+} from '../../src/memory-cluster/events.ts';
+import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
+import { applyRetention } from '../../src/modules/retention.ts';
 import { databaseAt } from '../support/database-answers.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
@@ -35,7 +46,7 @@ async function seenCluster(): Promise<MemoryCluster> {
 
 describe('`keep` spares a directory that was moved aside', () => {
   /** Moves a directory with this file aside, and then one with `later`. Returns true if the first is still there. */
-  async function survives(path: string, content: Content, later: Database): Promise<boolean> {
+  async function survives(path: string, content: Content, later: Database | string): Promise<boolean> {
     const cluster = await memoryCluster({ voters: 1, platform: 'systemd' });
     const { disk } = cluster.machine('node004');
     const moveAside = async (file: string, held: Content) => {
@@ -45,7 +56,9 @@ describe('`keep` spares a directory that was moved aside', () => {
       expect(run.outcome).toBe('done');
     };
     await moveAside(path, content);
-    await moveAside('member/snap/db', { kind: 'database', database: later });
+    const newer: Content =
+      typeof later === 'string' ? { kind: 'text', text: later } : { kind: 'database', database: later };
+    await moveAside('member/snap/db', newer);
     return disk.names('/srv/old.aside').length === 2;
   }
   const old: Content = { kind: 'database', database: databaseAt(5) };
@@ -57,6 +70,10 @@ describe('`keep` spares a directory that was moved aside', () => {
 
   test('if its database cannot be read', async () => {
     expect(await survives('member/snap/db', { kind: 'text', text: 'damaged' }, databaseAt(9))).toBe(true);
+  });
+
+  test('if the database of the newer one cannot be read', async () => {
+    expect(await survives('member/snap/db', old, 'damaged')).toBe(true);
   });
 
   test.each(['etcd/member/snap/db', 'member/wal/0.wal'])('if it has only the file %s', async path => {
@@ -71,6 +88,38 @@ describe('`keep` spares a directory that was moved aside', () => {
     );
     expect(await survives('member/snap/db', old, compacted(replaced, replaced.revision))).toBe(true);
   });
+});
+
+test('without `keep`, retention does not even read', async () => {
+  const host = new Proxy({}, { get: () => expect.fail('the host was used') });
+  const series = { keep: 0, fresh: '/backup/etcd-20260401083000', prefix: 'etcd-', holds: 'snapshots' };
+  expect(await applyRetention(host, series)).toEqual({ deleted: [], kept: [] });
+});
+
+test('the start of a member is not refused for its settings while its host is off', async () => {
+  const cluster = await seenCluster();
+  takeAway(cluster, 'node003');
+  const playbook = onHosts('headnode', 'command: ssh node003 systemctl start etcd');
+  expect(refusals(await runOn(cluster, playbook, {}, { check: true }))).toEqual([]);
+});
+
+test.each([
+  ['still serves it at the end', false, 'wrong-cluster'],
+  ['runs its member again by then', true, undefined],
+])('a run that has seen a stray cluster on a host that %s', async (_, isRepaired, code) => {
+  const cluster = await seenCluster();
+  unmountDisk(cluster, 'node003');
+  startStrayCluster(cluster, 'node003');
+  await cluster.pass(10);
+  const at: AtMoment = moment => {
+    if (!isRepaired || !('event' in moment) || moment.event.type !== 'ended') return undefined;
+    cluster.machine('node003').stop();
+    mountDisk(cluster, 'node003');
+    startEtcd(cluster, 'node003');
+    return undefined;
+  };
+  const run = await runOn(cluster, onHosts('headnode', 'etcd_snapshot: {}'), {}, { at });
+  expect(run.error?.code).toBe(code);
 });
 
 test('a restore is refused while nodes that were declared lost serve clients', async () => {

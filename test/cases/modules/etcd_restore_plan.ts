@@ -107,7 +107,13 @@ export const cases: readonly ModuleCase[] = [
   planning(
     'data that cannot be read may be newer',
     { data: dataAt(40, 0, -1) },
-    { result: { newer_node: 'node003', newer_data: `written ${written_at}` } },
+    {
+      result: {
+        newer_node: 'node003',
+        newer_data: `written ${written_at}`,
+        conflict: `node003 holds data that may be newer than the snapshot (${DATABASE} cannot be read: it has no header): written ${written_at}. The snapshot ends at revision 40, with the members node001 (a1)`,
+      },
+    },
     unreadableDatabase(DATABASE),
   ),
   planning(

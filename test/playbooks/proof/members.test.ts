@@ -173,3 +173,10 @@ describe('with any platform', () => {
     expect(warningsOf(run)).toEqual([expect.stringContaining('(member-harmed)')]);
   });
 });
+
+test('a playbook that first repairs the connections of a member may then restart its peer', async () => {
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
+  withHiddenEffects(cluster).apply('node002', 'blocks-peers');
+  const tasks = `[{ command: ${TUNE} revert, delegate_to: node002 }, { systemd_service: { name: etcd, state: restarted } }]`;
+  expect(said(await runOn(cluster, `- hosts: node003\n  tasks: ${tasks}\n`))).toBe('');
+});

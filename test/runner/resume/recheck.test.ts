@@ -129,6 +129,21 @@ ${condition}
     expect(resumed.error.message).toMatch(/node003 is healthy again\. .*“Is one voter down\?” fails now/);
   });
 
+  test('makes its checks with the recorded result of a command', async () => {
+    const asserts = `    - { command: wall maintenance, register: told }\n${ASSERTS.replace('that: ', 'that: told.rc != 0 or ')}`;
+    const resumed = await (await killedWithOneOff(playbook(asserts))).run.resume();
+    expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
+  });
+
+  test('stops if a host on which it has made a check cannot be reached any more', async () => {
+    const reads = '    - { name: Reach node004, ping: {}, delegate_to: node004 }';
+    const { cluster, run } = await killedWithOneOff(playbook(reads));
+    cluster.machine('node004').powerOff();
+    const resumed = await run.resume();
+    expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
+    expect(resumed.error.message).toContain('“Reach node004” fails now');
+  });
+
   test('stops if the condition of a remaining change no longer holds', async () => {
     const resumed = await (await killedWithOneOff(playbook(''))).run.resume();
     expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
