@@ -30,6 +30,16 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+export const unitTests = {
+  name: 'unit',
+  include: ['test/**/*.test.ts'],
+  exclude: [integration, e2e, fixtures, onlyInFull],
+  setupFiles: ['test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
+  maxWorkers: '100%',
+  // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
+  isolate: false,
+};
+
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
@@ -37,18 +47,7 @@ export default defineConfig({
     testTimeout: 180_000,
     hookTimeout: 180_000,
     projects: [
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: ['test/**/*.test.ts'],
-          exclude: [integration, e2e, fixtures, onlyInFull],
-          setupFiles: ['test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
-          maxWorkers: '100%',
-          // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
-          isolate: false,
-        },
-      },
+      { extends: true, test: unitTests },
       {
         test: {
           name: 'types',
