@@ -40,7 +40,11 @@ interface Mount {
   hidden: ReadonlyMap<string, Entry>;
 }
 
-const plain = (path: string): string => path.replace(/\/+/g, '/').replace(/(.)\/$/, '$1');
+/** Removes repeated and trailing slashes. Every access needs this, and nearly all paths have none. */
+function plain(path: string): string {
+  if (!path.includes('//') && !path.endsWith('/')) return path;
+  return path.replace(/\/+/g, '/').replace(/(.)\/$/, '$1');
+}
 
 export class Disk {
   /** True if shared storage is exported to this host with root_squash. */

@@ -1,9 +1,11 @@
 // Runs one test case of a module in the same order as the runner: lint, observe, risks, apply, observe.
+
 import assert from 'node:assert/strict';
 import { Failure } from '../../core/failure.ts';
 import type { ManualStepContext } from '../../core/manual-steps.ts';
 import type { ConvergeModule, Module } from '../../core/module.ts';
 import { convertParameters, ignoredParameters } from '../../core/parameters/convert.ts';
+import type { Validate } from '../../core/validate.ts';
 import type { Json } from '../../core/value.ts';
 import { withAbsolutePaths } from '../../host/host-path.ts';
 import { compileParams } from '../custom/params.ts';
@@ -121,9 +123,14 @@ function placeIn({ groups = {} }: ModuleCase, { name, cluster }: Host): ManualSt
   return { host: name, cluster, etcdHosts: groups.etcd ?? [name], unknown: [] };
 }
 
+/** Compiling a schema takes far longer than a case does, so the cases of a module share their validators. */
+const validators = new Map<unknown, Validate>();
+
 /** Fills in defaults, and fails if the value does not match the schema. */
 function accepted(schema: unknown, value: unknown): void {
-  const errors = compileParams(schema)(value).map(({ path, message }) => `${path.join('.')} ${message}`);
+  const validate = validators.get(schema) ?? compileParams(schema);
+  validators.set(schema, validate);
+  const errors = validate(value).map(({ path, message }) => `${path.join('.')} ${message}`);
   same(errors, [], `faults of ${JSON.stringify(value)} by its schema`);
 }
 
