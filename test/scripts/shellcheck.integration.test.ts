@@ -5,22 +5,27 @@ import { expect, test } from 'vitest';
 const missing = !existsSync('/usr/bin/shellcheck');
 if (missing && process.env.CI === 'true') throw new Error('shellcheck is missing: apt-get install shellcheck');
 
-const { stdout } = await execa('git', [
-  'ls-files',
-  'src',
-  'test/support',
-  'test/playbooks',
-  'playbooks/files',
-  'bin',
-  'scripts',
-  '.ci',
-]);
-const { stdout: found } = await execa('grep', ['-lE', '^#(!.*sh$| shellcheck shell=)', ...stdout.split('\n')]);
+/** The fixtures of releases are never edited. */
+const NOT_FIXTURES = ':!test/compatibility/*releases/*';
 
-// SC3013: dash and busybox have -nt and -ef, though POSIX has not.
-test.skipIf(missing).each(found.split('\n'))('%s', async script => {
-  const { all } = await execa('shellcheck', ['-x', '-e', 'SC3013', script], { all: true, reject: false });
-  expect(all).toBe('');
+async function filesFrom(...words: string[]): Promise<readonly string[]> {
+  const { stdout } = await execa('git', words, { lines: true });
+  return stdout;
+}
+
+const byName = await filesFrom('ls-files', '*.sh', NOT_FIXTURES);
+const byFirstLine = await filesFrom('grep', '-lE', '^#!/.*sh$', '--', NOT_FIXTURES, ':!*.ts', ':!*.yml', ':!*.md');
+const scripts = [...new Set([...byName, ...byFirstLine])];
+
+test('scripts are found by their name and by their first line', () => {
+  expect(scripts).toEqual(expect.arrayContaining(['src/host/transports/driver.sh', 'playbooks/files/etcd-snapshot']));
 });
 
-test('the program for hosts is among them', () => expect(found).toContain('driver.sh'));
+test.skipIf(missing)('every shell script passes shellcheck', async () => {
+  // SC3013: dash and busybox have -nt and -ef, though POSIX has not.
+  const { all, exitCode } = await execa('shellcheck', ['-x', '-P', 'SCRIPTDIR', '-e', 'SC3013', ...scripts], {
+    all: true,
+    reject: false,
+  });
+  expect({ all, exitCode }).toEqual({ all: '', exitCode: 0 });
+});

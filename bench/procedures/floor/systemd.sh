@@ -20,6 +20,7 @@ set_up() {
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -days 365 \
     -CA $SSL/ca.pem -CAkey $SSL/ca-key.pem -keyout "$root$SSL/member-$1-key.pem" -out "$root$SSL/member-$1.pem" \
     -addext basicConstraints=CA:FALSE -addext "subjectAltName=IP:$(address "$1"),IP:127.0.0.1"
+  # shellcheck disable=SC2029 # SSL is meant to be expanded here.
   tar -cC "$root" etc | ssh "$1" "tar -xC / && chown etcd $SSL/member-* && install -d -o etcd -m 700 /var/lib/etcd && systemctl enable etcd"
   rm -r "$root"
 }
