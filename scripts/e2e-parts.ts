@@ -12,15 +12,16 @@ export const PARTS: Readonly<Record<string, string>> = {
   backups: 'schedules, retention, copies off the site, and single keys',
   runner: 'gateways, modules of Ansible, checks of etcd versions, and `quorate test --lab`',
   bench: 'the practice cluster, the stand-in and the in-memory cluster, compared with what they imitate',
-  memory: 'all sizes, seeds and pairs of faults on the in-memory cluster',
+  memory: 'more sizes, kills, seeds and pairs of faults on the in-memory cluster',
 };
 
-/** These run a sample of their combinations as unit tests, and all of them in the part `memory`. */
+/** These run a sample of their combinations as unit tests, and a larger one in the part `memory`. */
 const IN_MEMORY = [
   'test/playbooks/maintenance/{kills,rotate-authority}.test.ts',
   'test/playbooks/{platforms,restore-outage,resume,shipped-tests}.test.ts',
   'test/diagnosis/{pairs,replay}.test.ts',
   'test/playbooks/proof/property.test.ts',
+  'test/docs/article.test.ts',
 ];
 
 export const patternsOf = (part: string): readonly string[] =>

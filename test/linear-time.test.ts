@@ -94,7 +94,9 @@ function slowOn(expression: RegExp): string | undefined {
 test('all take time in proportion to the text', { timeout: 600_000 }, async () => {
   const all = await literals();
   expect(all.length).toBeGreaterThan(500);
-  const slow = all.flatMap(({ file, line, expression }) => {
+  // An expression that repeats nothing does a bounded amount of work at each position.
+  const repeating = all.filter(({ expression }) => /[*+{]/.test(expression.source));
+  const slow = repeating.flatMap(({ file, line, expression }) => {
     const by = slowOn(expression);
     return by === undefined ? [] : [`${file}:${line} ${expression} by ${by}`];
   });

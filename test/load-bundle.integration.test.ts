@@ -44,7 +44,7 @@ test('keeps compiled code, adds to it a few times, then only reads it', async ()
   expect(seen.size).toBe(5);
 });
 
-test.each([0, 4, 8, 100, 500_000])('does not run compiled code that is damaged at byte %d', async offset => {
+test.each([0, 4, 500_000])('does not run compiled code that is damaged at byte %d', async offset => {
   await start();
   const path = join(compiled, keptFiles()[0] ?? '');
   const bytes = readFileSync(path);

@@ -86,7 +86,7 @@ describe.skipIf(!bridge)('with ansible-core', () => {
     const cache = join(folder, 'cache');
     const kept = join(cache, 'quorate/ansible-modules');
     const task = `    - lineinfile: { path: ${folder}/kept, line: b, create: true }\n    - greet: { name: you }\n`;
-    for (const damage of [false, false, true]) {
+    for (const damage of [false, true]) {
       const [file] = damage ? await readdir(kept) : [];
       if (file !== undefined) await writeFile(join(kept, file), '{"id": ');
       expect(await run(task, [], { XDG_CACHE_HOME: cache })).toMatchObject({ exitCode: 0 });

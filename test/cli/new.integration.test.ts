@@ -25,7 +25,7 @@ describe('quorate new playbook', () => {
     expect((await here.quorate('run', 'check-disks.yml', '-i', 'hosts.yml', '--syntax-check')).exitCode).toBe(0);
     expect((await here.quorate(...tests)).stdout).toContain('3 tests: 3 passed, 0 failed');
     await here.write('check-disks.yml', (await text('check-disks.yml')).replace('away_from:', 'to:'));
-    expect((await here.quorate(...tests)).exitCode).toBe(4);
+    expect((await here.quorate(...tests, '--trial', 'bcm/3/undisturbed')).exitCode).toBe(4);
   });
 
   test('in a folder beside an inventory that is there, which it leaves as it is', async () => {

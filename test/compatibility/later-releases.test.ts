@@ -1,27 +1,17 @@
 // Releases from 0.2.0 on. They are recorded like those in releases/, whose tests count on the task names and lint rules of 0.1.0.
-import { existsSync } from 'node:fs';
 import { cp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { Type } from '../../src/api.ts';
-import { withFormerResults } from '../../src/compatibility/modules.ts';
 import { withFormerStatusFields } from '../../src/compatibility/status.ts';
-import type { PlatformName } from '../../src/core/cluster.ts';
 import { parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import { rememberFor, statusOn } from '../../src/memory-cluster/status.ts';
-import { modules } from '../../src/modules/index.ts';
 import { readJournal } from '../../src/runner/journal/read.ts';
-import { healthyAtEnd, titleOf } from '../playbooks/scenario.ts';
-import { usualScenarios } from '../playbooks/scenarios.ts';
-import { runsOn, staged } from '../playbooks/staged.ts';
 import { type Site, site } from '../support/cli.ts';
 import { faultsIn } from '../support/journal-lines.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixture, fixturePath, missingFields } from './releases.ts';
-import { breaksOf, surfaceOf } from './surface.ts';
 
 /** With the task in which the recorded extend-to-three was killed. */
 const RELEASES = [
@@ -48,17 +38,6 @@ async function record(here: Site, journal: string): Promise<string> {
 
 describe.each(RELEASES)('of $commit', ({ commit, killedIn }) => {
   const release = `../later-releases/${commit}`;
-
-  test('the public surface is still there', async () => {
-    const here = await emptySite();
-    const today = await surfaceOf({
-      root: fileURLToPath(new URL('../..', import.meta.url)),
-      modules: modules.map(withFormerResults),
-      builders: Object.keys(Type),
-      quorate: async (...words) => (await here.quorate(...words)).stdout,
-    });
-    expect(breaksOf(JSON.parse(fixture(release, 'surface.json')), today)).toEqual([]);
-  });
 
   test('the baseline still silences lint', async () => {
     const here = await emptySite();
@@ -130,41 +109,5 @@ describe('of 4a95258d', () => {
     await runOn(cluster, 'snapshot');
     const printed = withFormerStatusFields(await statusOn(cluster));
     expect(missingFields(release, 'output/status-healthy.json', printed)).toEqual([]);
-  });
-});
-
-// playbooks.test.ts has copies with the folder procedures/.
-const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
-  ['543e2508', 'bcm'],
-  ['4a95258d', 'bcm'],
-  ['4a95258d', 'systemd'],
-  ['89a3474f', 'bcm'],
-  ['89a3474f', 'systemd'],
-];
-
-describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', (commit, platform) => {
-  const release = `../later-releases/${commit}`;
-  const firstOfEach = usualScenarios.filter(
-    one => one.variant === undefined && one.members !== 2 && runsOn(one, platform),
-  );
-  // That release could schedule snapshots only under BCM.
-  const wasRefused = (playbook: string) =>
-    playbook === 'schedule-snapshots' && platform !== 'bcm' && commit === '4a95258d';
-  const released = firstOfEach.filter(
-    ({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)) && !wasRefused(playbook),
-  );
-
-  test.each(['schedule-snapshots'].filter(wasRefused))('%s is still refused before any change', async playbook => {
-    const cluster = await memoryCluster({ voters: 3, platform });
-    const { error } = await runOn(cluster, copyOfPlaybook(release, playbook));
-    expect(error).toMatchObject({ code: 'condition-not-met', message: expect.stringContaining('needs a head node') });
-  });
-
-  test.each(released.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
-    const { cluster, inputs } = await staged(scenario, platform);
-    const copy = copyOfPlaybook(release, scenario.playbook);
-    const { outcome, error } = await runOn(cluster, copy, inputs, { allow: scenario.allow ?? [] });
-    expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
-    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(healthyAtEnd(scenario));
   });
 });

@@ -1,11 +1,12 @@
-// Users' copies of the playbooks that a release shipped, with their own procedures/, on the in-memory cluster.
+// Users' copies of the playbooks that a release shipped, with their own steps, on the in-memory cluster.
 
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import type { PlatformName } from '../../src/core/cluster.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { healthyAtEnd, titleOf } from '../playbooks/scenario.ts';
 import { usualScenarios } from '../playbooks/scenarios.ts';
-import { clusterFor, staged } from '../playbooks/staged.ts';
+import { clusterFor, runsOn, staged } from '../playbooks/staged.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixturePath, releases } from './releases.ts';
 
@@ -47,5 +48,41 @@ describe.each(releases)('the playbooks of %s', release => {
     await backUp(cluster);
     const { outcome } = await runOn(cluster, 'restore-member', { node: 'node003' }, { allow: ['voters-down'] });
     expect({ outcome, voters: cluster.healthyVoters.length }).toEqual({ outcome: 'done', voters: 3 });
+  });
+});
+
+/** These releases have steps/ and platforms/ in place of procedures/. */
+const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
+  ['543e2508', 'bcm'],
+  ['4a95258d', 'bcm'],
+  ['4a95258d', 'systemd'],
+  ['89a3474f', 'bcm'],
+  ['89a3474f', 'systemd'],
+];
+
+describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', (commit, platform) => {
+  const release = `../later-releases/${commit}`;
+  const firstOfEach = usualScenarios.filter(
+    one => one.variant === undefined && one.members !== 2 && runsOn(one, platform),
+  );
+  // That release could schedule snapshots only under BCM.
+  const wasRefused = (playbook: string) =>
+    playbook === 'schedule-snapshots' && platform !== 'bcm' && commit === '4a95258d';
+  const released = firstOfEach.filter(
+    ({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)) && !wasRefused(playbook),
+  );
+
+  test.each(['schedule-snapshots'].filter(wasRefused))('%s is still refused before any change', async playbook => {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    const { error } = await runOn(cluster, copyOfPlaybook(release, playbook));
+    expect(error).toMatchObject({ code: 'condition-not-met', message: expect.stringContaining('needs a head node') });
+  });
+
+  test.each(released.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
+    const { cluster, inputs } = await staged(scenario, platform);
+    const copy = copyOfPlaybook(release, scenario.playbook);
+    const { outcome, error } = await runOn(cluster, copy, inputs, { allow: scenario.allow ?? [] });
+    expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
+    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(healthyAtEnd(scenario));
   });
 });

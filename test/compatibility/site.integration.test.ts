@@ -106,6 +106,9 @@ describe.each(releases)('of %s', release => {
     expect(await textOf('log')).toBe('last 0\n');
   });
 
+  // The other tests are about how today's program chooses what to resume, so the journals of one release are enough.
+  if (release !== releases[0]) return;
+
   test('of two unfinished runs, --yes resumes neither', async () => {
     await recorded('own-failed');
     const latest = await recorded('own-killed');

@@ -1,6 +1,6 @@
 // The formats that 89a3474f was the first release to store. schedule-script.integration.test.ts opens its `.history` files.
 
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -119,7 +119,13 @@ test('the test file that `quorate new playbook` made still passes', async () => 
   expect([exitCode, said]).toEqual([0, expect.stringMatching(/[1-9]\d* passed, 0 failed/)]);
 });
 
-test.each(readdirSync(fixturePath(release, 'playbook-tests')))('its example %s still passes', async name => {
+/** shipped-tests.test.ts runs the examples that have not changed since. */
+const changedExamples = readdirSync(fixturePath(release, 'playbook-tests')).filter(name => {
+  const today = `docs/playbook-tests/${name}`;
+  return !existsSync(today) || readFileSync(today, 'utf8') !== fixture(release, `playbook-tests/${name}`);
+});
+
+test.each(changedExamples)('its example %s still passes', async name => {
   const here = await project({ [name]: fixture(release, `playbook-tests/${name}`) });
   const { exitCode, said } = await here.quorate('test', name, '--trial', 'systemd/3');
   expect([exitCode, said]).toEqual([0, expect.stringMatching(/[1-9]\d* passed, 0 failed/)]);

@@ -6,7 +6,7 @@ import { formerInputs } from '../../src/compatibility/former-names.ts';
 import { withFormerResults } from '../../src/compatibility/modules.ts';
 import { modules } from '../../src/modules/index.ts';
 import { site } from '../support/cli.ts';
-import { fixture, releases } from './releases.ts';
+import { fixture, laterReleases, releases } from './releases.ts';
 import { breaksOf, type Surface, surfaceOf } from './surface.ts';
 
 const here = await site();
@@ -39,7 +39,7 @@ const inputsWithoutEffect = formerInputs.flatMap(({ playbooks, names }) =>
 );
 
 describe('the public surface', () => {
-  test.each(releases)('has all that %s had', release => {
+  test.each([...releases, ...laterReleases])('has all that %s had', release => {
     const known = release === '4802f82' ? [...contradictions.keys(), ...inputsWithoutEffect] : [];
     const breaks = breaksOf(JSON.parse(fixture(release, 'surface.json')), today);
     expect(breaks.toSorted()).toEqual(known.toSorted());

@@ -1,6 +1,7 @@
 // One folder a keyword: a playbook, and what must happen when it is run by real shells, on this machine and through ssh.
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { exhaustive } from '../support/full.ts';
 import { played } from '../support/language.ts';
 import { type Sshd, sshdMissing, startSshd } from '../support/sshd.ts';
 import { sudoMissing } from '../support/sudo.ts';
@@ -9,6 +10,22 @@ const root = 'test/conformance';
 const entries = await readdir(root, { withFileTypes: true });
 const names = entries.flatMap(entry => (entry.isDirectory() ? [entry.name] : [])).toSorted();
 const keywords = names.filter(name => !(sudoMissing && name === 'become'));
+
+/** The other keywords only decide which commands a host gets. */
+const DEPEND_ON_TRANSPORT = [
+  'async',
+  'become',
+  'connection',
+  'copy-on-host',
+  'delegate_facts',
+  'diff',
+  'environment',
+  'gather_facts',
+  'ignore_unreachable',
+  'no_log',
+  'register',
+  'strategy',
+];
 
 const expected = (keyword: string) => `./${keyword}/expected.txt`;
 
@@ -27,7 +44,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
   });
   afterAll(() => sshd?.stop());
 
-  test.each(keywords)('%s', async keyword => {
+  test.each(keywords.filter(keyword => exhaustive || DEPEND_ON_TRANSPORT.includes(keyword)))('%s', async keyword => {
     const way = { host: sshd.host, sshArgs: sshd.args.ordinary };
     await expect(await played(`${root}/${keyword}`, way)).toMatchFileSnapshot(expected(keyword));
   });

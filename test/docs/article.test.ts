@@ -1,9 +1,10 @@
 // The vendor's article can be found in the playbooks: in the flat examples, and by the sections that the steps name.
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { project } from '../playbook-tests/project.ts';
+import { full } from '../support/full.ts';
 
 const read = path => readFileSync(path, 'utf8');
 const sectionsIn = file => [...read(`playbooks/${file}`).matchAll(/# Section (\d(?:\.\d)?)/g)].map(match => match[1]);
@@ -53,12 +54,11 @@ test("the README's excerpt has tasks of the first example, in their order", () =
   expect(tasks.filter(task => shown.some(({ name }) => name === task.name))).toEqual(shown);
 });
 
-test.each(globSync('docs/article/*.test.yml'))(
-  '%s passes, and its playbook passes lint',
-  { timeout: 180_000 },
-  async file => {
-    const here = await project({ 'example.yml': read(file.replace('.test', '')) });
-    expect((await here.quorate('lint', '--strict', 'example.yml')).said).toContain('0 errors, 0 warnings');
-    expect((await here.quorate('test', '--strict', resolve(file))).said).toMatch(/[1-9]\d* passed, 0 failed/);
-  },
-);
+test.each(globSync('docs/article/*.test.yml'))('%s passes, and its playbook passes lint', async file => {
+  const playbook = basename(file).replace('.test', '');
+  // Only `npm run e2e:full` kills the runs at every step.
+  const tests = full ? read(file) : read(file).replaceAll('  repeat: [kill]\n', '');
+  const here = await project({ [playbook]: read(file.replace('.test', '')), 'example.test.yml': tests });
+  expect((await here.quorate('lint', '--strict', playbook)).said).toContain('0 errors, 0 warnings');
+  expect((await here.quorate('test', '--strict', 'example.test.yml')).said).toMatch(/[1-9]\d* passed, 0 failed/);
+});

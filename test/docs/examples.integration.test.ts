@@ -80,11 +80,15 @@ async function faultsOf(line: string): Promise<readonly string[]> {
   return [...unknown, ...(await unknownInputs(line))].map(word => `${line}: ${word}`);
 }
 
+const pagesOfPlaybooks = new Map<string, ReturnType<typeof here.quorate>>();
+
 async function unknownInputs(line: string): Promise<readonly string[]> {
   const [, playbook] = /^quorate (?:run|plan) ([a-z-]+)(?: |$)/.exec(line) ?? [];
   if (playbook === undefined || playbook.startsWith('-')) return [];
   if (!existsSync(`playbooks/${playbook}.yml`)) return [playbook];
-  const { stdout } = await here.quorate('doc', 'playbook', playbook, '--format', 'markdown');
+  const page = pagesOfPlaybooks.get(playbook) ?? here.quorate('doc', 'playbook', playbook, '--format', 'markdown');
+  pagesOfPlaybooks.set(playbook, page);
+  const { stdout } = await page;
   return (line.match(/(?<=-e '?)\w+(?==)/g) ?? []).filter(input => !stdout.includes(`\`${input}\``));
 }
 

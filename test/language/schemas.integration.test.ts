@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readExamples } from '../../scripts/examples.ts';
 import { compiledValidators } from '../../scripts/validators.ts';
-import { varsFolders as realFolders } from '../../src/cli/load/vars-folders.ts';
 import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
 import { isSchemaName, publishedSchema, schemas } from '../../src/cli/reference/schemas.ts';
 import { lint } from '../../src/lint/lint.ts';
@@ -36,11 +35,9 @@ async function printed(path: string, readFileOf: (path: string) => string | unde
 }
 
 describe('what we show is sound, to lint and to the editor', () => {
+  // test/lint/shipped.test.ts lints these.
   test.each(shipped)('playbooks/%s', async name => {
     const path = `playbooks/${name}`;
-    const folders = realFolders({ cwd: process.cwd(), env: {} });
-    const reading = { readFile: folders.readFile, varsFolders: folders, shipped: 'playbooks' };
-    expect(await lint([path], { ...reading, modules: byName, validators })).toEqual([]);
     accepts(parse(await readFile(path, 'utf8'), { version: '1.2', merge: true }));
     expect(accepts.errors ?? []).toEqual([]);
   });

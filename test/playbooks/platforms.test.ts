@@ -1,13 +1,14 @@
-// The scenarios on every platform of the in-memory cluster. `npm run e2e:full` has all sizes, and all ways to write the settings.
+// The scenarios on every platform of the in-memory cluster. `npm run e2e:full` has the other sizes instead, each on one
+// platform, and all ways to write the settings.
 
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
+import { PLATFORM_NAMES, type PlatformName } from '../../src/core/cluster.ts';
 import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
-import { full } from '../support/full.ts';
+import { full, sweepSize } from '../support/full.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
-import { play, titleOf } from './scenario.ts';
+import { play, type Scenario, titleOf } from './scenario.ts';
 import { allScenarios, NEED_KUBERNETES, PLAYBOOKS, usualScenarios } from './scenarios.ts';
 import { clusterFor, fitsInMemory, runsOn } from './staged.ts';
 
@@ -18,10 +19,20 @@ test('every shipped playbook has a scenario', () => {
   );
 });
 
+const otherSizes = allScenarios.filter(scenario => !usualScenarios.includes(scenario));
+
+function hasTurn(platform: PlatformName, scenario: Scenario, row: number): boolean {
+  const possible = PLATFORM_NAMES.filter(one => runsOn(scenario, one));
+  return possible[row % possible.length] === platform;
+}
+
 describe.each(PLATFORM_NAMES)('on %s', platform => {
-  for (const scenario of (full ? allScenarios : usualScenarios).filter(
-    one => fitsInMemory(one) && runsOn(one, platform),
-  ))
+  const scenarios = sweepSize({
+    ci: usualScenarios,
+    full: otherSizes.filter((scenario, row) => hasTurn(platform, scenario, row)),
+    exhaustive: allScenarios,
+  });
+  for (const scenario of scenarios.filter(one => fitsInMemory(one) && runsOn(one, platform)))
     test(titleOf(scenario), async () => {
       await play(stageOn(await clusterFor(scenario, { platform })), scenario);
     });

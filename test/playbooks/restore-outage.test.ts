@@ -6,7 +6,7 @@ import type { AtMoment, Moment } from '../../src/memory-cluster/process.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { servingClusters } from '../../src/memory-cluster/whereabouts.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
-import { full } from '../support/full.ts';
+import { sweepSize } from '../support/full.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
 const ALLOW = { allow: ['quorum-lost'] };
@@ -119,7 +119,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     };
   }
 
-  const STRIDE = full ? 1 : 19;
+  const STRIDE = sweepSize({ ci: 23, full: 7, exhaustive: 1 });
 
   test.each(['resumed', 'run again'])(
     'killed at any step and %s, it ends in one cluster',

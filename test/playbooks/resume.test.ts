@@ -1,11 +1,11 @@
 // Every shipped playbook that changes something is interrupted anywhere on the in-memory cluster, and resumed with --yes. If the world
 // has changed in between, the resume costs no acknowledged write and no healthy voter but those that the command named; if not, it ends
-// as an uninterrupted run does. In `npm test`, the platforms share the seeds; with QUORATE_SEEDS and in `npm run e2e:full`, each gets all.
+// as an uninterrupted run does. Each platform gets one seed in CI, and another in `npm run e2e:full`; with QUORATE_SEEDS it gets all.
 //
 //   QUORATE_SEEDS=0-599 vitest run --project unit test/playbooks/resume -t 'restore-cluster.*systemd'
 import { beforeAll, describe, test } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
-import { full } from '../support/full.ts';
+import { exhaustive, full } from '../support/full.ts';
 import { type Scenario, titleOf } from './scenario.ts';
 import { usualScenarios } from './scenarios.ts';
 import { runsOn } from './staged.ts';
@@ -13,7 +13,10 @@ import { trial, type Uninterrupted, uninterrupted } from './trial.ts';
 
 const given = process.env.QUORATE_SEEDS;
 
-/** Six consecutive seeds have each disturbance once, and once none. A restore with hosts that can return can lose the most. */
+/** Six consecutive seeds have each disturbance once, and once none. */
+const TURNS = 6;
+
+/** A restore with hosts that can return can lose the most. */
 const defaultSeeds = ({ variant }: Scenario): string => (variant === 'with two nodes cut off' ? '0-17' : '0-5');
 
 /** One seed, or a range. */
@@ -33,8 +36,9 @@ for (const [row, scenario] of usualScenarios.filter(({ end }) => end === undefin
         reference = await uninterrupted(scenario, platform);
       });
 
-      const isOwn = (seed: number): boolean => (row + seed) % platforms.length === turn;
-      const seeds = seedsIn(given ?? defaultSeeds(scenario)).filter(seed => full || given !== undefined || isOwn(seed));
+      const all = seedsIn(given ?? defaultSeeds(scenario));
+      const ownTurn = (row + turn + (full ? platforms.length : 0)) % TURNS;
+      const seeds = exhaustive || given !== undefined ? all : all.filter(seed => seed % TURNS === ownTurn);
       test.each(seeds)('seed %i', seed => trial(scenario, reference, seed));
     });
 }

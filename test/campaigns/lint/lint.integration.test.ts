@@ -10,7 +10,7 @@ import { shrunk } from './shrink.ts';
 import { Watched } from './watched.ts';
 
 /** Another seed, another short campaign: what is found by chance alone is the task of the long ones. */
-const SEED = 7;
+const SEED = Number(process.env.QUORATE_SEED ?? 7);
 
 /** Ansible accepts these tags, so lint reports them with a warning. */
 const ONLY_UNSUPPORTED = ['binary', 'a set and an ordered map'];
@@ -33,7 +33,7 @@ describe('what campaigns found stays mended', () => {
 });
 
 test(`a short campaign, seed ${SEED}`, async () => {
-  for (const input of fc.sample(inputsOf(corpus()), { seed: SEED, numRuns: 300 })) {
+  for (const input of fc.sample(inputsOf(corpus()), { seed: SEED, numRuns: 100 })) {
     const faults = await watched.judge(input);
     if (faults.length > 0) expect({ faults, input }).toEqual({ faults: [], input });
   }

@@ -1,4 +1,5 @@
 // The reader of whole databases, on damaged files and against a plain model of the keys.
+
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
@@ -7,6 +8,7 @@ import { readContents } from '../../../src/etcd/model/contents/contents.ts';
 import { keyText, objectPlaceOf } from '../../../src/etcd/model/contents/key-names.ts';
 import { KeyTable } from '../../../src/etcd/model/contents/key-table.ts';
 import type { DatabaseFile } from '../../../src/etcd/model/contents/scan.ts';
+import { exhaustive } from '../../support/full.ts';
 
 /** A database of etcd 3.5 with a tree of three levels, overflow pages, history and deletions. */
 const REAL = gunzipSync(readFileSync(new URL('tree.db.gz', import.meta.url)));
@@ -52,7 +54,7 @@ test('damage anywhere is refused or goes unnoticed, and never causes another err
       outcomes.add(outcome);
       expect(outcome).toBeOneOf(['read', 'refused']);
     }),
-    { numRuns: 1000 },
+    { numRuns: exhaustive ? 1000 : 100 },
   );
   expect(outcomes.size).toBe(2);
 });

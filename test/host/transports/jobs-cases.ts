@@ -257,7 +257,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
       const read = Buffer.from((await connection.readFile(path, new AbortController().signal)) ?? []);
       expect(read).toHaveLength(size);
       expect(Buffer.compare(read.subarray(0, written.length), written)).toBe(0);
-      expect(read.subarray(written.length).every(byte => byte === 0)).toBe(true);
+      expect(read.subarray(written.length).equals(Buffer.alloc(size - written.length))).toBe(true);
     });
 
     test('that do not exist are undefined; others that cannot be read or written are failures', async () => {

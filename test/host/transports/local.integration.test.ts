@@ -23,7 +23,9 @@ describe.each(['dash', 'bash'])('local, where sh is %s', shell => {
     for (const folder of [bin, join(RECORDS, run)]) rmSync(folder, { recursive: true, force: true });
   });
   const where = { ...environment, PATH: `${bin}:${environment.PATH}` };
-  jobsCases('local', run, name => openLocal({ name }, run, { clock: realClock, environment: where, graceMs: 500 }));
+  // The tests of ssh and sudo run these cases with dash.
+  if (shell === 'bash')
+    jobsCases('local', run, name => openLocal({ name }, run, { clock: realClock, environment: where, graceMs: 500 }));
 
   describe('what an earlier process left running', () => {
     const file = join(bin, 'left');

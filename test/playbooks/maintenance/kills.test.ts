@@ -1,8 +1,9 @@
-// In `npm run e2e:full`, each routine change is killed before and after every one of its changes, and resumed.
+// In `npm run e2e:full`, each routine change is killed before and after its changes, and resumed. The platforms share those moments.
 import { describe, expect, test } from 'vitest';
 import type { PlatformName } from '../../../src/core/cluster.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import { exhaustive } from '../../support/full.ts';
 import { type Inputs, runOn } from '../../support/memory-cluster/runs.ts';
 import { said, watch } from './watch.ts';
 
@@ -12,12 +13,15 @@ const RUNS: readonly (readonly [string, Inputs])[] = [
   ['set-options', { options: { 'max-wals': 9 } }],
 ];
 
-describe.each<PlatformName>(['bcm', 'systemd', 'kubeadm'])('on %s', platform => {
+const PLATFORMS: readonly PlatformName[] = ['bcm', 'systemd', 'kubeadm'];
+const STRIDE = exhaustive ? 1 : PLATFORMS.length;
+
+describe.each(PLATFORMS)('on %s', platform => {
   test.each(RUNS)(
     '%s %j restarts each member once, and keeps the quorum',
     { timeout: 300_000 },
     async (playbook, inputs) => {
-      for (let killAt = 1; ; killAt += 1) {
+      for (let killAt = 1 + (PLATFORMS.indexOf(platform) % STRIDE); ; killAt += STRIDE) {
         const cluster = await memoryCluster({ voters: 3, platform });
         const watched = watch(cluster);
         let left = killAt;

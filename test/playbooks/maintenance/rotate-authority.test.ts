@@ -15,7 +15,7 @@ import { ETCD_UNIT } from '../../../src/memory-cluster/machine.ts';
 import { connectClient } from '../../../src/memory-cluster/other-clients.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
-import { full } from '../../support/full.ts';
+import { sweepSize } from '../../support/full.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { CLIENT, filesOf, MEMBERS, pathOf, read, site } from './certificate-site.ts';
 import { said, watch } from './watch.ts';
@@ -46,9 +46,15 @@ const HOSTS = ['node001', 'node002', 'node003', 'control1'];
 /** Returns a check that fails the test as soon as a process would reject the certificate of another. It knows what each has loaded. */
 function trustCheck(cluster: MemoryCluster): () => void {
   const loaded = new Map<string, ReturnType<typeof read>>();
+  let checked = '';
   return () => {
     const machines = HOSTS.map(name => cluster.machine(name));
-    const shown = machines.flatMap(({ name, etcdFlags }) => read(cluster, name, etcdFlags.get('cert-file') ?? CLIENT));
+    const paths = machines.map(({ etcdFlags }) => etcdFlags.get('cert-file') ?? CLIENT);
+    // Parsing and verifying certificates is slow, and most changes affect neither them nor a process.
+    const state = machines.map(({ disk, pids }, i) => `${[...pids.values()]} ${disk.text(paths[i])}`).join();
+    if (state === checked) return;
+    checked = state;
+    const shown = machines.flatMap(({ name }, i) => read(cluster, name, paths[i]));
     for (const { name, pids } of machines.filter(one => one.pids.size > 0)) {
       const process = `${name} ${[...pids.values()]}`;
       const trusted = loaded.get(process) ?? read(cluster, name, FILES.cert);
@@ -106,7 +112,8 @@ describe('rotate-authority', () => {
     expect(said(await runOn(cluster, 'migrate-member', { from: 'node003', to: 'node004' }))).toBe('');
   });
 
-  const kills = full ? Array.from({ length: 40 }, (_, i) => i + 1) : [9];
+  const everyKill = Array.from({ length: 40 }, (_, i) => i + 1);
+  const kills = sweepSize({ ci: [9], full: [2, 15, 28], exhaustive: everyKill });
   test.each(kills)('is finished after a kill at change %i of each run', async killAt => {
     const cluster = await site();
     const check = trustCheck(cluster);

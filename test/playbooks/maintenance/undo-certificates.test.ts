@@ -8,6 +8,8 @@ import { runOn } from '../../support/memory-cluster/runs.ts';
 import { afterTask, filesOf, MEMBERS, pathOf, read, spoilKey } from './certificate-site.ts';
 import { said, undoOf } from './watch.ts';
 
+const HOUR_S = 3600;
+
 const recordsOf = ({ machines }: MemoryCluster): readonly string[] =>
   machines
     .flatMap(({ disk }) => disk.allFiles().map(({ path }) => path))
@@ -108,15 +110,15 @@ describe.each<[PlatformName, string]>([
   test.each([
     ['had expired before the run', -1, 0],
     ['has expired since', 1, 2],
-  ])('does not return to a certificate that %s', async (_, daysLeft, daysLater) => {
+  ])('does not return to a certificate that %s', async (_, hoursLeft, hoursLater) => {
     const cluster = await memoryCluster({ voters: 3, platform });
     const { disk, address } = cluster.machine('node003');
     const path = pathOf(cluster, 'node003', 'cert-file');
-    const toMs = cluster.clock.now() + daysLeft * DAY_MS;
+    const toMs = cluster.clock.now() + hoursLeft * HOUR_S * 1000;
     const old = issueCertificate({ commonName: 'old', names: [address], fromMs: toMs - 365 * DAY_MS, toMs });
     disk.writeText(path, old);
     const killed = await runOn(cluster, 'renew-certificate', {}, { at: afterTask(task, () => 'kill') });
-    await cluster.pass(60 + (daysLater * DAY_MS) / 1000);
+    await cluster.pass(60 + hoursLater * HOUR_S);
     const undone = await killed.resume({ undoes: true });
     expect(JSON.stringify(undone.events)).toMatch(/is not put back, because .*expired on.*renew-certificate/);
     expect(disk.text(path)).not.toBe(old);

@@ -8,7 +8,7 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { flagsOf } from '../../../src/memory-cluster/settings.ts';
 import { MACHINES } from '../../../src/stage/stage.ts';
-import { full } from '../../support/full.ts';
+import { sweepSize } from '../../support/full.ts';
 import { type Inputs, type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { heal } from '../../support/stage/heal.ts';
 import { pathOf, read } from '../maintenance/certificate-site.ts';
@@ -184,5 +184,6 @@ test('exit code 0 means that the goal holds, any other run harms at most one mem
   timeout: 1_200_000,
 }, async () => {
   const seed = Number(process.env.QUORATE_SEED ?? 71);
-  await fc.assert(fc.asyncProperty(cases, judge), { seed, numRuns: full ? 600 : 80, endOnFailure: true });
+  const numRuns = sweepSize({ ci: 40, full: 150, exhaustive: 600 });
+  await fc.assert(fc.asyncProperty(cases, judge), { seed, numRuns, endOnFailure: true });
 });

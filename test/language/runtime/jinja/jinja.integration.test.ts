@@ -10,8 +10,8 @@ import { templates } from './templates.ts';
 const missing = !hasJinja();
 if (missing && process.env.CI === 'true') throw new Error('Jinja is missing: apt-get install python3-jinja2');
 
-/** JINJA_SEED and JINJA_TIMES look farther than the usual run. */
-const seed = Number(process.env.JINJA_SEED ?? 20261126);
+/** QUORATE_SEED and JINJA_TIMES look farther than the usual run. */
+const seed = Number(process.env.QUORATE_SEED ?? 20261126);
 const times = Number(process.env.JINJA_TIMES ?? 1);
 
 const expression = (text: string): JinjaCase => ({ kind: 'expression', text, trim: true, lstrip: false });
