@@ -103,9 +103,12 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
       else if (isPlaying && moment.job.argv.includes('quorate/lock')) cluster.machine('node002').setCut(true);
       return undefined;
     };
-    const { outcome, events } = await runOn(cluster, playbook(remove), {}, { at });
+    // The first change of a run is preceded by a test write, which would outdate the task's reading anyway.
+    const first = 'copy: { dest: /var/lib/note, content: text }';
+    const { outcome, events } = await runOn(cluster, playbook(`${first}, ${remove}`), {}, { at });
+    const changed = events.filter(event => event.type === 'changing').map(({ where }) => where.module);
     expect(events.findLast(event => event.type === 'judged').verdict).toMatchObject({ before: { healthy: 2 } });
-    expect([outcome, events.filter(({ type }) => type === 'changing')]).toEqual(['refused', []]);
+    expect([outcome, changed]).toEqual(['refused', ['copy']]);
   });
 
   test('in a whole procedure, each guard reads the cluster after the last change and after the lock is confirmed', async () => {
