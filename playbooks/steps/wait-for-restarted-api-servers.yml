@@ -6,6 +6,12 @@
       register: api_after
     - name: Check that the restarted API servers are back
       assert:
-        that: api_after.not_ready + api_after.unreachable == []
-        fail_msg: "the API server on {{ (api_after.not_ready + api_after.unreachable) | join(', ') }} has not come back from its restart"
+        that: api_after.not_ready == []
+        fail_msg: "the API server on {{ api_after.not_ready | join(', ') }} has not come back from its restart"
         next: status
+    # The restart cannot have silenced a host. It may be the head node whose failure has interrupted this run.
+    - name: Report the API servers that cannot be checked
+      debug:
+        msg: "no answer from {{ api_after.unreachable | join(', ') }}, so the API server there was not checked. Check it when the host is back"
+        next: status
+      when: api_after.unreachable != []

@@ -80,6 +80,7 @@ describeOnLab('two head nodes', () => {
     expect(command).toMatch(/^quorate resume \S+-extend-to-three-\S+$/);
     const resumed = succeeded(await onSecond(...command.split(' ').slice(1), '--yes'));
     expect(resumed.stdout).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
+    expect(resumed.stdout).toContain('no answer from headnode, so the API server there was not checked');
     const written = JSON.parse(succeeded(await lab.lab('writer', 'check', '--json')).stdout);
     expect(written).toMatchObject({ lost: 0, hashesEqual: true });
     expect(await advice()).toBe(null);
