@@ -165,7 +165,7 @@ exec "$0.real" "$@"
     const replace = 'module load etcd; at=$(command -v etcdctl); mv $at $at.real; cat > $at; chmod 755 $at';
     for (const node of VOTERS) await lab.must(node, ['bash', '-lc', replace], node === 'node001' ? liar : slow);
     const status = await lab.exec('headnode', ['quorate', 'status']);
-    expect(status.stdout).toMatch(/^(all is well|no problem was found): 3 healthy voters/m);
+    expect(status.stdout).toMatch(/^clients can read and write; 1 of 3 voters may fail$/m);
     const accepted = ['voters-down', 'unseen', 'quorum-lost', 'newer-data'].flatMap(risk => ['--allow', risk]);
     const restore = await runPlaybook(lab, [
       'restore-cluster',
