@@ -47,6 +47,10 @@
             via: "{{ groups.etcd | default([]) | union(node) }}"
           loop: "{{ node }}"
           register: waited
+          # A member that founds a new cluster needs no others, but has a quorum only once it has elected itself.
+          until: check_mode or waited.healthy or 'new-cluster' not in allowed_risks
+          retries: 10
+          delay: 1
         - name: Check that there is a quorum
           assert:
             that: waited.results[0].healthy
