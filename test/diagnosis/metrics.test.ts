@@ -69,12 +69,12 @@ test('the samples of an earlier process do not count', () => {
   expect(overWindow(readingAt(60, 900, 100), earlier).latencies.fsync).toEqual({ count: 1000, slow: 100 });
 });
 
-test.each(['{', '[]', 'null', '{"format":9,"acceptedMs":5}'])('a memory that cannot be used is empty: %s', text => {
+test.each(['{', '[]', 'null', '{"format":10,"acceptedMs":5}'])('a memory that cannot be used is empty: %s', text => {
   expect(parseMemory(text)).toEqual(parseMemory(''));
 });
 
-test('a memory of format 1 is still read', () => {
-  expect(parseMemory('{"format":1,"acceptedMs":5,"memberIds":["a1"]}')).toMatchObject({
+test.each([1, 8])('a memory of format %i is still read', format => {
+  expect(parseMemory(`{"format":${format},"acceptedMs":5,"memberIds":["a1"]}`)).toMatchObject({
     acceptedMs: 5,
     memberIds: ['a1'],
   });
