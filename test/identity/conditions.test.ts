@@ -72,6 +72,10 @@ describe('`keep` spares a directory that was moved aside', () => {
     expect(await survives('member/snap/db', { kind: 'text', text: 'damaged' }, databaseAt(9))).toBe(true);
   });
 
+  test('if its database lies one folder too deep', async () => {
+    expect(await survives('restored.etcd/member/snap/db', old, databaseAt(9))).toBe(true);
+  });
+
   test('if the database of the newer one cannot be read', async () => {
     expect(await survives('member/snap/db', old, 'damaged')).toBe(true);
   });
