@@ -65,7 +65,10 @@ export function whyUnexamined(node: NodeState): Finding {
   };
 }
 
-/** Besides the examination, these facts can tell why a member is down. Earlier recordings lack any that is added later. */
+/**
+ * The facts outside a host's report that can explain why its member is down. They are listed by name, because an older
+ * recording lacks every newer fact, and its hosts would then be reported as too slow.
+ */
 const TELLING_FACTS: readonly HostFact[] = [
   'isSlow',
   'loginProblem',

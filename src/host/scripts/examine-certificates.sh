@@ -14,7 +14,7 @@ certificates() {
 print_certificates() {
   shown=
   for kind in server peer; do
-    # Those for peers are left out if they are the same.
+    # Skip the peer certificate if it uses the same files as the server certificate.
     [ "$1 $2 $3" = "$shown" ] && break
     shown="$1 $2 $3"
     certificates "$kind-certificate" "$1"

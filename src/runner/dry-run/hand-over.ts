@@ -9,7 +9,7 @@ import type { RunState } from '../run-state.ts';
 /**
  * Call this before the dry run, with the members at that time. Returns the function to call once the changes are
  * confirmed and the lock is taken. It hands the reads over only if the run has asked nobody, continues no earlier
- * process, and finds no sign that somebody else was at work meanwhile.
+ * process, and finds no sign that another run or a person has changed the cluster meanwhile.
  */
 export function prepareHandOver(runState: RunState, before: MembershipView | undefined): () => Promise<void> {
   const { options, recordedRun } = runState.deps;
