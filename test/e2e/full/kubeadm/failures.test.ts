@@ -16,7 +16,7 @@ import {
 } from '../../../support/kubeadm-lab.ts';
 import { succeeded } from '../../../support/lab.ts';
 import { written } from '../../../support/manual.ts';
-import { killRun, resumeNewest, runPlaybook, until } from '../../../support/runs.ts';
+import { inputs, killRun, resumeNewest, runPlaybook, until } from '../../../support/runs.ts';
 import { mustRun, votersAt } from '../../../support/systemd-lab.ts';
 
 const NODES = nodesUpTo(3);
@@ -25,6 +25,7 @@ const FOLDER = '/var/backups/etcd';
 const KUBELET = '/var/lib/kubelet/config.yaml';
 const CONTAINERD = '/etc/containerd/config.toml';
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
+const BREAK_PLUGIN = `sed -i.good '/^.plugins.*runtimes.runc]/i [plugins."io.containerd.grpc.v1.cri".containerd]\\nsnapshotter = "zfs"' ${CONTAINERD}`;
 const PATIENCE = { timeout: 180_000, interval: 2000 };
 
 interface NodeFault {
@@ -64,10 +65,19 @@ const NODE_FAULTS: Readonly<Record<string, NodeFault>> = {
     says: 'the kubelet does not answer its own health check',
   },
   'a containerd that runs without its plugin for the kubelet': {
-    cause: `sed -i.good '/^.plugins.*runtimes.runc]/i [plugins."io.containerd.grpc.v1.cri".containerd]\\nsnapshotter = "zfs"' ${CONTAINERD}
-      systemctl restart containerd kubelet`,
+    cause: `${BREAK_PLUGIN}; systemctl restart containerd kubelet`,
     cure: `mv ${CONTAINERD}.good ${CONTAINERD}; systemctl restart containerd kubelet`,
     says: /containerd.service logs: .*snapshotter.*zfs/,
+  },
+  'that plugin also if the kubelet has kept running': {
+    cause: `${BREAK_PLUGIN}; systemctl restart containerd; pkill -x etcd`,
+    cure: `mv ${CONTAINERD}.good ${CONTAINERD}; systemctl restart containerd`,
+    says: /containerd reports .*snapshotter.*zfs/,
+  },
+  'a containerd that cannot finish with a container of etcd': {
+    cause: 'mv /usr/local/bin/runc /root/; pkill -x etcd',
+    cure: 'mv /root/runc /usr/local/bin/',
+    says: /containerd reports .*runc/,
   },
   'a pod that the kubelet refuses': {
     cause: `sed -i 's/cpu: 100m/cpu: 100000m/' ${MANIFEST}`,
@@ -78,7 +88,7 @@ const NODE_FAULTS: Readonly<Record<string, NodeFault>> = {
 };
 
 describeWithKubernetes('failures under kubeadm', () => {
-  const lab = withChain('e2e-kubeadm-failures', '--platform', 'kubeadm', '--nodes', '3', '--members', '3');
+  const lab = withChain('e2e-kubeadm-failures', '--platform', 'kubeadm', '--nodes', '4', '--members', '3');
   const sh = (host: string, script: string) => lab.must(host, ['bash', '--login', '-ec', script]);
   async function status(): Promise<string> {
     const { stdout, stderr } = await lab.exec('headnode', ['quorate', 'status', '--details']);
@@ -126,10 +136,15 @@ describeWithKubernetes('failures under kubeadm', () => {
     expect(await status()).not.toContain('start-api-servers');
   });
 
-  test('a setting of set-options survives kubeadm upgrade', async () => {
-    await whileCreating(lab, NODES, () => mustRun(lab, 'set-options', '-e', '{options: {snapshot-count: 5000}}'));
+  test('the settings of set-options and raise-quota survive kubeadm upgrade', async () => {
+    await whileCreating(lab, NODES, async () => {
+      await mustRun(lab, 'set-options', '-e', '{options: {snapshot-count: 5000}}');
+      await mustRun(lab, 'raise-quota', '-e', 'gib=4');
+    });
     await sh('node002', 'kubeadm upgrade node');
-    for (const node of NODES) expect((await sh(node, 'pgrep -ax etcd')).split(' ')).toContain('--snapshot-count=5000');
+    const flags = ['--snapshot-count=5000', '--quota-backend-bytes=4294967296'];
+    for (const node of NODES)
+      expect((await sh(node, 'pgrep -ax etcd')).split(' ')).toEqual(expect.arrayContaining(flags));
   });
 
   test('the schedule takes snapshots that can be restored, also while a member is down', async () => {
@@ -146,16 +161,19 @@ describeWithKubernetes('failures under kubeadm', () => {
     await untilApiServerIsReady(lab, 'node002');
   });
 
-  test('a reinstalled node is replaced as status advises, although the run is killed during the join', async () => {
+  test('status advises the replacement of a reinstalled node', async () => {
+    for (const fault of ['wipe', 'power-on']) succeeded(await lab.lab('fault', fault, 'node003'));
+    await expect.poll(status, PATIENCE).toContain('type next: quorate run replace-failed-member -e node=node003');
+  });
+
+  test('a dead node is replaced by a new one, although the run is killed during the join', async () => {
     const before = await secretsAt(lab, 'node001');
     expect(before).toContain('kubeadm-certs');
-    await whileCreating(lab, NODES, async () => {
-      for (const fault of ['wipe', 'power-on']) succeeded(await lab.lab('fault', fault, 'node003'));
-      await expect.poll(status, PATIENCE).toContain('type next: quorate run replace-failed-member -e node=node003');
-      await kubectlAt(lab, 'node001', 'delete', 'node', 'node003');
-      const run = runPlaybook(lab, ['replace-failed-member', '-e', 'node=node003']);
+    succeeded(await lab.lab('fault', 'power-off', 'node003'));
+    await whileCreating(lab, ['node001', 'node002', 'node004'], async () => {
+      const run = runPlaybook(lab, ['replace-failed-member', ...inputs('node=node003', 'replacement=node004')]);
       const isJoining = async () =>
-        (await lab.exec('node003', ['pgrep', '-f', '^kubeadm join --config'])).exitCode === 0;
+        (await lab.exec('node004', ['pgrep', '-f', '^kubeadm join --config'])).exitCode === 0;
       await until('kubeadm joins', isJoining, 300_000);
       await killRun(lab);
       await run;
@@ -163,6 +181,13 @@ describeWithKubernetes('failures under kubeadm', () => {
       await resumeNewest(lab);
     });
     expect(await secretsAt(lab, 'node001')).toBe(before);
+  });
+
+  test('a member migrates to the reinstalled node', async () => {
+    await kubectlAt(lab, 'node001', 'delete', 'node', 'node003', '--ignore-not-found');
+    succeeded(await lab.lab('fault', 'power-on', 'node003'));
+    await whileCreating(lab, NODES, () => mustRun(lab, 'migrate-member', ...inputs('from=node004', 'to=node003')));
+    expect((await lab.exec('node004', ['pgrep', '-x', 'etcd'])).stdout).toBe('');
   });
 
   // After a reboot without a quorum, the kubelet ignores the removal of a manifest until it reaches an API server.

@@ -20,6 +20,9 @@ const PKI = '/etc/kubernetes/pki';
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 const AS_ON_RHEL = `echo 'Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin' > /etc/sudoers.d/path
 cat /root/.ssh/authorized_keys >> ~admin/.ssh/authorized_keys`;
+/** Puts a small file system in the place of the data directory. The member's files stay visible in it. */
+const MOUNT_SMALL_DISK = `cd /var/lib/etcd; mount -t tmpfs -o size=12m,mode=700 small /var/lib/etcd
+mkdir /var/lib/etcd/member; mount --no-canonicalize --bind member /var/lib/etcd/member`;
 
 describeWithKubernetes('Kubernetes 1.30 with containerd 2, through sudo', () => {
   const lab = withChain('e2e-kubeadm-routine', '--platform', 'kubeadm', '--kubernetes', '1.30', '--nodes', '3');
@@ -66,6 +69,24 @@ mv expired $name.crt; done`;
       expect(events.at(-1)).toMatchObject({ outcome: 'failed', undo: { done: [expect.any(String)], left: [] } });
     });
     expect(await onAll(`grep -e ' --' ${MANIFEST}`)).toEqual(before);
+  });
+
+  test('compact and defragment free space, but not on a disk that lacks room', async () => {
+    const sizes = async () => {
+      const json = await etcdctlAt(lab, 'node001', 'endpoint', 'status', '--cluster', '--write-out=json');
+      return JSON.parse(json).map(({ Status }: { Status: { dbSize: number } }) => Status.dbSize);
+    };
+    await sh('headnode', 'head -c 1000000 /dev/urandom > /root/large');
+    for (let i = 0; i < 20; i += 1)
+      await kubectlAt(lab, 'node001', 'create', 'secret', 'generic', `large-${i}`, '--from-file=/root/large');
+    await kubectlAt(lab, 'node001', 'delete', 'secrets', '--all');
+    await mustRun(lab, 'compact');
+    expect(Math.min(...(await sizes()))).toBeGreaterThan(20e6);
+    await sh('node003', MOUNT_SMALL_DISK);
+    await expectRefusal(lab, ['defragment'], '/var/lib/etcd on node003 has 12 MiB free');
+    await sh('node003', 'umount --lazy /var/lib/etcd');
+    await run('defragment');
+    expect(Math.max(...(await sizes()))).toBeLessThan(10e6);
   });
 
   test('rotate-authority: kubectl works throughout, and an old certificate is rejected in the end', async () => {
