@@ -92,7 +92,7 @@ test.each([
   expect(snapshots).toHaveLength(taken);
 });
 
-test('a member is not added within two seconds of a removal', async () => {
+test('a member is not added within two seconds of the removal of one that may be as young', async () => {
   const cluster = await settled(1);
   const member = state => `etcdctl_member: { name: node002, peer_url: "https://10.141.0.2:2380", state: ${state} }`;
   const tasks = ['learner', 'absent', 'learner'].map(member).join(', ');
@@ -101,6 +101,30 @@ test('a member is not added within two seconds of a removal', async () => {
   const [, removed, added] = events.filter(event => event.type === 'ended');
   expect(removed.durationMs).toBeLessThan(2000);
   expect(added.atMs - removed.atMs).toBeGreaterThan(1500);
+});
+
+test('a voter that has served is too old for its ID to recur, so its removal delays no addition', async () => {
+  const cluster = await settled(3);
+  const member = state => `etcdctl_member: { name: node003, peer_url: "https://10.141.0.3:2380", state: ${state} }`;
+  const tasks = `etcd_snapshot: {}, pause: { seconds: 10 }, ${member('absent')}, ${member('learner')}`;
+  const playbook = `- hosts: headnode\n  lowers_fault_tolerance: true\n  tasks: [${tasks}]\n`;
+  const { error, events } = await runOn(cluster, playbook);
+  expect(error).toBeUndefined();
+  expect(events.findLast(event => event.type === 'ended').durationMs).toBeLessThan(1000);
+});
+
+test('the task that starts a learner does not ask it anything while it starts', async () => {
+  const commands: string[] = [];
+  const at = moment => {
+    if ('job' in moment) commands.push(moment.job.argv.join(' '));
+  };
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 2 });
+  expect((await runOn(cluster, 'add-member', { node: 'node003' }, { at })).error).toBeUndefined();
+  const started = commands.findIndex(command => command.startsWith('systemctl start'));
+  const awaited = commands.findIndex((command, i) => i > started && command.includes('NRestarts'));
+  expect(started).toBeGreaterThan(0);
+  expect(awaited).toBeGreaterThan(started);
+  expect(commands.slice(started, awaited).filter(command => command.includes('etcdctl'))).toEqual([]);
 });
 
 test('the age of a voter counts although its etcd did not answer earlier in the run', async () => {

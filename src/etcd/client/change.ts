@@ -4,7 +4,7 @@ import type { ClusterCache, Host } from '../../core/host.ts';
 import { WITHOUT_PROXY } from '../../host/read-command.ts';
 import { AGAIN, poll, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
-import { displayName, hasPeerUrl, votersOf } from '../model/cluster.ts';
+import { displayName, hasPeerUrl, isStarted, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { etcdctlArgv, lastLine, otherHost } from './client.ts';
 import { readCluster } from './read-cluster.ts';
@@ -21,11 +21,11 @@ const UNHEALTHY_PAUSE_MS = 2000;
 
 /**
  * etcd derives a member ID from the peer URLs and the current second, so a URL must not be added again in the second of
- * its removal.
+ * its removal. A voter that has served got its ID in an earlier second, so its removal does not count.
  */
 const AFTER_REMOVE_MS = 2000;
 
-/** When the run last removed a member. */
+/** When the run last removed a member that may have been added just before. */
 const removals = new WeakMap<ClusterCache, number>();
 
 /** The outcome of a change. After a timeout, a crash or a lost answer, it is unknown until the members are listed. */
@@ -92,7 +92,7 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
     throw new Failure('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
       hint: 'to see the state of the cluster: quorate status',
     });
-  removals.set(host.clusterCache, host.clock.now());
+  if (target.role === 'learner' || !isStarted(target)) removals.set(host.clusterCache, host.clock.now());
 }
 
 /** Makes a member the leader, unless it already is. Throws the same errors as `moveLeader`. */

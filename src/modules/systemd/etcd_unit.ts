@@ -46,6 +46,7 @@ type Params = Static<typeof params>;
 
 interface State {
   readonly host: string;
+  readonly options: Options;
   readonly before: readonly Command[];
   readonly writes: readonly UnitFile[];
   readonly after: readonly Command[];
@@ -85,7 +86,9 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
   checksSetup: () => true,
   async observe(probe, given, applied) {
     const planned = await planUnit(probe);
-    const unit = withOptions(planned.unit, await wantedOptions(probe, given, settingsOf(planned.unit)), probe.name);
+    // The members are not listed again after the change, because one that is just starting would delay that reading.
+    const options = applied?.options ?? (await wantedOptions(probe, given, settingsOf(planned.unit)));
+    const unit = withOptions(planned.unit, options, probe.name);
     const settings = settingsOf(unit);
     await checkInstallation(planned, settings);
     await checkChangedOptions(planned, given.options);
@@ -105,6 +108,7 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
     const commandsOf = (steps: readonly SetupCommand[]) => steps.map(({ command }) => command);
     const state: State = {
       host: probe.name,
+      options,
       before: commandsOf(user),
       writes: writes.map(({ file }) => file),
       after: [...commandsOf(directories), ['systemctl', 'daemon-reload'], ...commandsOf(start)],
