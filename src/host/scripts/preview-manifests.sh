@@ -1,8 +1,9 @@
 # shellcheck shell=sh
 # Prints the manifests that kubeadm would write on this node with the configuration on standard input. kubeadm's dry run
-# puts them into a temporary folder, and changes nothing else. It needs read-manifests.sh.
+# puts them into a temporary folder, and changes nothing else. It needs on-exit.sh and read-manifests.sh.
 work=$(mktemp -d) || exit
-trap 'rm -rf -- "$work"' EXIT
+clean_up() { rm -rf -- "$work"; }
+on_exit clean_up
 cat > "$work/configuration"
 mkdir "$work/manifests"
 preview() {

@@ -4,7 +4,8 @@
 # snapshot, and the last line of stderr gives the reason of any failure.
 #
 # The scratch etcd runs under another name, so that it is not mistaken for the host's member. The script is a single
-# job, which cleans up even if quorate is killed. If the host crashes, the next one there removes the leftovers.
+# job, which cleans up even if quorate is killed. If the host crashes, the next one there removes the leftovers. It
+# follows on-exit.sh.
 parent=$1 needed=$2 etcd=$3 etcdctl=$4
 shift 4
 fail() { echo "$1" >&2; exit "$2"; }
@@ -20,8 +21,7 @@ clean_up() {
   for pid in $servers; do { kill -9 "$pid"; wait "$pid"; } 2> /dev/null; done
   cd / && rm -rf -- "$scratch"
 }
-trap clean_up EXIT
-trap 'exit 143' HUP INT TERM
+on_exit clean_up
 cd "$scratch" || exit
 free=$(df -Pk . | awk 'NR == 2 { print $4 }')
 [ "$free" -ge "$needed" ] || fail "$parent has $((free / 1024)) MiB free, and a scratch etcd needs $((needed / 1024)) MiB" 1

@@ -4,10 +4,12 @@
 # Signs the request on stdin with the key file KEY, and prints the certificate. AUTHORITY is the issuer's certificate in
 # PEM format; if it is empty, the certificate is self-signed. EXTENSIONS are lines of openssl's configuration. START and
 # END have the form YYYYMMDDHHMMSSZ. `openssl ca` is used because `openssl x509` cannot set the start before version 3.4.
+# The script follows on-exit.sh.
 set -eu
 key=$1 authority=$2 extensions=$3 start=$4 end=$5
 work=$(mktemp -d)
-trap 'rm -rf -- "$work"' EXIT
+clean_up() { rm -rf -- "$work"; }
+on_exit clean_up
 cd "$work"
 cat > request
 : > index

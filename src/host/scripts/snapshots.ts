@@ -1,5 +1,6 @@
 // The scripts that place, open and read snapshots. Each is described at the top of its file.
 import { loadScript } from './load.ts';
+import { ON_EXIT } from './on-exit.ts';
 
 export const CHECK_ROOM = loadScript('check-room');
 export const MAKE_SCRATCH = CHECK_ROOM + loadScript('make-scratch');
@@ -8,7 +9,7 @@ export const LIST_COPIES = loadScript('list-copies');
 export const OPEN_COPY = loadScript('open-copy');
 export const TAKE_FROM_COPY = CHECK_ROOM + loadScript('take-from-copy');
 
-const SCRATCH_ETCD = loadScript('scratch-etcd');
+const SCRATCH_ETCD = ON_EXIT + loadScript('scratch-etcd');
 export const TEST_RESTORE = SCRATCH_ETCD + loadScript('test-restore');
 export const EXPORT_OBJECTS = SCRATCH_ETCD + loadScript('export-objects');
 

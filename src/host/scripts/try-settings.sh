@@ -4,7 +4,7 @@
 # does not start, its log is printed.
 # 
 # etcd answers on its peer socket as soon as it has accepted all settings, so there is no need to wait for an election.
-# It runs under another name, so that it is not mistaken for the host's member.
+# It runs under another name, so that it is not mistaken for the host's member. The script follows on-exit.sh.
 #
 # IDENTITY is a list of flags, and each other word is an assignment.
 # shellcheck disable=SC2086,SC2163
@@ -14,8 +14,12 @@ program=$(command -v "$1") || { echo "there is no program $1" >&2; exit 1; }
 shift
 scratch=$(mktemp -d -t quorate-try-settings.XXXXXX) || exit 1
 server=
-trap '[ -z "$server" ] || { kill -9 "$server"; wait "$server"; } 2> /dev/null; cd /; rm -rf -- "$scratch"' EXIT
-trap 'exit 143' HUP INT TERM
+# shellcheck disable=SC2317 # on_exit calls it.
+clean_up() {
+  [ -z "$server" ] || { kill -9 "$server"; wait "$server"; } 2> /dev/null
+  cd / && rm -rf -- "$scratch"
+}
+on_exit clean_up
 cd "$scratch" && ln -s "$program" scratch-server && cat > config || exit 1
 command -v curl > /dev/null || { echo "there is no program curl" >&2; exit 1; }
 for name in $(env | grep -o '^ETCD_[A-Z0-9_]*'); do unset "$name"; done

@@ -1,4 +1,5 @@
 import { loadScript, shellVariables } from './load.ts';
+import { ON_EXIT } from './on-exit.ts';
 
 /**
  * The exit status of `TRY_SETTINGS` if etcd does not start. It distinguishes bad settings from a problem with the host.
@@ -27,7 +28,7 @@ const IDENTITY = Object.entries(SCRATCH_IDENTITY)
   .join(' ');
 
 export const TRY_SETTINGS =
-  shellVariables({ IDENTITY, SETTINGS_FAIL: String(SETTINGS_FAIL) }) + loadScript('try-settings');
+  shellVariables({ IDENTITY, SETTINGS_FAIL: String(SETTINGS_FAIL) }) + ON_EXIT + loadScript('try-settings');
 
 /**
  * True if these arguments and input keep the scratch etcd of `TRY_SETTINGS` isolated, so that it cannot change the

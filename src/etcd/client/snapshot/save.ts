@@ -1,6 +1,7 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { SNAPSHOT_SUMS, WITHOUT_PROXY } from '../../../host/read-command.ts';
+import { ON_EXIT } from '../../../host/scripts/on-exit.ts';
 import { CHECK_ROOM } from '../../../host/scripts/snapshots.ts';
 import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
 import type { Client } from '../client.ts';
@@ -20,6 +21,7 @@ const SHARED_STORAGE = '/cm/shared';
  */
 export const SAVE_SNAPSHOT = [
   CHECK_ROOM,
+  ON_EXIT,
   `sums() { ${SNAPSHOT_SUMS}; }`,
   'directory=$1/; to=$1/$2; here=$(uname -n)',
   'partial=$1/.$2.$here.$$.partial',
@@ -33,7 +35,7 @@ export const SAVE_SNAPSHOT = [
   'done',
   'find "$directory" -maxdepth 1 -name ".etcd-*.partial*" -mmin +1440 -exec rm -f -- {} +',
   'check_room "$directory" "${SNAPSHOT_BYTES:-0}" || exit',
-  'trap \'rm -f -- "$partial" "$partial.part"\' EXIT; trap "exit 143" HUP INT TERM',
+  'on_exit \'rm -f -- "$partial" "$partial.part"\'',
   '"$@" "$partial" > /dev/null && measured=$(sums "$partial") || exit',
   'printf "%s\\n" "$measured"; set -- $measured',
   '[ "$2" = "$3" ] && [ $(($1 % 512)) -eq 32 ] || exit 0',
