@@ -84,10 +84,12 @@ describeOnLab('schedule-snapshots under systemd', () => {
   });
 
   test('the cluster is restored from an off-site copy', async () => {
+    await sh('node002', `systemctl start ${(await schedule()).unit}`);
+    await etcdctlAt(lab, 'node002', 'put', 'after-the-copy', 'lost');
     const copy = ['snapshot=offsite:etcd', 'offsite_key=/root/etcd-offsite.key'];
     const inputs = ['nodes=node001,node002,node003', 'despite_quorum=true', ...copy].flatMap(input => ['-e', input]);
     await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'quorum-lost,newer-data');
-    expect(await etcdctlAt(lab, 'node002', 'get', 'late')).toBe('');
+    expect(await etcdctlAt(lab, 'node002', 'get', 'after-the-copy')).toBe('');
     expect(await etcdctlAt(lab, 'node002', 'get', '/app/9/99')).toContain('later');
   });
 });

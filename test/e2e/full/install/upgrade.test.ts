@@ -42,7 +42,7 @@ for (const release of releases)
       await lab.must('headnode', ['sh', '-c', UNPACK], archive);
       succeeded(await lab.lab('writer', 'start'));
       const extend = `/opt/old/bin/quorate run extend-to-three -e nodes=${NODES.join()} --yes --json`;
-      expect(await killed(lab, extend, '"type":"changing".*"name":"Move node002')).toMatch(/^status 137$/m);
+      expect(await killed(lab, extend, '"type":"changing".*"name":"[^"]*Move node002')).toMatch(/^status 137$/m);
       await lab.must('headnode', ['rm', '-r', '/opt/old']);
 
       const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));

@@ -109,7 +109,7 @@ describeOnLab('changes that harm a member', () => {
       'chmod 644 /usr/local/bin/backup; ! systemd-run --wait -u backup sh /usr/local/bin/backup',
     );
     const notes = (await stage.status()).remarks.join('\n');
-    expect(notes).toContain('/usr/local/bin/backup (new, and only on node002)');
+    expect(notes).toMatch(/^changed on node002 since the last healthy check .*: \/usr\/local\/bin\/backup$/m);
     expect(notes).toContain('on node002, backup.service has failed');
     expect(notes).not.toContain('ETCDCTL_USER');
     expect(await stage.run('start-member', { node: 'node002' })).toMatchObject({ exitCode: 0 });
