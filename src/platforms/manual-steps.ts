@@ -34,6 +34,8 @@ export interface ManualSteps {
   stop(node: ManualNode): string;
   /** Returns the command that removes the mask of etcd's unit, on platforms that have one. */
   unmask?(node: ManualNode): string;
+  /** Returns the command that makes the next boot leave the disk alone, on platforms that provision their nodes. */
+  spareDiskAtBoot?(node: ManualNode): string;
   restoreUnit(node: ManualNode): ManualRepair;
   correctOptions(node: ManualNode): ManualRepair;
   correctDataDirectory(directory: string): ManualRepair;

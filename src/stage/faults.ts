@@ -66,6 +66,16 @@ async function removeSpoilt(stage: Stage, node: string, { advice }: StatusReport
   if (exitCode !== 0) throw new Error(`${node} was not removed: ${said}`);
 }
 
+/** Switches a node on, after the command that the advice asks for first, if there is one. */
+async function switchOn(stage: Stage, node: string, { causes }: StatusReport): Promise<void> {
+  const commands = causes.flatMap(({ hint = '' }) => /cmsh -c '[^']*'/.exec(hint)?.[0] ?? []);
+  for (const command of commands.filter(one => one.includes(`device; use ${node}; set`))) {
+    const { exitCode, said } = await stage.type(command);
+    if (exitCode !== 0) throw new Error(`${command} has failed: ${said}`);
+  }
+  await stage.bringBack(node);
+}
+
 export const faults: Readonly<Record<string, Fault>> = {
   'over its quota': { isEarly: true, strike: exceedQuota, advice: /^quorate run defragment/m },
   'with a spoilt value': {
@@ -165,7 +175,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     platforms: MACHINES,
     strike: (stage, node) => stage.takeAway(node),
     advice: /^by hand: node-/m,
-    repair: (stage, node) => ({ node, shownAs: AWAY, apply: () => stage.bringBack(node) }),
+    repair: (stage, node) => ({ node, shownAs: AWAY, apply: report => switchOn(stage, node, report) }),
   },
   'off for good': {
     platforms: MACHINES,

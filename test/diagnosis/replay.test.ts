@@ -64,6 +64,12 @@ const destructiveSteps = ({ plan, fallback }) =>
     .filter(({ action }) => !/^(remove|replace) (the|what|--)/.test(action))
     .map(({ action }) => action);
 
+/** A restore also discards the data of its nodes, so setting up a damaged one of them anew destroys no more. */
+const stepsWithinRestore = ({ causes, plan }) =>
+  (/^restore the cluster on (.+) from /m.exec(plan.map(({ action }) => action).join('\n'))?.[1].split(', ') ?? [])
+    .filter(node => causes.some(({ kind, text }) => kind === 'data-corrupt' && text.includes(node)))
+    .map(node => `set up ${node} anew, with the data of the others`);
+
 /** Yields the recording without each fact that it has a value for. Of the hosts, `npm test` tries the one that was struck. */
 function* withoutOneFact(text: string) {
   const file = JSON.parse(text);
@@ -80,7 +86,7 @@ const isSampled = (_: string, index: number): boolean => full || index % 6 === 0
 
 test.each(names.filter(isSampled))('no missing fact makes %s look healthy, or makes its advice destroy more', name => {
   const { report } = replayed(name);
-  const known = destructiveSteps(report);
+  const known = [...destructiveSteps(report), ...stepsWithinRestore(report)];
   const flaws = [...withoutOneFact(recordingText(name))].flatMap(([fact, text]) => {
     const without = reportOfText(text);
     const looksWell = report.causes.length > 0 && without.advice.reason.startsWith('all is well');

@@ -1,7 +1,7 @@
 // Reports members that cannot be examined, because their host is unknown or unreachable.
 
 import { platformOf } from '../../platforms/registry.ts';
-import { onNode } from '../commands.ts';
+import { manualSteps, onNode } from '../commands.ts';
 import { HOST_FACTS, lateFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
@@ -26,7 +26,7 @@ export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterE
 
 const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNING)/.test(deviceStatus);
 
-export function whyUnexamined(node: NodeState): Finding {
+export function whyUnexamined(node: NodeState, { site }: ClusterEvidence): Finding {
   const { name, deviceStatus, isSlow, loginProblem } = node;
   const unread = partlyExamined(node);
   if (unread) return unread;
@@ -48,6 +48,18 @@ export function whyUnexamined(node: NodeState): Finding {
       text: `etcd on ${name} can't be examined, because the login ${loginProblem.lacksRights ? 'lacks rights' : 'fails'}: ${loginProblem.why}`,
       hint: sentence(loginProblem.fix),
     };
+  const absence = whyAway(node);
+  // The role is what keeps provisioning from deleting the data directory.
+  const spareDisk = node.role === null ? manualSteps(site).spareDiskAtBoot?.(node) : undefined;
+  if (spareDisk === undefined) return absence;
+  return {
+    kind: absence.kind,
+    text: absence.text,
+    hint: `It has lost the role that runs etcd, so an ordinary boot would delete its data. Prevent that first: ${spareDisk}. ${absence.hint}`,
+  };
+}
+
+function whyAway({ name, deviceStatus }: NodeState): Finding {
   if (deviceStatus !== 'DOWN')
     return {
       kind: 'node-unreachable',

@@ -138,7 +138,8 @@ function isLosingData(findings: readonly Finding[], evidence: ClusterEvidence): 
 function untilAllAreRead(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
   const serving = evidence.nodes.filter(({ name }) => memberOn(name, evidence)?.health === 'healthy');
   const unread = serving.filter(({ report }) => !report);
-  if (unread.length > 0) return [...unread.map(whyUnexamined), ...findings.filter(isNotAbsence)];
+  if (unread.length > 0)
+    return [...unread.map(node => whyUnexamined(node, evidence)), ...findings.filter(isNotAbsence)];
   return [...stopBeforeReturn('the cluster serves without its earlier data', serving, evidence), ...findings];
 }
 

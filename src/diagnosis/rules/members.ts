@@ -61,7 +61,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
     needs: ['isSlow', 'loginProblem', 'deviceStatus'],
     explains: ALL_OTHERS,
     findFor: ({ node, ...subject }) =>
-      isDown({ node, ...subject }) && node && !isExamined(node) ? whyUnexamined(node) : undefined,
+      isDown({ node, ...subject }) && node && !isExamined(node) ? whyUnexamined(node, subject.evidence) : undefined,
   },
   onHost({
     id: 'member/wrong-machine',

@@ -109,8 +109,8 @@ export function enabledMembers({ nodes }: MemoryCluster): ReturnType<MemoryPlatf
 /** Returns `--initial-cluster` for a member that was added and has not started yet. */
 export function initialClusterFor({ healthyVoters, nodes }: MemoryCluster, ownName = '', ownUrl = ''): string {
   // There may be no healthy voter: adding a voter to a single-member cluster loses the quorum.
-  const server = healthyVoters[0] ?? nodes.find(node => node.server)?.server;
-  const entries = server?.data.log.members.map(
+  const holder = healthyVoters[0] ?? nodes.find(node => node.server)?.server ?? nodes.find(node => node.data);
+  const entries = holder?.data?.log.members.map(
     ({ id, name, peerUrls: [url] }) => `${url === ownUrl ? ownName : name || id}=${url}`,
   );
   return entries?.join(',') ?? '';

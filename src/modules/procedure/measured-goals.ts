@@ -5,7 +5,7 @@ import { lastLine, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
-import { displayName, hasPeerUrl, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
+import { displayName, hasPeerUrl, isStarted, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { bootOf } from '../../host/boot.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
@@ -25,7 +25,7 @@ export const measuredGoals = Type.Object({
   defragmented: Type.Optional(
     Type.Record(Type.String(), Type.Integer(), {
       description:
-        'By member: the size of its file before. The file must be smaller now, or have little unused space. All other members must report their sizes.',
+        'By member: the size of its file before. The file must be smaller now, or have little unused space. All other members that have ever started must report their sizes.',
     }),
   ),
   cleared_alarm: text('An alarm that must not be raised, such as `NOSPACE`.'),
@@ -76,7 +76,7 @@ const CHECKS: { readonly [Name in keyof Goals]: Check<Goals[Name]> } = {
   },
 
   defragmented: (sizesBefore, { client, cluster }) =>
-    forEach(cluster.members, async member => {
+    forEach(cluster.members.filter(isStarted), async member => {
       const name = displayName(member);
       const space = member.status ? await readSpace(client, member) : { why: 'it does not answer' };
       if ('why' in space) return `the database of ${name} cannot be measured: ${space.why}`;

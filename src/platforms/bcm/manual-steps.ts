@@ -17,6 +17,7 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
         ? cmsh(`configurationoverlay; use ${node.role.name}; removefrom nodes ${node.name}; commit`)
         : onNode(node, 'systemctl stop etcd'),
     unmask: node => onNode(node, 'systemctl unmask etcd'),
+    spareDiskAtBoot: node => cmsh(`device; use ${node.name}; set nextinstallmode NOSYNC; commit`),
     restoreUnit: node => ({
       hint:
         node.role === null

@@ -142,7 +142,8 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
     const rebuild = `${await written('backups', 'rebuild-control-plane -e')} --yes`;
     for (const file of ['/etc/kubernetes/pki/apiserver.crt', MANIFEST]) {
       const wait = `until ssh node002 test -e ${file}; do kill -0 $!; done`;
-      expect((await attempt(`${rebuild} & ${wait}; kill -KILL $!; wait $!`)).exitCode, file).toBe(137);
+      const { exitCode, stdout } = await attempt(`${rebuild} & ${wait}; kill -KILL $!; wait $!`);
+      expect(exitCode, `the run has ended before ${file} was there: ${stdout}`).toBe(137);
     }
     const said = await type(rebuild);
     const [, fingerprint] = (await type(await written('backups', '-fingerprint'))).trim().split('=');
