@@ -6,6 +6,7 @@ import { LabProblem } from './problem.ts';
 import { type HostRecord, hasBcm, hostOf, nameOption, nodeOf, writeRecord } from './record.ts';
 import { skewClock } from './skew.ts';
 import type { Profile } from './standin/state.ts';
+import { waitForImages } from './waiting/images.ts';
 import { waitForInstaller } from './waiting/installer.ts';
 import { waitForSsh } from './waiting/readiness.ts';
 
@@ -47,6 +48,7 @@ export async function inflict(lab: Lab, fault: Fault, hostName: string): Promise
       await powerOn(lab, [host]);
       await waitForSsh({ ...lab, record: { ...record, hosts: headAnd(lab, name) } }, 60_000);
       await waitForInstaller(lab, host);
+      await waitForImages(lab, host);
       return host.cut ? `${name} is on, and still cut off` : `${name} is on and answers ssh`;
     case 'wipe':
       await powerOff(lab, [host]);

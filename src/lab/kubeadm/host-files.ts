@@ -79,7 +79,8 @@ BinaryName = "${RUNC}"
 NoNewKeyring = true
 `;
 
-const IMPORTED = '/var/lib/containerd/imported';
+/** This file exists once a node has imported its images. */
+export const IMPORTED = '/var/lib/containerd/imported';
 
 const CONTAINERD_UNIT = `[Service]
 Type=notify
