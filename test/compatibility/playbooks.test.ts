@@ -58,6 +58,8 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['4a95258d', 'systemd'],
   ['89a3474f', 'bcm'],
   ['89a3474f', 'systemd'],
+  ['784cf994', 'bcm'],
+  ['784cf994', 'systemd'],
 ];
 
 describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', (commit, platform) => {

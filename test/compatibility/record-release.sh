@@ -10,6 +10,8 @@ if [ "$1" != --on-head-node ]; then
   lab() { "$checkout/bin/quorate" lab "$1" --name "$name" "${@:2}"; }
   record() {
     lab up --nodes 3 --platform "$@"
+    # The hosts' image lacks the programs for off-site copies, so they get those of this machine.
+    for program in age age-keygen rclone; do lab exec headnode -- install /dev/stdin "/cm/shared/$program" < "/usr/bin/$program"; done
     lab exec headnode -- tee /root/record.sh < "$0" > /dev/null
     lab exec headnode -- bash -l /root/record.sh --on-head-node "$1" < /dev/null
     lab exec headnode -- tar -c -C /root/made . < /dev/null | tar -x -C "$folder"
@@ -65,7 +67,22 @@ if [ "$2" = systemd ]; then
   fetch '/usr/local/sbin/etcd-snapshot-*' schedule
   fetch '/var/backups/etcd/etcd-*.history' snapshots
 
-  # The keys are those of this practice cluster, which is deleted afterwards.
+  # The keys here and below are those of this practice cluster, which is deleted afterwards.
+  for host in headnode node001 node002 node003; do ssh $host cp /cm/shared/{age,age-keygen,rclone} /usr/local/bin; done
+  mkdir -p $stored/offsite/schedule
+  age-keygen -o $stored/offsite/age.key
+  rclone config create offsite alias remote=/cm/shared/offsite
+  quorate run schedule-snapshots -e remote=offsite:etcd -e "recipient=$(age-keygen -y $stored/offsite/age.key)" \
+    -e rclone_config=/root/.config/rclone/rclone.conf -e remote_keep=10 --yes
+  ssh node002 'sleep 1; systemctl start etcd-snapshot-*.service --all'
+  fetch '/etc/systemd/system/etcd-snapshot-*' offsite/schedule
+  fetch '/usr/local/sbin/etcd-snapshot-*' offsite/schedule
+  cp -r /cm/shared/offsite/etcd $stored/offsite/remote
+
+  ssh node003 systemctl stop etcd
+  quorate status --record $stored/recording-member-down.json --json > $made/output/status-member-down.json || true
+  quorate run start-member -e node=node003 --yes
+
   quorate run rotate-authority --yes
   keep rotation-begun
   cp -r /etc/ssl/etcd/ssl $stored/rotation/headnode
@@ -149,6 +166,7 @@ keep extend-killed
 quorate status --json > $made/output/status-learner.json || true
 quorate resume "$(newest)" --yes
 quorate status --json > $made/output/status-healthy.json
+quorate status --record $made/stored/recording-anonymized.json --anonymize || true
 cp /root/.local/state/quorate/clusters/kube-default.json $made/stored/status-memory.json
 ssh node001 'bash -lc "module load etcd/kube-default; etcdctl get quorate/identity --write-out=json"' > $made/stored/identity-key.json
 quorate plan remove-member -e node=node003 --simulate --json > $made/output/plan.json

@@ -1,14 +1,18 @@
 // The schedule of snapshots that a release installed on a head node, read by today's script in a real shell.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parseSchedule } from '../../src/facts/snapshots/schedule.ts';
 import { SNAPSHOT_SCHEDULE } from '../../src/host/scripts/snapshot-schedule.ts';
-import { fixturePath, laterReleases, releases } from './releases.ts';
+import { fixture, fixturePath, laterReleases, releases } from './releases.ts';
 
 const scheduling = [...releases, ...laterReleases].filter(release =>
   existsSync(fixturePath(release, 'playbooks/schedule-snapshots.yml')),
 );
+
+const TODAYS_SCRIPT = readFileSync('playbooks/files/etcd-snapshot', 'utf8');
+
+const formatOf = (script: string) => /^# format: (\d+)$/m.exec(script)?.[1];
 
 async function readSchedule(folder: string, cluster: string) {
   const systemd = "systemctl() { printf 'ActiveState=active\\nResult=success\\n'; }; journalctl() { :; }";
@@ -22,7 +26,8 @@ test.each(scheduling)(
   async release => {
     const schedule = await readSchedule(fixturePath(release, 'stored'), 'kube-default');
     expect(schedule).toMatchObject({ everyHours: 12, keep: 28, directory: '/cm/shared/backup/etcd', isActive: true });
-    expect(schedule?.isOutdated).toBe(true);
+    const isTodays = formatOf(fixture(release, 'stored/etcd-snapshot-kube-default')) === formatOf(TODAYS_SCRIPT);
+    expect(schedule?.isOutdated).toBe(isTodays ? undefined : true);
   },
 );
 

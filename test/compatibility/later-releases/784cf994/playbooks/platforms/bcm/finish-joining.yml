@@ -1,0 +1,42 @@
+# Moves `node` to the overlay of the voters, which restarts its etcd. `seen` is the cluster before the addition, `added` its learner.
+- name: Read the process ID of etcd on {{ node }}
+  systemd_check: { unit: etcd, timeout: 60 }
+  delegate_to: "{{ node }}"
+  register: running
+
+# BCM restarts all other voters if it did not run etcd on this one before: it was started by hand, or its overlay had been emptied.
+- when: node in seen.voter_nodes and node not in site.nodes
+  block:
+    - name: Take a snapshot before BCM restarts the other voters
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", reuse: true }
+    - name: Move leadership to {{ node }}, which keeps running
+      etcd_move_leader: { to: "{{ node }}" }
+
+# The member is already a voter, and may be the leader, if it was added by hand.
+- name: Move leadership away from {{ node }}, which restarts
+  etcd_move_leader: { away_from: "{{ node }}" }
+  when: node in seen.voter_nodes and node in site.joining_nodes
+
+# Section 6.5 of the vendor's article. It comes before the promotion of 6.4, because a learner's restart costs nothing.
+- name: Move {{ node }} to the voters' overlay
+  cmsh_overlay:
+    overlays:
+      - { name: "{{ site.learners_overlay }}", nodes_absent: ["{{ node }}"] }
+      - { name: "{{ site.overlay }}", nodes_present: ["{{ node }}"] }
+  register: moved
+
+- when: moved is changed
+  # If BCM did not run etcd there before, it may leave the running process alone.
+  vars: { restarts: "{{ node in site.nodes or not added.started }}" }
+  block:
+    - name: Wait until BCM runs etcd on {{ node }}
+      systemd_check: { unit: etcd, other_than_pid: "{{ running.main_pid if restarts else omit }}", timeout: "{{ start_timeout }}" }
+      delegate_to: "{{ node }}"
+    # These three waits share one observation period.
+    - name: Wait until {{ node }} is in sync again
+      wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0 }
+    - name: Wait until etcd runs steadily on {{ node }}
+      systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", count_proven: "{{ restarts }}", timeout: "{{ start_timeout }}" }
+      delegate_to: "{{ node }}"
+    - name: Wait until the voters are stable
+      etcd_health: { stable_for: 2, count_proven: true, timeout: "{{ start_timeout }}" }

@@ -1,0 +1,41 @@
+# Schedules snapshots of an etcd cluster on `host`, a head node or a member's host, and takes the first snapshot.
+- vars:
+    member_addresses: "{{ groups.etcd | map('extract', hostvars, 'address') | list if plan.has_head_node else [] }}"
+  block:
+    - name: Install the schedule
+      block:
+        - name: Look for the command
+          stat: { path: "{{ command }}", follow: true, get_checksum: false }
+          register: program
+          when: command is match('/')
+        - name: Check that the command can be run
+          assert:
+            that: program.stat.exists and program.stat.isreg and program.stat.executable
+            fail_msg: "{{ command }} is not an executable file on {{ host }}. Put it on every {{ 'head node' if plan.has_head_node else 'host of a member' }}, and allow it to run: chmod +x {{ command | quote }}"
+          when: command is match('/')
+        - import_tasks: install-schedule.yml
+          vars:
+            schedule: "{{ wanted | combine({'etcd_cluster': plan.etcd_cluster, 'command': command}) }}"
+
+    - name: Take the first snapshot
+      when: host in takers
+      block:
+        - name: Look for a recent snapshot
+          command: { argv: "{{ find_recent }}" }
+          check_mode: false
+          changed_when: false
+          failed_when: false
+          register: recent
+        - name: Look whether the command failed last time
+          stat: { path: "{{ prefix }}.failed", get_checksum: false }
+          register: failure
+        # Another cluster may use the directory, so a new schedule leaves it to the script to judge the snapshots there.
+        - name: Take a snapshot
+          command: { argv: "{{ [script, plan.etcd_cluster, wanted.backup_dir, wanted.keep | string] + member_addresses }}", repeatable: true }
+          when: recent.stdout == '' or failure.stat.exists or command_set is changed or options_set is changed or rclone_config != '' or service_written is changed
+          register: first
+          failed_when: false
+        # The other hosts still get their schedule.
+        - name: Note that the script has failed
+          set_fact: { not_taken: "{{ not_taken | default([]) + ['on ' ~ host ~ ': ' ~ first.stderr_lines | default([]) | last | default('')] }}" }
+          when: not check_mode and first.rc | default(0) != 0
