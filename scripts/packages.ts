@@ -17,6 +17,8 @@ const testPackages = {
   clustershell: '/usr/bin/clush',
   'busybox-static': '/bin/busybox',
   shellcheck: '/usr/bin/shellcheck',
+  // The reader of BCM's exclude lists is compared with it.
+  rsync: '/usr/bin/rsync',
   // Copies of snapshots off the site.
   age: '/usr/bin/age',
   rclone: '/usr/bin/rclone',
@@ -34,7 +36,6 @@ const testPackages = {
 const fullPackages = {
   // Ansible's `synchronize`.
   ansible: '/usr/lib/python3/dist-packages/ansible_collections/ansible/posix',
-  rsync: '/usr/bin/rsync',
   // It slows down the disks of a practice cluster for a recording.
   strace: '/usr/bin/strace',
 };
