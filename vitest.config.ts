@@ -2,15 +2,17 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { PARTS, patternsOf } from './scripts/e2e-parts.ts';
 
-// `unit` starts no processes; `types` is only compiled; `integration` starts real shells, sshd, Python and quorate itself; `e2e`
-// needs the practice cluster. CONTRIBUTING.md says what belongs where.
+// The name of a test file decides which step runs it. Each step is one project. CONTRIBUTING.md says what belongs where.
+const slow = 'test/**/*.slow.test.ts';
+const smoke = 'test/**/*.smoke.test.ts';
 const integration = 'test/**/*.integration.test.ts';
 const e2e = 'test/e2e/**';
+const mainJob = 'test/e2e/main-job/*.test.ts';
 /** What releases made, which includes tests for `quorate test`. */
 const fixtures = 'test/compatibility/*releases/**';
 
 /** It takes too long for CI. */
-const onlyInFull = 'test/playbooks/maintenance/kills.test.ts';
+const onlyInFull = 'test/playbooks/maintenance/kills.slow.test.ts';
 
 /** By the value of QUORATE_E2E. */
 const endToEndFiles: Readonly<Record<string, string[]>> = {
@@ -30,15 +32,26 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-export const unitTests = {
-  name: 'unit',
+/** All tests that start no process, the quick and the slow ones. */
+export const inMemory = {
   include: ['test/**/*.test.ts'],
-  exclude: [integration, e2e, fixtures, onlyInFull],
+  exclude: [smoke, integration, e2e, fixtures, onlyInFull],
   setupFiles: ['test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
   maxWorkers: '100%',
   // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
   isolate: false,
 };
+
+const withPrograms = {
+  globalSetup: ['test/support/declared-path.ts'],
+  setupFiles: ['test/support/use-declared-path.ts'],
+};
+
+/** Most of these tests wait for processes that they started. */
+const onThisMachine = { ...withPrograms, maxWorkers: 4 };
+
+/** Each file has labs of its own, which wait for about half of the time. Three of them keep two cores busy. */
+const onPracticeClusters = { ...withPrograms, maxWorkers: 3, testTimeout: 600_000, hookTimeout: 300_000 };
 
 export default defineConfig({
   test: {
@@ -47,10 +60,11 @@ export default defineConfig({
     testTimeout: 180_000,
     hookTimeout: 180_000,
     projects: [
-      { extends: true, test: unitTests },
+      { extends: true, test: { ...inMemory, name: 'unit', exclude: [...inMemory.exclude, slow] } },
+      { extends: true, test: { ...inMemory, name: 'slow', include: [slow] } },
       {
         test: {
-          name: 'types',
+          name: 'type-tests',
           typecheck: {
             enabled: true,
             only: true,
@@ -59,21 +73,10 @@ export default defineConfig({
           },
         },
       },
-      {
-        extends: true,
-        // Most of these wait for processes that they started.
-        test: { name: 'integration', include: [integration], maxWorkers: 4 },
-      },
-      {
-        test: {
-          name: 'e2e',
-          include: endToEndFiles[process.env.QUORATE_E2E ?? 'ci'] ?? [],
-          // Each file has labs of its own, which wait for about half of the time. Three of them keep two cores busy.
-          maxWorkers: 3,
-          testTimeout: 600_000,
-          hookTimeout: 300_000,
-        },
-      },
+      { extends: true, test: { ...onThisMachine, name: 'smoke', include: [smoke] } },
+      { extends: true, test: { ...onThisMachine, name: 'integration', include: [integration] } },
+      { test: { ...onPracticeClusters, name: 'main-job', include: [mainJob] } },
+      { test: { ...onPracticeClusters, name: 'e2e', include: endToEndFiles[process.env.QUORATE_E2E ?? 'ci'] ?? [] } },
     ],
   },
 });

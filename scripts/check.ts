@@ -1,145 +1,85 @@
-// The checks of `npm test`, or those that are named; a check that fails does not keep the others from
-// running. No test is tried twice. The end names the slowest files, the practice clusters that needed a second start, and
-// what failed, for those who see only the end of a log; with `--append`, also of the call before. The last line counts: each
-// check that is not a test suite counts as one, a suite counts its tests.
-import { glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+// Runs the steps of `npm test`, or those that are named. A step that fails does not keep the others from running, and no test is
+// tried twice. The end repeats what failed, for those who see only the end of a log; with `--append`, also of the call before.
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { execa } from 'execa';
-import { prepareImages } from './images.ts';
-import { sweeps } from './sweeps.ts';
-import {
-  failuresIn,
-  failureText,
-  readReport,
-  retriedStarts,
-  type SuiteReport,
-  skippedLines,
-  slowestFiles,
-  type TestResult,
-} from './test-report.ts';
+import { installPrograms, prepareImages } from './install.ts';
+import { isStepWithPrograms } from './programs.ts';
+import { KEPT, runCheck, runSuite, type StepReport } from './run-step.ts';
+import { failuresIn, failureText, skippedLines, slowestFiles, type TestResult } from './test-report.ts';
 
-/** Where the output of the suites is kept until the next `npm test`. */
-const KEPT = 'test-results';
+interface Step {
+  readonly title: string;
+  /** The command of a static check. A step without one is the project of vitest that has its name. */
+  readonly command?: readonly string[];
+  /** True for a step that `.ci/run` adds to `npm test`. It has the machine to itself. */
+  readonly isLong?: true;
+}
+
+const STEPS: Readonly<Record<string, Step>> = {
+  format: { title: 'format and lint', command: ['biome', 'ci', '--colors=off', '--error-on-warnings', '.'] },
+  types: { title: 'types', command: ['tsc', '-p', '.'] },
+  unused: { title: 'nothing unused', command: ['knip', '--no-progress'] },
+  package: { title: 'the package is sound', command: ['publint', '--strict'] },
+  playbooks: { title: 'the shipped playbooks lint clean', command: ['bin/quorate', 'lint', 'playbooks'] },
+  'type-tests': { title: 'tests of types' },
+  unit: { title: 'unit tests, and each playbook once in memory' },
+  smoke: { title: 'ssh and the command line, with real programs' },
+  'main-job': { title: 'the main job and the five modules, on the practice cluster' },
+  slow: { title: 'slow tests in memory', isLong: true },
+  integration: { title: 'integration tests', isLong: true },
+  e2e: { title: 'end-to-end tests, on practice clusters', isLong: true },
+};
+
 const RESULTS = join(KEPT, 'results.json');
 
-/** The one end-to-end file of `npm test`. */
-const MAIN_JOB = 'test/e2e/extend-to-three.test.ts';
-
-/** The steps that CI runs after `npm test`. */
-const ONLY_IF_NAMED = ['sweeps', 'e2e'];
-
-interface Results {
-  readonly checks?: TestResult[];
-  readonly suites?: SuiteReport[];
-  readonly restarted?: string[];
-}
-
-const root = fileURLToPath(new URL('..', import.meta.url));
-const words = process.argv.slice(2);
-const appends = words.includes('--append');
-const earlier = appends ? await readFile(RESULTS, 'utf8').catch(() => '{}') : '{}';
-const { checks = [], suites = [], restarted = [] }: Results = JSON.parse(earlier);
-
-/** One command, which passes or fails as a whole. */
-async function check(title: string, command: string, ...argv: string[]): Promise<void> {
-  const started = performance.now();
-  const { failed, all } = await execa(command, argv, { all: true, reject: false });
-  const seconds = ((performance.now() - started) / 1000).toFixed(1);
-  console.log(`${failed ? '✗' : '✓'} ${title} (${seconds} s)${failed ? `\n${all}` : ''}`);
-  checks.push({ file: title, test: '', status: failed ? 'failed' : 'passed', text: failed ? all : '' });
-}
-
-/** One vitest project, or some files of it; its output is shown as it comes, and kept. */
-async function vitest(project: string, name: string, files: readonly string[] = []): Promise<SuiteReport> {
-  const json = join(KEPT, `${name}.json`);
-  const log = join(KEPT, `${name}.log`);
-  const { failed } = await execa(
-    'vitest',
-    ['run', '--project', project, '--reporter=default', '--reporter=json', `--outputFile.json=${json}`, ...files],
-    { stdin: 'inherit', stdout: ['inherit', { file: log }], stderr: ['inherit', { file: log }], reject: false },
+function chooseSteps(names: readonly string[]): ReadonlyMap<string, Step> {
+  const unknown = names.find(name => !Object.hasOwn(STEPS, name));
+  if (unknown !== undefined) {
+    console.error(`there is no step "${unknown}"; the steps are ${Object.keys(STEPS).join(', ')}`);
+    process.exit(2);
+  }
+  return new Map(
+    Object.entries(STEPS).filter(([name, step]) => (names.length > 0 ? names.includes(name) : !step.isLong)),
   );
-  const text = await readFile(json, 'utf8').catch(() => undefined);
-  const report = text === undefined ? { tests: [], files: [] } : readReport(JSON.parse(text), root);
-  const said = await readFile(log, 'utf8');
-  restarted.push(...retriedStarts(said));
-  if (!failed || failuresIn(report).length > 0) return report;
-  // An error outside of any test, or none was found.
-  return { ...report, tests: [...report.tests, { file: project, test: '', status: 'failed', text: said }] };
 }
 
-async function suite(title: string, project: string, leftOut: readonly string[] = []): Promise<void> {
-  console.log(`… ${title}`);
-  // A project's own `exclude` overrides vitest's `--exclude`, so the other files are named instead.
-  const files = leftOut.length > 0 ? await filesExcept('test/**/*.test.ts', leftOut) : [];
-  suites.push(await vitest(project, project, files));
+async function runSteps(steps: ReadonlyMap<string, Step>): Promise<readonly StepReport[]> {
+  const withPrograms = [...steps.keys()].filter(isStepWithPrograms);
+  await installPrograms(withPrograms);
+  const images = prepareImages(withPrograms);
+  // Making the images and the main job mostly wait, so they run beside the short steps.
+  const mainJob = steps.get('main-job');
+  const beside = images.then(async () => (mainJob ? [await runSuite('main-job', mainJob.title)] : []));
+  const reports: StepReport[] = [];
+  for (const [name, step] of steps) {
+    if (step === mainJob) continue;
+    if (step.isLong) await beside;
+    reports.push(await (step.command ? runCheck(name, step.title, step.command) : runSuite(name, step.title)));
+  }
+  return [...reports, ...(await beside)];
 }
 
-async function runSweeps(): Promise<void> {
-  console.log('… sweeps over kills, faults and generated playbooks');
-  for (const [project, files] of Object.entries(sweeps)) suites.push(await vitest(project, `${project}-sweeps`, files));
+/** Prints what needs attention and the count, and returns the exit code. */
+function printSummary(reports: readonly StepReport[]): number {
+  const restarted = reports.flatMap(report => report.restarted);
+  if (restarted.length > 0) console.log(`\npractice clusters that needed a second start:\n  ${restarted.join('\n  ')}`);
+  const results = reports.flatMap(({ tests }) => tests);
+  const skipped = skippedLines(results);
+  if (skipped.length > 0)
+    console.log(`\nskipped, because this machine or user lacks what they need:\n${skipped.join('\n')}`);
+  for (const failure of reports.flatMap(failuresIn)) console.log(`\n✗ ${failureText(failure)}`);
+  const count = (status: TestResult['status']): number => results.filter(one => one.status === status).length;
+  console.log(`\nThe full output is in ${KEPT}.`);
+  console.log(`${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`);
+  return count('failed') > 0 || count('passed') === 0 ? 1 : 0;
 }
 
-async function endToEnd(title: string, name: string, chosen: readonly string[]): Promise<void> {
-  console.log(`… ${title}, on the practice cluster`);
-  await images;
-  suites.push(await vitest('e2e', name, chosen));
-}
-
-/** Lists test files. vitest runs only those that vitest.config.ts gives to the project. */
-async function filesExcept(pattern: string, leftOut: readonly string[]): Promise<readonly string[]> {
-  const files: string[] = [];
-  for await (const file of glob(pattern)) if (!leftOut.includes(file)) files.push(file);
-  return files;
-}
-
-const steps: Readonly<Record<string, () => Promise<void>>> = {
-  format: () => check('format and lint', 'biome', 'ci', '--colors=off', '--error-on-warnings', '.'),
-  types: () => check('types', 'tsc', '-p', '.'),
-  unused: () => check('nothing unused', 'knip', '--no-progress'),
-  package: () => check('the package is sound', 'publint', '--strict'),
-  playbooks: () => check('the shipped playbooks lint clean', 'bin/quorate', 'lint', 'playbooks'),
-  unit: () => suite('unit tests and data cases', 'unit', sweeps.unit),
-  'type-tests': () => suite('tests of types', 'types'),
-  integration: () =>
-    suite('integration: real shells, sshd, Python, and quorate itself', 'integration', sweeps.integration),
-  'main-job': () => endToEnd('the main job', 'main-job', [MAIN_JOB]),
-  sweeps: runSweeps,
-  e2e: async () =>
-    endToEnd('the other end-to-end tests', 'e2e', await filesExcept('test/e2e/**/*.test.ts', [MAIN_JOB])),
-};
-const named = words.filter(word => word !== '--append');
-const unknown = named.find(name => !Object.hasOwn(steps, name));
-if (unknown !== undefined) {
-  console.error(`no such check: ${unknown} (there are ${Object.keys(steps).join(', ')})`);
-  process.exit(2);
-}
-
-if (!appends) await rm(KEPT, { recursive: true, force: true });
+const words = process.argv.slice(2);
+const steps = chooseSteps(words.filter(word => word !== '--append'));
+if (!words.includes('--append')) await rm(KEPT, { recursive: true, force: true });
 await mkdir(KEPT, { recursive: true });
-const chosen = Object.entries(steps).filter(([name]) =>
-  named.length > 0 ? named.includes(name) : !ONLY_IF_NAMED.includes(name),
-);
-// Downloads, mostly: made while the other checks run.
-const images = chosen.some(([name]) => name === 'main-job' || name === 'e2e') ? prepareImages() : undefined;
-// The main job mostly waits, so it runs beside the checks that only compute. The integration tests need the machine to themselves.
-const mainJob = chosen.find(([name]) => name === 'main-job')?.[1]();
-for (const [name, run] of chosen) {
-  if (name === 'integration' || name === 'e2e') await mainJob;
-  if (name !== 'main-job') await run();
-}
-await mainJob;
-await writeFile(RESULTS, JSON.stringify({ checks, suites, restarted } satisfies Results));
-
-const slowest = slowestFiles(suites, 10);
-if (slowest.length > 0) console.log(`\nthe slowest files:\n${slowest.join('\n')}`);
-if (restarted.length > 0) console.log(`\npractice clusters that needed a second start:\n  ${restarted.join('\n  ')}`);
-const results = [...checks, ...suites.flatMap(({ tests }) => tests)];
-const skipped = skippedLines(results);
-if (skipped.length > 0)
-  console.log(`\nskipped, because this machine or user lacks what they need:\n${skipped.join('\n')}`);
-const failures = results.filter(({ status }) => status === 'failed');
-for (const one of failures) console.log(`\n✗ ${failureText(one)}`);
-const count = (status: TestResult['status']) => results.filter(one => one.status === status).length;
-console.log(`\n${count('passed')} passed, ${failures.length} failed, ${count('skipped')} skipped`);
-process.exitCode = failures.length > 0 || count('passed') === 0 ? 1 : 0;
+const earlier: readonly StepReport[] = JSON.parse(await readFile(RESULTS, 'utf8').catch(() => '[]'));
+const reports = [...earlier, ...(await runSteps(steps))];
+await writeFile(RESULTS, JSON.stringify(reports));
+await writeFile(join(KEPT, 'slowest-files.txt'), `${slowestFiles(reports, 50).join('\n')}\n`);
+process.exitCode = printSummary(reports);

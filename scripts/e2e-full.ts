@@ -6,7 +6,7 @@ import { Command, Option } from '@commander-js/extra-typings';
 import { execa } from 'execa';
 import prettyMs from 'pretty-ms';
 import { hasControlPlane, PARTS, patternsOf, TWO_LABS } from './e2e-parts.ts';
-import { prepareImages } from './images.ts';
+import { installPrograms, prepareImages } from './install.ts';
 import { failureText, readReport, retriedStarts, skippedLines, type TestResult } from './test-report.ts';
 
 /** The output of each file is kept here until its part runs again. */
@@ -79,8 +79,8 @@ async function runTogether(files: readonly TestFile[], jobs: number): Promise<Ou
   return outcomes;
 }
 
-await execa('node', ['scripts/packages.ts', '--full'], { stdio: 'inherit' });
-await prepareImages();
+await installPrograms(['full']);
+await prepareImages(['full']);
 for (const part of parts) {
   await rm(join(KEPT, part), { recursive: true, force: true });
   await mkdir(join(KEPT, part), { recursive: true });

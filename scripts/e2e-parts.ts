@@ -15,13 +15,13 @@ export const PARTS: Readonly<Record<string, string>> = {
   memory: 'more sizes, kills, seeds and pairs of faults on the in-memory cluster',
 };
 
-/** These run a sample of their combinations as unit tests, and a larger one in the part `memory`. */
+/** These run a sample of their combinations in the step `slow`, and a larger one in the part `memory`. */
 const IN_MEMORY = [
-  'test/playbooks/maintenance/{kills,rotate-authority}.test.ts',
-  'test/playbooks/{platforms,restore-outage,resume,shipped-tests}.test.ts',
-  'test/diagnosis/{pairs,replay}.test.ts',
-  'test/playbooks/proof/property.test.ts',
-  'test/docs/article.test.ts',
+  'test/playbooks/maintenance/{kills,rotate-authority}.slow.test.ts',
+  'test/playbooks/{platforms,restore-outage,resume,shipped-tests}.slow.test.ts',
+  'test/diagnosis/{pairs,replay}.slow.test.ts',
+  'test/playbooks/proof/property.slow.test.ts',
+  'test/docs/article.slow.test.ts',
 ];
 
 export const patternsOf = (part: string): readonly string[] =>

@@ -1,4 +1,4 @@
-// The README and the pages that it hands its tables to. Its commands for a head node run in test/e2e/extend-to-three.test.ts, those
+// The README and the pages that it hands its tables to. Its commands for a head node run in test/e2e/main-job/extend-to-three.test.ts, those
 // that install in test/e2e/install.test.ts and test/e2e/full/install.
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { commitCheckout, inFolder } from '../support/checkout.ts';
 import { projectRoot } from '../support/lab.ts';
+import { SYSTEM_PATH } from '../support/system-path.ts';
 
 const NOBODY = 65_534;
 const folder = await realpath(await mkdtemp(join(tmpdir(), 'quorate-install-')));
@@ -54,7 +55,7 @@ test('the CI job of the manual runs without root, on what `new playbook` writes'
   const { stdout } = await asUser('/bin/sh', ['-ec', ['quorate new playbook restart', ...script].join('\n')], {
     cwd: home,
     extendEnv: false,
-    env: { PATH: `${dirname(program)}:/usr/bin:/bin`, HOME: home },
+    env: { PATH: `${dirname(program)}:${SYSTEM_PATH}`, HOME: home },
   });
   expect(stdout).toMatch(/3 files checked: 0 errors, 0 warnings[\s\S]*3 tests: 3 passed/);
   expect(await readFile(join(home, artifacts.reports.junit), 'utf8')).toContain('tests="3" failures="0"');

@@ -33,6 +33,7 @@ test('the image is made from the machine’s own sources for its suite, whatever
 
 test('mmdebstrap runs where nothing of it outlives it', () => {
   expect(containedArgv(['mmdebstrap', 'x'])).toEqual([
+    ...['env', 'PATH=/usr/sbin:/usr/bin:/sbin:/bin'],
     ...['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', '--', 'mmdebstrap', 'x'],
   ]);
 });

@@ -9,7 +9,7 @@ import {
   type TestSpecification,
   type Vite,
 } from 'vitest/node';
-import { unitTests } from '../../vitest.config.ts';
+import { inMemory } from '../../vitest.config.ts';
 import { locate, type Mutation, ROOT, type TestName } from './sample.ts';
 import type { Difference } from './switch.ts';
 
@@ -82,8 +82,8 @@ export async function mutatedTests(sample: readonly Mutation[]): Promise<Mutated
     },
   };
   const options = {
-    ...unitTests,
-    setupFiles: ['test/mutations/switch.ts', ...unitTests.setupFiles],
+    ...inMemory,
+    setupFiles: ['test/mutations/switch.ts', ...inMemory.setupFiles],
     root: ROOT,
     config: false,
     watch: false,

@@ -6,6 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type Site, site } from '../support/cli.ts';
+import { SYSTEM_PATH } from '../support/system-path.ts';
 
 const hasPrograms = ['/usr/bin/age', '/usr/bin/rclone'].every(existsSync) || process.env.CI === 'true';
 const OWN = 'identity=aaaa\ncluster_id=11\nrevision=10\n';
@@ -17,7 +18,7 @@ describe.runIf(hasPrograms)('copies off the site', () => {
   const shell = (lines: string, input?: Buffer) => {
     const { folder } = place;
     const cluster = { IDENTITY: 'aaaa', CLUSTER_ID: '11', REVISION: '50', SNAPSHOT: `${folder}/source` };
-    const env = { ...cluster, HOME: folder, PATH: `${folder}/bin:/usr/bin:/bin` };
+    const env = { ...cluster, HOME: folder, PATH: `${folder}/bin:${SYSTEM_PATH}` };
     return execa('sh', ['-ec', lines], { cwd: folder, env, extendEnv: false, reject: false, input: input ?? '' });
   };
   const sh = async (lines: string, input?: Buffer): Promise<string> => {

@@ -21,6 +21,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { CHECK_ROOM } from '../../src/host/scripts/snapshots.ts';
 import { fixturePath } from '../compatibility/releases.ts';
+import { SYSTEM_PATH } from '../support/system-path.ts';
 
 const CLUSTER = { IDENTITY: 'aaaa', CLUSTER_ID: '11', REVISION: '50' };
 
@@ -55,7 +56,7 @@ function runScript(variables: Readonly<Record<string, string>> = {}) {
     ...CLUSTER,
     ...variables,
     SNAPSHOT: join(folder, 'source'),
-    PATH: `${join(folder, 'bin')}:/usr/bin:/bin`,
+    PATH: `${join(folder, 'bin')}:${SYSTEM_PATH}`,
   };
   return execa('sh', [join(folder, 'script'), 'etcd', directory, '1'], { env, reject: false });
 }
@@ -169,7 +170,7 @@ describe.skipIf(process.getuid?.() !== 0)('as root, on a small disk on which no 
       ['keeps the room for an etcd on the server that exports it', 'headnode:/cm/shared', 1],
     ])('%s', async (_, device, exitCode) => {
       const mounted = `mount -t tmpfs -o size=50m ${device} "$1/snapshots" || exit 2\n${script}`;
-      const env = { ...CLUSTER, SNAPSHOT: join(folder, 'source'), PATH: `${join(folder, 'bin')}:/usr/bin:/bin` };
+      const env = { ...CLUSTER, SNAPSHOT: join(folder, 'source'), PATH: `${join(folder, 'bin')}:${SYSTEM_PATH}` };
       const out = await execa('unshare', ['--mount', 'sh', '-c', mounted, 'sh', folder], { env, reject: false });
       expect([out.exitCode, out.stderr.includes('there is no room')]).toEqual([exitCode, exitCode === 1]);
     });

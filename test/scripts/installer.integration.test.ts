@@ -7,6 +7,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { makeInstaller } from '../../scripts/release/installer.ts';
 import { targets } from '../../scripts/release/release.ts';
+import { SYSTEM_PATH } from '../support/system-path.ts';
 
 const NOBODY = 65534;
 const isRoot = process.getuid?.() === 0;
@@ -42,7 +43,7 @@ function start(words: readonly string[] = [], o: { from?: string; path?: string 
   const argv = ['sh', o.from ?? file, ...words];
   const as = isRoot ? ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups', '--', ...argv] : argv;
   const [command = '', ...rest] = as;
-  const env = { HOME: home, PATH: `${o.path ?? ''}/usr/bin:/bin` };
+  const env = { HOME: home, PATH: `${o.path ?? ''}${SYSTEM_PATH}` };
   return execa(command, rest, { cwd: folder, env, extendEnv: false, reject: false, all: true });
 }
 

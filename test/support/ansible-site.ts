@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import { type Site, site } from './cli.ts';
+import { SYSTEM_PATH } from './system-path.ts';
 
 /** A folder for one test, in which `ssh` is test/support/fake-ssh.sh. */
 export async function siteWithFakeSsh(files: Readonly<Record<string, string>>): Promise<Site> {
@@ -14,7 +15,7 @@ export async function siteWithFakeSsh(files: Readonly<Record<string, string>>): 
 
 /** Runs ansible-playbook in the folder, as `Site.quorate` runs quorate. */
 export async function ansiblePlaybook({ folder }: Site, ...words: readonly string[]) {
-  const env = { PATH: `${join(folder, 'bin')}:/usr/bin:/bin`, HOME: folder, LC_ALL: 'C.UTF-8' };
+  const env = { PATH: `${join(folder, 'bin')}:${SYSTEM_PATH}`, HOME: folder, LC_ALL: 'C.UTF-8' };
   const { exitCode, all } = await execa('ansible-playbook', words, {
     cwd: folder,
     env,

@@ -3,6 +3,7 @@ import { cp, mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { projectRoot } from './lab.ts';
+import { SYSTEM_PATH } from './system-path.ts';
 
 export const { scripts } = JSON.parse(await readFile(join(projectRoot, 'package.json'), 'utf8'));
 
@@ -23,7 +24,7 @@ export async function homeWithCheckout(): Promise<string> {
 export const optionsIn = (home: string) =>
   ({
     cwd: join(home, 'quorate'),
-    env: { HOME: home, TMPDIR: home, PATH: '/usr/bin:/bin', http_proxy: process.env.http_proxy },
+    env: { HOME: home, TMPDIR: home, PATH: SYSTEM_PATH, http_proxy: process.env.http_proxy },
     extendEnv: false,
     reject: false,
     all: true,

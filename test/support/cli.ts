@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { Io } from '../../src/cli/io.ts';
 import { program } from '../../src/cli/program.ts';
 import { realClock } from './real-clock.ts';
+import { SYSTEM_PATH } from './system-path.ts';
 
 export interface Said {
   readonly exitCode: number;
@@ -48,7 +49,7 @@ export async function site(files: Readonly<Record<string, string>> = {}): Promis
           stderr += text;
         }),
         input: process.stdin,
-        env: { PATH: `${join(folder, 'bin')}:/usr/bin:/bin`, HOME: folder, QUORATE_STATE_DIR: join(folder, 'state') },
+        env: { PATH: `${join(folder, 'bin')}:${SYSTEM_PATH}`, HOME: folder, QUORATE_STATE_DIR: join(folder, 'state') },
         cwd: folder,
         packageRoot: fileURLToPath(new URL('../..', import.meta.url)),
         clock: realClock,

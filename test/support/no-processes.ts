@@ -1,4 +1,4 @@
-// Loaded before each unit test: a test that starts a process belongs into a file named `*.integration.test.ts`.
+// Loaded before each unit test: a test that starts a process belongs in a file named `*.integration.test.ts`.
 import childProcess from 'node:child_process';
 import { syncBuiltinESMExports } from 'node:module';
 

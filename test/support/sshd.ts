@@ -73,6 +73,8 @@ export async function startSshd(): Promise<Sshd> {
     'PasswordAuthentication no',
     'KbdInteractiveAuthentication no',
     'MaxStartups 100',
+    // A login has only the programs that the test has.
+    `SetEnv "PATH=${process.env.PATH}"`,
   ];
   writeFileSync(file('sshd_config'), serverLines.join('\n'));
   const args = (key: string, knownHosts = 'known_hosts') => {

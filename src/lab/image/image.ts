@@ -70,7 +70,7 @@ async function build(machine: Machine, lab: string, contents: Contents, director
     );
     const argv = containedArgv(mmdebstrapArgv({ ...contents, target: root, sources, aptOptions }));
     await must(machine, argv, { lab, cancellable: true });
-    const version = await must(machine, ['chroot', root, 'etcd', '--version'], { lab });
+    const version = await must(machine, ['chroot', root, '/usr/bin/etcd', '--version'], { lab });
     const etcdVersion = /etcd Version: (\S+)/.exec(version)?.[1];
     if (etcdVersion === undefined) throw new LabProblem('failed', 'the image’s etcd does not say its version');
     for (const change of imageChanges(etcdVersion)) await apply(root, change);

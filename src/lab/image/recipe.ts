@@ -80,9 +80,13 @@ export function extractArgv(options: {
   ];
 }
 
-/** Wraps a command in its own namespaces, so that its processes and mounts disappear when it is killed. */
+/**
+ * Wraps a command in its own namespaces, so that its processes and mounts disappear when it is killed. It gets Debian's own
+ * PATH, because mmdebstrap also looks up programs inside the new system.
+ */
 export function containedArgv(argv: readonly string[]): string[] {
-  return ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', '--', ...argv];
+  const namespaces = ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
+  return ['env', 'PATH=/usr/sbin:/usr/bin:/sbin:/bin', 'unshare', ...namespaces, '--', ...argv];
 }
 
 /** Returns the hash that names the image. It covers all of the image's inputs except the package versions. */

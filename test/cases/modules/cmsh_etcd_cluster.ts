@@ -1,4 +1,4 @@
-// Changes are tested with whole playbooks, in test/playbooks/bcm/settings.test.ts.
+// Changes are tested with whole playbooks, in test/playbooks/bcm/settings.slow.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 export const cases: readonly ModuleCase[] = [

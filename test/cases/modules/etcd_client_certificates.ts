@@ -1,4 +1,4 @@
-// Renewals run on the in-memory cluster, in test/playbooks/maintenance/renew-certificate.test.ts.
+// Renewals run on the in-memory cluster, in test/playbooks/maintenance/renew-certificate.slow.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { WITHOUT_TLS } from '../../support/without-tls.ts';
 

@@ -1,4 +1,4 @@
-// It needs etcd and its platform together, so test/playbooks/refusals.test.ts tries it on the in-memory cluster.
+// It needs etcd and its platform together, so test/playbooks/refusals.slow.test.ts tries it on the in-memory cluster.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { siteOf } from '../../support/site-result.ts';
 import { cases as ofSite } from './etcd_site.ts';

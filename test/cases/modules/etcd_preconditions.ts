@@ -1,4 +1,4 @@
-// The rules themselves are tried on the in-memory cluster: test/playbooks/refusals.test.ts.
+// The rules themselves are tried on the in-memory cluster: test/playbooks/refusals.slow.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { answersOn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 import { siteOf } from '../../support/site-result.ts';

@@ -1,4 +1,4 @@
-// The copies themselves are tested with whole playbooks, in test/playbooks/bcm/provisioning.test.ts.
+// The copies themselves are tested with whole playbooks, in test/playbooks/bcm/provisioning.slow.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const params = { hosts: ['node003'], data_dirs: { node003: '/var/lib/etcd' }, directory: '/cm/shared/replaced' };

@@ -1,4 +1,4 @@
-// The cases of the preconditions that whole playbooks rarely reach. test/playbooks/refusals.test.ts has the usual ones.
+// The cases of the preconditions that whole playbooks rarely reach. test/playbooks/refusals.slow.test.ts has the usual ones.
 import { expect, test } from 'vitest';
 import { backupMember, startCluster } from '../../../src/etcd/model/preconditions/maintenance.ts';
 import { shortfallOf } from '../../../src/etcd/model/preconditions/outcome.ts';

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, test, vi } from 'vitest';
 import { Carrier } from '../../../../src/host/transports/clustershell/carrier.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
+import { SYSTEM_PATH } from '../../../support/system-path.ts';
 
 const bin = mkdtempSync('/tmp/quorate-test-clush-');
 writeFileSync(`${bin}/clush`, '#!/bin/sh\ncat > /dev/null\n', { mode: 0o755 });
@@ -12,7 +13,7 @@ function start(isGatewayAnswering: boolean) {
   const [clock, onBreak] = [new HandClock(0), vi.fn()];
   const carrier = new Carrier({
     ...{ topology: '', addresses: ['node001'], user: undefined, driver: { command: '', text: '' }, command: '' },
-    ...{ clock, onBreak, environment: { PATH: `${bin}:/usr/bin:/bin` }, isGatewayAnswering: () => isGatewayAnswering },
+    ...{ clock, onBreak, environment: { PATH: `${bin}:${SYSTEM_PATH}` }, isGatewayAnswering: () => isGatewayAnswering },
   });
   return { carrier, clock, onBreak };
 }

@@ -3,12 +3,11 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { Unreachable } from '../../../src/core/failure.ts';
 import type { Connection, Job } from '../../../src/core/transport.ts';
 import { clearAbandoned } from '../../../src/host/transports/abandoned.ts';
-import { openConnection } from '../../../src/host/transports/open.ts';
 import { openSsh } from '../../../src/host/transports/ssh.ts';
 import { runName } from '../../support/processes.ts';
 import { realClock } from '../../support/real-clock.ts';
 import { type Sshd, sshdMissing, startSshd } from '../../support/sshd.ts';
-import { jobsCases, RECORDS } from './jobs-cases.ts';
+import { RECORDS } from './jobs-cases.ts';
 
 if (sshdMissing && process.env.CI === 'true') throw new Error('sshd is missing: apt-get install openssh-server');
 
@@ -39,10 +38,6 @@ describe.skipIf(sshdMissing)('ssh', () => {
       await connection.close();
     }
   };
-
-  jobsCases('ssh', run, name =>
-    openConnection({ ...sshd.host, name }, run, { ...common, sshArgs: sshd.args.ordinary }),
-  );
 
   test('one that is cut off is built up again, and the answer found', async () => {
     await using(await open('ordinary'), async connection => {

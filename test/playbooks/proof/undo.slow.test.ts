@@ -97,6 +97,15 @@ describe.each(MACHINES)('set-options on %s', platform => {
     expectAsBefore(cluster);
   });
 
+  test.each([1, 3])('is taken back after a signal at the last of %i members', async voters => {
+    const cluster = await site(voters);
+    const at: AtMoment = () => (configuredWith(cluster).length === voters ? 'stop' : undefined);
+    const run = await runOn(cluster, 'set-options', OPTIONS, { at });
+    expect([run.outcome, undoOf(run)?.left.length]).toEqual(['interrupted', voters]);
+    expect(said(await run.resume({ undoes: true }))).toBe('');
+    expectAsBefore(cluster, voters);
+  });
+
   async function killedWithMemberDown() {
     const cluster = await site();
     rejectOption(cluster, 'node003');

@@ -48,7 +48,7 @@ describe.each([...releases, ...laterReleases])('of %s', release => {
   });
 });
 
-// later-releases.test.ts has these for the others.
+// later-releases.slow.test.ts has these for the others.
 describe.each(releases)('of %s', release => {
   test('a killed extend-to-three resumes to three voters, and adds no member twice', async () => {
     const cluster = await memoryCluster({ voters: 1 });

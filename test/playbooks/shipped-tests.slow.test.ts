@@ -1,4 +1,4 @@
-// `quorate test` passes the tests of the shipped playbooks. platforms.test.ts plays the same scenarios with further checks, so `npm test`
+// `quorate test` passes the tests of the shipped playbooks. platforms.slow.test.ts plays the same scenarios with further checks, so CI
 // runs only one platform and one size here.
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';

@@ -119,7 +119,7 @@ test('the test file that `quorate new playbook` made still passes', async () => 
   expect([exitCode, said]).toEqual([0, expect.stringMatching(/[1-9]\d* passed, 0 failed/)]);
 });
 
-/** shipped-tests.test.ts runs the examples that have not changed since. */
+/** shipped-tests.slow.test.ts runs the examples that have not changed since. */
 const changedExamples = readdirSync(fixturePath(release, 'playbook-tests')).filter(name => {
   const today = `docs/playbook-tests/${name}`;
   return !existsSync(today) || readFileSync(today, 'utf8') !== fixture(release, `playbook-tests/${name}`);

@@ -1,7 +1,6 @@
-// The scenarios on every platform of the in-memory cluster. `npm run e2e:full` has the other sizes instead, each on one
-// platform, and all ways to write the settings.
+// The scenarios on every platform of the in-memory cluster, apart from those of each-playbook.test.ts. `npm run e2e:full` has the
+// other sizes instead, each on one platform, and all ways to write the settings.
 
-import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES, type PlatformName } from '../../src/core/cluster.ts';
 import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
@@ -9,15 +8,8 @@ import { statusOn } from '../../src/memory-cluster/status.ts';
 import { full, sweepSize } from '../support/full.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { play, type Scenario, titleOf } from './scenario.ts';
-import { allScenarios, NEED_KUBERNETES, PLAYBOOKS, usualScenarios } from './scenarios.ts';
-import { clusterFor, fitsInMemory, runsOn } from './staged.ts';
-
-test('every shipped playbook has a scenario', () => {
-  const files = readdirSync(new URL('../../playbooks', import.meta.url));
-  expect([...PLAYBOOKS, ...NEED_KUBERNETES].sort()).toEqual(
-    files.flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []).sort(),
-  );
-});
+import { allScenarios, usualScenarios } from './scenarios.ts';
+import { clusterFor, fitsInMemory, onceEach, runsOn } from './staged.ts';
 
 const otherSizes = allScenarios.filter(scenario => !usualScenarios.includes(scenario));
 
@@ -28,7 +20,7 @@ function hasTurn(platform: PlatformName, scenario: Scenario, row: number): boole
 
 describe.each(PLATFORM_NAMES)('on %s', platform => {
   const scenarios = sweepSize({
-    ci: usualScenarios,
+    ci: usualScenarios.filter(scenario => onceEach.get(scenario) !== platform),
     full: otherSizes.filter((scenario, row) => hasTurn(platform, scenario, row)),
     exhaustive: allScenarios,
   });

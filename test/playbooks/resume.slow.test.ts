@@ -2,7 +2,7 @@
 // has changed in between, the resume costs no acknowledged write and no healthy voter but those that the command named; if not, it ends
 // as an uninterrupted run does. Each platform gets one seed in CI, and another in `npm run e2e:full`; with QUORATE_SEEDS it gets all.
 //
-//   QUORATE_SEEDS=0-599 vitest run --project unit test/playbooks/resume -t 'restore-cluster.*systemd'
+//   QUORATE_SEEDS=0-599 npm run unit -- test/playbooks/resume -t 'restore-cluster.*systemd'
 import { beforeAll, describe, test } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
 import { exhaustive, full } from '../support/full.ts';

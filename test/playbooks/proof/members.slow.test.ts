@@ -160,6 +160,39 @@ describe('with any platform', () => {
     expect(said(await runOn((await site()).cluster, declared))).toBe('');
   });
 
+  describe('a lost quorum', () => {
+    const script = (host: string, keyword = '') =>
+      `- hosts: ${host}\n${keyword}  tasks: [{ command: ${TUNE} stops }]\n`;
+    const KEYWORD = '  lowers_fault_tolerance: true\n';
+
+    /** The script on node003 also stops node002. */
+    async function stopTwoOfThree(playbook: string, allow: readonly string[]) {
+      const { cluster, effects } = await site();
+      const at: AtMoment = () => void (effects.ranOn.length > 0 && effects.apply('node002', 'stops'));
+      return await runOn(cluster, playbook, {}, { at, allow });
+    }
+
+    test.each([
+      ['lowers_fault_tolerance', KEYWORD, []],
+      ['--allow voter-down', '', ['voter-down']],
+      ['--allow member-harmed', '', ['member-harmed']],
+    ])('is not excused by %s', async (_, keyword, allow) => {
+      const run = await stopTwoOfThree(script('node003', keyword), allow);
+      expect([run.outcome, run.error?.code]).toEqual(['failed', 'fault-tolerance-lost']);
+      expect(run.error?.hint).toContain('--allow quorum-lost');
+    });
+
+    test('of the only member is not excused by the keyword on another play', async () => {
+      const harmless = `- hosts: headnode\n${KEYWORD}  tasks: [{ debug: { msg: hello } }]\n`;
+      const run = await runOn((await site(1)).cluster, harmless + script('node001'));
+      expect([run.outcome, run.error?.code]).toEqual(['failed', 'fault-tolerance-lost']);
+    });
+
+    test.each([KEYWORD, ''])('is excused by --allow quorum-lost', async keyword => {
+      expect(said(await stopTwoOfThree(script('node003', keyword), ['quorum-lost']))).toBe('');
+    });
+  });
+
   test('the only member that a command has stopped fails the run', async () => {
     const run = await runOn((await site(1)).cluster, tunePlaybook('stops'));
     expect([run.outcome, run.error?.code]).toEqual(['failed', 'fault-tolerance-lost']);

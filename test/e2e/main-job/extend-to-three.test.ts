@@ -2,9 +2,9 @@
 
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import type { StampedEvent } from '../../src/core/event.ts';
-import { withChain } from '../support/chain.ts';
-import { describeOnLab, projectRoot, succeeded, type TestLab } from '../support/lab.ts';
+import type { StampedEvent } from '../../../src/core/event.ts';
+import { withChain } from '../../support/chain.ts';
+import { describeOnLab, projectRoot, succeeded, type TestLab } from '../../support/lab.ts';
 
 const RUN = ['quorate', 'run', 'extend-to-three', '-e', 'nodes=node001,node002,node003', '-e', 'stable_for=1'];
 

@@ -1,0 +1,63 @@
+// Installs what the tests of some steps need and this machine lacks. Without the permission to, it says what is missing.
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { withEtcd } from '../src/lab/image/etcd.ts';
+import { ensureImage } from '../src/lab/image/image.ts';
+import { STACK_NAMES, USUAL_STACK } from '../src/lab/kubeadm/layout.ts';
+import { thisMachine, thisProcess } from '../src/lab/machine.ts';
+import { installMissing, labRequirements, type Missing } from '../src/lab/requirements.ts';
+import { isInstalled } from './find-program.ts';
+import { installKubernetes } from './kubernetes.ts';
+import { NEEDS, type Step } from './programs.ts';
+import { installPromtool } from './promtool.ts';
+import { installS3Server } from './s3-server.ts';
+
+const machine = thisMachine({
+  packageRoot: fileURLToPath(new URL('..', import.meta.url)),
+  environment: process.env,
+  signal: new AbortController().signal,
+  say: line => console.log(`setup: ${line}`),
+});
+
+export async function installPrograms(steps: readonly Step[]): Promise<void> {
+  const mayInstall = thisProcess.uid === 0 && existsSync('/usr/bin/apt-get');
+  const lacking = lackingPackages(steps);
+  const missing = mayInstall ? await installMissing(machine, lacking) : lacking;
+  if (mayInstall) missing.push(...(await installFromOtherSources(steps)));
+  for (const { what, remedy } of missing) console.log(`setup: ${what} is missing: ${remedy}`);
+  if (missing.length > 0) console.log('setup: without it the tests that need it are skipped; under CI=true they fail');
+}
+
+function lackingPackages(steps: readonly Step[]): Missing[] {
+  const lacking = steps.flatMap(step => NEEDS[step]).filter(need => !isInstalled(need));
+  const names = new Set(lacking.flatMap(({ debianPackage }) => debianPackage ?? []));
+  return [...names].map(name => ({ what: name, remedy: `apt-get install ${name}`, debianPackage: name }));
+}
+
+/** Fetches the programs that only run on the hosts of a practice cluster, and so are on no PATH here. */
+async function installFromOtherSources(steps: readonly Step[]): Promise<readonly Missing[]> {
+  if (steps.includes('full')) {
+    await installPromtool(machine);
+    return [...(await installKubernetes(machine, STACK_NAMES)), ...(await installS3Server(machine))];
+  }
+  return steps.includes('e2e') ? await installKubernetes(machine, [USUAL_STACK]) : [];
+}
+
+/**
+ * Makes the image that the hosts of all practice clusters share, and fetches etcd 3.5 if a step needs it. It does nothing
+ * if no practice cluster can run here. After an error, the first `quorate lab up` tries again and reports it.
+ */
+export async function prepareImages(steps: readonly Step[]): Promise<void> {
+  const withImage = steps.filter(step => step !== 'smoke');
+  if (withImage.length === 0) return;
+  if ((await labRequirements({ ...thisProcess, path: process.env.PATH ?? '' })).length > 0) return;
+  try {
+    const image = await ensureImage(machine, 'images');
+    if (withImage.some(step => step !== 'main-job')) await withEtcd(machine, 'images', image, '3.5');
+  } catch (error) {
+    machine.say(`the images are not made yet: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
+// `node scripts/install.ts` prepares a machine for every test.
+if (import.meta.main) await installPrograms(['full']);

@@ -1,0 +1,90 @@
+// The one list of the programs that tests may start. The set-up installs from it (install.ts), and the tests of a step run with
+// a PATH that has only these programs and Debian's essential ones (test/support/declared-path.ts). Unit tests start none.
+import { tools } from '../src/lab/requirements.ts';
+
+/** The steps whose tests start programs. `full` stands for `npm run e2e:full` and `npm run record`. */
+export const STEPS_WITH_PROGRAMS = ['smoke', 'main-job', 'integration', 'e2e', 'full'] as const;
+export type Step = (typeof STEPS_WITH_PROGRAMS)[number];
+
+export interface Need {
+  /** The Debian package. Without one, the machine has to bring the programs, and they are looked up on its PATH. */
+  readonly debianPackage?: string;
+  readonly programs: readonly string[];
+  /** For a package that is not only programs: a path that shows that it is installed. */
+  readonly path?: string;
+}
+
+const PYTHON_MODULES = '/usr/lib/python3/dist-packages';
+
+const from = (debianPackage: string, ...programs: string[]): Need => ({ debianPackage, programs });
+const pythonModule = (debianPackage: string, folder: string): Need => ({
+  debianPackage,
+  programs: [],
+  path: `${PYTHON_MODULES}/${folder}`,
+});
+
+const ssh = [from('openssh-client', 'ssh', 'scp', 'ssh-keygen'), from('openssh-server', 'sshd')];
+
+const practiceCluster = [
+  ...tools.map(({ debianPackage, command }) => from(debianPackage, command)),
+  from('mount', 'mount', 'umount'),
+  from('apt', 'apt-config', 'apt-get'),
+  from('gpgv', 'gpgv'),
+];
+
+const checkout: readonly Need[] = [{ programs: ['node', 'npm'] }, from('git', 'git')];
+
+const offsiteCopies = [from('age', 'age', 'age-keygen'), from('rclone', 'rclone')];
+
+const ansible = [
+  from('ansible-core', 'ansible', 'ansible-doc', 'ansible-inventory', 'ansible-playbook', 'ansible-vault'),
+  from('python3', 'python3'),
+  pythonModule('python3-jinja2', 'jinja2'),
+  pythonModule('python3-passlib', 'passlib'),
+];
+
+const integration = [
+  ...ssh,
+  // Tests that need a real etcd take it from the image of the practice cluster.
+  ...practiceCluster,
+  ...checkout,
+  ...offsiteCopies,
+  ...ansible,
+  from('rsync', 'rsync'),
+  from('sudo', 'sudo'),
+  from('procps', 'ps', 'kill'),
+  from('openssl', 'openssl'),
+  from('clustershell', 'clush', 'nodeset'),
+  from('busybox-static', 'busybox'),
+  from('shellcheck', 'shellcheck'),
+  // It shows and prints the report of a run.
+  from('chromium', 'chromium'),
+  // The manual has lines that show lint's findings in these editors.
+  from('vim', 'vim.basic'),
+  from('neovim', 'nvim'),
+];
+
+const e2e: readonly Need[] = [
+  ...ssh,
+  ...practiceCluster,
+  ...checkout,
+  // It fetches Kubernetes from conda-forge.
+  { programs: ['micromamba'] },
+];
+
+export const NEEDS: Readonly<Record<Step, readonly Need[]>> = {
+  smoke: ssh,
+  'main-job': practiceCluster,
+  integration,
+  e2e,
+  full: [
+    ...integration,
+    ...e2e,
+    // It has Ansible's `synchronize`.
+    pythonModule('ansible', 'ansible_collections/ansible/posix'),
+    // It slows down the disks of a practice cluster for a recording.
+    from('strace', 'strace'),
+  ],
+};
+
+export const isStepWithPrograms = (name: string): name is Step => Object.hasOwn(NEEDS, name);
