@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import { withChain } from '../../support/chain.ts';
 import { describeOnLab, projectRoot, succeeded, type TestLab } from '../../support/lab.ts';
+import { describeFiveModules } from './five-modules.ts';
 
 const RUN = ['quorate', 'run', 'extend-to-three', '-e', 'nodes=node001,node002,node003', '-e', 'stable_for=1'];
 
@@ -115,4 +116,6 @@ describeOnLab('extend-to-three, cmsh strict', () => {
     expect(commands.length).toBeGreaterThan(1);
     for (const command of commands) succeeded(await lab.exec('headnode', ['sh', '-c', command]));
   });
+
+  describeFiveModules(lab);
 });
