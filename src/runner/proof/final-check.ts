@@ -16,6 +16,7 @@ import { allowsVotersDown, examine, MEMBER_HARMED } from './prove-members.ts';
 /** How long a cluster may take to recover after the last task, as from a restart by BCM. */
 const SETTLE_MS = 15_000;
 const POLL_MS = 1_000;
+const QUORUM_LOST = 'quorum-lost';
 const HINT = 'to see the cause and the next command: quorate status';
 
 /**
@@ -51,9 +52,12 @@ async function compareVoters(
     const message = 'etcd could not be read before the changes on its hosts, so their effect on it was not checked';
     runState.emit({ type: 'warning', message });
   }
-  if (!before || mayLower(plan)) return;
-  const isWorse = (view: MembershipView | undefined): boolean =>
-    (view ? isLower(view, before) : before.quorumStatus.spareVoters >= 0) && !isAcceptedLoss(before, view, runState);
+  if (!before) return;
+  const isWorse = (view: MembershipView | undefined): boolean => {
+    if (hasQuorum(before) && !hasQuorum(view) && !isAcceptedOutage(before, runState)) return true;
+    const isLoss = view ? isLower(view, before) : hasQuorum(before);
+    return isLoss && !mayLower(plan) && !isAcceptedLoss(before, view, runState);
+  };
   const deadlineMs = clock.now() + SETTLE_MS;
   let after = isJustRead ? expected.latest : await watchMembership(runState, cluster);
   while (isWorse(after) && clock.now() < deadlineMs) {
@@ -64,7 +68,23 @@ async function compareVoters(
   const loss = after
     ? `the run has lowered ${describeLoss(before, after)}`
     : 'the cluster has no quorum, or cannot be read';
-  throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss}`, { hint: HINT });
+  const lacksAllow = hasQuorum(before) && !hasQuorum(after) && !isAcceptedOutage(before, runState);
+  const hint = lacksAllow ? `${HINT}. A run that is meant to stop the cluster needs --allow ${QUORUM_LOST}` : HINT;
+  throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss}`, { hint });
+}
+
+const hasQuorum = (view: MembershipView | undefined): boolean => view !== undefined && view.quorumStatus.spareVoters >= 0;
+
+/**
+ * True if the user has accepted that the cluster ends without a quorum. Only `--allow quorum-lost` does that, in this process or
+ * in the one whose guard let the majority be stopped.
+ */
+function isAcceptedOutage(before: MembershipView, { allowed, connections, history }: RunState): boolean {
+  if (allowed.includes(QUORUM_LOST)) return true;
+  const unstopped = votersOf(before).filter(
+    voter => voter.health === 'healthy' && !wasLeftStopped(hostOfViewMember(connections, voter) ?? voter.name, history.changes),
+  );
+  return unstopped.length < before.quorumStatus.quorum;
 }
 
 /** True if the user has confirmed or allowed the loss of each voter that is missing. */
