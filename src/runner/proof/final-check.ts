@@ -73,7 +73,8 @@ async function compareVoters(
   throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss}`, { hint });
 }
 
-const hasQuorum = (view: MembershipView | undefined): boolean => view !== undefined && view.quorumStatus.spareVoters >= 0;
+const hasQuorum = (view: MembershipView | undefined): boolean =>
+  view !== undefined && view.quorumStatus.spareVoters >= 0;
 
 /**
  * True if the user has accepted that the cluster ends without a quorum. Only `--allow quorum-lost` does that, in this process or
@@ -82,7 +83,9 @@ const hasQuorum = (view: MembershipView | undefined): boolean => view !== undefi
 function isAcceptedOutage(before: MembershipView, { allowed, connections, history }: RunState): boolean {
   if (allowed.includes(QUORUM_LOST)) return true;
   const unstopped = votersOf(before).filter(
-    voter => voter.health === 'healthy' && !wasLeftStopped(hostOfViewMember(connections, voter) ?? voter.name, history.changes),
+    voter =>
+      voter.health === 'healthy' &&
+      !wasLeftStopped(hostOfViewMember(connections, voter) ?? voter.name, history.changes),
   );
   return unstopped.length < before.quorumStatus.quorum;
 }

@@ -124,6 +124,8 @@ async function runClear(step: Clear, contexts: readonly HostContext[], stepConte
   const { batch, runState } = stepContext;
   const { what } = step;
   const faults: Faults = new Map();
+  // The journal says which blocks are final. A replay can come to a `clear_undo` that the run itself never reached.
+  if (what === 'undo' && runState.undo.isReplaying) return faults;
   // There is one inventory for all hosts.
   for (const context of what === 'inventory' ? contexts.slice(0, 1) : contexts) {
     const { host } = context;
