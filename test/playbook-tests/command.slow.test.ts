@@ -22,7 +22,7 @@ describe('answers', () => {
     ['command: kubectl drain node001', 'command: kubectl drain node001'],
     ['shell: "df -P /var | tail -1"', 'command: df -P /var | tail -1'],
     ['shell: systemctl is-active etcd && date', 'command: date'],
-    ['command: etcdctl member list -w table', 'command: etcdctl member list -w table'],
+    ['command: etcdctl member list -w fields', 'command: etcdctl member list -w fields'],
     ['user: { name: etcd }', 'module: user'],
     ['file: { path: /opt/etc, src: /etc, state: link }', 'module: file'],
     [`debug: { msg: "{{ lookup('pipe', 'git describe') }}" }`, 'command: git describe'],
@@ -54,8 +54,8 @@ describe('answers', () => {
   test.each([
     [
       'systemd',
-      'ETCDCTL_ENDPOINTS=https://10.141.0.1:2379 etcdctl endpoint health --cluster',
-      '10.141.0.3:2379 is healthy',
+      'ETCDCTL_ENDPOINTS=https://10.141.0.1:2379 etcdctl endpoint health --cluster -w table',
+      '10.141.0.3:2379 |   true',
     ],
     ['bcm', 'module load etcd && etcdctl member list', ', started, node002, https://10.141.0.2:2380, '],
     ['systemd', 'sudo systemctl restart kubelet; systemctl is-active kubelet', 'active'],

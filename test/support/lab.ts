@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe } from 'vitest';
 import { withEtcd } from '../../src/lab/image/etcd.ts';
+import { etcdBinDirectory } from '../../src/lab/image/files.ts';
 import { ensureImage } from '../../src/lab/image/image.ts';
 import type { KubeadmInstallation } from '../../src/lab/kubeadm/layout.ts';
 import { ensureInstallation } from '../../src/lab/kubeadm/programs.ts';
@@ -58,6 +59,12 @@ const imageWithEtcd35 = async () => await withEtcd(machine, 'tests', await ensur
 /** The programs and the container images of a control plane. */
 export async function kubeadmInstallation(): Promise<KubeadmInstallation> {
   return await ensureInstallation(machine, 'tests', await imageWithEtcd35());
+}
+
+/** The folder with the programs of etcd 3.4, in the image of the practice cluster. */
+export async function programsOfEtcd34(): Promise<string> {
+  const { root, etcdVersion } = await ensureImage(machine, 'tests');
+  return `${root}${etcdBinDirectory(etcdVersion)}`;
 }
 
 /** The folder with the programs of etcd 3.5, which are fetched unless a lab has needed them before. */

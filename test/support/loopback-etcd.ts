@@ -17,7 +17,7 @@ export interface LoopbackEtcd extends AsyncDisposable {
   put(pairs: readonly (readonly [key: Bytes, value: Bytes])[]): Promise<void>;
 }
 
-async function freeUrl(): Promise<string> {
+export async function freeUrl(): Promise<string> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = server.address();

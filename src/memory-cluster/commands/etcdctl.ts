@@ -31,6 +31,22 @@ const done =
   request =>
     void action(request);
 
+const membersOf = ({ data }: Server) =>
+  data.log.members.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
+    return { ID: decimal(id), name, peerURLs: peerUrls, clientURLs: clientUrls, isLearner };
+  });
+
+/** Turns an action into a handler that answers with the members after it. */
+const changesMembers =
+  (action: (request: Request) => void): Handler =>
+  request => {
+    action(request);
+    return { members: membersOf(request.server) };
+  };
+
+const alarmsOf = (server: Server): readonly object[] =>
+  leaderOf(server).server.data.database.fullIds.map(id => ({ memberID: decimal(id), alarm: 1 }));
+
 const requests: Readonly<Record<string, Handler>> = {
   get: ({ server, operands: [key = ''], flags }) => {
     if (flags.get('consistency') !== 's') leaderOf(server);
@@ -39,7 +55,11 @@ const requests: Readonly<Record<string, Handler>> = {
   put: done(({ etcd, server, operands: [key = '', value], flags, shell }) =>
     etcd.write(server, old => withKey(old, key, value ?? shell.input, flags.get('lease'))),
   ),
-  del: done(({ etcd, server, operands: [key = ''], flags }) => etcd.update(server, old => deleted(old, key, flags))),
+  del: ({ etcd, server, operands: [key = ''], flags }) => {
+    const before = server.data.database.keys.size;
+    etcd.update(server, old => deleted(old, key, flags));
+    return { deleted: before - server.data.database.keys.size };
+  },
   txn: ({ etcd, server, shell }) => {
     const { database, ...answer } = transact(leaderOf(server).server.data.database, shell.input);
     etcd.write(server, () => database);
@@ -53,49 +73,55 @@ const requests: Readonly<Record<string, Handler>> = {
   }),
   'member list': ({ server }) => {
     if (isAtLeast(server.settings.version, '3.5')) leaderOf(server);
-    const members = server.data.log.members.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
-      return { ID: decimal(id), name, peerURLs: peerUrls, clientURLs: clientUrls, isLearner };
-    });
-    return { members };
+    return { members: membersOf(server) };
   },
-  'member add': done(({ etcd, server, flags }) => addMember(etcd, server, peerUrlsIn(flags), flags.has('learner'))),
-  'member promote': done(({ etcd, server, operands: [id = ''] }) => promoteMember(etcd, server, id)),
-  'member remove': done(({ etcd, server, operands: [id = ''] }) => removeMember(etcd, server, id)),
-  'member update': done(({ etcd, server, operands: [id = ''], flags }) =>
+  'member add': ({ etcd, server, flags }) => {
+    const id = addMember(etcd, server, peerUrlsIn(flags), flags.has('learner'));
+    const members = membersOf(server);
+    return { member: members.find(({ ID }) => ID === decimal(id)), members };
+  },
+  'member promote': changesMembers(({ etcd, server, operands: [id = ''] }) => promoteMember(etcd, server, id)),
+  'member remove': changesMembers(({ etcd, server, operands: [id = ''] }) => removeMember(etcd, server, id)),
+  'member update': changesMembers(({ etcd, server, operands: [id = ''], flags }) =>
     updateMember(etcd, server, id, peerUrlsIn(flags)),
   ),
-  'alarm list': ({ server }) => ({
-    alarms: leaderOf(server).server.data.database.fullIds.map(id => ({ memberID: decimal(id), alarm: 1 })),
-  }),
-  'alarm disarm': done(({ etcd, server }) => etcd.update(server, old => ({ ...old, fullIds: [] }))),
+  'alarm list': ({ server }) => ({ alarms: alarmsOf(server) }),
+  'alarm disarm': ({ etcd, server }) => {
+    const alarms = alarmsOf(server);
+    etcd.update(server, old => ({ ...old, fullIds: [] }));
+    return { alarms };
+  },
   'lease grant': ({ etcd, server, operands }) => {
     const [lease, ttlS] = [(0x1000 + server.data.log.index).toString(16), Number(operands[0])];
     etcd.write(server, old => ({ ...old, leases: new Map(old.leases).set(lease, ttlS) }));
     leaderOf(server).leasesRenewedAtMs.set(lease, etcd.now());
     return { ID: decimal(lease), TTL: ttlS };
   },
-  'lease keep-alive': done(({ etcd, server, operands: [lease = ''] }) => {
+  'lease keep-alive': ({ etcd, server, operands: [lease = ''] }) => {
     if (!server.data.database.leases.has(lease)) throw new EtcdError('etcdserver: requested lease not found');
     leaderOf(server).leasesRenewedAtMs.set(lease, etcd.now());
-  }),
+    return { TTL: server.data.database.leases.get(lease) };
+  },
   'lease revoke': done(({ etcd, server, operands: [lease = ''] }) =>
     etcd.update(server, old => withoutLease(old, lease)),
   ),
   'lease timetolive': ({ etcd, server, operands: [lease = ''] }) => ({
     ttl: server.data.database.leases.has(lease) ? etcd.leaseLeftS(leaderOf(server), lease) : -1,
+    'granted-ttl': server.data.database.leases.get(lease),
   }),
-  'auth status': () => ({ enabled: false }),
-  'role list': ({ server }) => ({ roles: leaderOf(server).server.data.database.roles }),
-  'role add': done(({ etcd, server, operands }) =>
-    etcd.update(server, old => withRoles(old, [...old.roles, ...operands])),
+  'auth status': ({ server }) => ({ authRevision: 1 + (server.data.database.authRevision ?? 0) }),
+  'role list': ({ server }) => ({ roles: leaderOf(server).server.data.database.roles.toSorted() }),
+  'role add': done(({ etcd, server, operands: [role = ''] }) =>
+    etcd.update(server, old => {
+      if (old.roles.includes(role)) throw new EtcdError('etcdserver: role name already exists');
+      return withRoles(old, [...old.roles, role]);
+    }),
   ),
-  'role delete': done(({ etcd, server, operands: [role] }) =>
-    etcd.update(server, old =>
-      withRoles(
-        old,
-        old.roles.filter(one => one !== role),
-      ),
-    ),
+  'role delete': done(({ etcd, server, operands: [role = ''] }) =>
+    etcd.update(server, old => {
+      if (!old.roles.includes(role)) throw new EtcdError('etcdserver: role name not found');
+      return withRoles(old, old.roles.toSpliced(old.roles.indexOf(role), 1));
+    }),
   ),
   'snapshot save': done(({ server, operands: [path = ''], shell }) =>
     shell.machine.disk.write(path, { kind: 'snapshot', database: server.data.database }),
@@ -106,16 +132,18 @@ const requests: Readonly<Record<string, Handler>> = {
 const endpointRequests: Readonly<Record<string, (server: Server, url: string, flags: Flags) => object | undefined>> = {
   status: (server, Endpoint) => {
     const { log, database } = server.data;
+    const alarms = database.fullIds.map(id => `memberID:${decimal(id)} alarm:NOSPACE `);
     const Status = {
       header: headerOf(server),
       version: server.settings.version,
-      leader: decimal(server.leader ? idOf(server.leader.server) : '0'),
-      isLearner: !isVoter(server),
       dbSize: database.fileBytes,
-      dbSizeInUse: bytesInUse(database),
+      leader: decimal(server.leader ? idOf(server.leader.server) : '0'),
       raftIndex: log.index,
       raftTerm: log.term,
       raftAppliedIndex: log.index,
+      errors: [...(server.leader ? [] : ['etcdserver: no leader']), ...alarms],
+      dbSizeInUse: bytesInUse(database),
+      isLearner: !isVoter(server),
     };
     return { Endpoint, Status };
   },

@@ -80,8 +80,10 @@ export function transact(before: Database, input: string): Transaction {
     // All changes of a transaction have the same revision.
     const base = { ...database, revision: before.revision };
     const changed = verb === 'put' ? withKey(base, key, value, flags.get('lease')) : deleted(base, key, flags);
+    const response =
+      verb === 'put' ? { ResponsePut: {} } : { ResponseDeleteRange: { deleted: base.keys.size - changed.keys.size } };
     database = { ...changed, revision: Math.max(changed.revision, database.revision) };
-    return { Response: { [verb === 'put' ? 'ResponsePut' : 'ResponseDeleteRange']: {} } };
+    return { Response: response };
   });
   return { database, succeeded, responses };
 }

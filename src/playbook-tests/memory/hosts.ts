@@ -12,7 +12,8 @@ import { type Exit, succeedsIf } from '../../memory-cluster/commands/program.ts'
 import { connect } from '../../memory-cluster/connection.ts';
 import type { Machine } from '../../memory-cluster/machine.ts';
 import { factsOf } from '../../memory-cluster/typed/facts.ts';
-import { runTyped, scriptIn, type Terminal, UnknownCommand } from '../../memory-cluster/typed/shell.ts';
+import { runTyped, scriptIn } from '../../memory-cluster/typed/shell.ts';
+import { type Terminal, UnknownCommand } from '../../memory-cluster/typed/terminal.ts';
 import { TestFailure } from '../problem.ts';
 import type { Answer } from '../schema.ts';
 import type { Answers } from './answers.ts';
