@@ -68,10 +68,10 @@ test('answers and other services are listed, also in JUnit, and --strict allows 
   const { exitCode, stdout } = await here.quorate('test', '--strict');
   expect([exitCode, stdout.split('\n').slice(2, 4)]).toEqual([
     0,
-    ['    answered: `drain <a>`, the module user', '    assumed to start: agent.service'],
+    ['    answered: `drain <a>` on node001, the module user on node001', '    assumed to start: agent.service'],
   ]);
   expect((await here.quorate('test', '--format', 'junit')).stdout).toContain(
-    '<system-out>answered: `drain &lt;a&gt;`, the module user\nassumed to start: agent.service</system-out>',
+    '<system-out>answered: `drain &lt;a&gt;` on node001, the module user on node001\nassumed to start: agent.service</system-out>',
   );
 });
 

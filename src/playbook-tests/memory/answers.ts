@@ -25,8 +25,8 @@ export class Answers {
   provisional: readonly Answer[] = [];
   readonly #own: readonly Answer[];
   readonly #uses = new Map<string, number>();
-  /** The answers that any trial has used. */
-  readonly #used = new Set<Answer>();
+  /** The answers that any trial has used, each with the hosts on which it was used. A lookup has no host. */
+  readonly #used = new Map<Answer, Set<string>>();
 
   constructor(answers: readonly Answer[]) {
     this.#own = answers;
@@ -47,8 +47,9 @@ export class Answers {
   assumptions(): readonly Assumption[] {
     return this.#own.map(answer => {
       const { name, text } = describe(answer);
-      if (this.#used.has(answer)) return { kind: 'answered', name, text };
-      return { kind: 'unused', name, text: `the answer for ${text}${answer.host ? ` on ${answer.host}` : ''}` };
+      const hosts = this.#used.get(answer);
+      if (hosts) return { kind: 'answered', name, text: text + onHosts([...hosts].sort()) };
+      return { kind: 'unused', name, text: `the answer for ${text}${onHosts(answer.host ? [answer.host] : [])}` };
     });
   }
 
@@ -78,7 +79,7 @@ export class Answers {
       ({ lookup = '', term = '*' }) => shortName(lookup) === shortName(name) && matches(term, given),
     );
     if (!answer) return this.fail(`the lookup ${name}`, { lookup: name, term: given, value: '' });
-    this.#used.add(answer);
+    this.#used.set(answer, new Set());
     return answer.value ?? null;
   }
 
@@ -94,7 +95,7 @@ export class Answers {
       const uses = this.#uses.get(`${index} ${host}`) ?? 0;
       if (uses === answer.times) continue;
       this.#uses.set(`${index} ${host}`, uses + 1);
-      this.#used.add(answer);
+      this.#used.set(answer, new Set(this.#used.get(answer)).add(host));
       return answer;
     }
     if (fitting.length === 0) return undefined;
@@ -135,6 +136,8 @@ function describe({ command, module, lookup = '' }: Answer): Pick<Assumption, 'n
     ? { name: lookup, text: `the lookup ${lookup}` }
     : { name: module, text: `the module ${module}` };
 }
+
+const onHosts = (hosts: readonly string[]): string => (hosts.length === 0 ? '' : ` on ${hosts.join(' and ')}`);
 
 const isForHost = ({ host: wanted = '*' }: Answer, host: string): boolean =>
   matches(wanted === 'localhost' ? 'headnode' : wanted, host);
