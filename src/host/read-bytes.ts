@@ -2,6 +2,9 @@ import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { FILE_BYTES, readCommand } from './read-command.ts';
 
+/** The output of a command is limited, and a host keeps the answers to its last 32 commands in memory. */
+export const PART_BYTES = 2 ** 20;
+
 /**
  * Reads part of a file on a host. The result is shorter than `length` if the file ends first. Throws Failure
  * `command-failed` if the file cannot be opened.
@@ -12,6 +15,12 @@ export async function readBytes(
   position: number,
   length: number,
 ): Promise<Buffer<ArrayBuffer>> {
+  if (length > PART_BYTES) {
+    const parts: Buffer[] = [];
+    for (let done = 0; done < length; done += PART_BYTES)
+      parts.push(await readBytes(probe, path, position + done, Math.min(PART_BYTES, length - done)));
+    return Buffer.concat(parts);
+  }
   const argv = ['sh', '-c', FILE_BYTES, 'sh', path, String(position), String(length)];
   const { stdout, stderr } = await probe.read(readCommand(argv, { timeoutMs: 20_000, environment: { LC_ALL: 'C' } }));
   if (stdout === '' && /failed to open/.test(stderr)) throw new Failure('command-failed', stderr.trim());

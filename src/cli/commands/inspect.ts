@@ -11,6 +11,7 @@ import { exit, type Io, wantsColour } from '../io.ts';
 import { withLogin } from '../load/read-conventions.ts';
 import { painter } from '../output/text/paint.ts';
 import { printFailure } from '../print-diagnostics.ts';
+import { withUnlockedKey } from '../snapshots/unlock-key.ts';
 
 export interface InspectOptions extends SourceOptions {
   readonly prefix: string;
@@ -25,7 +26,7 @@ export async function inspectCommand(
   later: string | undefined,
   options: InspectOptions,
 ): Promise<number> {
-  const io = await withLogin(given, options);
+  const io = await withLogin(withUnlockedKey(given, options.offsiteKey), options);
   if (!io) return exit.invalid;
   const { stop } = io.catchInterrupts();
   const line = new ProgressLine(io);

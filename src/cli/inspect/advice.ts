@@ -49,11 +49,18 @@ export function adviceFor(contents: Contents, caller: Caller): readonly Advice[]
 const size = (bytes: number): string => formatBytes(bytes, ' ');
 
 /** Returns the most specific group that holds most of the current data of the largest one. */
-function largestGroup({ resources, namespaces, prefixes }: Contents): { what: string; bytes: number } | undefined {
+function largestGroup({
+  resources,
+  namespaces,
+  prefixes,
+  kubernetesPrefixes,
+}: Contents): { what: string; bytes: number } | undefined {
   const byBytes = (a: { bytes: number }, b: { bytes: number }): number => b.bytes - a.bytes;
   const [outer] = prefixes.toSorted(byBytes);
   const [resource] = resources.toSorted(byBytes);
-  if (resource && outer?.prefix.startsWith('/registry/') !== false) {
+  const isOfKubernetes =
+    !outer || kubernetesPrefixes.some(one => outer.prefix.startsWith(one) || one.startsWith(outer.prefix));
+  if (resource && isOfKubernetes) {
     const [namespace] = namespaces.toSorted(byBytes);
     return namespace && namespace.bytes > resource.bytes
       ? { what: `The ${namespace.keys} objects in the namespace ${namespace.name}`, bytes: namespace.bytes }

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { Failure } from '../../core/failure.ts';
+import { isCompressed, SIGNATURE_BYTES } from '../../etcd/client/snapshot/compressed.ts';
 import { damagedSnapshot } from '../../etcd/client/snapshot/pages.ts';
 import { type DatabaseFile, WINDOW_BYTES } from '../../etcd/model/contents/scan.ts';
 import type { Reader, Watcher } from './reader.ts';
@@ -34,6 +35,15 @@ export async function readLocalFile<T>(path: string, name: string, watcher: Watc
     const isIntact = await checksum?.matches(fraction => watcher.progress({ text: `verifying ${name}`, fraction }));
     if (isIntact === false) throw damagedSnapshot(name, 'its content does not match its checksum');
     return result;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+export function isCompressedFile(path: string, name: string): boolean {
+  const descriptor = orFailure(name, () => openSync(path, 'r'));
+  try {
+    return isCompressed(readerOf(descriptor, name)(0, SIGNATURE_BYTES));
   } finally {
     closeSync(descriptor);
   }

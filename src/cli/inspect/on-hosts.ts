@@ -6,11 +6,13 @@ import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { checkSnapshot } from '../../etcd/client/snapshot/check.ts';
+import { isCompressed, SIGNATURE_BYTES, withUnpacked } from '../../etcd/client/snapshot/compressed.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
 import { fileOn } from '../../etcd/client/snapshot/pages.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import { withScratch } from '../../etcd/client/snapshot/scratch.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
+import { readBytes } from '../../host/read-bytes.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { hostOf } from '../../runner/host.ts';
 import type { Io } from '../io.ts';
@@ -18,16 +20,26 @@ import { runsAboutSnapshots, usualFolders } from '../snapshots/folders.ts';
 import { type StatusSite, withProbe } from '../status/site.ts';
 import type { Reader, Watcher } from './reader.ts';
 
-/** Reads a file on the first host that has it. A plain name is looked for in the usual folders of snapshots. */
-export function readOnHost<T>(io: Io, site: StatusSite, name: string, watcher: Watcher, read: Reader<T>): Promise<T> {
+/** Reads a file on the first host that has it. A plain name is looked for in the usual folders of snapshots. A compressed one is unpacked below `parent`. */
+export function readOnHost<T>(
+  io: Io,
+  site: StatusSite,
+  { name, parent }: { readonly name: string; readonly parent: string },
+  watcher: Watcher,
+  read: Reader<T>,
+): Promise<T> {
   return withHost(io, site, watcher, async from => {
     const folders = name.startsWith('/') ? ['/'] : await usualFolders(from, await runsAboutSnapshots(io));
     for (const path of folders.map(folder => posix.resolve(folder, name))) {
       const host = await snapshotHolder(from, path);
       if ((await host.read(readCommand(['test', '-f', path]))).code !== 0) continue;
-      host.progress({ text: `verifying ${path} on ${host.name}` });
-      const { size, hasChecksum } = await checkSnapshot(host, path, true);
-      return await read(fileOn(host, path, size), { name: `${path} on ${host.name}`, hasChecksum });
+      const readAt = async (file: string): Promise<T> => {
+        host.progress({ text: `verifying ${path} on ${host.name}` });
+        const { size, hasChecksum } = await checkSnapshot(host, file, true);
+        return await read(fileOn(host, file, size), { name: `${path} on ${host.name}`, hasChecksum });
+      };
+      if (!isCompressed(await readBytes(host, path, 0, SIGNATURE_BYTES))) return await readAt(path);
+      return await withUnpacked(otherHost(from, host.name), { path, parent }, readAt);
     }
     throw new Failure('file-not-found', `there is no snapshot ${name} here or on ${snapshotHosts(from).join(', ')}`, {
       hint: 'to list the snapshots: quorate snapshots',

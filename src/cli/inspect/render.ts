@@ -32,11 +32,17 @@ export function renderInspection(inspection: Inspection, paint: Paint): string {
     const figures = [...head.keys()].slice(0, -1);
     return rows.length === 0 ? [] : table([head.map(title => paint('dim', title)), ...rows], figures);
   };
-  const usages = (title: string, groups: readonly NamedUsage[]): readonly string[] =>
-    titled(
+  const usages = (
+    title: string,
+    list: Contents['shortened'][number],
+    groups: readonly NamedUsage[],
+  ): readonly string[] => [
+    ...titled(
       ['KEYS', 'CURRENT', 'HISTORY', title],
       groups.map(one => [String(one.keys), size(one.bytes), size(one.historyBytes), shortened(one.name)]),
-    );
+    ),
+    ...(inspection.shortened.includes(list) ? ['… and smaller ones; --top lists more'] : []),
+  ];
   const share = (bytes: number, what: string) => [size(bytes), `${Math.round((100 * bytes) / sizeBytes)}%`, what];
   const shares = [
     share(inspection.bytes, 'current keys and values'),
@@ -49,9 +55,9 @@ export function renderInspection(inspection: Inspection, paint: Paint): string {
   return joinSections([
     [paint('bold', `${name}: ${size(sizeBytes)}, ${keys} keys, revision ${revision}`), ...unverified(inspection)],
     table(shares, [0, 1]),
-    usages('PREFIX', indented),
-    usages('RESOURCE', inspection.resources),
-    usages('NAMESPACE', inspection.namespaces),
+    usages('PREFIX', 'prefixes', indented),
+    usages('RESOURCE', 'resources', inspection.resources),
+    usages('NAMESPACE', 'namespaces', inspection.namespaces),
     titled(
       ['SIZE', 'LARGEST KEYS'],
       largest.map(({ bytes, key }) => [size(bytes), shortened(key)]),

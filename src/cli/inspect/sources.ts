@@ -3,13 +3,17 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Caller, completeCommands } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure } from '../../core/failure.ts';
-import { findCopy, isOffsite, openCopy } from '../../etcd/client/offsite/open.ts';
+import { visibleLine } from '../../core/visible.ts';
+import { REMOTE } from '../../etcd/client/offsite/copies.ts';
+import { findCopy, isOffsite, keyIsMissing, openCopy } from '../../etcd/client/offsite/open.ts';
+import { withUnpacked } from '../../etcd/client/snapshot/compressed.ts';
 import { unlessDamaged } from '../../etcd/client/snapshot/pages.ts';
 import { withScratch } from '../../etcd/client/snapshot/scratch.ts';
 import { callerOf } from '../command-line.ts';
 import type { Io } from '../io.ts';
 import type { StatusSite, Wanted } from '../status/site.ts';
-import { readLocalFile } from './local-file.ts';
+import { unlessInUse } from './in-use.ts';
+import { isCompressedFile, readLocalFile } from './local-file.ts';
 import type { Reader, Watcher } from './reader.ts';
 
 export interface SourceOptions extends Wanted {
@@ -42,9 +46,12 @@ export class Sources {
   /** Throws Failure if the snapshot cannot be found or is damaged, and `NoSite`. */
   async read<T>(source: string, reader: Reader<T>): Promise<T> {
     try {
-      return await this.#open(source, (file, origin) => unlessDamaged(origin.name, () => reader(file, origin)));
+      return await this.#open(source, (file, origin) =>
+        unlessDamaged(origin.name, () => unlessInUse(file, origin, reader)),
+      );
     } catch (error) {
       if (!(error instanceof Failure) || error instanceof Cancelled || error.hint === undefined) throw error;
+      if (error.code === 'file-not-found' && REMOTE.test(source)) throw keyIsMissing(source);
       throw new Failure(error.code, error.message, { hint: completeCommands(error.hint, this.caller) });
     }
   }
@@ -55,11 +62,22 @@ export class Sources {
     const isHere = source !== LIVE && existsSync(path);
     const named = isHere ? path : source;
     if (isOffsite(named, this.#options.offsiteKey ?? '')) return await this.#openCopy(named, read);
+    if (isHere && isCompressedFile(path, source)) return await this.#unpack(path, source, read);
     if (isHere) return await readLocalFile(path, source, watcher, read);
     const site = await this.#loadSite(source);
     const { readLive, readOnHost } = await import('./on-hosts.ts');
     if (source === LIVE) return await readLive(io, site, this.#options.scratchDir, watcher, read);
-    return await readOnHost(io, site, source, watcher, read);
+    return await readOnHost(io, site, { name: source, parent: this.#options.scratchDir }, watcher, read);
+  }
+
+  async #unpack<T>(path: string, name: string, read: Reader<T>): Promise<T> {
+    const parent = resolve(this.#io.cwd, this.#options.scratchDir);
+    const { onThisMachine } = await import('../snapshots/this-machine.ts');
+    return await onThisMachine(this.#io, this.#watcher, here =>
+      withUnpacked(here, { path, parent }, unpacked =>
+        readLocalFile(unpacked, `the first file in ${name}`, this.#watcher, read),
+      ),
+    );
   }
 
   async #openCopy<T>(source: string, read: Reader<T>): Promise<T> {
@@ -67,7 +85,8 @@ export class Sources {
     const { cwd } = this.#io;
     const { onThisMachine } = await import('../snapshots/this-machine.ts');
     return await onThisMachine(this.#io, this.#watcher, async here => {
-      const copy = await findCopy(here, source);
+      const { path: copy, passedOver } = await findCopy(here, source);
+      if (passedOver !== undefined) this.#io.err.write(`quorate: ${visibleLine(passedOver)}\n`);
       return await withScratch(here, { parent: resolve(cwd, scratchDir), bytes: 0 }, async directory => {
         const path = join(directory, 'snapshot');
         await openCopy(here, copy, offsiteKey === undefined ? '' : resolve(cwd, offsiteKey), path);

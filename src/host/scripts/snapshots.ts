@@ -4,8 +4,9 @@ import { ON_EXIT } from './on-exit.ts';
 
 export const CHECK_ROOM = loadScript('check-room');
 export const MAKE_SCRATCH = CHECK_ROOM + loadScript('make-scratch');
+export const UNPACK_SNAPSHOT = CHECK_ROOM + loadScript('unpack-snapshot');
 
-export const LIST_COPIES = loadScript('list-copies');
+export const LIST_COPIES = ON_EXIT + loadScript('list-copies');
 export const OPEN_COPY = loadScript('open-copy');
 export const TAKE_FROM_COPY = CHECK_ROOM + loadScript('take-from-copy');
 

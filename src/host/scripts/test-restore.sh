@@ -4,13 +4,16 @@
 start_etcd unix://client:0
 get() { ask --command-timeout=10m get --prefix "$@"; }
 get '' --keys-only --limit=1 --write-out=json && get '' --keys-only > listed || exit 1
-awk -F / '$1 == "" && $2 == "registry" && NF > 3 {
-  resource = $3 ~ /[.]/ ? $4 "." $3 : $3
+# With another --etcd-prefix, the namespace that every cluster has shows where Kubernetes keeps its keys.
+prefix=$(sed -n 's|/namespaces/kube-system$|/|p' listed | awk '!shortest || length < length(shortest) { shortest = $0 } END { print shortest }')
+prefix=${prefix:-/registry/}
+PREFIX=$prefix awk 'index($0, ENVIRON["PREFIX"]) == 1 && split(substr($0, length(ENVIRON["PREFIX"]) + 1), part, "/") > 1 {
+  resource = part[1] ~ /[.]/ ? part[2] "." part[1] : part[1]
   if (resource == "minions") resource = "nodes"
-  if (resource == "services" && $4 == "endpoints") resource = "endpoints"
+  if (resource == "services" && part[2] == "endpoints") resource = "endpoints"
   count[resource]++
 }
-END { for (resource in count) print count[resource], resource }' listed | sort -k 1,1nr -k 2 | head -n 500
-{ get /registry/secrets/ --print-value-only || touch failed; } | grep -aoE '^k8s:enc:[a-z]+:v[0-9]+:[[:alnum:]._-]+:' |
-  sort | uniq -c | sed 's/^ *//' | head -n 100
+END { for (resource in count) print count[resource], resource }' listed | sort -k 1,1nr -k 2
+{ get --print-value-only -- "${prefix}secrets/" || touch failed; } | grep -aoE '^k8s:enc:[a-z]+:v[0-9]+:[[:alnum:]._-]+:' |
+  sort | uniq -c | sed 's/^ *//'
 [ ! -e failed ]

@@ -1,5 +1,6 @@
 // Encodes a database as a bbolt file (format 2) with etcd's buckets for keys, members and roles, so that quorate can parse the
 // snapshots itself.
+import { headerChecksum } from '../../etcd/model/database/bolt.ts';
 import type { Database } from '../database.ts';
 import { bytesField, numberField } from './protobuf.ts';
 
@@ -85,6 +86,7 @@ function metaPage(id: number, pageCount: number): Buffer {
   const meta = page.subarray(HEADER_BYTES);
   for (const [i, value] of [0xed0cdaed, 2, PAGE_BYTES].entries()) meta.writeUInt32LE(value, 4 * i);
   for (const [i, value] of [ROOT_PAGE, 0, 2, pageCount, id].entries()) meta.writeBigUInt64LE(BigInt(value), 16 + 8 * i);
+  meta.writeBigUInt64LE(headerChecksum(meta), 56);
   return page;
 }
 

@@ -1,8 +1,10 @@
 // `quorate inspect` on the snapshots of a real etcd, compared with what etcdctl reports.
 import { copyFile, readFile, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Comparison, Inspection } from '../../../src/cli/inspect/render.ts';
+import { UNPACK_SNAPSHOT } from '../../../src/host/scripts/snapshots.ts';
 import { type Site, site } from '../../support/cli.ts';
 import { describeOnLab } from '../../support/lab.ts';
 import { type LoopbackEtcd, startEtcd } from '../../support/loopback-etcd.ts';
@@ -97,6 +99,11 @@ describeOnLab('inspect', () => {
 
   test.each<[string, (path: string) => Promise<unknown>, RegExp]>([
     ['cut', path => truncate(path, 1_000_000), /it has only 1000000 of \d+ bytes/],
+    [
+      'cut within its checksum',
+      async path => writeFile(path, (await readFile(path)).subarray(0, -10)),
+      /is not that of a database/,
+    ],
     ['empty', path => truncate(path, 0), /it has no header/],
     [
       'flipped',
@@ -109,6 +116,29 @@ describeOnLab('inspect', () => {
     const { exitCode, stdout, stderr } = await place.quorate('inspect', name);
     expect([exitCode, stdout, stderr.split('\n').length]).toEqual([4, '', 2]);
     expect(stderr).toMatch(why);
+  });
+
+  test.each([
+    ['gzip', 'gzip -c after > packed'],
+    ['a zip archive with a second file', 'echo state > state; python3 -m zipfile -c packed after state'],
+  ])('it reads a snapshot in %s', async (_, pack) => {
+    await execa('sh', ['-ec', pack], { cwd: place.folder });
+    const { keys, revision } = await json<Inspection>('after');
+    expect(await json<Inspection>('packed', '--scratch-dir', '.')).toMatchObject({ keys, revision, hasChecksum: true });
+    await truncate(at('packed'), 5000);
+    expect((await place.quorate('inspect', 'packed', '--scratch-dir', '.')).stderr).toMatch(/cannot be unpacked/);
+  });
+
+  test('unpacking stops at its limit', async () => {
+    await execa('sh', ['-ec', 'gzip -c after > large.gz'], { cwd: place.folder });
+    const unpacking = execa('sh', ['-c', UNPACK_SNAPSHOT, 'sh', at('large.gz'), at('unpacked'), String(2 ** 20)]);
+    await expect(unpacking).rejects.toThrow(/unpacks to more than 1 MiB/);
+  });
+
+  test('the room that etcd allocates ahead in its own file does not count as free', async () => {
+    await writeFile(at('bare'), Buffer.concat([(await readFile(at('after'))).subarray(0, -32), Buffer.alloc(2 ** 24)]));
+    const { sizeBytes, freeBytes } = await json<Inspection>('after');
+    expect(await json<Inspection>('bare')).toMatchObject({ sizeBytes, freeBytes, hasChecksum: false });
   });
 
   test('its advice frees what it says, and then it has no such advice', async () => {

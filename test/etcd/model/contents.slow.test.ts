@@ -4,10 +4,15 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { unlessInUse } from '../../../src/cli/inspect/in-use.ts';
 import { readContents } from '../../../src/etcd/model/contents/contents.ts';
 import { keyText, objectPlaceOf } from '../../../src/etcd/model/contents/key-names.ts';
 import { KeyTable } from '../../../src/etcd/model/contents/key-table.ts';
 import type { DatabaseFile } from '../../../src/etcd/model/contents/scan.ts';
+import { scanBucket } from '../../../src/etcd/model/contents/scan.ts';
+import { openBolt } from '../../../src/etcd/model/database/bolt.ts';
+import { pagesOf } from '../../../src/memory-cluster/commands/bolt.ts';
+import { EMPTY_DATABASE } from '../../../src/memory-cluster/database.ts';
 import { exhaustive } from '../../support/full.ts';
 
 /** A database of etcd 3.5 with a tree of three levels, overflow pages, history and deletions. */
@@ -110,4 +115,71 @@ test.each([
 test('different keys never look the same', () => {
   const keys = ['a\n', 'a\\x0a', 'a\xff', 'a\\xff', Buffer.from('aÿ').toString('latin1')];
   expect(keys.map(keyText)).toEqual(['a\\x0a', 'a\\x5cx0a', 'a\\xff', 'a\\x5cxff', 'aÿ']);
+});
+
+/** A database with these keys and values. */
+function databaseOf(pairs: readonly (readonly [string, string])[], roles: readonly string[] = []): DatabaseFile {
+  const entries = pairs.map(
+    ([key, value], i) =>
+      [key, { value, revision: i + 2, createRevision: i + 2, version: 1, lease: undefined }] as const,
+  );
+  const bytes = pagesOf({ ...EMPTY_DATABASE, revision: pairs.length + 1, keys: new Map(entries), roles });
+  return {
+    sizeBytes: bytes.length,
+    skipBytes: 0,
+    readAt: async (position, length) => bytes.subarray(position, position + length),
+  };
+}
+
+const many = (count: number, keyOf: (n: number) => string, value = 'x') =>
+  Array.from({ length: count }, (_, n) => [keyOf(n), value] as const);
+
+test.each(['', '/tenants/'])(
+  'the largest of very many prefixes below %j is listed, and the list says that it is short',
+  async start => {
+    const large = many(900, n => `${start}large/logs/${n}`, 'x'.repeat(200));
+    const file = databaseOf([...large.slice(0, 100), ...many(1100, n => `${start}t${n}/name`), ...large.slice(100)]);
+    const { prefixes, shortened } = await readContents(file, { prefix: '', top: 3 });
+    expect(prefixes).toContainEqual(expect.objectContaining({ prefix: `${start}large/logs/`, keys: 900 }));
+    expect(shortened).toEqual(['prefixes']);
+  },
+);
+
+test.each([
+  ['default', 'k8s\0\n\x0f\n\x02v1\x12\tNamespace', ['widgets.example.com', 'namespaces']],
+  ['kube-system', 'k8s:enc:aescbc:v1:key:', ['widgets.example.com', 'namespaces']],
+  ['shop', '{"kind":"Namespace"}', []],
+])('under another prefix, the namespace %s with the value %j reveals %j', async (name, value, resources) => {
+  const file = databaseOf([
+    [`/k8s/one/namespaces/${name}`, value],
+    ['/k8s/one/example.com/widgets/shop/blue', '{}'.repeat(50)],
+  ]);
+  expect((await readContents(file, ALL)).resources.map(one => one.name)).toEqual(resources);
+});
+
+test('a page of more than 64 MiB is read', async () => {
+  const file = databaseOf([['a', 'b']], ['x'.repeat(2 ** 25)]);
+  expect(await (await (await openBolt(file.readAt))('authRoles')).entries()).toHaveLength(1);
+});
+
+test('all entries of a bucket are read, however deep its tree is', async () => {
+  let count = 0;
+  await scanBucket(fileOf(REAL), 'key', () => {
+    count += 1;
+  });
+  expect(await (await (await openBolt(fileOf(REAL).readAt))('key')).entries()).toHaveLength(count);
+});
+
+test.each([0, 1])('the other header counts if the header %i is torn', async page => {
+  const bytes = Buffer.from(REAL).fill(0xff, page * PAGE_BYTES + 32, page * PAGE_BYTES + 72);
+  expect(await readContents(fileOf(bytes), ALL)).toMatchObject({ keys: 447 });
+});
+
+test('a database that is written while it is read is named as that, not as damaged', async () => {
+  const bytes = Buffer.from(REAL.subarray(0, -32));
+  const reading = unlessInUse(fileOf(bytes), { name: 'db', hasChecksum: false }, async () => {
+    pagesOf(EMPTY_DATABASE).copy(bytes);
+    throw new RangeError('a page is damaged');
+  });
+  await expect(reading).rejects.toThrow(/db is being written by a running etcd/);
 });

@@ -2,13 +2,14 @@
 
 import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
-import { readerOn } from '../../../host/read-bytes.ts';
+import { readBytes, readerOn } from '../../../host/read-bytes.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';
 import { valueIfRead } from '../../model/answer.ts';
 import { readHeader } from '../../model/database/bolt.ts';
 import { type Client, otherHost } from '../client.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { readDatabaseOn } from '../stored-database.ts';
+import { CompressedSnapshot, isCompressed, SIGNATURE_BYTES } from './compressed.ts';
 import { snapshotHolder } from './copy.ts';
 import { findEtcdutl } from './restore-tool.ts';
 
@@ -60,6 +61,9 @@ export async function checkSnapshot(probe: Probe, path: string, withoutChecksum:
   };
   const sums = await read(['sh', '-c', SNAPSHOT_SUMS, 'sh', path]);
   const size = Number.parseInt(sums, 10);
+  const [, sum, end] = sums.trim().split(' ');
+  if (sum !== end && isCompressed(await readBytes(probe, path, 0, SIGNATURE_BYTES)))
+    throw new CompressedSnapshot(path, probe.name);
   if (size === 0 || size % 512 !== 0)
     return { ...parseSnapshotSums(path, sums, 'use another snapshot, such as the previous one'), hasChecksum: true };
   if (!withoutChecksum)

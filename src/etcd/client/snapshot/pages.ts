@@ -2,7 +2,7 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { readBytes } from '../../../host/read-bytes.ts';
-import { type DatabaseFile, WINDOW_BYTES } from '../../model/contents/scan.ts';
+import type { DatabaseFile } from '../../model/contents/scan.ts';
 
 /** Each read is a command on the host, which takes about as long as sending this many bytes. */
 const SKIP_BYTES = 512 * 1024;
@@ -11,13 +11,7 @@ export function fileOn(host: Probe, path: string, sizeBytes: number): DatabaseFi
   return {
     sizeBytes,
     skipBytes: SKIP_BYTES,
-    async readAt(position, length) {
-      // The output of a command is limited, and a page with large values can exceed that.
-      const parts: Buffer[] = [];
-      for (let done = 0; done < length; done += WINDOW_BYTES)
-        parts.push(await readBytes(host, path, position + done, Math.min(WINDOW_BYTES, length - done)));
-      return Buffer.concat(parts);
-    },
+    readAt: (position, length) => readBytes(host, path, position, length),
     onProgress: fraction => host.progress({ text: `reading ${path} on ${host.name}`, fraction }),
   };
 }

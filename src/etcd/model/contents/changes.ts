@@ -1,6 +1,7 @@
 // Decodes the puts and deletions that an etcd database stores.
 import type { Entry } from '../database/bolt.ts';
-import { type DatabaseFile, scanBucket } from './scan.ts';
+import { KubernetesPrefixes } from './kubernetes-prefixes.ts';
+import { type DatabaseFile, type Space, scanBucket } from './scan.ts';
 
 /** One stored version of a key. Its buffers are valid only while it is being visited. */
 export interface KeyChange {
@@ -15,23 +16,26 @@ export interface KeyChange {
   readonly hasLease: boolean;
 }
 
-export interface Scan {
+export interface Scan extends Space {
   /** The revision of the last change. */
   readonly revision: number;
-  /** The bytes of the pages that are in use. */
-  readonly usedBytes: number;
+  /** The prefixes below which Kubernetes keeps its objects. */
+  readonly kubernetesPrefixes: readonly string[];
 }
 
 /** Visits every stored change, in no particular order. Throws `RangeError` if the file is damaged or truncated. */
 export async function scanChanges(file: DatabaseFile, visit: (change: KeyChange) => void): Promise<Scan> {
   let revision = 0;
-  const usedBytes = await scanBucket(file, 'key', entry => {
+  const prefixes = new KubernetesPrefixes();
+  const space = await scanBucket(file, 'key', entry => {
     const change = decode(entry);
     revision = Math.max(revision, change.revision);
     // A restore bumps the revision with an entry that has no key.
-    if (change.key.length > 0) visit(change);
+    if (change.key.length === 0) return;
+    prefixes.notice(change);
+    visit(change);
   });
-  return { revision, usedBytes };
+  return { revision, ...space, kubernetesPrefixes: prefixes.list() };
 }
 
 type Position = Pick<KeyChange, 'revision' | 'subRevision'>;

@@ -3,8 +3,9 @@ import { compareTexts } from '../../../core/value.ts';
 import { scanChanges } from './changes.ts';
 import { keyText, objectPlaceOf } from './key-names.ts';
 import { type KeyFigures, KeyTable } from './key-table.ts';
+import { PrefixTree, type PrefixUsage } from './prefix-tree.ts';
 import type { DatabaseFile } from './scan.ts';
-import { addTo, noUsage, PrefixTree, type PrefixUsage, spaceOf, type Usage } from './usage.ts';
+import { addTo, type Listing, noUsage, spaceOf, type Usage } from './usage.ts';
 
 export interface Selection {
   /** Only keys that begin with it are listed. */
@@ -32,14 +33,18 @@ export interface Contents extends Usage {
   readonly namespaces: readonly NamedUsage[];
   readonly largest: readonly ListedKey[];
   readonly mostWritten: readonly ListedKey[];
+  /** The lists that have more entries than are shown. */
+  readonly shortened: readonly ('prefixes' | 'resources' | 'namespaces')[];
+  /** The prefixes below which Kubernetes keeps its objects. */
+  readonly kubernetesPrefixes: readonly string[];
 }
 
 /** Reads a whole database. Throws `RangeError` if the file is damaged or truncated. */
 export async function readContents(file: DatabaseFile, { prefix, top }: Selection): Promise<Contents> {
   const table = new KeyTable();
-  const { revision, usedBytes } = await scanChanges(file, change => table.add(change));
+  const { revision, sizeBytes, usedBytes, kubernetesPrefixes } = await scanChanges(file, change => table.add(change));
   const total = noUsage();
-  const prefixes = new PrefixTree(prefix);
+  const prefixes = new PrefixTree(table, prefix, prefix === '' ? kubernetesPrefixes : []);
   const [resources, namespaces] = [new Groups(), new Groups()];
   const largest = new Ranking(top, ({ bytes }) => bytes);
   const mostWritten = new Ranking(top, ({ writes }) => (writes > 1 ? writes : 0));
@@ -49,24 +54,25 @@ export async function readContents(file: DatabaseFile, { prefix, top }: Selectio
     prefixes.add(figures);
     largest.add(figures);
     mostWritten.add(figures);
-    const place = objectPlaceOf(figures.key);
+    const place = objectPlaceOf(figures.key, kubernetesPrefixes);
     if (place) resources.add(place.resource, figures);
     if (place?.namespace) namespaces.add(place.namespace, figures);
   }
-  // A snapshot ends with a checksum, which is no part of the database.
-  const sizeBytes = file.sizeBytes - (file.sizeBytes % 512);
   const freeBytes = Math.max(0, sizeBytes - usedBytes);
+  const lists = { prefixes: prefixes.list(top), resources: resources.list(top), namespaces: namespaces.list(top) };
   return {
     revision,
     sizeBytes,
     ...total,
     freeBytes,
     overheadBytes: sizeBytes - freeBytes - spaceOf(total),
-    prefixes: prefixes.list(top),
-    resources: resources.list(top),
-    namespaces: namespaces.list(top),
+    prefixes: lists.prefixes.rows,
+    resources: lists.resources.rows,
+    namespaces: lists.namespaces.rows,
     largest: largest.list(),
     mostWritten: mostWritten.list(),
+    shortened: (['prefixes', 'resources', 'namespaces'] as const).filter(name => lists[name].hasMore),
+    kubernetesPrefixes: kubernetesPrefixes.map(keyText),
   };
 }
 
@@ -79,11 +85,12 @@ class Groups {
     addTo(usage, figures);
   }
 
-  list(most: number): readonly NamedUsage[] {
-    return [...this.#usages]
+  list(most: number): Listing<NamedUsage> {
+    const rows = [...this.#usages]
       .sort(([a, ofA], [b, ofB]) => spaceOf(ofB) - spaceOf(ofA) || compareTexts(a, b))
       .slice(0, most)
       .map(([name, usage]) => ({ name: keyText(name), ...usage }));
+    return { rows, hasMore: this.#usages.size > most };
   }
 }
 

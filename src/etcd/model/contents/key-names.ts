@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { withEscapes } from '../../../core/visible.ts';
 
+/** The default of the API server's `--etcd-prefix`. */
 export const KUBERNETES_PREFIX = '/registry/';
 export const OWN_PREFIX = 'quorate/';
 
@@ -33,10 +34,11 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['services/endpoints', 'endpoints'],
 ]);
 
-/** Parses `/registry/[GROUP/]RESOURCE/[NAMESPACE/]NAME`. Returns undefined for any other key. */
-export function objectPlaceOf(key: string): ObjectPlace | undefined {
-  if (!key.startsWith(KUBERNETES_PREFIX)) return undefined;
-  const [first = '', ...others] = key.slice(KUBERNETES_PREFIX.length).split('/', 5);
+/** Parses `PREFIX[GROUP/]RESOURCE/[NAMESPACE/]NAME`. Returns undefined for any other key. */
+export function objectPlaceOf(key: string, prefixes: readonly string[] = [KUBERNETES_PREFIX]): ObjectPlace | undefined {
+  const prefix = prefixes.find(one => key.startsWith(one));
+  if (prefix === undefined) return undefined;
+  const [first = '', ...others] = key.slice(prefix.length).split('/', 5);
   let stored = first;
   if (first.includes('.')) stored = `${others.shift()}.${first}`;
   else if (first === 'services') stored = `${first}/${others.shift()}`;

@@ -15,21 +15,32 @@ export interface DatabaseFile {
 /** The size of one read. A host keeps the answers to its last 32 commands in memory. */
 export const WINDOW_BYTES = 2 ** 20;
 
+/** A snapshot is a database, followed by its SHA-256. */
+const CHECKSUM_BYTES = 32;
 const SMALLEST_PAGE_BYTES = 512;
 /** The two headers and the list of free pages. */
 const RESERVED_PAGES = 3;
 /** A bucket's entry begins with its root page and a sequence number. */
 const BUCKET_HEADER_BYTES = 16;
 
+export interface Space {
+  /** The size of the database, without a snapshot's checksum and without the room that bbolt allocates ahead. */
+  readonly sizeBytes: number;
+  /** The bytes of the pages that are in use. */
+  readonly usedBytes: number;
+}
+
 /**
- * Calls `visit` with each entry of the bucket `wanted`, in no particular order, and returns the bytes of the pages that
- * all buckets use. An entry is valid only during the call. Throws `RangeError` if the file is damaged or truncated.
+ * Calls `visit` with each entry of the bucket `wanted`, in no particular order, and measures all buckets. An entry is
+ * valid only during the call. Throws `RangeError` if the file is damaged or truncated.
  */
-export async function scanBucket(file: DatabaseFile, wanted: string, visit: (entry: Entry) => void): Promise<number> {
+export async function scanBucket(file: DatabaseFile, wanted: string, visit: (entry: Entry) => void): Promise<Space> {
   const { pageBytes, pageCount, rootId } = await readHeader(file.readAt);
   if (pageBytes < SMALLEST_PAGE_BYTES || pageBytes > WINDOW_BYTES) throw new RangeError('its header is damaged');
   if (pageCount * pageBytes > file.sizeBytes)
     throw new RangeError(`it has only ${file.sizeBytes} of ${pageCount * pageBytes} bytes`);
+  if (![0, CHECKSUM_BYTES].includes(file.sizeBytes % SMALLEST_PAGE_BYTES))
+    throw new RangeError(`its size, ${file.sizeBytes} bytes, is not that of a database, with or without a checksum`);
   const pages = new Pages(file, pageBytes, pageCount);
   const buckets = new Map<string, Buffer>();
   await pages.walk(Number(rootId), ({ key, value }) => buckets.set(key.toString(), Buffer.from(value)));
@@ -40,7 +51,7 @@ export async function scanBucket(file: DatabaseFile, wanted: string, visit: (ent
     if (id === 0) leafEntries(bucket.subarray(BUCKET_HEADER_BYTES)).forEach(visitEntry);
     else await pages.walk(id, visitEntry);
   }
-  return (pages.usedCount + RESERVED_PAGES) * pageBytes;
+  return { sizeBytes: pageCount * pageBytes, usedBytes: (pages.usedCount + RESERVED_PAGES) * pageBytes };
 }
 
 class Pages {

@@ -10,7 +10,7 @@ export interface Entry {
 }
 
 export interface Bucket {
-  /** Returns all entries. This works only for a small bucket, whose tree has at most two levels. */
+  /** Returns all entries, in the order of their keys. It reads every page of the bucket. */
   entries(): Promise<readonly Entry[]>;
   /** The entry with the greatest key that is not above `limit`. */
   lastUpTo(limit: Buffer): Promise<Entry | undefined>;
@@ -25,10 +25,15 @@ const META_BYTES = 64;
 const ELEMENT_BYTES = 16;
 const BRANCH = 1;
 const LEAF = 2;
-/** The page size limit. etcd accepts values of 1.5 MiB by default, and a page holds at least two. */
-const LARGEST_PAGE_BYTES = 64 * 1024 * 1024;
+/** The checksum of a header covers all that is before it. */
+const CHECKSUM_AT = 56;
+/** The page sizes of the systems on which etcd runs. */
+const PAGE_SIZES = [4096, 16_384, 65_536];
+/** bbolt keeps up to four entries in one page whatever their size, so only the size of one read limits a page. */
+const LARGEST_PAGE_BYTES = 2 ** 31 - 1;
+/** No memory is set aside for a larger page before the file is known to hold it. */
+const USUAL_PAGE_BYTES = 2 ** 24;
 const DEEPEST = 16;
-const MOST_LEAVES = 16;
 
 type ReadPage = (id: bigint) => Promise<Buffer>;
 
@@ -38,17 +43,42 @@ export interface Header {
   readonly rootId: bigint;
   /** The number of pages that were ever used. The file may be longer. */
   readonly pageCount: number;
+  /** It grows with each write to the file. */
+  readonly transaction: bigint;
 }
 
-/** Reads the newer of the two headers. */
+/** Reads the newer of the two headers. As in bbolt, the other one counts if a crash has torn one. */
 export async function readHeader(readAt: ReadAt): Promise<Header> {
-  const first = Buffer.from(await readAt(HEADER_BYTES, META_BYTES));
-  if (first.length < META_BYTES || first.readUInt32LE(0) !== MAGIC) throw new NoDatabase('it has no header');
-  const pageBytes = first.readUInt32LE(8);
-  const second = await readWhole(readAt, pageBytes + HEADER_BYTES, META_BYTES);
-  const isSecondNewer = second.readUInt32LE(0) === MAGIC && second.readBigUInt64LE(48) > first.readBigUInt64LE(48);
-  const meta = isSecondNewer ? second : first;
-  return { pageBytes, rootId: meta.readBigUInt64LE(16), pageCount: Number(meta.readBigUInt64LE(40)) };
+  const start = Buffer.from(await readAt(HEADER_BYTES, META_BYTES));
+  if (start.length < META_BYTES) throw new NoDatabase('it has no header');
+  const first = headerIn(start);
+  if (first) {
+    const second = headerIn(await readWhole(readAt, first.pageBytes + HEADER_BYTES, META_BYTES));
+    return second && second.transaction > first.transaction ? second : first;
+  }
+  for (const pageBytes of PAGE_SIZES) {
+    const second = headerIn(await readAt(pageBytes + HEADER_BYTES, META_BYTES));
+    if (second?.pageBytes === pageBytes) return second;
+  }
+  throw start.readUInt32LE(0) === MAGIC ? new RangeError('its header is damaged') : new NoDatabase('it has no header');
+}
+
+function headerIn(meta: Buffer): Header | undefined {
+  if (meta.length < META_BYTES || meta.readUInt32LE(0) !== MAGIC) return undefined;
+  if (meta.readBigUInt64LE(CHECKSUM_AT) !== headerChecksum(meta)) return undefined;
+  return {
+    pageBytes: meta.readUInt32LE(8),
+    rootId: meta.readBigUInt64LE(16),
+    pageCount: Number(meta.readBigUInt64LE(40)),
+    transaction: meta.readBigUInt64LE(48),
+  };
+}
+
+/** Computes the checksum of a header, which is FNV-1a with 64 bits. */
+export function headerChecksum(meta: Buffer): bigint {
+  let hash = 0xcbf29ce484222325n;
+  for (const byte of meta.subarray(0, CHECKSUM_AT)) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
+  return hash;
 }
 
 /** Returns a function that opens the buckets of the file by their names. */
@@ -67,7 +97,8 @@ export async function openBolt(readAt: ReadAt): Promise<(name: string) => Promis
 }
 
 export async function readWhole(readAt: ReadAt, position: number, length: number): Promise<Buffer> {
-  if (length > LARGEST_PAGE_BYTES) throw new RangeError('a page is too large');
+  if (length > USUAL_PAGE_BYTES) await readWhole(readAt, position + length - 1, 1);
+  if (length > LARGEST_PAGE_BYTES) throw new RangeError('a page has more than 2 GB');
   const buffer = position > 2 ** 40 ? Buffer.alloc(0) : await readAt(position, length);
   if (buffer.length < length) throw new RangeError('a page is missing');
   return buffer;
@@ -92,10 +123,18 @@ function pageReader(readAt: ReadAt, pageBytes: number): ReadPage {
 function bucketAt(root: Buffer, readPage: ReadPage): Bucket {
   return {
     async entries() {
-      if (isLeaf(root)) return leafEntries(root);
-      const found: Entry[] = [];
-      for (const { id } of childrenOf(root).slice(0, MOST_LEAVES)) found.push(...leafEntries(await readPage(id)));
-      return found;
+      const seen = new Set<bigint>();
+      const entriesBelow = async (page: Buffer): Promise<readonly Entry[]> => {
+        if (isLeaf(page)) return leafEntries(page);
+        const parts: (readonly Entry[])[] = [];
+        for (const { id } of childrenOf(page)) {
+          if (seen.has(id)) throw new RangeError(`the page ${id} is used twice`);
+          seen.add(id);
+          parts.push(await entriesBelow(await readPage(id)));
+        }
+        return parts.flat();
+      };
+      return await entriesBelow(root);
     },
     async lastUpTo(limit) {
       const isWithin = ({ key }: Pick<Entry, 'key'>): boolean => key.compare(limit) <= 0;
