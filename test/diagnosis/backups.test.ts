@@ -126,3 +126,53 @@ test.each([
   const backups = await chooseBackups({ folders: ['/b'], list, verify: async () => undefined }, lineage);
   expect([backups.newest, backups.all, backups.replaced?.path]).toEqual([newest, [newest], path]);
 });
+
+test.each<[string, readonly (readonly [revision: number, members: string])[], object]>([
+  [
+    'has started empty',
+    [
+      [400, 'own'],
+      [5, 'own'],
+    ],
+    { newest: { revision: 400 }, doubt: undefined, passedOver: expect.stringContaining('revision 5') },
+  ],
+  [
+    'has started empty and caught up',
+    [
+      [400, 'own'],
+      [5, 'own'],
+      [500, 'own'],
+    ],
+    { doubt: expect.stringContaining('started empty') },
+  ],
+  [
+    'has new members and a lower revision',
+    [
+      [400, 'old'],
+      [5, 'own'],
+    ],
+    { doubt: expect.stringContaining('several clusters') },
+  ],
+  [
+    'was restored by quorate',
+    [
+      [400, 'old'],
+      [1_000_000_390, 'own'],
+    ],
+    { newest: { revision: 1_000_000_390 }, doubt: undefined },
+  ],
+])('the rule for copies also decides among the snapshots of a cluster that %s', async (_, taken, backups) => {
+  const snapshots = taken.map(
+    ([revision, members], i): Snapshot => ({
+      path: `/b/etcd-node001-2026010100000${i}`,
+      sizeBytes: 1,
+      revision,
+      takenMs: i,
+      writtenMs: i,
+      memberIds: members === 'own' ? MEMBER_IDS : [members],
+      peerUrls: ['https://node001:2380'],
+    }),
+  );
+  const store = { folders: [], list: async () => snapshots, verify: async () => undefined };
+  expect(await chooseBackups(store, lineage)).toMatchObject(backups);
+});

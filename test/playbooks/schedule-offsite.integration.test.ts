@@ -5,7 +5,9 @@ import { resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { completeOptions, NO_OPTIONS } from '../../src/modules/etcd/snapshots/schedule-options.ts';
 import { type Site, site } from '../support/cli.ts';
+import { COPY_CASES } from '../support/copy-cases.ts';
 import { SYSTEM_PATH } from '../support/system-path.ts';
 
 const hasPrograms = ['/usr/bin/age', '/usr/bin/rclone'].every(existsSync) || process.env.CI === 'true';
@@ -29,7 +31,7 @@ describe.runIf(hasPrograms)('copies off the site', () => {
   const daysIn = async (folder: string) =>
     (await sh(`ls ${folder}`)).match(/(?<=-)2020\d{6}(?=0000(-\w+\.tar\.gz\.age)?$)/gm) ?? [];
 
-  async function runScript(options: Readonly<Record<string, string>> = {}) {
+  async function runScript(options: Readonly<Record<string, string>> = {}, variables = '') {
     const all = {
       keep_days: '0',
       remote: 'offsite:etcd',
@@ -44,7 +46,17 @@ describe.runIf(hasPrograms)('copies off the site', () => {
         .map(([name, value]) => `${name}=${value}\n`)
         .join(''),
     );
-    return await shell('sh "$PWD/script" etcd "$PWD/snapshots" 1');
+    return await shell(`${variables} sh "$PWD/script" etcd "$PWD/snapshots" 1`);
+  }
+
+  /** Runs a command in a terminal, answers each question for a passphrase, and returns what was printed. */
+  async function atTerminal(command: string): Promise<string> {
+    const words = ['--quiet', '--return', '--command', command, '/dev/null'];
+    const running = execa('script', words, { cwd: place.folder, env: { HOME: place.folder } });
+    running.stdout.on('data', (text: Buffer) => {
+      if (/(Enter|Confirm) passphrase/.test(text.toString())) running.stdin.write('practice\n');
+    });
+    return (await running).stdout;
   }
 
   async function leave(hour: string, history = OWN): Promise<void> {
@@ -79,6 +91,7 @@ describe.runIf(hasPrograms)('copies off the site', () => {
     await sh('age-keygen -o other');
     expect((await inspect(copy.path, '--offsite-key', 'other')).stderr).toMatch(/no identity matched/);
     expect((await inspect(copy.path)).stderr).toMatch(/no key is given/);
+    expect((await inspect('offsite:etcd')).stderr).toMatch(/no key is given/);
     await sh('truncate --size=-20 remote/etcd/*.age');
     expect(await inspect(copy.path, '--offsite-key', 'key')).toMatchObject({ exitCode: 4, stdout: '' });
     expect(await sh('ls snapshots')).not.toContain('quorate');
@@ -95,6 +108,47 @@ describe.runIf(hasPrograms)('copies off the site', () => {
     const words = ['forged.tar.gz.age', '--offsite-key', 'key', '--scratch-dir', 'snapshots'];
     expect(await place.quorate('inspect', ...words)).toMatchObject({ exitCode: 4, stderr: expect.stringMatching(why) });
     expect(await sh('find . -name escaped')).toBe('');
+  });
+
+  test.each(COPY_CASES)('if $name, the script agrees with the rule', async ({ earlier, later, relation }) => {
+    const [identity, clusterId, revision] = earlier;
+    await leave('2020010100', `identity=${identity}\ncluster_id=${clusterId}\nrevision=${revision}\nhistory=first\n`);
+    const variables = `IDENTITY=${later[0]} CLUSTER_ID=${later[1]} REVISION=${later[2]}`;
+    expect((await runScript({ remote_keep: '1' }, variables)).exitCode).toBe(0);
+    const kept = relation === 'continues' ? [] : ['2020010100'];
+    expect([await daysIn('snapshots'), await daysIn('remote/etcd')]).toEqual([kept, kept]);
+  });
+
+  test('a side file that cannot be read blocks no other copy, and a named copy needs no other side file', async () => {
+    await runScript();
+    const [copy] = JSON.parse((await place.quorate('snapshots', '--remote', 'offsite:etcd', '--json')).stdout);
+    await leave('2999010100', `revision=60\n${'#'.repeat(5000)}`);
+    const inspect = (source: string) =>
+      place.quorate('inspect', source, '--offsite-key', 'key', '--scratch-dir', 'snapshots');
+    expect(await inspect('offsite:etcd')).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringMatching(/2999.*passed over/),
+    });
+    await place.write('bin/rclone', '#!/bin/sh\necho "$*" >> "$HOME/calls"\nexec /usr/bin/rclone "$@"\n');
+    await sh('chmod +x bin/rclone');
+    expect((await inspect(copy.path)).exitCode).toBe(0);
+    expect(await sh('cat calls')).not.toContain('*');
+  });
+
+  test('a key of ssh can be the recipient', async () => {
+    await sh('ssh-keygen -q -t ed25519 -N "" -C backup@example.com -f ssh-key');
+    const options = completeOptions({ remote: 'offsite:etcd', recipient: await sh('cat ssh-key.pub') }, NO_OPTIONS);
+    expect((await runScript(options)).exitCode).toBe(0);
+    const words = ['offsite:etcd', '--offsite-key', 'ssh-key', '--scratch-dir', 'snapshots'];
+    expect((await place.quorate('inspect', ...words)).said).toContain('447 keys');
+  });
+
+  test('a key with a passphrase is asked for at a terminal, and otherwise named as the cause', async () => {
+    await runScript();
+    await atTerminal('age --passphrase --output key.age key');
+    const words = ['inspect', 'offsite:etcd', '--offsite-key', 'key.age', '--scratch-dir', 'snapshots'];
+    expect((await place.quorate(...words)).stderr).toMatch(/key.age is protected by a passphrase.*\n.*age --decrypt/);
+    expect(await atTerminal(`${resolve('bin/quorate')} ${words.join(' ')}`)).toContain('447 keys');
   });
 
   test('no copy is deleted unless that was asked for', async () => {

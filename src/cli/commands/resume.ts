@@ -33,6 +33,7 @@ import { withRecordedOrder } from '../load/semantics.ts';
 import { withVault } from '../load/vault.ts';
 import { oneLine } from '../output/text/format.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
+import { withUnlockedKey } from '../snapshots/unlock-key.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
 import { chooseView } from '../views.ts';
 import { planFrom, takeRunLocks } from './run.ts';
@@ -91,6 +92,7 @@ export async function continueRun(
   const loaded = await planAgain(io, id, about, options);
   if (typeof loaded === 'number') return loaded;
   const { plan, inventory } = loaded;
+  const unlocked = withUnlockedKey(io, loaded.inputs.values.offsite_key);
   const { stop, abort } = io.catchInterrupts();
   if (!(await confirmChangedFiles(io, about, loaded, options.acceptChanges === true, stop))) {
     const line = commandLine(io, [command, id], { ...options, acceptChanges: true }, resumeOptions);
@@ -110,7 +112,7 @@ export async function continueRun(
     const shown = await chooseView(io, options, loaded);
     const journal = await withStateDirectory(state, async () => continueJournal(state, id));
     const eventSink = createEventSink(io.clock, journal, [shown.view], events.length);
-    const deps = runDeps(io, {
+    const deps = runDeps(unlocked, {
       id,
       plan,
       inventory,

@@ -34,6 +34,7 @@ import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, type LoadedPlan, maskOf } from '../load/run-origin.ts';
 import { otherVarsFolders } from '../load/vars-folders.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
+import { withUnlockedKey } from '../snapshots/unlock-key.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
 import { chooseView } from '../views.ts';
 
@@ -50,6 +51,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
   if (!(await checkProcedure(io, loaded, options))) return exit.invalid;
   const { plan, inventory } = loaded;
   if (!options.check) await shareState(io, inventory);
+  const unlocked = withUnlockedKey(io, loaded.inputs.values.offsite_key);
   const state = trustedStateDirectory(io);
   const id = runId(io, plan);
   const about = await aboutRun(io, name, options, loaded);
@@ -63,7 +65,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       ? undefined
       : await withStateDirectory(state, async () => openJournal(state, id, about));
     const eventSink = createEventSink(io.clock, journal, [shown.view]);
-    const deps = runDeps(io, {
+    const deps = runDeps(unlocked, {
       id,
       plan,
       inventory,

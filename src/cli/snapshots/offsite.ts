@@ -23,7 +23,7 @@ export async function scheduledCopies(
     const remote = (await orNothing(() => readScheduleOptions(host)))?.get('remote');
     if (!remote) continue;
     try {
-      const copies = await listCopies(host, remote, rcloneConfigOf(host));
+      const copies = await listCopies(host, remote, { configuration: rcloneConfigOf(host) });
       return copies.filter(({ cluster }) => cluster === probe.cluster.name);
     } catch (error) {
       unasked.set(remote, describeFailure(error));

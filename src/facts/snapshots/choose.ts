@@ -1,6 +1,8 @@
-// Chooses the newest snapshot that can be restored. Snapshots are compared by revision, because copying a file changes
-// its date.
+// Finds the snapshots of a cluster among those on its disks, and the newest that can be restored.
 import { dirname, join } from 'node:path/posix';
+import { chooseCopy, ofTwoClusters } from '../../etcd/model/copies/choose.ts';
+import { timeInName } from '../../etcd/model/copies/describe.ts';
+import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
 import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
 
 export interface Snapshot extends DatabaseSummary {
@@ -49,6 +51,10 @@ export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'
   readonly replaced?: Snapshot | undefined;
   /** A damaged snapshot that is newer than `newest`. */
   readonly unusable?: { readonly path: string; readonly why: string } | undefined;
+  /** Explains why only the user can tell whether `newest`, or else `former`, has the data that they want. */
+  readonly doubt?: string | undefined;
+  /** Explains why later snapshots were not chosen, if there are any. */
+  readonly passedOver?: string | undefined;
 }
 
 /** The data that distinguishes a cluster's snapshots from others in the same folder. */
@@ -96,10 +102,11 @@ export async function chooseBackups(store: SnapshotStore, lineage: Lineage): Pro
   const isReplaced = ({ path }: Snapshot): boolean => store.folders.some(one => dirname(path) === join(one, REPLACED));
   const listed = found.filter(one => !isReplaced(one));
   const all = listed.filter(({ damage }) => damage === undefined);
-  const { whole: newest, broken } = await firstWhole(all.filter(isOwn), store);
+  const [own, others] = [rank(all.filter(isOwn)), rank(all.filter(one => !isOwn(one)))];
+  const { whole: newest, broken } = await firstWhole(own.snapshots, store);
   const damaged = listed.find(({ damage, takenMs }) => damage !== undefined && takenMs >= (newest?.takenMs ?? 0));
-  const others = newest ? [] : all.filter(one => !isOwn(one));
-  const former = (await firstWhole(others, store)).whole;
+  const former = newest ? undefined : (await firstWhole(others.snapshots, store)).whole;
+  const { doubt, passedOver } = newest ? own : others;
   const { revision = 0, takenMs = 0 } = newest ?? former ?? {};
   return {
     folders: store.folders,
@@ -109,7 +116,42 @@ export async function chooseBackups(store: SnapshotStore, lineage: Lineage): Pro
     former,
     replaced: found.find(one => isReplaced(one) && one.revision > revision && one.takenMs >= takenMs),
     unusable: broken ?? (damaged && { path: damaged.path, why: damaged.damage ?? '' }),
+    doubt: doubt ?? (sinceMs === 0 ? doubtAfterNewMembers(newest, others.snapshots[0]) : undefined),
+    passedOver,
   };
+}
+
+/** Sorts snapshots by the rule that chooses among copies. They arrive, and in doubt they stay, in the order of their revisions. */
+function rank(
+  snapshots: readonly Snapshot[],
+): Pick<Backups, 'doubt' | 'passedOver'> & { snapshots: readonly Snapshot[] } {
+  // Copying a file changes its date, so a snapshot without a time in its name counts only by its revision.
+  const dated = snapshots.filter(({ path }) => timeInName(path) !== undefined);
+  const clusterIds = clusterIdsOf(dated);
+  const choice = chooseCopy(
+    dated.map(one => ({ ...one, clusterId: clusterIds.get(one) ?? '', identity: '', host: '' })),
+  );
+  if ('doubt' in choice) return { snapshots, doubt: choice.doubt };
+  const chosen = new Set(choice.ranked.map(({ path }) => path));
+  const isOutranked = (one: Snapshot): number => Number(clusterIds.has(one) && !chosen.has(one.path));
+  return { snapshots: snapshots.toSorted((a, b) => isOutranked(a) - isOutranked(b)), passedOver: choice.passedOver };
+}
+
+/** A database does not store the ID of its cluster, so snapshots that are linked by common members get the same label. */
+function clusterIdsOf(snapshots: readonly Snapshot[]): ReadonlyMap<Snapshot, string> {
+  const ofMembers = new Map<string, string>();
+  const labelled = snapshots.map(snapshot => {
+    const label = snapshot.memberIds.map(id => ofMembers.get(id)).find(Boolean) ?? snapshot.path;
+    for (const id of snapshot.memberIds) ofMembers.set(id, label);
+    return [snapshot, label] as const;
+  });
+  return new Map(labelled);
+}
+
+/** New members with a lower revision have either been restored or started empty. Only a raised revision proves a restore. */
+function doubtAfterNewMembers(newest: Snapshot | undefined, former: Snapshot | undefined): string | undefined {
+  if (!newest || !former || newest.revision >= Math.min(former.revision, REVISION_BUMP)) return undefined;
+  return ofTwoClusters(former, newest).doubt;
 }
 
 async function firstWhole(

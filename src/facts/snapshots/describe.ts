@@ -1,6 +1,7 @@
 // Reads the metadata of a snapshot file, wherever it is stored and whoever took it.
 import { basename } from 'node:path/posix';
 import { digest } from '../../core/digest.ts';
+import { timeInName } from '../../etcd/model/copies/describe.ts';
 import { NoDatabase, type ReadAt } from '../../etcd/model/database/bolt.ts';
 import { type Database, readDatabase } from '../../etcd/model/database/database.ts';
 import type { Snapshot } from './choose.ts';
@@ -8,7 +9,7 @@ import type { Snapshot } from './choose.ts';
 export const CHECKSUM_BYTES = 32;
 
 /** Matches the file names of snapshots taken by the playbooks and the schedule. */
-const OWN_NAME = /^etcd-[\w.-]+-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(-\d+)?$/;
+const OWN_NAME = /^etcd-[\w.-]+-\d{14}(-\d+)?$/;
 
 /** The minimum size of a snapshot: even an empty database has four pages. */
 const SMALLEST_BYTES = 16_384;
@@ -61,11 +62,5 @@ export function unreadable(file: SnapshotFile, damage: string): Snapshot {
   return { ...file, takenMs: takenAt(file), revision: 0, memberIds: [], peerUrls: [], damage };
 }
 
-/**
- * Returns when a snapshot was taken. Its content has no timestamp, so this prefers the time in its name, which survives
- * copying.
- */
-function takenAt({ path, writtenMs }: SnapshotFile): number {
-  const [, year, month, day, hour, minute, second] = OWN_NAME.exec(basename(path)) ?? [];
-  return Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`) || writtenMs;
-}
+/** Returns when a snapshot was taken. It prefers the time in the name, which survives copying. */
+const takenAt = ({ path, writtenMs }: SnapshotFile): number => timeInName(path) ?? writtenMs;

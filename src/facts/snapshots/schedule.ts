@@ -1,6 +1,7 @@
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
+import { timeInName } from '../../etcd/model/copies/describe.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
 
@@ -75,7 +76,7 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
   const calendar = text('calendar');
   if (calendar === '') return undefined;
   const directory = text('directory');
-  const takenMs = stampMs(text('last'));
+  const takenMs = timeInName(text('last'));
   const bootMs = Number(text('clock')) * 1000 - Number.parseFloat(text('uptime')) * 1000;
   const failedMs = Math.round(bootMs + Number(text('ExecMainExitTimestampMonotonic')) / 1000);
   const hasFailed = text('Result') !== 'success' && !(takenMs !== undefined && takenMs > failedMs);
@@ -83,9 +84,9 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
   // those on the other head node.
   const ofCommand = text('commandFailed') && {
     atMs: Number(text('commandFailedAt')) * 1000,
-    why: text('commandFailed'),
+    why: withoutLogLevel(text('commandFailed')),
   };
-  const failure = hasFailed ? { atMs: failedMs, why: text('said') || text('Result') } : ofCommand;
+  const failure = hasFailed ? { atMs: failedMs, why: withoutLogLevel(text('said')) || text('Result') } : ofCommand;
   return withoutUndefined({
     unit: `etcd-snapshot-${etcdCluster}`,
     everyHours: Number(/ 00\/(\d+):/.exec(calendar)?.[1] ?? 24),
@@ -99,13 +100,9 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
   });
 }
 
+/** Under systemd, rclone begins its lines with a level for the journal, such as `<3>ERROR : `. */
+const withoutLogLevel = (line: string): string => line.replace(/<\d>(?:[A-Z]+ *: )?/, '');
+
 /** True if a snapshot is more than an hour overdue. */
 export const isLate = ({ everyHours, last, installedMs = 0 }: SnapshotSchedule, nowMs: number): boolean =>
   nowMs - (last?.takenMs ?? installedMs) > (everyHours + 1) * HOUR_MS;
-
-/** Parses the UTC timestamp at the end of a name such as `etcd-kube-default-20261223060000`. */
-function stampMs(name: string): number | undefined {
-  const [, year, month, day, hour, minute, second] = /-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)$/.exec(name) ?? [];
-  const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
-  return Number.isNaN(ms) ? undefined : ms;
-}

@@ -1,12 +1,12 @@
 import { LIST_COPIES } from '../../../src/host/scripts/snapshots.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
-const LIST = `sh -c ${LIST_COPIES} sh offsite:etcd `;
+const LIST = `sh -c ${LIST_COPIES} sh offsite:etcd  *`;
 const params = { snapshot: 'offsite:etcd', offsite_key: '/root/key', directory: '/backups' };
 const [OLDER, NEWER] = ['etcd-etcd-20260101000000-node001', 'etcd-etcd-20260102000000-node002'];
 
-const sideFile = (name: string, identity: string) =>
-  `name=${name}.tar.gz.age\nidentity=${identity}\ncluster_id=7\nrevision=9\n`;
+const sideFile = (name: string, identity: string, revision = 9) =>
+  `name=${name}.tar.gz.age\nidentity=${identity}\ncluster_id=7\nrevision=${revision}\n`;
 const remoteWith = (sideFiles: string, more = {}) => ({
   headnode: {
     answers: { [LIST]: `70 ${OLDER}.tar.gz.age\n80 ${NEWER}.tar.gz.age\n== side files\n${sideFiles}`, ...more },
@@ -36,6 +36,12 @@ export const cases: readonly ModuleCase[] = [
     name: 'a copy without a side file may be incomplete, so it is not chosen',
     params,
     hosts: remoteWith(sideFile(OLDER, 'a'), fetched(OLDER)),
+    expect: { runs: [], result: { path: `/backups/offsite/${OLDER}` } },
+  },
+  {
+    name: 'the later copy of a cluster that has started empty is passed over',
+    params,
+    hosts: remoteWith(sideFile(OLDER, 'a', 5_000_000) + sideFile(NEWER, '', 240), fetched(OLDER)),
     expect: { runs: [], result: { path: `/backups/offsite/${OLDER}` } },
   },
   {

@@ -15,7 +15,7 @@ export interface OffsiteCopy {
   readonly takenMs: number;
   /** The size after compression. */
   readonly sizeBytes: number;
-  /** Null if its side file is missing, as it is until the copy is complete. */
+  /** Null if its side file cannot be read, or is missing, as it is until the copy is complete. */
   readonly revision: number | null;
   /** The identity key of the data; empty if they had none yet. */
   readonly identity: string;
@@ -32,17 +32,18 @@ const NAME = /^etcd-([\w.-]+)-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)-([\w.-]+)\.t
 const LIMIT_MS = 300_000;
 
 /**
- * Lists the copies in a remote, the newest first. `configuration` is a file that rclone uses if it exists. Throws Failure
- * `command-failed` if the remote cannot be read.
+ * Lists the copies in a remote, the newest first. `configuration` is a file that rclone uses if it exists, and `only` is
+ * the name of the one copy that is wanted. Throws Failure `command-failed` if the remote cannot be read.
  */
 export async function listCopies(
   host: Pick<Probe, 'name' | 'read'>,
   remote: string,
-  configuration = '',
+  { configuration = '', only }: { readonly configuration?: string; readonly only?: string } = {},
 ): Promise<readonly OffsiteCopy[]> {
   if (!REMOTE.test(remote))
     throw new Failure('invalid-value', `${remote} is not a remote of rclone`, { hint: 'write it as NAME:PATH' });
-  const argv = ['sh', '-c', LIST_COPIES, 'sh', remote, configuration];
+  if (only !== undefined && !NAME.test(only)) return [];
+  const argv = ['sh', '-c', LIST_COPIES, 'sh', remote, configuration, only?.slice(0, -COPY_ENDING.length) ?? '*'];
   const { code, stdout, stderr } = await host.read(readCommand(argv, { timeoutMs: LIMIT_MS }));
   if (code === 0) return parseCopies(remote, stdout);
   throw new Failure('command-failed', `${remote} cannot be listed on ${host.name}: ${withoutTime(lastLine(stderr))}`, {

@@ -2,8 +2,10 @@
 import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
+import { shellCommand } from '../../../core/manual-steps.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { OPEN_COPY, TAKE_FROM_COPY } from '../../../host/scripts/snapshots.ts';
+import { chooseCopy } from '../../model/copies/choose.ts';
 import { COPY_ENDING, listCopies, type OffsiteCopy, REMOTE, withoutTime } from './copies.ts';
 
 /** A machine that runs commands. It need not be in an inventory, because the cluster may be gone. */
@@ -25,32 +27,51 @@ export type CopiedFiles = ReadonlyMap<string, CopiedFile>;
 export const isOffsite = (snapshot: string, key: string): boolean =>
   snapshot.endsWith(COPY_ENDING) || (key !== '' && REMOTE.test(snapshot));
 
-/** Returns the path of the copy that `snapshot` means. Throws Failure if there is none, or if it is ambiguous. */
-export async function findCopy(here: Shell, snapshot: string): Promise<string> {
-  if (snapshot.startsWith('/')) return snapshot;
-  const isNamed = snapshot.endsWith(COPY_ENDING);
-  const remote = isNamed ? snapshot.slice(0, Math.max(snapshot.indexOf(':'), snapshot.lastIndexOf('/')) + 1) : snapshot;
+export interface FoundCopy {
+  readonly path: string;
+  /** Explains why later copies were not chosen, if there are any. */
+  readonly passedOver?: string | undefined;
+}
+
+/** Finds the copy that `snapshot` means. Throws Failure if there is none, or if only the user can choose. */
+export async function findCopy(here: Shell, snapshot: string): Promise<FoundCopy> {
+  if (snapshot.startsWith('/')) return { path: snapshot };
+  if (!snapshot.endsWith(COPY_ENDING)) return chooseIn(snapshot, await listCopies(here, snapshot));
+  const remote = snapshot.slice(0, Math.max(snapshot.indexOf(':'), snapshot.lastIndexOf('/')) + 1);
   if (remote === '')
     throw new Failure('invalid-value', `${snapshot} is neither on a remote nor an absolute path`, {
       hint: 'write it as REMOTE:PATH/NAME',
     });
-  const copies = await listCopies(here, remote);
-  const hint = `to list the copies there: quorate snapshots --remote ${remote}`;
-  const copy = isNamed
-    ? copies.find(({ path }) => path === snapshot)
-    : copies.find(({ revision }) => revision !== null);
-  if (!copy) throw new Failure('task-failed', `there is no copy ${isNamed ? '' : 'in '}${snapshot}`, { hint });
-  if (!isNamed && copies.some(other => areOfTwoClusters(copy, other)))
-    throw new Failure('task-failed', `${remote} has copies of several clusters, so you must name one`, { hint });
-  return copy.path;
+  const copies = await listCopies(here, remote, { only: snapshot.slice(remote.length) });
+  if (copies.some(({ path }) => path === snapshot)) return { path: snapshot };
+  throw notChosen(`there is no copy ${snapshot}`, remote);
 }
 
-/** The identity key outlasts a restore, which the ID of the cluster does not. But a cluster gets it only with its first change. */
-function areOfTwoClusters(a: OffsiteCopy, b: OffsiteCopy): boolean {
-  if (a.cluster !== b.cluster) return true;
-  if (a.identity !== '' && b.identity !== '') return a.identity !== b.identity;
-  return a.clusterId !== '' && b.clusterId !== '' && a.clusterId !== b.clusterId;
+function chooseIn(remote: string, copies: readonly OffsiteCopy[]): FoundCopy {
+  const names = [...new Set(copies.map(({ cluster }) => cluster))];
+  if (names.length > 1)
+    throw notChosen(`${remote} has copies of several clusters (${names.join(', ')}), so you must name one`, remote);
+  const choice = chooseCopy(
+    copies.flatMap(({ revision, ...copy }) => (revision === null ? [] : { ...copy, revision })),
+  );
+  if ('doubt' in choice) throw notChosen(`you must name a copy in ${remote}: ${choice.doubt}`, remote);
+  const [best] = choice.ranked;
+  if (!best)
+    throw notChosen(`there is no copy in ${remote}${copies.length > 0 ? ' whose side file can be read' : ''}`, remote);
+  const unread = copies.find(({ revision, takenMs }) => revision === null && takenMs > best.takenMs);
+  const incomplete =
+    unread && `${unread.path} is later, but was passed over, because its side file is missing or cannot be read`;
+  return { path: best.path, passedOver: choice.passedOver ?? incomplete };
 }
+
+const notChosen = (message: string, remote: string): Failure =>
+  new Failure('task-failed', message, { hint: `to list the copies there: quorate snapshots --remote ${remote}` });
+
+/** The failure for a copy, or for what looks like a remote, that is given without a key. */
+export const keyIsMissing = (source: string): Failure =>
+  new Failure('invalid-value', `${source} is off the site and encrypted, and no key is given`, {
+    hint: 'name the file that age-keygen has made: -e offsite_key=FILE, or for inspect --offsite-key FILE',
+  });
 
 /** The name that the snapshot in a copy gets on a disk. */
 export const snapshotNameOf = (copy: string): string => posix.basename(copy.replace(':', '/'), COPY_ENDING);
@@ -60,10 +81,7 @@ export const snapshotNameOf = (copy: string): string => posix.basename(copy.repl
  * `task-failed` if the copy cannot be read or decrypted.
  */
 export async function openCopy(here: Shell, copy: string, key: string, dest: string): Promise<CopiedFiles> {
-  if (key === '')
-    throw new Failure('invalid-value', `${copy} is encrypted, and no key is given`, {
-      hint: 'name the file that age-keygen has made: -e offsite_key=FILE, or for inspect --offsite-key FILE',
-    });
+  if (key === '') throw keyIsMissing(copy);
   here.progress({ text: `fetching and decrypting ${copy}` });
   const out = await here.run(['bash', '-c', OPEN_COPY, 'bash', copy, key, dest, TAKE_FROM_COPY]);
   const unusable = (why: string, hint?: string): Failure =>
@@ -72,7 +90,7 @@ export async function openCopy(here: Shell, copy: string, key: string, dest: str
     const why = withoutTime(
       out.stderr.split('\n').find(line => !line.includes('Removing leading')) || `status ${out.code}`,
     );
-    throw unusable(why, /identit/.test(why) ? `${key} must be the private key of the schedule's recipient` : undefined);
+    throw unusable(why, hintAboutKey(why, key));
   }
   if ((await here.read(readCommand(['test', '-f', dest]))).code !== 0) throw unusable('it contains no snapshot');
   const files = new Map<string, CopiedFile>();
@@ -84,4 +102,10 @@ export async function openCopy(here: Shell, copy: string, key: string, dest: str
     files.set(name.slice('files'.length), { bytes: Buffer.from(content, 'base64'), mode: Number.parseInt(mode, 8) });
   }
   return files;
+}
+
+function hintAboutKey(why: string, key: string): string | undefined {
+  if (/passphrase/.test(why))
+    return `quorate asks for the passphrase of a key of age only at a terminal of the machine that has the file. Otherwise give it a decrypted key, and delete that afterwards: age --decrypt --output /dev/shm/key ${shellCommand([key])}`;
+  return /identit/.test(why) ? `${key} must be the private key of the schedule's recipient` : undefined;
 }

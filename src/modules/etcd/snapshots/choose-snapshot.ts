@@ -7,7 +7,10 @@ import type { Probe } from '../../../core/host.ts';
 import { undecidedCluster } from '../../../etcd/client/access.ts';
 import { describeFailure, etcdctlHosts, otherHost } from '../../../etcd/client/client.ts';
 import { nodeOf } from '../../../etcd/client/find-member.ts';
-import { chooseBackups } from '../../../facts/snapshots/choose.ts';
+import { REMOTE } from '../../../etcd/client/offsite/copies.ts';
+import { keyIsMissing } from '../../../etcd/client/offsite/open.ts';
+import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
+import { chooseBackups, type Lineage } from '../../../facts/snapshots/choose.ts';
 import { readLineage } from '../../../facts/snapshots/lineage.ts';
 import { snapshotsOn } from '../../../facts/snapshots/on-hosts.ts';
 import { readCommand } from '../../../host/read-command.ts';
@@ -20,11 +23,12 @@ interface Wanted {
 interface Choice {
   readonly path: string;
   readonly node: string;
+  readonly passedOver?: string | undefined;
 }
 
 /**
- * Chooses a snapshot, and the first of `hosts` that has it. Throws Failure `task-failed` if there is no snapshot, or if the newest is visibly
- * damaged.
+ * Chooses a snapshot, and the first of `hosts` that has it. Throws Failure `task-failed` if there is no snapshot, if the
+ * newest is visibly damaged, or if only the user can choose.
  */
 export async function chooseSnapshot(
   probe: Probe,
@@ -32,11 +36,11 @@ export async function chooseSnapshot(
   hosts: readonly string[],
 ): Promise<Choice> {
   if (probe.cluster.name === '') throw undecidedCluster(probe);
-  if (snapshot !== '') return await whereIs(probe, posix.resolve(directory, snapshot), hosts);
+  if (snapshot !== '') return await whereIs(probe, { snapshot, directory }, hosts);
 
-  const lineage = await readLineage(probe, probe.cluster);
+  const lineage = await readRecordedLineage(probe);
   const { snapshots, unasked } = await snapshotsOn(probe, hosts, [directory]);
-  const { newest, former, unusable } = await chooseBackups(
+  const { newest, former, unusable, doubt, passedOver } = await chooseBackups(
     // Verification is skipped here, because the caller verifies the chosen snapshot.
     { folders: [directory], list: async () => snapshots, verify: async () => undefined },
     lineage,
@@ -49,11 +53,28 @@ export async function chooseSnapshot(
       hint: `take another one: ${commandFor(probe, takeOne)}; or name an older one in \`snapshot\``,
       next: [takeOne],
     });
-  if (chosen) return { path: chosen.path, node: chosen.hosts[0] ?? probe.name };
+  if (doubt !== undefined)
+    throw new Failure('task-failed', `you must name a snapshot in ${directory}: ${doubt}`, {
+      hint: 'add -e snapshot=NAME. To list them: quorate snapshots. If the earlier data were given up on purpose: quorate status --accept',
+      next: [{ report: 'snapshots' }],
+    });
+  if (chosen) return { path: chosen.path, node: chosen.hosts[0] ?? probe.name, passedOver };
   throw notFound(`no snapshot of this cluster in ${directory}`, hosts, unasked, {
     hint: `take one: ${commandFor(probe, takeOne)}`,
     next: [takeOne],
   });
+}
+
+/** Completes the lineage from this machine's record, which knows of restores, and the members of a cluster that is down. */
+async function readRecordedLineage(probe: Probe): Promise<Lineage> {
+  const lineage = await readLineage(probe, probe.cluster);
+  const { restore, acceptedMs, seen, memberIds } = await readKnownCluster(probe, probe.cluster.access);
+  const isRestored = restore !== undefined && restore.clusterId === (lineage.live?.id ?? seen.clusterId);
+  return {
+    ...lineage,
+    memberIds: lineage.live ? lineage.memberIds : memberIds,
+    sinceMs: Math.max(acceptedMs, isRestored ? restore.atMs : 0),
+  };
 }
 
 /**
@@ -84,7 +105,8 @@ export async function firstAnswering(probe: Probe, hosts: readonly string[]): Pr
   throw notFound('no host', hosts, unasked, { hint: 'quorate status', next: undefined });
 }
 
-async function whereIs(probe: Probe, path: string, hosts: readonly string[]): Promise<Choice> {
+async function whereIs(probe: Probe, { snapshot, directory }: Wanted, hosts: readonly string[]): Promise<Choice> {
+  const path = posix.resolve(directory, snapshot);
   const unasked = new Map<string, string>();
   for (const node of hosts) {
     try {
@@ -93,6 +115,7 @@ async function whereIs(probe: Probe, path: string, hosts: readonly string[]): Pr
       unasked.set(node, describeFailure(error));
     }
   }
+  if (REMOTE.test(snapshot)) throw keyIsMissing(snapshot);
   throw notFound(`no file ${path}`, hosts, unasked, {
     hint: 'copy it to one of these hosts; to list the snapshots: quorate snapshots',
     next: [{ report: 'snapshots' }],

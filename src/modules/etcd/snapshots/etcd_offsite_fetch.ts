@@ -7,13 +7,14 @@ import { copySnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { withScratch } from '../../../etcd/client/snapshot/scratch.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { runChecked } from '../../run-checked.ts';
-import { controlHostOf, sourceParams, withCopy } from './snapshot-source.ts';
+import { controlHostOf, passedOverField, sourceParams, withCopy } from './snapshot-source.ts';
 
 const params = Type.Object({ ...sourceParams.properties }, { additionalProperties: false });
 
 const returns = Type.Object({
   changed: Type.Literal(false),
   path: Type.String({ description: 'The snapshot on the host; `snapshot` itself if that is no off-site copy.' }),
+  passed_over: passedOverField,
 });
 
 export const etcdOffsiteFetch = act<typeof params, typeof returns>({
@@ -32,16 +33,18 @@ export const etcdOffsiteFetch = act<typeof params, typeof returns>({
       yaml: '- etcd_offsite_fetch:\n    snapshot: offsite:etcd\n    offsite_key: /root/offsite.key\n    directory: /var/backups/etcd',
     },
   ],
+  warning: ({ passed_over }) => passed_over || undefined,
   repeat: () => 'safe',
   changes: () => 'no',
   risks: noRisks,
   async apply(host, given) {
     const isOnHost = given.snapshot === '' || (given.snapshot.startsWith('/') && !isOffsite(given.snapshot, ''));
-    if (isOnHost) return { changed: false, path: given.snapshot };
-    const snapshot = await findCopy(controlHostOf(host), given.snapshot);
+    if (isOnHost) return { changed: false, path: given.snapshot, passed_over: '' };
+    const { path: snapshot, passedOver = '' } = await findCopy(controlHostOf(host), given.snapshot);
     const parent = posix.join(given.directory, 'offsite');
     const path = posix.join(parent, snapshotNameOf(snapshot));
-    if ((await host.read(readCommand(['test', '-f', path]))).code === 0) return { changed: false, path };
+    const result = { changed: false, path, passed_over: passedOver } as const;
+    if ((await host.read(readCommand(['test', '-f', path]))).code === 0) return result;
     await withCopy(host, { ...given, snapshot }, async copy => {
       await runChecked(host, ['sh', '-c', 'umask 077; mkdir -p -- "$1"', 'sh', parent]);
       await withScratch(host, { parent, bytes: copy.size }, async directory => {
@@ -50,6 +53,6 @@ export const etcdOffsiteFetch = act<typeof params, typeof returns>({
         await runChecked(host, ['mv', '-T', '--', partial, path]);
       });
     });
-    return { changed: false, path };
+    return result;
   },
 });

@@ -19,12 +19,15 @@ export type Options = typeof NO_OPTIONS;
 
 const COUNT = { pattern: /^(0|[1-9]\d{0,5})$/, expected: 'a whole number' };
 
+/** A key of ssh may be followed by its comment. */
+const RECIPIENT = '(age1[a-z0-9]{58,}|ssh-(ed25519|rsa) [A-Za-z0-9+/=]{68,}( [\\w@.-]+)*)';
+
 const RULES: Readonly<Record<keyof Options, { readonly pattern: RegExp; readonly expected: string }>> = {
   keep_days: COUNT,
   remote: { pattern: REMOTE, expected: 'a remote of rclone, as NAME:PATH, with only letters, digits and _ . + - /' },
   recipient: {
-    pattern: /^age1[a-z0-9]{58,}(,age1[a-z0-9]{58,})*$/,
-    expected: 'a public key of age, as `age-keygen -y KEY_FILE` prints it',
+    pattern: new RegExp(`^${RECIPIENT}(,${RECIPIENT})*$`),
+    expected: 'a public key of age, as `age-keygen -y KEY_FILE` prints it, or of ssh',
   },
   remote_keep: COUNT,
   kubernetes_files: { pattern: /^(true|false)$/, expected: 'true or false' },

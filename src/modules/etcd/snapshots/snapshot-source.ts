@@ -6,8 +6,10 @@ import { type Static, Type } from '../../../core/schema.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { type CopiedFiles, findCopy, isOffsite, openCopy } from '../../../etcd/client/offsite/open.ts';
 import { type CheckedSnapshot, checkSnapshot } from '../../../etcd/client/snapshot/check.ts';
+import { CompressedSnapshot, withUnpacked } from '../../../etcd/client/snapshot/compressed.ts';
 import { copySnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { withScratch } from '../../../etcd/client/snapshot/scratch.ts';
+import { type CopyFigures, describeCopy, timeInName } from '../../../etcd/model/copies/describe.ts';
 import { absolutePath } from '../../../host/host-path.ts';
 import { PATH } from '../../paths.ts';
 import { chooseSnapshot } from './choose-snapshot.ts';
@@ -17,11 +19,15 @@ export const sourceParams = Type.Object({
     pattern: '^[^\\n\\r]*$',
     default: '',
     description:
-      "A path, the name of a file in `directory`, or an off-site copy. Default: the cluster's snapshot with the highest revision.",
+      "A path, the name of a file in `directory`, or an off-site copy. Default: the newest snapshot of the cluster's data.",
   }),
   directory: Type.String({ ...PATH, description: 'The directory of snapshots.' }),
   offsite_key: Type.String({ default: '', description: 'The file with the private key of age.' }),
   scratch_dir: Type.String({ ...PATH, default: '/var/tmp', description: 'The directory for temporary files.' }),
+});
+
+export const passedOverField = Type.String({
+  description: 'Why a later copy was not chosen; empty if there is none.',
 });
 
 export type Source = Static<typeof sourceParams>;
@@ -34,6 +40,17 @@ export interface OpenSnapshot extends CheckedSnapshot {
   readonly path: string;
   /** The other files of an off-site copy. */
   readonly files?: CopiedFiles | undefined;
+  /** Explains why later copies were not chosen, if there are any. */
+  readonly passedOver?: string | undefined;
+}
+
+/** Returns the lines with which a plan shows the copy that it uses. */
+export function linesAbout(
+  { name, passedOver }: Pick<OpenSnapshot, 'name' | 'passedOver'>,
+  figures: Omit<CopyFigures, 'takenMs'>,
+): string[] {
+  const line = describeCopy(name, { ...figures, takenMs: timeInName(name) });
+  return passedOver === undefined ? [line] : [line, passedOver];
 }
 
 type Work<T> = (snapshot: OpenSnapshot) => Promise<T>;
@@ -44,19 +61,27 @@ export const controlHostOf = (host: Host): Host => otherHost(host, host.platform
 /** Runs `work` with the snapshot on the first of `hosts` that has it, or with an off-site copy on the control host. */
 export async function withSnapshot<T>(from: Host, source: Source, hosts: readonly string[], work: Work<T>): Promise<T> {
   if (isOffsite(source.snapshot, source.offsite_key)) return await withCopy(from, source, work);
-  const { path, node } = await chooseSnapshot(from, source, hosts);
-  return await work(await verified({ name: path, host: otherHost(from, node), path }));
+  const { path, node, passedOver } = await chooseSnapshot(from, source, hosts);
+  const place = { name: path, host: otherHost(from, node), path, passedOver };
+  const snapshot = await verified(place).catch((error: unknown) => {
+    if (error instanceof CompressedSnapshot) return undefined;
+    throw error;
+  });
+  if (snapshot) return await work(snapshot);
+  return await withUnpacked(place.host, { path, parent: source.scratch_dir }, async unpacked =>
+    work(await verified({ ...place, path: unpacked })),
+  );
 }
 
 /** Runs `work` with a decrypted off-site copy, and removes that afterwards. */
 export async function withCopy<T>(from: Host, source: Omit<Source, 'directory'>, work: Work<T>): Promise<T> {
   const host = controlHostOf(from);
-  const name = await findCopy(host, source.snapshot);
+  const { path: name, passedOver } = await findCopy(host, source.snapshot);
   const key = source.offsite_key && (await absolutePath(source.offsite_key, host));
   return await withScratch(host, { parent: source.scratch_dir, bytes: 0 }, async directory => {
     const path = posix.join(directory, 'snapshot');
     const files = await openCopy(host, name, key, path);
-    return await work(await verified({ name, host, path, files }));
+    return await work(await verified({ name, host, path, files, passedOver }));
   });
 }
 
@@ -76,7 +101,7 @@ async function verified(place: Omit<OpenSnapshot, keyof CheckedSnapshot>): Promi
   try {
     return { ...place, ...(await checkSnapshot(host, path, false)) };
   } catch (error) {
-    if (!(error instanceof Failure) || error.code !== 'task-failed') throw error;
+    if (!(error instanceof Failure) || error instanceof CompressedSnapshot || error.code !== 'task-failed') throw error;
     throw unusable(name, error.message.replace(path, name));
   }
 }
