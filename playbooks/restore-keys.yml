@@ -10,7 +10,7 @@
   params:
     prefix: { type: string, minLength: 1, description: The beginning of the keys to put back }
     snapshot:
-      description: The path of the snapshot, its name in `backup_dir`, or an off-site copy; by default the one with the highest revision
+      description: The path of the snapshot, its name in `backup_dir`, or an off-site copy; by default the newest of the cluster's data
       type: string
       default: ""
     overwrite: { type: boolean, default: false, description: Also replace the values that differ from the snapshot }
@@ -31,10 +31,10 @@
           check_mode: false
           register: planned
         - name: List the keys
-          debug: { msg: "{{ ['from ' ~ planned.snapshot] + planned.summary }}" }
+          debug: { msg: "{{ planned.about + planned.summary }}" }
 
     - name: Restore the keys
-      when: planned.create_count + planned.overwrite_count > 0
+      when: planned.create_count + planned.overwrite_count + planned.too_large_count > 0
       block:
         - name: Ask before keys are written
           pause: { prompt: "Create {{ planned.create_count }} keys, and overwrite {{ planned.overwrite_count }}?", confirm: true }

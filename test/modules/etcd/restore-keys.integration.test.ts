@@ -1,5 +1,5 @@
 // Restores keys into a real etcd on loopback.
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
@@ -117,6 +117,33 @@ describeOnLab('restore-keys', () => {
     await etcd.put([[key, value]]);
     await save();
     await expect(plan(prefix)).rejects.toMatchObject({ hint: expect.stringContaining('export-objects') });
+  });
+
+  test('a custom resource is refused under any prefix of Kubernetes', async () => {
+    await etcd.put([
+      ['/k8s/namespaces/kube-system', 'k8s:enc:aescbc:v1:key:'],
+      ['/k8s/example.com/widgets/shop/blue', '{}'],
+    ]);
+    await save();
+    await expect(plan('/k8s/example.com/')).rejects.toMatchObject({ hint: expect.stringContaining('export-objects') });
+  });
+
+  test('values that etcdctl or etcd would not accept are named, and the others come back', async () => {
+    await mkdir(join(folder, 'generous'));
+    await using generous = await startEtcd(join(folder, 'generous'), '--max-request-bytes=10485760');
+    await generous.put([
+      ['/app/a', 'x'.repeat(3_000_000)],
+      ['/app/b', 'x'.repeat(1_800_000)],
+      ['/app/c', 'x'],
+    ]);
+    await generous.etcdctl('snapshot', 'save', join(folder, 'snapshot'));
+    const { planned, apply } = await plan('/app/');
+    expect(planned).toMatchObject({
+      about: [expect.stringContaining('has 3 keys at revision 2')],
+      summary: expect.arrayContaining([expect.stringContaining('cannot write /app/a (3.0 MB)')]),
+    });
+    await expect(apply()).rejects.toThrow(/1 keys are restored.*: \/app\/a \(3.0 MB\), \/app\/b/);
+    expect(await etcd.etcdctl('get', '--prefix', '/app/')).toBe('/app/c\nx');
   });
 
   test('large values are compared in short pages, and keys that would exceed the quota are refused', async () => {

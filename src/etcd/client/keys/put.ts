@@ -1,10 +1,12 @@
 // Puts keys into the live cluster, each only if nobody has written it meanwhile.
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { WITHOUT_PROXY } from '../../../host/read-command.ts';
 import { escapeByte } from '../../model/contents/key-names.ts';
 import { type Client, etcdctlArgv, lastLine, otherHost } from '../client.ts';
 import { mapIn, parseEtcdJson } from '../json.ts';
+import { readSettings } from '../read-settings.ts';
 
 export interface GuardedPut {
   readonly key: string;
@@ -17,11 +19,39 @@ export interface GuardedPut {
 const BATCH = { keys: 128, bytes: 512 * 1024 };
 const TIMEOUT_S = 60;
 
-/** Makes the puts, except those whose keys have changed. Throws Failure `command-failed`. */
-export async function putUnlessChanged(from: Host, client: Client, puts: readonly GuardedPut[]): Promise<void> {
+/** etcdctl sends no larger request, whatever etcd accepts. */
+const ETCDCTL_LIMIT_BYTES = 2 * 2 ** 20;
+const DEFAULT_LIMIT_BYTES = 1.5 * 2 ** 20;
+
+/** The size of a put's transaction, which has the key twice. */
+export const requestBytes = ({ key, value }: GuardedPut): number => 2 * key.length + value.length;
+
+/** Returns the size of the largest request that may succeed. If etcd's own limit cannot be read, only a put reveals it. */
+export async function largestRequestBytes({ probe }: Client): Promise<number> {
+  const settings = probe.cluster.access.endpoints ? undefined : await orNothing(() => readSettings(probe));
+  if (!settings?.running) return ETCDCTL_LIMIT_BYTES;
+  const ofEtcd = Number(settings.running.values.get('max-request-bytes')?.value ?? DEFAULT_LIMIT_BYTES);
+  return Math.min(ofEtcd || DEFAULT_LIMIT_BYTES, ETCDCTL_LIMIT_BYTES);
+}
+
+/**
+ * Makes the puts, except those whose keys have changed, and returns those that are too large for etcd. Throws Failure
+ * `command-failed`.
+ */
+export async function putUnlessChanged(
+  from: Host,
+  client: Client,
+  puts: readonly GuardedPut[],
+): Promise<readonly GuardedPut[]> {
   const host = otherHost(from, client.probe.name);
+  const tooLarge: GuardedPut[] = [];
   const send = async (batch: readonly GuardedPut[]): Promise<void> => {
-    if ((await transact(host, client, batch)) || batch.length === 1) return;
+    const outcome = await transact(host, client, batch);
+    if (outcome === 'written') return;
+    if (batch.length === 1) {
+      if (outcome === 'too large') tooLarge.push(...batch);
+      return;
+    }
     await send(batch.slice(0, batch.length >> 1));
     await send(batch.slice(batch.length >> 1));
   };
@@ -31,12 +61,13 @@ export async function putUnlessChanged(from: Host, client: Client, puts: readonl
     await send(batch);
     done += batch.length;
   }
+  return tooLarge;
 }
 
 function* batchesOf(puts: readonly GuardedPut[]): Iterable<readonly GuardedPut[]> {
   let [batch, bytes]: [GuardedPut[], number] = [[], 0];
   for (const put of puts) {
-    const size = 2 * put.key.length + put.value.length;
+    const size = requestBytes(put);
     if (batch.length === BATCH.keys || (batch.length > 0 && bytes + size > BATCH.bytes)) {
       yield batch;
       [batch, bytes] = [[], 0];
@@ -50,8 +81,12 @@ function* batchesOf(puts: readonly GuardedPut[]): Iterable<readonly GuardedPut[]
 /** Quotes any bytes as a string of Go, which is how `etcdctl txn` reads them. */
 const quoted = (bytes: string): string => `"${bytes.replace(/[^ !#-[\]-~]/g, escapeByte)}"`;
 
-/** Returns false if nothing was written, and smaller batches may succeed. */
-async function transact(host: Host, client: Client, batch: readonly GuardedPut[]): Promise<boolean> {
+/** Writes all puts or none. Smaller batches may succeed where a large one does not. */
+async function transact(
+  host: Host,
+  client: Client,
+  batch: readonly GuardedPut[],
+): Promise<'written' | 'changed' | 'too large'> {
   const comparisons = batch.map(({ key, revision }) => `mod(${quoted(key)}) = "${revision}"\n`);
   const requests = batch.map(({ key, value }) => `put -- ${quoted(key)} ${quoted(value.toString('latin1'))}\n`);
   const out = await host.run(etcdctlArgv(client, ['txn', '--write-out=json'], { timeoutS: TIMEOUT_S }), {
@@ -59,8 +94,8 @@ async function transact(host: Host, client: Client, batch: readonly GuardedPut[]
     environment: { ...WITHOUT_PROXY, ...client.login },
     timeoutMs: (TIMEOUT_S + 10) * 1000,
   });
-  if (out.code === 0) return mapIn(parseEtcdJson(out.stdout)).succeeded === true;
-  if (batch.length > 1 && /too many operations|request is too large/.test(out.stderr)) return false;
+  if (out.code === 0) return mapIn(parseEtcdJson(out.stdout)).succeeded === true ? 'written' : 'changed';
+  if (/too many operations|request is too large|message larger than max/.test(out.stderr)) return 'too large';
   throw new Failure('command-failed', `etcd did not accept the keys: ${lastLine(out.stderr)}`, {
     hint: 'the keys before them are restored. To see the state of the cluster: quorate status',
   });

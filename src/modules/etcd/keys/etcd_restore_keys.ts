@@ -7,7 +7,7 @@ import { putUnlessChanged } from '../../../etcd/client/keys/put.ts';
 import { readRange } from '../../../etcd/client/keys/range.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
 import { keyOfText, keyText } from '../../../etcd/model/contents/key-names.ts';
-import { checkQuota, keyParams, MOST_LISTED, planKeys, readStoredKeys } from './planned-keys.ts';
+import { checkQuota, keyParams, MOST_LISTED, planKeys, readStoredKeys, withSize } from './planned-keys.ts';
 
 const params = Type.Object(
   {
@@ -31,7 +31,8 @@ export const etcdRestoreKeys = act<typeof params, typeof returns>({
   summary: 'Puts the keys that `etcd_restore_keys_plan` has listed into the running cluster.',
   description: [
     'Each key is written in a transaction that requires it to be as it was at the revision of the plan. So a later write is never overwritten, and the task',
-    'can be repeated after an interruption. The keys arrive in batches, not all at once.',
+    'can be repeated after an interruption. The keys arrive in batches, not all at once. If a value is too large to be written, the task',
+    'restores the others, and then fails.',
   ].join('\n'),
   params,
   returns,
@@ -55,7 +56,7 @@ export const etcdRestoreKeys = act<typeof params, typeof returns>({
     if (stored.sha256 !== given.sha256)
       throw new Failure('task-failed', `${stored.name} is another file than in the plan`, { againWith: '' });
     const view = await readCluster(host, accessOf(host));
-    const { puts } = await planKeys(view, stored, given);
+    const { puts, tooLarge } = await planKeys(view, stored, given);
     const readNow = async (withValues: boolean) =>
       (await readRange(view.client, keyOfText(given.prefix), { withValues })).keys;
 
@@ -63,15 +64,28 @@ export const etcdRestoreKeys = act<typeof params, typeof returns>({
     const before = await readNow(false);
     const pending = puts.filter(({ key, revision }) => (before.get(key)?.revision ?? 0) === revision);
     await checkQuota(view, pending);
-    await putUnlessChanged(host, view.client, pending);
+    const rejected = await putUnlessChanged(host, view.client, pending);
 
     const after = await readNow(true);
-    const kept = puts.filter(({ key, value }) => !after.get(key)?.value.equals(value));
-    return {
-      changed: kept.length < puts.length,
-      restored_count: puts.length - kept.length,
+    const accepted = puts.filter(put => !rejected.includes(put));
+    const kept = accepted.filter(({ key, value }) => !after.get(key)?.value.equals(value));
+    const result = {
+      changed: kept.length < accepted.length,
+      restored_count: accepted.length - kept.length,
       kept_count: kept.length,
       kept: kept.slice(0, MOST_LISTED).map(({ key }) => keyText(key)),
     };
+    const missing = [...tooLarge, ...rejected];
+    if (missing.length === 0) return result;
+    const changed = kept.length > 0 ? `, and ${kept.length} stay as a client has left them since the plan` : '';
+    throw new Failure(
+      'task-failed',
+      `${result.restored_count} keys are restored${changed}, but these are too large to be written: ${missing.map(withSize).join(', ')}`,
+      {
+        hint: "a request may have at most etcd's --max-request-bytes, and etcdctl sends at most 2 MiB. Restore the snapshot into a separate etcd, and copy these keys with the client that wrote them",
+        result,
+        next: [],
+      },
+    );
   },
 });

@@ -5,7 +5,16 @@ import { Type } from '../../../core/schema.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
 import { keyText } from '../../../etcd/model/contents/key-names.ts';
-import { checkQuota, type KeyPlan, keyParams, MOST_LISTED, planKeys, readStoredKeys } from './planned-keys.ts';
+import { linesAbout } from '../snapshots/snapshot-source.ts';
+import {
+  checkQuota,
+  type KeyPlan,
+  keyParams,
+  MOST_LISTED,
+  planKeys,
+  readStoredKeys,
+  withSize,
+} from './planned-keys.ts';
 
 const params = Type.Object(keyParams, { additionalProperties: false });
 
@@ -16,6 +25,10 @@ const returns = Type.Object({
   revision: Type.Integer({ description: 'The revision of the cluster at which the keys were compared.' }),
   create_count: Type.Integer(),
   overwrite_count: Type.Integer(),
+  too_large_count: Type.Integer({ description: 'The keys whose values etcd or etcdctl would not accept.' }),
+  about: Type.Array(Type.String(), {
+    description: "The snapshot's time, revision and number of keys, as lines for a person.",
+  }),
   summary: Type.Array(Type.String(), { description: 'The keys, and what is left out, as lines for a person.' }),
 });
 
@@ -53,17 +66,20 @@ export const etcdRestoreKeysPlan = act<typeof params, typeof returns>({
       revision: plan.revision,
       create_count: plan.puts.length - overwrite_count,
       overwrite_count,
+      too_large_count: plan.tooLarge.length,
+      about: linesAbout(stored, stored),
       summary: summaryOf(plan, given.overwrite, commandFor(host, { report: 'inspect', options })),
     };
   },
 });
 
-function summaryOf({ puts, leftOut }: KeyPlan, overwrite: boolean, listAll: string): string[] {
+function summaryOf({ puts, tooLarge, leftOut }: KeyPlan, overwrite: boolean, listAll: string): string[] {
   const lines = puts
     .toSorted((a, b) => Math.sign(b.revision) - Math.sign(a.revision))
     .slice(0, MOST_LISTED)
     .map(({ key, revision }) => `${revision === 0 ? 'create' : 'overwrite'} ${keyText(key)}`);
   if (puts.length > MOST_LISTED) lines.push(`… and ${puts.length - MOST_LISTED} more. To list all: ${listAll}`);
+  lines.push(...tooLarge.map(put => `cannot write ${withSize(put)}: it is larger than a request to etcd may be`));
   const reasons: readonly (readonly [number, string])[] = [
     [leftOut.present, overwrite ? 'that have the same value' : 'that exist; -e overwrite=true replaces their values'],
     [leftOut.leased, 'that had a lease, and would never expire'],

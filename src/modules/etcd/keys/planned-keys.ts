@@ -4,15 +4,21 @@ import { Failure } from '../../../core/failure.ts';
 import type { Host, Probe } from '../../../core/host.ts';
 import { Type } from '../../../core/schema.ts';
 import { formatBytes } from '../../../core/units/bytes.ts';
-import type { GuardedPut } from '../../../etcd/client/keys/put.ts';
+import { type GuardedPut, largestRequestBytes, requestBytes } from '../../../etcd/client/keys/put.ts';
 import { readRange } from '../../../etcd/client/keys/range.ts';
 import type { ClusterView } from '../../../etcd/client/read-cluster.ts';
 import { snapshotHosts } from '../../../etcd/client/snapshot/copy.ts';
 import { fileOn, unlessDamaged } from '../../../etcd/client/snapshot/pages.ts';
 import { readSpace } from '../../../etcd/client/space.ts';
-import { KUBERNETES_PREFIX, keyOfText, OWN_PREFIX } from '../../../etcd/model/contents/key-names.ts';
-import { readValues, type StoredValue } from '../../../etcd/model/contents/values.ts';
-import { type Source, sourceParams, withSnapshot } from '../snapshots/snapshot-source.ts';
+import {
+  KUBERNETES_PREFIX,
+  keyOfText,
+  keyText,
+  OWN_PREFIX,
+  objectPlaceOf,
+} from '../../../etcd/model/contents/key-names.ts';
+import { readValues, type Values } from '../../../etcd/model/contents/values.ts';
+import { type OpenSnapshot, type Source, sourceParams, withSnapshot } from '../snapshots/snapshot-source.ts';
 
 /** The most keys that a result names. */
 export const MOST_LISTED = 100;
@@ -28,20 +34,16 @@ interface Wanted extends Source {
   readonly overwrite: boolean;
 }
 
-export interface StoredKeys {
-  /** The snapshot's lasting place. */
-  readonly name: string;
-  readonly sha256: string;
-  readonly values: ReadonlyMap<string, StoredValue>;
-}
+export interface StoredKeys extends Values, Pick<OpenSnapshot, 'name' | 'sha256' | 'passedOver'> {}
 
 /** Reads the keys below the prefix. Throws Failure `task-failed` if there are none, or if they are those of Kubernetes. */
 export async function readStoredKeys(from: Host, wanted: Wanted): Promise<StoredKeys> {
   const prefix = keyOfText(wanted.prefix);
   if (prefix.startsWith(KUBERNETES_PREFIX)) throw ofKubernetes(from, wanted);
-  const stored = await withSnapshot(from, wanted, snapshotHosts(from), async ({ host, name, path, size, sha256 }) => {
+  const stored = await withSnapshot(from, wanted, snapshotHosts(from), async snapshot => {
+    const { host, name, path, size, sha256, passedOver } = snapshot;
     const read = () => unlessDamaged(name, () => readValues(fileOn(host, path, size), prefix));
-    return { name, sha256, values: await host.memo(`values ${sha256} ${prefix}`, read) };
+    return { name, sha256, passedOver, ...(await host.memo(`values ${sha256} ${prefix}`, read)) };
   });
   if (stored.values.size === 0)
     throw new Failure('task-failed', `${stored.name} has no keys that begin with ${wanted.prefix}`, {
@@ -49,7 +51,7 @@ export async function readStoredKeys(from: Host, wanted: Wanted): Promise<Stored
       next: [{ report: 'snapshots' }],
     });
   for (const [key, { value }] of stored.values)
-    if (key.startsWith(KUBERNETES_PREFIX) || /^k8s(\0|:enc:)/.test(value.toString('latin1', 0, 8)))
+    if (objectPlaceOf(key, stored.kubernetesPrefixes) || /^k8s(\0|:enc:)/.test(value.toString('latin1', 0, 8)))
       throw ofKubernetes(from, wanted);
   return stored;
 }
@@ -67,6 +69,8 @@ export interface KeyPlan {
   /** The revision of the cluster at which the keys were compared. */
   readonly revision: number;
   readonly puts: readonly GuardedPut[];
+  /** The keys that should be put too, but that etcdctl or etcd would not accept. */
+  readonly tooLarge: readonly GuardedPut[];
   readonly leftOut: { readonly present: number; readonly leased: number; readonly own: number };
 }
 
@@ -86,8 +90,12 @@ export async function planKeys(
     else if (now && (!overwrite || now.value.equals(value))) leftOut.present += 1;
     else puts.push({ key, value, revision: now?.revision ?? 0 });
   }
-  return { revision: live.revision, puts, leftOut };
+  const limit = await largestRequestBytes(client);
+  const fits = (put: GuardedPut): boolean => requestBytes(put) <= limit;
+  return { revision: live.revision, puts: puts.filter(fits), tooLarge: puts.filter(put => !fits(put)), leftOut };
 }
+
+export const withSize = ({ key, value }: GuardedPut): string => `${keyText(key)} (${formatBytes(value.length, ' ')})`;
 
 /** A key can take twice its size, because pages are only partly filled. */
 const bytesNeeded = (puts: readonly GuardedPut[]): number =>
