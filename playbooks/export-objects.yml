@@ -11,7 +11,7 @@
     kinds: { type: string, default: "", description: "Only these resources, as kubectl names them, with commas" }
     names: { type: string, default: "", description: "Only the objects with these names, with commas; they are never left out" }
     snapshot:
-      description: The path of the snapshot, its name in `backup_dir`, or an off-site copy; by default the one with the highest revision
+      description: The path of the snapshot, its name in `backup_dir`, or an off-site copy; by default the newest of the cluster's data
       type: string
       default: ""
     dest: { type: string, default: exported, description: The new directory for the files }
@@ -41,11 +41,12 @@
           debug:
             msg: |-
               {{ exported.dest }} has {{ exported.object_count }} objects from {{ exported.snapshot }}
-              {% for line in exported.left_out %}left out: {{ line }}
+              {% for line in exported.about %}{{ line }}
+              {% endfor %}{% for line in exported.left_out %}left out: {{ line }}
               {% endfor %}{% for line in exported.to_do %}to do: {{ line }}
               {% endfor %}To create them: kubectl create -f {{ exported.dest | quote }}
           when: not check_mode
-        - name: Check that everything could be read
+        - name: Check that nothing is missing
           assert:
             that: exported.errors == []
             fail_msg: "the export is incomplete: {{ exported.errors | join('; ') }}"

@@ -1,10 +1,22 @@
 # shellcheck shell=sh
 # Follows scratch-etcd.sh, in a network namespace of its own. Starts the API server `$API_SERVER` on the scratch etcd, with
 # the options in the lines of `$API_OPTIONS`, and reads the resources `$KINDS` (by default all) of the namespace
-# `$EXPORTED_NAMESPACE` (by default all). It prints the lines `namespace`, `objects`, `definitions`, `volumes` and
-# `errors`, each with kubectl's output, compressed and in base64.
+# `$EXPORTED_NAMESPACE` (by default all), once for each field selector in the lines of `$SELECTORS`. The objects are stored
+# below `$KEY_PREFIX`.
+#
+# It writes the file `$RESULT`, and prints its size. Each line there begins with a word that says what the rest is;
+# platforms/kubernetes/export/objects.ts reads them.
 ip link set lo up || fail 'a private network cannot be set up' 1
 start_etcd http://127.0.0.1:2379
+
+report() { sed "s/^/$1 /" >> "$RESULT" || fail "$RESULT cannot be written" 1; }
+# The keys are listed first, because the API server adds some.
+get_keys() { ask --command-timeout=10m get --prefix --keys-only "$@"; }
+get_keys --limit=1 --write-out=json '' > range && get_keys -- "$KEY_PREFIX" > listed || exit 1
+awk 'NF { key = substr($0, length(ENVIRON["KEY_PREFIX"]) + 1) }
+  NF && (ENVIRON["EXPORTED_NAMESPACE"] == "" || index(key "/", "/" ENVIRON["EXPORTED_NAMESPACE"] "/")) { print key }' listed > keys
+report range < range
+report key < keys
 
 token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
 echo "$token,quorate,1,system:masters" > tokens
@@ -44,32 +56,44 @@ until is_ready; do
   sleep 1
 done
 
-read_objects() { kube get --output=json --ignore-not-found "$@" 2>> errors; }
-if [ -z "$KINDS" ]; then
-  # Discovery learns of custom resources a little later, so it is compared with the keys.
-  ask --command-timeout=10m get --prefix --keys-only /registry/ > keys || exit 1
-  awk -F / -v namespace="$EXPORTED_NAMESPACE" '$3 ~ /[.]/ && NF == 6 && $5 == namespace { print $4 "." $3 }' keys | sort -u > stored
-  for _ in $(seq 30); do
-    # This fails for APIs that pods serve, such as metrics. Their objects are not in this etcd.
-    kube api-resources --namespaced --verbs=list --output=name > served 2> error
-    grep -vxFf served stored > unserved || break
-    sleep 1
-  done
-  sed 's/.*/error: the API server does not serve &/' unserved >> errors
-  KINDS=$(grep -vxE 'events(\.events\.k8s\.io)?' served | paste -sd ,)
-  [ -n "$KINDS" ] || fail "the scratch API server lists no resources: $(tail -n 1 error)" 1
-  read_objects namespaces "$EXPORTED_NAMESPACE" > namespace
-fi
-if [ -n "$EXPORTED_NAMESPACE" ]; then scope=--namespace=$EXPORTED_NAMESPACE; else scope=--all-namespaces; fi
-read_objects "$KINDS" "$scope" > objects
-
-sed -n 's|^ *"apiVersion": "\([a-z0-9.-]*\)/.*|\1|p' objects | sort -u > groups
-kube get customresourcedefinitions --output=name 2>> errors |
-  awk 'FILENAME == "groups" { used[$0]; next } { group = $0; sub(/^[^\/]*\/[^.]*\./, "", group) } group in used' groups - > wanted
-# shellcheck disable=SC2046 # Each line is a name.
-[ ! -s wanted ] || read_objects $(cat wanted) > definitions
-! grep -q '"kind": "PersistentVolumeClaim"' objects || read_objects persistentvolumes > volumes
-
-for section in namespace objects definitions volumes errors; do
-  [ ! -s "$section" ] || echo "$section $(gzip -c "$section" | base64 -w 0)"
+# Discovery learns of custom resources a little later, so it is compared with the keys.
+awk -F / '$1 ~ /[.]/ { print $2 "." $1 }' keys | sort -u > custom
+for _ in $(seq 30); do
+  # This fails for APIs that pods serve, such as metrics. Their objects are not in this etcd.
+  kube api-resources --verbs=list --output=name > served 2> error
+  grep -qvxFf served custom || break
+  sleep 1
 done
+kube api-resources --verbs=list --no-headers > resources 2> error
+report resource < resources
+if [ -z "$KINDS" ]; then
+  KINDS=$(kube api-resources --namespaced --verbs=list --output=name 2> error | grep -vxE 'events(\.events\.k8s\.io)?' | paste -sd ,)
+  [ -n "$KINDS" ] || fail "the scratch API server lists no resources: $(tail -n 1 error)" 1
+fi
+
+# Reports each object that the further arguments select, as one line of JSON after the word `$1`.
+read_objects() {
+  word=$1
+  shift
+  kube get --chunk-size=50 --output="jsonpath={range .items[*]}$word {@}{\"\\n\"}{end}" "$@" >> "$RESULT" 2> error && return
+  grep -q . error || echo 'kubectl has failed without a message' > error
+  # It may have stopped within a line.
+  echo >> "$RESULT"
+  report error < error
+}
+if [ -n "$EXPORTED_NAMESPACE" ]; then
+  scope=--namespace=$EXPORTED_NAMESPACE
+  read_objects namespace namespaces --field-selector="metadata.name=$EXPORTED_NAMESPACE"
+else
+  scope=--all-namespaces
+  read_objects namespace namespaces --field-selector=status.phase=Terminating
+fi
+printf '%s\n' "$SELECTORS" > selectors
+while IFS= read -r selector; do read_objects object "$KINDS" "$scope" --field-selector="$selector"; done < selectors
+
+grep -xFf served custom > defined
+while read -r name; do
+  ! grep -qF "\"apiVersion\":\"${name#*.}/" "$RESULT" || read_objects definition customresourcedefinitions --field-selector="metadata.name=$name"
+done < defined
+! grep -qF '"kind":"PersistentVolumeClaim"' "$RESULT" || read_objects volume persistentvolumes
+wc -c < "$RESULT"

@@ -5,14 +5,22 @@ import type { Host } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
-import { discard } from '../../etcd/client/snapshot/scratch.ts';
+import { discard, withScratch } from '../../etcd/client/snapshot/scratch.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { readLines } from '../../host/read-lines.ts';
 import { EXPORT_OBJECTS } from '../../host/scripts/snapshots.ts';
-import { exportOf } from '../../platforms/kubernetes/export/files.ts';
+import { type Export, exportOf } from '../../platforms/kubernetes/export/files.ts';
 import { parseExport, type ReadObjects } from '../../platforms/kubernetes/export/objects.ts';
 import { runOnScratchEtcd } from '../etcd/restore/scratch-etcd.ts';
-import { controlHostOf, sourceParams, withSnapshot, withSnapshotOn } from '../etcd/snapshots/snapshot-source.ts';
+import {
+  controlHostOf,
+  linesAbout,
+  type OpenSnapshot,
+  sourceParams,
+  withSnapshot,
+  withSnapshotOn,
+} from '../etcd/snapshots/snapshot-source.ts';
 import { plainPath } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
 import { findScratchApiServer } from './scratch-api-server.ts';
@@ -26,7 +34,10 @@ const params = Type.Object(
       default: [],
       description: 'The resources, as kubectl names them. Default: the namespace and all that is in it.',
     }),
-    names: Type.Array(Type.String(), { default: [], description: 'Only the objects with these names.' }),
+    names: Type.Array(Type.String({ pattern: '^[^\\n]*$' }), {
+      default: [],
+      description: 'Only the objects with these names.',
+    }),
     node: Type.String({ default: '', description: 'The host whose API server is used.' }),
     encryption_config: Type.String({
       pattern: '^(/[^\\n\\r]*)?$',
@@ -40,11 +51,14 @@ type Params = Static<typeof params>;
 
 const returns = Type.Object({
   snapshot: Type.String(),
+  about: Type.Array(Type.String(), { description: 'Its time, revision and number of keys, as lines for a person.' }),
   dest: Type.String(),
   object_count: Type.Integer(),
-  left_out: Type.Array(Type.String(), { description: 'The objects that were not exported, with the reasons.' }),
+  left_out: Type.Array(Type.String(), {
+    description: 'The objects and fields that were not exported, with the reasons.',
+  }),
   to_do: Type.Array(Type.String(), { description: 'What a person must still do.' }),
-  errors: Type.Array(Type.String(), { description: 'What could not be read, and so is missing.' }),
+  errors: Type.Array(Type.String(), { description: 'The reasons why something that was asked for is missing.' }),
 });
 
 export const kubernetesExport = act<typeof params, typeof returns>({
@@ -55,7 +69,8 @@ export const kubernetesExport = act<typeof params, typeof returns>({
     "A scratch etcd and the program of the host's own API server read the snapshot, in a network namespace from which they cannot reach the cluster. So",
     'built-in kinds, custom resources and encrypted Secrets all work. The files lack UIDs and references to owners, and only their owner can read them.',
     '',
-    'Objects that a controller would create again, and Jobs, are left out unless they are in `names`.',
+    'Objects that a controller would create again, and Jobs, are left out unless they are in `names`. Each key of the snapshot that',
+    'was asked for must be exported or listed as left out; otherwise `errors` names it.',
   ].join('\n'),
   params,
   returns,
@@ -79,47 +94,62 @@ export const kubernetesExport = act<typeof params, typeof returns>({
     if ((await here.read(readCommand(['test', '-e', dest]))).code === 0)
       throw new Failure('task-failed', `${dest} exists already`, { hint: 'name a new directory: -e dest=DIRECTORY' });
     const { snapshot, read } = await readObjects(from, given);
-    const { files, objectCount, leftOut, toDo } = exportOf(read, given.names);
-    if (objectCount === 0) throw nothingFound(snapshot, read, leftOut);
-    await writeFiles(here, dest, files);
-    const unknown = given.names.filter(name => !read.objects.some(object => object.name === name));
-    const errors = [...read.errors, ...unknown.map(name => `the snapshot has no such object called ${name}`)];
-    return { snapshot, dest, object_count: objectCount, left_out: [...leftOut], to_do: [...toDo], errors };
+    const exported = exportOf(read, given);
+    if (exported.objectCount === 0) throw nothingFound(snapshot.name, read, exported);
+    await writeFiles(here, dest, exported.files);
+    return {
+      snapshot: snapshot.name,
+      about: linesAbout(snapshot, read),
+      dest,
+      object_count: exported.objectCount,
+      left_out: [...exported.leftOut],
+      to_do: [...exported.toDo],
+      errors: [...exported.errors],
+    };
   },
 });
 
-async function readObjects(from: Host, given: Params): Promise<{ snapshot: string; read: ReadObjects }> {
-  const { host, program, options } = await findScratchApiServer(from, given.node, given.encryption_config);
-  const job = {
-    command: ['unshare', '--net', 'sh', '-c', EXPORT_OBJECTS],
-    parent: given.scratch_dir,
-    environment: {
-      API_SERVER: program,
-      API_OPTIONS: options.join('\n'),
-      KINDS: given.kinds.join(),
-      EXPORTED_NAMESPACE: given.namespace,
-    },
-    done: 'read',
+/** The API server selects the objects, so that the others are neither decrypted nor transferred. */
+const selectorFor = (name: string): string => `metadata.name=${name.replace(/[\\,=]/g, '\\$&')}`;
+
+async function readObjects(from: Host, given: Params): Promise<{ snapshot: OpenSnapshot; read: ReadObjects }> {
+  const { host, program, options, keyPrefix } = await findScratchApiServer(from, given.node, given.encryption_config);
+  const parent = given.scratch_dir;
+  const environment = {
+    API_SERVER: program,
+    API_OPTIONS: options.join('\n'),
+    KEY_PREFIX: keyPrefix,
+    KINDS: given.kinds.join(),
+    EXPORTED_NAMESPACE: given.namespace,
+    SELECTORS: [...new Set(given.names)].map(selectorFor).join('\n'),
   };
-  return await withSnapshot(from, given, snapshotHosts(host), found =>
-    withSnapshotOn(host, found, given.scratch_dir, async snapshot => {
+  const readFrom = (snapshot: OpenSnapshot) =>
+    withScratch(host, { parent, bytes: 0 }, async directory => {
       host.progress({ text: `reading ${snapshot.name} with a scratch API server on ${host.name}` });
-      return { snapshot: snapshot.name, read: parseExport((await runOnScratchEtcd(snapshot, job)).stdout) };
-    }),
-  );
+      const result = posix.join(directory, 'objects');
+      const { stdout } = await runOnScratchEtcd(snapshot, {
+        command: ['unshare', '--net', 'sh', '-c', EXPORT_OBJECTS],
+        parent,
+        environment: { ...environment, RESULT: result },
+        done: 'read',
+      });
+      return { snapshot, read: await parseExport(readLines(host, result, Number(stdout))) };
+    });
+  return await withSnapshot(from, given, snapshotHosts(host), found => withSnapshotOn(host, found, parent, readFrom));
 }
 
-function nothingFound(snapshot: string, { errors }: ReadObjects, leftOut: readonly string[]): Failure {
+function nothingFound(snapshot: string, read: ReadObjects, { errors, leftOut }: Export): Failure {
+  const hint =
+    'if it was taken after the deletion, name an earlier one with -e snapshot=NAME. To list them: quorate snapshots';
   if (errors.length > 0)
-    return new Failure('task-failed', `nothing was exported from ${snapshot}: ${errors.join('; ')}`);
+    return new Failure('task-failed', `nothing was exported from ${snapshot}: ${errors.join('; ')}`, {
+      hint: read.errors.length === 0 ? hint : undefined,
+    });
   if (leftOut.length > 0)
     return new Failure('task-failed', `nothing was exported, because all is left out: ${leftOut.join('; ')}`, {
       hint: 'to export an object all the same, name it: -e names=NAME',
     });
-  return new Failure('task-failed', `${snapshot} has no such objects`, {
-    hint: 'if it was taken after the deletion, name an earlier one with -e snapshot=NAME. To list them: quorate snapshots',
-    next: [{ report: 'snapshots' }],
-  });
+  return new Failure('task-failed', `${snapshot} has no such objects`, { hint, next: [{ report: 'snapshots' }] });
 }
 
 /** The directory appears only when it is complete. */

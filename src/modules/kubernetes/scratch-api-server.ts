@@ -1,7 +1,9 @@
 // Finds a host on which a scratch API server can run, and the options with which it reads the cluster's objects.
+import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { KUBERNETES_PREFIX } from '../../etcd/model/contents/key-names.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { findApiServerProgram, findEncryptionConfig } from '../../platforms/kubernetes/api-server-files.ts';
@@ -10,6 +12,8 @@ export interface ScratchApiServer {
   readonly host: Host;
   readonly program: string;
   readonly options: readonly string[];
+  /** The beginning of the keys of its objects. */
+  readonly keyPrefix: string;
 }
 
 /** The options of the real API server that decide which objects exist and where they are stored. */
@@ -22,7 +26,7 @@ const SHARED_OPTIONS = [
 ];
 
 /** Prints what the host lacks. */
-const CHECK_HOST = `for program in unshare ip kubectl openssl gzip; do command -v "$program" > /dev/null || echo "$program"; done
+const CHECK_HOST = `for program in unshare ip kubectl openssl; do command -v "$program" > /dev/null || echo "$program"; done
 unshare --net true 2> /dev/null || echo 'the right to create a network namespace'`;
 
 /**
@@ -60,5 +64,6 @@ async function tryHost(host: Host, encryptionConfig: string): Promise<ScratchApi
   const keys = encryptionConfig || (await findEncryptionConfig(host, server));
   const options = [...server.options].filter(([name]) => SHARED_OPTIONS.includes(name));
   if (keys) options.push(['encryption-provider-config', keys]);
-  return { host, program, options: options.map(([name, value]) => `--${name}=${value}`) };
+  const keyPrefix = posix.join('/', server.options.get('etcd-prefix') ?? KUBERNETES_PREFIX, '/');
+  return { host, program, keyPrefix, options: options.map(([name, value]) => `--${name}=${value}`) };
 }

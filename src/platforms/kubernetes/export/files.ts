@@ -1,18 +1,22 @@
 // Turns the objects of a snapshot into files for `kubectl create`, which reads a folder in the order of the names.
-import { Document, visit } from 'yaml';
 import { compareTexts } from '../../../core/value.ts';
+import { accountFor } from './account.ts';
 import { cleaned } from './clean.ts';
-import { whyLeftOut } from './left-out.ts';
-import { type KubernetesObject, labelOf, type ReadObjects, textAt, typeOf } from './objects.ts';
+import { lossesOf } from './dropped.ts';
+import { controllerOf, whyLeftOut } from './left-out.ts';
+import { type KubernetesObject, labelOf, type ReadObjects, type Selection, textAt, typeOf } from './objects.ts';
 import { toDoFor, toDoForLeftOut, VOLUMES_FOLDER, volumeOf } from './to-do.ts';
+import { yamlOf } from './yaml.ts';
 
 export interface Export {
   /** The text of each file, by its relative path. */
   readonly files: ReadonlyMap<string, string>;
   readonly objectCount: number;
-  /** For each reason, a line with the objects. */
+  /** For each reason, a line with the objects or their fields. */
   readonly leftOut: readonly string[];
   readonly toDo: readonly string[];
+  /** The reasons why the export lacks something that was asked for. */
+  readonly errors: readonly string[];
 }
 
 const DEFINITIONS_FOLDER = 'definitions';
@@ -41,42 +45,86 @@ const ORDER = [
   'Job.batch',
 ];
 
-const MOST_NAMED = 10;
+/** A file is written in one piece, so further objects of a type go into further files. */
+const LARGEST_FILE_CHARACTERS = 8 * 2 ** 20;
 
 /** An object that is asked for by one of `names` is exported even if it would otherwise be left out. */
-export function exportOf({ objects, definitions, volumes }: ReadObjects, names: readonly string[]): Export {
-  const judged = objects
-    .filter(({ name }) => names.length === 0 || names.includes(name))
-    .map(object => ({ object, reason: names.length > 0 ? undefined : whyLeftOut(object, objects) }));
-  const exported = judged.flatMap(({ object, reason }) => (reason === undefined ? [object] : []));
-  const skipped = judged.filter(({ reason }) => reason !== undefined);
-  const types = new Set(exported.map(typeOf));
-  const needed = definitions.filter(({ body }) =>
-    types.has(`${textAt(body, 'spec', 'names', 'kind')}.${textAt(body, 'spec', 'group')}`),
+export function exportOf(read: ReadObjects, selection: Selection): Export {
+  const { namespace, kinds, names } = selection;
+  const { definitions, volumes } = read;
+  const objects = [...(kinds.length === 0 ? read.namespaces : []), ...read.objects].filter(
+    ({ name }) => names.length === 0 || names.includes(name),
   );
+  const judged = objects.map(object => ({
+    object,
+    reason: names.length > 0 ? undefined : whyLeftOut(object, objects),
+  }));
+  const exported = judged.flatMap(({ object, reason }) => (reason === undefined ? [object] : []));
+  const skipped = judged.flatMap(({ object, reason }) => (reason === undefined ? [] : { object, reason }));
+  const types = new Set(exported.map(typeOf));
+  const needed = definitions.filter(one => types.has(typeDefinedBy(one)));
   const claimed = exported.flatMap(object => volumeOf(object, volumes) ?? []);
-  const files = new Map([
-    ...[...Map.groupBy(exported, fileNameOf)].map(([name, group]) => [name, toYaml(group)] as const),
-    ...needed.map(one => [`${DEFINITIONS_FOLDER}/${safe(one.name)}.yaml`, toYaml([one])] as const),
-    ...claimed.map(one => [`${VOLUMES_FOLDER}/${safe(one.name)}.yaml`, toYaml([one])] as const),
-  ]);
+  const files = [
+    ...[...Map.groupBy(exported, stemOf)].flatMap(([stem, group]) => filesOf(stem, group)),
+    ...needed.flatMap(one => filesOf(`${DEFINITIONS_FOLDER}/${safe(one.name)}`, [one])),
+    ...claimed.flatMap(one => filesOf(`${VOLUMES_FOLDER}/${safe(one.name)}`, [one])),
+  ];
+  const customTypes = needed.map(typeDefinedBy);
+  const losses = [...exported, ...claimed].flatMap(object =>
+    lossesOf(object, customTypes.includes(typeOf(object))).map(reason => ({ object, reason })),
+  );
+  const { missing, eventCount } = accountFor(read, selection);
+  const unknown = names.filter(name => !objects.some(object => object.name === name));
+  const deletions = read.namespaces.flatMap(one => aboutDeletion(one) ?? []);
+  // A deletion that has begun matters less if every object was named and found, or if no namespace was chosen.
+  const isDeletionAnError = namespace !== '' && (names.length === 0 || unknown.length > 0);
   return {
-    files: new Map([...files].sort(([a], [b]) => compareTexts(a, b))),
+    files: new Map(files.sort(([a], [b]) => compareTexts(a, b))),
     objectCount: exported.length,
-    leftOut: [...Map.groupBy(skipped, ({ reason }) => reason)].map(
-      ([reason, group]) => `${listOf(group.map(({ object }) => labelOf(object)))}: ${reason}`,
-    ),
+    leftOut: [
+      ...byReason(skipped).map(([reason, list]) => `${list}: ${reason}`),
+      ...byReason(losses).map(([loss, list]) => `${loss}, of ${list}`),
+      ...(eventCount > 0 ? [`${eventCount} Events: they only report what has happened`] : []),
+    ],
     toDo: [
+      ...(isDeletionAnError ? [] : deletions),
       ...needed.map(
         ({ name }) => `if the definition ${name} is gone too, first create it from the folder ${DEFINITIONS_FOLDER}`,
       ),
       ...exported.flatMap(object => toDoFor(object, volumes)),
       ...skipped.flatMap(({ object }) => toDoForLeftOut(object)),
     ],
+    errors: [
+      ...(isDeletionAnError ? deletions : []),
+      ...read.errors,
+      ...(missing.length > 0 ? [`the snapshot has keys whose objects were not read: ${shortList(missing)}`] : []),
+      ...unknown.map(name => `the snapshot has no such object called ${name}`),
+    ],
   };
 }
 
-const listOf = (labels: readonly string[]): string =>
+const typeDefinedBy = ({ body }: KubernetesObject): string =>
+  `${textAt(body, 'spec', 'names', 'kind')}.${textAt(body, 'spec', 'group')}`;
+
+function aboutDeletion({ name, body }: KubernetesObject): string | undefined {
+  const time = textAt(body, 'metadata', 'deletionTimestamp');
+  if (time === '') return undefined;
+  return `the namespace ${name} was already being deleted, so the snapshot may lack most of its objects. Name one from before ${time} with -e snapshot=NAME. To list them: quorate snapshots`;
+}
+
+/** Lists the objects for each reason. Those that a controller makes again can be thousands, so only some are named. */
+function byReason(
+  entries: readonly { object: KubernetesObject; reason: string }[],
+): readonly [reason: string, list: string][] {
+  return [...Map.groupBy(entries, ({ reason }) => reason)].map(([reason, group]) => {
+    const labels = group.map(({ object }) => labelOf(object));
+    return [reason, group.every(({ object }) => controllerOf(object)) ? shortList(labels) : labels.join(', ')];
+  });
+}
+
+const MOST_NAMED = 10;
+
+const shortList = (labels: readonly string[]): string =>
   labels.slice(0, MOST_NAMED).join(', ') +
   (labels.length > MOST_NAMED ? ` and ${labels.length - MOST_NAMED} more` : '');
 
@@ -87,25 +135,18 @@ const safe = (name: string): string =>
     .replace(/[^a-z0-9.-]/g, '_')
     .slice(0, 240);
 
-function fileNameOf(object: KubernetesObject): string {
+function stemOf(object: KubernetesObject): string {
   const type = typeOf(object);
   const position = ORDER.indexOf(ORDER.includes(type) ? type : '*') + 1;
-  return `${String(position).padStart(2, '0')}-${safe(type)}.yaml`;
+  return `${String(position).padStart(2, '0')}-${safe(type)}`;
 }
 
-const toYaml = (objects: readonly KubernetesObject[]): string => objects.map(one => yamlOf(cleaned(one))).join('---\n');
-
-/** Characters that YAML 1.1 forbids, or takes for line breaks. */
-const NEEDS_ESCAPE = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
-
-/** kubectl reads a mixture of YAML 1.1 and 1.2, so a string is quoted if either would take it for something else. */
-function yamlOf(body: unknown): string {
-  const document = new Document(body, { compat: 'yaml-1.1', aliasDuplicateObjects: false });
-  visit(document, {
-    Scalar(_key, node) {
-      if (typeof node.value === 'string' && node.value.search(NEEDS_ESCAPE) >= 0) node.type = 'QUOTE_DOUBLE';
-    },
-  });
-  const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return document.toString({ lineWidth: 0 }).replace(NEEDS_ESCAPE, escaped);
+function filesOf(stem: string, objects: readonly KubernetesObject[]): (readonly [name: string, text: string])[] {
+  const texts: string[] = [];
+  for (const object of objects) {
+    const document = yamlOf(cleaned(object));
+    const hasRoom = texts.length > 0 && (texts.at(-1)?.length ?? 0) + document.length <= LARGEST_FILE_CHARACTERS;
+    texts.push(hasRoom ? `${texts.pop()}---\n${document}` : document);
+  }
+  return texts.map((text, i) => [i === 0 ? `${stem}.yaml` : `${stem}+${i + 1}.yaml`, text]);
 }

@@ -1,6 +1,6 @@
 // The objects that a scratch API server has returned.
-import { gunzipSync } from 'node:zlib';
-import { fieldOf, listAt } from '../manifest.ts';
+import { mapIn, numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
+import { fieldOf } from '../manifest.ts';
 
 export interface KubernetesObject {
   readonly kind: string;
@@ -12,7 +12,31 @@ export interface KubernetesObject {
   readonly body: unknown;
 }
 
+/** The objects that the user has asked for. An empty field does not narrow them. */
+export interface Selection {
+  readonly namespace: string;
+  readonly kinds: readonly string[];
+  readonly names: readonly string[];
+}
+
+/** A resource that the API server serves. */
+export interface Resource {
+  /** The plural, such as `deployments`. */
+  readonly name: string;
+  readonly shortNames: readonly string[];
+  readonly group: string;
+  readonly kind: string;
+}
+
 export interface ReadObjects {
+  /** The revision and the number of keys of the whole snapshot. */
+  readonly revision: number;
+  readonly keyCount: number;
+  /** At least the keys of the selected objects, without the prefix of Kubernetes. */
+  readonly keys: readonly string[];
+  readonly resources: readonly Resource[];
+  /** The selected namespace, or else all that were being deleted. */
+  readonly namespaces: readonly KubernetesObject[];
   readonly objects: readonly KubernetesObject[];
   /** The definitions of the custom resources in the same API groups. */
   readonly definitions: readonly KubernetesObject[];
@@ -34,24 +58,45 @@ export const typeOf = ({ kind, group }: KubernetesObject): string => (group === 
 
 export const labelOf = ({ kind, name }: KubernetesObject): string => `${kind} ${name}`;
 
-const MOST_BYTES = 500 * 2 ** 20;
-
-/** Parses the output of export-objects.sh. */
-export function parseExport(output: string): ReadObjects {
-  const sections = new Map(
-    output.split('\n').map(line => [line.split(' ', 1)[0], line.slice(line.indexOf(' ') + 1)] as const),
+/** Parses the lines that export-objects.sh writes. */
+export async function parseExport(lines: AsyncIterable<string> | Iterable<string>): Promise<ReadObjects> {
+  const texts = new Map<string, string[]>(['range', 'key', 'resource', 'error'].map(word => [word, []]));
+  const objects = new Map<string, KubernetesObject[]>(
+    ['namespace', 'object', 'definition', 'volume'].map(word => [word, []]),
   );
-  const textOf = (name: string): string => {
-    const packed = sections.get(name);
-    return packed ? gunzipSync(Buffer.from(packed, 'base64'), { maxOutputLength: MOST_BYTES }).toString() : '';
-  };
+  for await (const line of lines) {
+    const [word = ''] = line.split(' ', 1);
+    const rest = line.slice(word.length + 1);
+    texts.get(word)?.push(rest);
+    const object = objects.has(word) ? objectIn(rest) : undefined;
+    if (object) objects.get(word)?.push(object);
+    else if (objects.has(word)) texts.get('error')?.push('kubectl has printed only a part of an object');
+  }
+  const { header, count } = mapIn(parseEtcdJson(texts.get('range')?.[0] ?? '{}'));
   return {
-    objects: [...objectsIn(textOf('namespace')), ...objectsIn(textOf('objects'))],
-    definitions: objectsIn(textOf('definitions')),
-    volumes: objectsIn(textOf('volumes')),
-    errors: textOf('errors')
-      .split('\n')
-      .filter(line => /^error\b/i.test(line)),
+    revision: numberIn(mapIn(header).revision),
+    keyCount: numberIn(count),
+    keys: texts.get('key') ?? [],
+    resources: texts.get('resource')?.map(resourceIn) ?? [],
+    namespaces: objects.get('namespace') ?? [],
+    objects: objects.get('object') ?? [],
+    definitions: objects.get('definition') ?? [],
+    volumes: objects.get('volume') ?? [],
+    errors: [...new Set(texts.get('error')?.filter(line => !line.startsWith('Warning:')))],
+  };
+}
+
+const groupIn = (apiVersion: string): string => apiVersion.split('/').at(-2) ?? '';
+
+/** Parses a row of `kubectl api-resources`, whose second column may be empty. */
+function resourceIn(row: string): Resource {
+  const [name = '', ...columns] = row.trim().split(/ +/);
+  const [apiVersion = '', , kind = ''] = columns.slice(-3);
+  return {
+    name,
+    shortNames: columns.slice(0, -3).flatMap(names => names.split(',')),
+    group: groupIn(apiVersion),
+    kind,
   };
 }
 
@@ -59,15 +104,18 @@ export function parseExport(output: string): ReadObjects {
 const keepLargeIntegers = (_key: string, value: unknown, context?: { readonly source?: string }): unknown =>
   typeof value === 'number' && /^-?\d{16,}$/.test(context?.source ?? '') ? BigInt(context?.source ?? '') : value;
 
-function objectsIn(json: string): readonly KubernetesObject[] {
-  if (json === '') return [];
-  const parsed: unknown = JSON.parse(json, keepLargeIntegers);
-  const bodies = textAt(parsed, 'kind') === 'List' ? listAt(parsed, 'items') : [parsed];
-  return bodies.map(body => ({
+function objectIn(json: string): KubernetesObject | undefined {
+  let body: unknown;
+  try {
+    body = JSON.parse(json, keepLargeIntegers);
+  } catch {
+    return undefined;
+  }
+  return {
     kind: textAt(body, 'kind'),
-    group: textAt(body, 'apiVersion').split('/').at(-2) ?? '',
+    group: groupIn(textAt(body, 'apiVersion')),
     name: textAt(body, 'metadata', 'name'),
     namespace: textAt(body, 'metadata', 'namespace'),
     body,
-  }));
+  };
 }

@@ -29,13 +29,33 @@ export function toDoFor(object: KubernetesObject, volumes: readonly KubernetesOb
   return notes.map(note => `${labelOf(object)}: ${note}`);
 }
 
-/** The account is created by Kubernetes, so its settings cannot be created with it. */
+/** The fields that people set on the objects which Kubernetes creates in every namespace, without those of its own. */
+const SETTINGS: Readonly<Record<string, (body: unknown) => Readonly<Record<string, unknown>>>> = {
+  ServiceAccount: body => ({
+    imagePullSecrets: valueAt(body, 'imagePullSecrets'),
+    secrets: valueAt(body, 'secrets'),
+    automountServiceAccountToken: valueAt(body, 'automountServiceAccountToken'),
+    metadata: marksOf(body),
+  }),
+  ConfigMap: body => ({ metadata: marksOf(body, 'kubernetes.io/description') }),
+};
+
+function marksOf(body: unknown, ...ofKubernetes: readonly string[]): object | undefined {
+  const marks = ['labels', 'annotations'].flatMap(field => {
+    const entries = Object.entries(valueAt(body, 'metadata', field) ?? {}).filter(
+      ([key]) => !ofKubernetes.includes(key),
+    );
+    return entries.length > 0 ? [[field, Object.fromEntries(entries)]] : [];
+  });
+  return marks.length > 0 ? Object.fromEntries(marks) : undefined;
+}
+
+/** Kubernetes creates such an object by itself, so its settings cannot be created with it. */
 export function toDoForLeftOut(object: KubernetesObject): readonly string[] {
-  const secrets = typeOf(object) === 'ServiceAccount' ? listAt(object.body, 'imagePullSecrets') : [];
-  if (secrets.length === 0) return [];
-  const patch = JSON.stringify({ imagePullSecrets: secrets });
-  const command = ['kubectl', 'patch', 'serviceaccount', object.name, '-n', object.namespace, '-p', patch];
-  return [`${labelOf(object)}: give it its secrets for images again: ${shellCommand(command)}`];
+  const patch = controllerOf(object) ? '{}' : JSON.stringify(SETTINGS[typeOf(object)]?.(object.body) ?? {});
+  if (patch === '{}') return [];
+  const command = ['kubectl', 'patch', object.kind.toLowerCase(), object.name, '-n', object.namespace, '-p', patch];
+  return [`${labelOf(object)}: give it its settings again: ${shellCommand(command)}`];
 }
 
 function aboutVolume({ name, body }: KubernetesObject): string {
