@@ -5,6 +5,7 @@ import type { Probe, Progress } from '../core/host.ts';
 import { readCommand } from './read-command.ts';
 
 const LOOK_EVERY_MS = 1000;
+const FIRST_BYTES_MS = 3000;
 const STALL_MS = 5 * 60_000;
 
 export interface Transfer {
@@ -14,6 +15,8 @@ export interface Transfer {
   readonly total: number;
   /** Returns the number of bytes that have arrived so far. */
   measure(): Promise<number>;
+  /** Called once if nothing has arrived after a few seconds. Returns the failure if nothing ever will. */
+  findObstacle?(): Promise<Failure | undefined>;
 }
 
 /** Formats the progress of a transfer as `LABEL: 120 of 800 MB, 34s left`. */
@@ -41,13 +44,14 @@ export async function watchTransfer<T>(
   const [ended, stalled] = [new AbortController(), new AbortController()];
   probe.progress({ text: transfer.what });
   untilStalled(probe, transfer, ended.signal).then(
-    () => stalled.abort(),
+    obstacle => stalled.abort(obstacle),
     () => undefined,
   );
   try {
     return await work(stalled.signal);
   } catch (error) {
     if (!(stalled.signal.aborted && error instanceof Cancelled)) throw error;
+    if (stalled.signal.reason instanceof Failure) throw stalled.signal.reason;
     throw new Failure('stalled', `${transfer.what} has made no progress for ${STALL_MS / 1000} s`, {
       hint: `check the storage and the network of ${probe.name}, then run the playbook again`,
     });
@@ -56,10 +60,15 @@ export async function watchTransfer<T>(
   }
 }
 
-/** Reports progress and resolves once the transfer has stalled. Rejects when `ended` fires. */
-async function untilStalled({ clock, progress }: Probe, transfer: Transfer, ended: AbortSignal): Promise<void> {
+/** Reports progress and resolves once the transfer has stalled, with the cause if that is known. Rejects when `ended` fires. */
+async function untilStalled(
+  { clock, progress }: Probe,
+  transfer: Transfer,
+  ended: AbortSignal,
+): Promise<Failure | undefined> {
   const startMs = clock.now();
   let [most, movedMs] = [0, startMs];
+  let hasLooked = false;
   for (let waitMs = 0; clock.now() - movedMs < STALL_MS; waitMs = LOOK_EVERY_MS) {
     await clock.sleep(waitMs, ended);
     const bytes = await transfer.measure();
@@ -68,7 +77,13 @@ async function untilStalled({ clock, progress }: Probe, transfer: Transfer, ende
     if (bytes > most || most >= transfer.total) movedMs = clock.now();
     most = Math.max(most, bytes);
     progress(transferProgress(transfer, most, clock.now() - startMs));
+    if (hasLooked || most > 0 || clock.now() - startMs < FIRST_BYTES_MS) continue;
+    hasLooked = true;
+    const obstacle = await transfer.findObstacle?.();
+    ended.throwIfAborted();
+    if (obstacle) return obstacle;
   }
+  return undefined;
 }
 
 /** Returns the total size of the files in a directory whose names begin with `prefix`, or 0 if there are none. */

@@ -1,22 +1,26 @@
 import { expect, test } from 'vitest';
-import { Cancelled } from '../../src/core/failure.ts';
+import { Cancelled, Failure } from '../../src/core/failure.ts';
 import { bytesIn, transferProgress, watchTransfer } from '../../src/host/transfer.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
 const hostWith = (answers = {}) => scriptedHost({ name: '', params: {}, hosts: { node001: { answers } }, expect: {} });
 
 /** A transfer of 8 GB that has `bytesAt(seconds)`, and is over after `seconds`. */
-function play(bytesAt, seconds) {
+function play(bytesAt, seconds, obstacle?: Failure) {
   const { host, recording } = hostWith();
   const { promise, resolve, reject } = Promise.withResolvers();
   const measure = async () => {
     if (recording.sleptMs >= seconds * 1000) resolve('done');
     return bytesAt(recording.sleptMs / 1000);
   };
-  const outcome = watchTransfer(host, { what: 'copying', total: 8e9, measure }, stop => {
-    stop.addEventListener('abort', () => reject(new Cancelled('ended')));
-    return promise;
-  });
+  const outcome = watchTransfer(
+    host,
+    { what: 'copying', total: 8e9, measure, findObstacle: async () => obstacle },
+    stop => {
+      stop.addEventListener('abort', () => reject(new Cancelled('ended')));
+      return promise;
+    },
+  );
   return { outcome, recording };
 }
 
@@ -30,6 +34,13 @@ test('one that stands still is ended after five minutes', async () => {
   const { outcome, recording } = play(seconds => Math.min(seconds, 10) * 1e6, 8000);
   await expect(outcome).rejects.toMatchObject({ code: 'stalled', message: 'copying has made no progress for 300 s' });
   expect(recording.sleptMs).toBe(310_000);
+});
+
+test('one that never begins is ended within seconds if the cause can be found', async () => {
+  const obstacle = new Failure('task-failed', 'the file was deleted');
+  const { outcome, recording } = play(() => 0, 8000, obstacle);
+  await expect(outcome).rejects.toBe(obstacle);
+  expect(recording.sleptMs).toBe(3000);
 });
 
 test('what follows the last byte has no limit', async () => {

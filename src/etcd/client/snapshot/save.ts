@@ -1,3 +1,4 @@
+import { commandFor } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { SNAPSHOT_SUMS, WITHOUT_PROXY } from '../../../host/read-command.ts';
@@ -6,6 +7,10 @@ import { CHECK_ROOM } from '../../../host/scripts/snapshots.ts';
 import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
 import type { Client } from '../client.ts';
 import { etcdctlArgv, lastLine } from '../client.ts';
+import { readSettings } from '../read-settings.ts';
+import { findDeletedDatabase } from '../restart/next-start.ts';
+import { databaseIn } from '../stored-database.ts';
+import { dataPathsIn } from '../survey/member-data.ts';
 import { parseSnapshotSums, snapshotContents } from './check.ts';
 
 /** The storage that BCM's head nodes share with the nodes. It need not be in /etc/fstab. */
@@ -96,6 +101,7 @@ export async function saveSnapshot(
     total: o.bytes,
     // An incomplete snapshot has a name that begins with a dot.
     measure: () => bytesIn(host, directory, `.${o.name}.`),
+    findObstacle: async () => ('endpoint' in o.from ? await failureIfDeleted(host) : undefined),
   };
   const out = await watchTransfer(host, transfer, stop =>
     host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, o.name, ...save], {
@@ -116,4 +122,19 @@ export async function saveSnapshot(
   const { revision } = await snapshotContents(client, path, argv => host.run(argv));
   const isExportedHere = point === SHARED_STORAGE && host.group('headnode').includes(host.name);
   return { path, revision, ...measured, unmounted: isExportedHere ? '' : point };
+}
+
+/** etcd opens its database anew for a snapshot. If the file was deleted, it neither sends anything nor reports an error. */
+async function failureIfDeleted(host: Host): Promise<Failure | undefined> {
+  if ((await findDeletedDatabase(host)) === undefined) return undefined;
+  const path = databaseIn(dataPathsIn((await readSettings(host)).running).dataDir);
+  const next = { playbook: 'snapshot-without-quorum', inputs: { node: host.name } };
+  return new Failure(
+    'task-failed',
+    `etcd on ${host.name} cannot send a snapshot, because its database ${path} was deleted`,
+    {
+      hint: `do not stop etcd, which has the only copy open. Save that file: ${commandFor(host, next)}`,
+      next: [next],
+    },
+  );
 }

@@ -51,7 +51,7 @@ describeOnLab('schedule-snapshots under systemd', () => {
     await type(`for batch in $(seq 60); do { ${puts}; } | ${etcdctlLine} txn > /dev/null; done`);
     await type('quorate run snapshot');
     const before = await read();
-    const inspection: Inspection = JSON.parse(await type(`${await written('backups', 'quorate inspect')} --json`));
+    const inspection: Inspection = JSON.parse(await type('quorate inspect --json'));
     expect(inspection.prefixes[0]).toMatchObject({
       prefix: '/app/',
       keys: 6000,
@@ -60,7 +60,7 @@ describeOnLab('schedule-snapshots under systemd', () => {
 
     await whileWriting(lab, async () => {
       await etcdctlAt(lab, 'node001', 'del', '--prefix', '/app/');
-      const restore = await written('backups', 'restore-keys -e');
+      const restore = await written('getting-data-back', 'restore-keys -e');
       const hasKeys = `${etcdctlLine} get --prefix /app/ --limit=1 | grep -q .`;
       await type(`${restore} --yes > /dev/null & until ${hasKeys}; do kill -0 $!; done; kill -KILL $!`);
       const { count } = JSON.parse(await read('--limit=1', '--write-out=json'));
@@ -91,5 +91,18 @@ describeOnLab('schedule-snapshots under systemd', () => {
     await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'quorum-lost,newer-data');
     expect(await etcdctlAt(lab, 'node002', 'get', 'after-the-copy')).toBe('');
     expect(await etcdctlAt(lab, 'node002', 'get', '/app/9/99')).toContain('later');
+  });
+
+  test('a snapshot of a database that was deleted fails at once and names the file, in a run and in the schedule', async () => {
+    const { unit } = await schedule();
+    await sh('node001', 'rm /var/lib/etcd/member/snap/db');
+    const named = /\/var\/lib\/etcd\/member\/snap\/db\s+was\s+deleted/;
+    expect(await lab.exec('headnode', ['quorate', 'run', 'snapshot'])).toMatchObject({
+      exitCode: 4,
+      stdout: expect.stringMatching(named),
+    });
+    expect(await sh('node001', `! systemctl start ${unit} && journalctl --sync && journalctl --unit=${unit}`)).toMatch(
+      named,
+    );
   });
 });
