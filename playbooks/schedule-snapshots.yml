@@ -44,7 +44,7 @@
       type: string
       default: ""
     recipient:
-      description: The public key of age for which the copies are encrypted, or several with commas; by default as before
+      description: The public key of age or ssh for which the copies are encrypted, or several with commas; by default as before
       type: string
       default: ""
     rclone_config:

@@ -7,9 +7,10 @@
 # systemd sets no HOME.
 export HOME="${HOME:-/root}"
 
-# A transfer that hangs would hold up all later snapshots.
+# A transfer that hangs would hold up all later snapshots. For remotes that take no stream, such as OneDrive and Nextcloud, rclone first
+# writes the encrypted copy to a temporary file, for which /tmp may be too small.
 transfer() {
-  timeout --kill-after=60 3600 rclone --quiet --contimeout 20s --low-level-retries 3 "$@" 9>&-
+  TMPDIR=$directory timeout --kill-after=60 3600 rclone --quiet --contimeout 20s --low-level-retries 3 "$@" 9>&-
 }
 
 # Prints the script, for bash on the host of an API server, that prints an archive of the files of Kubernetes.
@@ -34,6 +35,14 @@ for path in $(paths_after '--encryption-provider-config[= ]'); do
 done
 {
   find /etc/kubernetes/ /var/lib/kubelet/config.yaml -path /etc/kubernetes/tmp -prune -o -xtype f -size -1024k -print 2> /dev/null
+  # What a link leads to within /etc/kubernetes, as kubespray's pki does, is in the copy under its real name.
+  find /etc/kubernetes/ -type l -xtype d | while read -r link; do
+    [[ $(readlink -f "$link")/ == "$(readlink -f /etc/kubernetes)"/* ]] || find "$link/" -xtype f -size -1024k
+  done
+  # kubeadm's certificatesDir may be anywhere, and the flags do not name all of its authorities.
+  for path in $(paths_after '--client-ca-file[= ]' | grep -v '^/etc/kubernetes/'); do
+    for name in {ca,front-proxy-ca,etcd/ca}.{crt,key} etcd/{server,peer}.crt; do on_host "${path%/*}/$name"; done
+  done
   for path in $(paths_after '--[a-z-]*(config|file|key|certificate)[= ]'); do on_host "$path"; done
   true
 } | grep -x '[[:alnum:]_./@+~-]*' | sed 's|^/||' | sort -u |

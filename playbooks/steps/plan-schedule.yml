@@ -28,6 +28,16 @@
       assert:
         that: lacking == []
         fail_msg: "the copies need age and rclone on {{ lacking | join(', ') }}. Install both there, for example with: apt-get install age rclone"
+    - name: Check that the hosts can share the login of the remote
+      vars:
+        configuration: "{{ lookup('file', rclone_config) }}"
+        section: "{{ configuration.split('[' ~ wanted.options.remote.split(':')[0] ~ ']')[1:] | map('split', '\n[') | map('first') | join }}"
+      assert:
+        that: section is not search('type *= *box') or 'box_config_file' in section
+        fail_msg: >-
+          a token of Box works only once, so {{ keepers | join(', ') }} cannot share it. Leave out rclone_config, and set the remote up
+          for root on each of these hosts
+      when: rclone_config != '' and wanted.options.remote != '' and keepers | length > 1
     - name: Show the space that the snapshots will need
       debug: { msg: "{{ wanted.summary }}" }
       when: every != 'never'

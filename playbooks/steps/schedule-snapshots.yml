@@ -30,12 +30,20 @@
           stat: { path: "{{ prefix }}.failed", get_checksum: false }
           register: failure
         # Another cluster may use the directory, so a new schedule leaves it to the script to judge the snapshots there.
+        # The service takes it, because a login has other variables, such as a proxy, and would prove nothing.
         - name: Take a snapshot
-          command: { argv: "{{ [script, plan.etcd_cluster, wanted.backup_dir, wanted.keep | string] + member_addresses }}", repeatable: true }
+          command: { argv: [systemctl, start, "{{ unit }}.service"], repeatable: true }
           when: recent.stdout == '' or failure.stat.exists or command_set is changed or options_set is changed or rclone_config != '' or service_written is changed
           register: first
           failed_when: false
         # The other hosts still get their schedule.
-        - name: Note that the script has failed
-          set_fact: { not_taken: "{{ not_taken | default([]) + ['on ' ~ host ~ ': ' ~ first.stderr_lines | default([]) | last | default('')] }}" }
-          when: not check_mode and first.rc | default(0) != 0
+        - when: not check_mode and first.rc | default(0) != 0
+          block:
+            - name: Read why the service has failed
+              command: { argv: [journalctl, "--unit={{ unit }}", "--identifier={{ unit }}", --lines=1, --output=cat] }
+              changed_when: false
+              failed_when: false
+              register: log
+            - name: Note that the service has failed
+              vars: { why: "{{ (log.stdout or first.stderr | default('')) | regex_replace('<[0-9]>([A-Z]+ *: )?', '') }}" }
+              set_fact: { not_taken: "{{ not_taken | default([]) + ['on ' ~ host ~ ': ' ~ why] }}" }

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../src/memory-cluster/events.ts';
+import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import type { Prompts } from '../../src/runner/run-deps.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
@@ -86,6 +87,17 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
     expect((await again({ remote: 'offsite:etcd' })).error?.message).toContain('a remote needs a recipient');
     expect((await again({ remote_keep: '5' })).error?.message).toContain('the schedule makes none');
     expect(options()).toMatch(/^keep_days=30$.*^remote=$/ms);
+  });
+
+  test('has the service take the snapshot, and fails if that cannot', async () => {
+    const { cluster } = await withFiveSnapshots();
+    const at: AtMoment = moment => {
+      if ('job' in moment && moment.job.argv.some(word => word.endsWith('.failed'))) cluster.machine('node001').stop();
+      return undefined;
+    };
+    const { error, commands } = await runOn(cluster, 'schedule-snapshots', { keep: 300 }, { at });
+    expect(commands).toContainEqual(expect.stringContaining(`systemctl start etcd-snapshot-${name}.service`));
+    expect(error?.message).toContain('no snapshot from any node');
   });
 
   test('asks before it deletes snapshots', async () => {

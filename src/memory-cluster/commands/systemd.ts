@@ -55,7 +55,7 @@ export function showUnit(machine: Machine, unit: string, names?: string): string
   return shown.replace('EnvironmentFiles=\n', '');
 }
 
-export const systemctl: Program = async (words, { cluster, machine, wait }) => {
+export const systemctl: Program = async (words, { cluster, machine, wait, run }) => {
   const { flags, operands } = optionsOf(words, 'property= no-block now');
   const [verb, name = ''] = operands;
   const unit = name.includes('.') ? name : `${name}.service`;
@@ -101,6 +101,8 @@ export const systemctl: Program = async (words, { cluster, machine, wait }) => {
     default:
       return unknown('verb');
   }
+  // The service of a schedule runs its script to the end, and does not stay active.
+  if (unit.startsWith('etcd-snapshot-') && loaded.type === 'oneshot') return await run(loaded.command);
   machine.start(unit);
   if (flags.has('no-block')) return '';
   const pid = machine.pids.get(unit);
@@ -118,6 +120,9 @@ export function etcdLog({ server, etcdFailure }: Machine): readonly string[] {
 }
 
 export const journalctl: Program = (words, { machine }) => {
-  if (optionsOf(words, 'unit= output= lines= since= no-pager').flags.get('unit') !== 'etcd') unknown('unit');
+  const unit = optionsOf(words, 'unit= identifier= output= lines= since= no-pager').flags.get('unit');
+  // In the model, systemctl itself prints why the service of a schedule has failed.
+  if (unit?.startsWith('etcd-snapshot-')) return '';
+  if (unit !== 'etcd') unknown('unit');
   return machine.etcdUnit === 'etcd.service' ? lines(etcdLog(machine)) : '';
 };
