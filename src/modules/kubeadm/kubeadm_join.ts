@@ -1,10 +1,12 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { type Host, INPUT_FILE, type Out, type Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { removeMember } from '../../etcd/client/change.ts';
+import { describeFailure } from '../../etcd/client/client.ts';
 import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
@@ -108,8 +110,12 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
       if (limits) await storeFlags(host, join.controlPlane, limits);
       if (record) await resetNode(host, join);
       await removeLeftover(host, peerUrl);
-      const { code, stderr } = await runJoin(host, join, secrets, peerUrl).finally(() => secrets.revoke());
-      if (code !== 0) throw await undoJoin(host, join, peerUrl, stderr);
+      const { code, stderr } = await runJoin(host, join, secrets, peerUrl).catch(async (error: unknown) => {
+        await orNothing(() => secrets.revoke());
+        throw error;
+      });
+      if (code !== 0) throw await undoJoin(host, join, { secrets, peerUrl, stderr });
+      await secrets.revoke();
     }
     await runChecked(host, ['rm', '-f', '--', JOIN_RECORD]);
     return undefined;
@@ -164,23 +170,51 @@ async function runJoin(
   );
 }
 
-/** Cleans up after a join that has failed, and returns the error to report. */
-async function undoJoin(host: Host, join: Join, peerUrl: string, stderr: string): Promise<Failure> {
-  const failed = `kubeadm join failed on ${host.name}: ${kubeadmError(stderr)}`;
-  const member = await readMember(host, peerUrl);
-  if (member?.role === 'voter' && isStarted(member)) {
-    await writeJoinRecord(host, { secrets: { tokens: [] }, hasJoined: true });
-    return new Failure('task-failed', `${failed}. Its member is a voter already, so the node was left as it is`, {
-      hint: `if its API server works, complete the join there: kubeadm join phase control-plane-join mark-control-plane. To check etcd: quorate status`,
-    });
-  }
-  const lastWords = (await etcdPodService.readLog(host, { lines: 1 }))?.trim();
-  await resetNode(host, join);
-  await removeLeftover(host, peerUrl);
-  await runChecked(host, ['rm', '-f', '--', JOIN_RECORD]);
-  return new Failure('task-failed', `${failed}${lastWords ? `. etcd's log ended with: ${lastWords}` : ''}`, {
-    hint: `${host.name} was reset, and etcd has its earlier members. Remove the cause and any Node object of ${host.name}, and run the playbook again`,
+interface FailedJoin {
+  readonly secrets: Secrets;
+  readonly peerUrl: string;
+  readonly stderr: string;
+}
+
+/**
+ * Cleans up after a join that has failed, and returns the error to report. The same cause may have taken down the API
+ * server or etcd, so a step that fails here is added to kubeadm's error, and the record stays for the next run.
+ */
+async function undoJoin(host: Host, join: Join, { secrets, peerUrl, stderr }: FailedJoin): Promise<Failure> {
+  const sentences = [`kubeadm join failed on ${host.name}: ${kubeadmError(stderr)}`];
+  const failure = (hint: string): Failure => new Failure('task-failed', sentences.join('. '), { hint });
+  const succeeds = async (otherwise: string, step: () => Promise<unknown>): Promise<boolean> => {
+    const why = await step().then(() => undefined, describeFailure);
+    if (why !== undefined) sentences.push(`${otherwise}: ${why}`);
+    return why === undefined;
+  };
+  const unfinished = 'the next run of the playbook completes the clean-up. First check the cluster: quorate status';
+
+  const isRevoked = await succeeds('Its token expires within two hours, but could not be revoked', () =>
+    secrets.revoke(),
+  );
+  let member: Member | undefined;
+  const isRead = await succeeds('The node was left as it is, because its member may be a voter', async () => {
+    member = await readMember(host, peerUrl);
   });
+  if (!isRead) return failure(unfinished);
+  if (member?.role === 'voter' && isStarted(member)) {
+    await writeJoinRecord(host, { secrets: isRevoked ? { tokens: [] } : secrets.created, hasJoined: true });
+    sentences.push('Its member is a voter already, so the node was left as it is');
+    return failure(
+      'if its API server works, complete the join there: kubeadm join phase control-plane-join mark-control-plane. To check etcd: quorate status',
+    );
+  }
+  const lastWords = (await orNothing(() => etcdPodService.readLog(host, { lines: 1 })))?.trim();
+  if (lastWords) sentences.push(`etcd's log ended with: ${lastWords}`);
+  const isUndone =
+    (await succeeds('The node could not be reset', () => resetNode(host, join))) &&
+    (await succeeds('The node was reset, but its member could not be removed', () => removeLeftover(host, peerUrl)));
+  if (!isUndone || !isRevoked) return failure(unfinished);
+  await runChecked(host, ['rm', '-f', '--', JOIN_RECORD]);
+  return failure(
+    `${host.name} was reset, and etcd has its earlier members. Remove the cause and any Node object of ${host.name}, and run the playbook again`,
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 // Joins on the in-memory cluster: those of older versions of kubeadm, and kills at exact moments.
 import { describe, expect, test } from 'vitest';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { takeAway } from '../../../src/memory-cluster/events.ts';
 import { KubernetesApi, UPLOAD } from '../../../src/memory-cluster/kubeadm/objects.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
@@ -89,4 +90,14 @@ describe("somebody else's upload of the certificates", () => {
     expect(said(await run.resume())).toBe('');
     expect(new KubernetesApi(cluster).get(UPLOAD)).toBe(later);
   });
+});
+
+test("if the cluster goes down during a join, the error is still kubeadm's own", async () => {
+  const cluster = await memoryCluster({ platform: 'kubeadm', voters: 3 });
+  const at: AtMoment = () => {
+    if (cluster.machine('node004').pids.has('kubeadm')) takeAway(cluster, 'node001', 'node002');
+    return undefined;
+  };
+  const { error } = await runOn(cluster, 'migrate-member', MIGRATION, { at });
+  expect(error?.message).toMatch(/^kubeadm join failed on node004: error execution phase.*could not be revoked/);
 });

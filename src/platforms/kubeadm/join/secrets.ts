@@ -38,6 +38,10 @@ export class Secrets {
     this.#node = otherHost(host, join.controlPlane.host);
   }
 
+  get created(): CreatedSecrets {
+    return this.#created;
+  }
+
   /**
    * Creates a bootstrap token and a certificate key, without uploading any certificates yet. That is enough for
    * kubeadm's preflight checks.
