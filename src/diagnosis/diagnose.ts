@@ -15,6 +15,7 @@ import { withNamedThings } from './checks/clues/named.ts';
 import { lossOf } from './checks/identity.ts';
 import { quotesFrom } from './checks/member/quotes.ts';
 import { presumedCluster } from './checks/presumed.ts';
+import { reinstalledControlPlane } from './checks/reinstalled.ts';
 import { NO_LEADER, overloaded } from './checks/service/performance.ts';
 import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
@@ -122,6 +123,8 @@ function dated(finding: Finding, { firstSeen }: ClusterEvidence): Finding {
 
 function whyNoQuorum(evidence: ClusterEvidence): Finding {
   const { cannotAsk, cluster } = evidence;
+  const reinstalled = reinstalledControlPlane(evidence);
+  if (reinstalled) return reinstalled;
   if (cannotAsk !== undefined || cluster.members.length === 0)
     return {
       kind: 'members-unknown',

@@ -6,6 +6,7 @@ import { revisionOf } from '../../etcd/model/cluster.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import type { Snapshot } from '../../facts/snapshots/choose.ts';
+import { wayBack } from '../../platforms/kubernetes/way-back.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { certificatesForOthers } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
@@ -134,9 +135,10 @@ function restore(
 
 /** Explains why restoring the newest known snapshot may give up data that still exist. */
 function whyNotRestore(snapshot: Snapshot, { nodes, backups, sightings = [] }: ClusterEvidence): string | undefined {
-  const { replaced } = backups ?? {};
+  const { replaced, doubt, newest, former } = backups ?? {};
   if (replaced)
     return `A restore has saved newer data (revision ${replaced.revision}) in ${replaced.path} before it replaced them. Unless they were given up on purpose, restore that file with the command below`;
+  if (doubt !== undefined && snapshot === (newest ?? former)) return `Check which snapshot has your data: ${doubt}`;
   const newer = nodes.flatMap(({ name, report, clockOffsetMs }) =>
     [...(report?.nearbyDatabases ?? [])]
       .filter(([, writtenMs]) => writtenMs - clockOffsetMs > snapshot.writtenMs)
@@ -171,8 +173,7 @@ const deadEnd = (finding: Finding, hint: string): Proposal => ({
 /** Where etcd is part of the control plane, a fresh node also needs the old authorities and manifests. */
 function fromNothing({ site }: ClusterEvidence): string {
   if (!platformOf(site.cluster).traits.local_api_servers) return 'Find a snapshot, and nodes to restore the cluster on';
-  const inputs = { node: 'FRESH_NODE', snapshot: 'REMOTE:PATH', offsite_key: 'KEY_FILE' };
-  return `Bring the control plane back from an off-site copy: ${runCommand(site, 'rebuild-control-plane', inputs)}`;
+  return wayBack(run => formatCommand(run, site));
 }
 
 function noSnapshot(finding: Finding, state: PlanState, evidence: ClusterEvidence): Proposal {

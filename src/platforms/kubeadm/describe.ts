@@ -1,10 +1,12 @@
 // The members of a control plane that kubeadm has built. Everything is read from the nodes, because the API servers may
 // be down.
 import type { EtcdCluster } from '../../core/cluster.ts';
+import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import type { Layout, Overrides } from '../description.ts';
+import { wayBack } from '../kubernetes/way-back.ts';
 import { describeHosts } from '../systemd/describe.ts';
 import { type EtcdHost, readHost } from '../systemd/read-host.ts';
 import { type HostIdentity, rename, renamingOf } from '../systemd/renaming.ts';
@@ -24,7 +26,7 @@ export async function describeControlPlane(probe: Probe, cluster: EtcdCluster, o
   const layout = await describeHosts(probe, cluster, overrides, {
     readHost: readNode,
     deriver,
-    noEtcd: (_cluster, hosts) => noManifest([...hosts.keys()]),
+    noEtcd: (_cluster, hosts) => noManifest(probe, [...hosts.keys()]),
   });
   // An API server uses only the etcd member on its own node, so it cannot serve clients on a node without a member.
   const isDiscovered = layout.platform === 'kubeadm' && !overrides.api_hosts?.length;
@@ -58,15 +60,19 @@ export interface DerivedManifest extends Manifest {
 export async function deriveManifest(probe: Probe): Promise<DerivedManifest> {
   const [own, template] = await Promise.all([readNode(probe), findTemplate(probe, readNode)]);
   const original = template && (await readPod(template.probe)).manifest;
-  if (!original) throw noManifest(probe.group(probe.cluster.group));
+  if (!original) throw noManifest(probe, probe.group(probe.cluster.group));
   return {
     ...manifestLike(original, template, own.identity),
     from: { host: template.probe.name, text: original.text },
   };
 }
 
-function noManifest(hosts: readonly string[]): Failure {
+function noManifest(probe: Probe, hosts: readonly string[]): Failure {
+  const afterReinstallation =
+    probe.cluster.platform === 'kubeadm'
+      ? `. Were the nodes reinstalled? ${wayBack(run => commandFor(probe, run))}`
+      : '';
   return new Failure('task-failed', `none of ${hosts.join(', ')} has the manifest of etcd, ${ETCD_MANIFEST}`, {
-    hint: `if it was moved away, move it to ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped. If Kubernetes uses an external etcd, list its hosts in the group etcd`,
+    hint: `if it was moved away, move it to ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped. If Kubernetes uses an external etcd, list its hosts in the group etcd${afterReinstallation}`,
   });
 }
