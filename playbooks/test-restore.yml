@@ -7,7 +7,7 @@
   expect_hosts: 1
   params:
     snapshot:
-      description: The path of the snapshot, its name in `backup_dir`, or an off-site copy; by default the one with the highest revision
+      description: The path of the snapshot, its name in `backup_dir`, or an off-site copy; by default the newest of the cluster's data
       type: string
       default: ""
     node:
@@ -32,6 +32,9 @@
               {{ tested.path }} can be restored
               revision {{ tested.revision }}, {{ tested.key_count }} keys; restored, started and read in {{ tested.seconds }} s on {{ tested.host }}
               {% for resource in tested.resources %}{{ resource.name }} {{ resource.key_count }}{{ '' if loop.last else ', ' }}{% else %}no resources of Kubernetes{% endfor %}
+          when: not check_mode
+        - name: Report when it was taken
+          debug: { msg: "{{ tested.about }}" }
           when: not check_mode
         - name: Report which key its Secrets need
           debug: { msg: "{{ tested.encryption }}" }

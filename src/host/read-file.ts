@@ -2,7 +2,7 @@ import type { Probe } from '../core/host.ts';
 import { readCommand, SAME_FILE } from './read-command.ts';
 import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
 
-export async function readText(probe: Probe, path: string): Promise<string | undefined> {
+export async function readText(probe: Pick<Probe, 'readFile'>, path: string): Promise<string | undefined> {
   const bytes = await probe.readFile(path);
   return bytes && new TextDecoder().decode(bytes);
 }

@@ -1,8 +1,12 @@
-// The programs and the storage for off-site copies on a practice cluster.
+// The programs, the storage and the encryption at rest for the tests of off-site copies on a practice cluster.
+import { randomBytes } from 'node:crypto';
 import { copyFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { parseDocument } from 'yaml';
 import { S3_SERVER } from '../../scripts/s3-server.ts';
+import { MANIFEST } from '../../src/host/scripts/find-api-server.ts';
 import { hostOf, mustReadRecord } from '../../src/lab/record.ts';
+import { untilApiServerIsReady } from './kubeadm-lab.ts';
 import type { TestLab } from './lab.ts';
 import { until } from './runs.ts';
 
@@ -36,4 +40,20 @@ export async function useS3AsRemote(lab: TestLab): Promise<void> {
   await lab.must('headnode', ['rclone', 'config', 'create', ...remote]);
   const makeBucket = ['rclone', 'mkdir', '--retries=1', '--low-level-retries=1', 'offsite:etcd'];
   await until('the S3 server works', async () => (await lab.exec('headnode', makeBucket)).exitCode === 0, 180_000);
+}
+
+/** Turns on encryption at rest by editing the manifest by hand, as the manual of Kubernetes does. The container sees the file at another path. */
+export async function encryptAtRest(lab: TestLab, node: string): Promise<void> {
+  const keys = [{ name: 'first', secret: randomBytes(32).toString('base64') }];
+  const resources = [{ resources: ['secrets'], providers: [{ aescbc: { keys } }, { identity: {} }] }];
+  const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources };
+  await lab.must(node, ['sh', '-c', 'umask 077; mkdir /srv/keys; cat > /srv/keys/at-rest'], JSON.stringify(config));
+  const pod = parseDocument(await lab.must(node, ['cat', MANIFEST]));
+  pod.addIn(['spec', 'containers', 0, 'command'], '--encryption-provider-config=/keys/at-rest');
+  pod.addIn(['spec', 'containers', 0, 'volumeMounts'], { name: 'keys', mountPath: '/keys' });
+  pod.addIn(['spec', 'volumes'], { name: 'keys', hostPath: { path: '/srv/keys' } });
+  await lab.must(node, ['sh', '-c', `cat > /root/edited; mv /root/edited ${MANIFEST}`], pod.toString());
+  const runs = ['pgrep', '-f', '^kube-apiserver .*encryption-provider'];
+  await until('the API server restarts', async () => (await lab.exec(node, runs)).exitCode === 0, 180_000);
+  await untilApiServerIsReady(lab, node);
 }

@@ -9,12 +9,14 @@ import { lastLine } from '../../etcd/client/client.ts';
 import type { CopiedFile } from '../../etcd/client/offsite/open.ts';
 import { findRestoreTool } from '../../etcd/client/snapshot/restore-tool.ts';
 import { recordRestore } from '../../etcd/client/survey/evidence.ts';
+import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
 import { separateWalDir } from '../../etcd/model/settings.ts';
 import { readCommand, WITHOUT_PROXY } from '../../host/read-command.ts';
 import { AGAIN, pollEagerly } from '../../host/retry.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { ADMIN_CONF } from '../../platforms/kubeadm/control-plane.ts';
 import { isManifest, peerUrlOf } from '../../platforms/kubeadm/rebuild/new-node.ts';
+import { marksOf } from '../../platforms/kubeadm/rebuild/node-marks.ts';
 import { MARKER, type Rebuild } from '../../platforms/kubeadm/rebuild/plan.ts';
 import { buildData, checkSource } from '../etcd/restore/build-data.ts';
 import { newIdentity } from '../etcd/restore/new-member.ts';
@@ -36,9 +38,6 @@ const params = Type.Object(
 const returns = Type.Object({
   other_nodes: Type.Array(Type.String(), { description: 'The other control-plane nodes that Kubernetes still lists.' }),
 });
-
-/** The revision that etcd recommends to add for Kubernetes, so that all watchers list their objects again. */
-const BUMP = 1_000_000_000;
 
 export const kubeadmRebuild = act<typeof params, typeof returns>({
   name: 'kubeadm_rebuild',
@@ -70,7 +69,7 @@ export const kubeadmRebuild = act<typeof params, typeof returns>({
     await runChecked(host, ['rm', '-f', '--', STOPPED_ETCD_MANIFEST]);
     await runPhase(host, rebuild, 'kubelet-start');
     await waitForNode(host, rebuild, given.timeout);
-    await runPhase(host, rebuild, 'mark-control-plane');
+    await markNode(host, rebuild);
     await runPhase(host, rebuild, 'kubelet-finalize', 'all');
     const selector = '--selector=node-role.kubernetes.io/control-plane';
     const listed = await runChecked(host, [...KUBECTL, 'get', 'nodes', selector, '--output=name'], {
@@ -100,11 +99,16 @@ async function runPhase(host: Host, { configuration }: Rebuild, ...phase: readon
   });
 }
 
+/** Makes `$2` a link to `$1`. A package may have made it an empty directory. */
+const LINK = '[ -L "$2" ] || [ ! -d "$2" ] || rmdir -- "$2" && mkdir -p -- "${2%/*}" && ln -sfT -- "$1" "$2"';
+
 /** Installs all files but the manifests, and has kubeadm issue what is missing. Its checks also pull the images. */
 async function prepareNode(host: Host, rebuild: Rebuild): Promise<void> {
   if (!rebuild.isBegun) await runPhase(host, rebuild, 'preflight');
   await install(host, MARKER, { bytes: Buffer.from(`${rebuild.digest}\n`), mode: 0o600 });
   for (const [path, file] of rebuild.files) if (!isManifest(path)) await install(host, path, file);
+  for (const link of rebuild.old.links)
+    await runChecked(host, ['sh', '-c', LINK, 'sh', rebuild.old.certificatesDir, link]);
   await runPhase(host, rebuild, 'certs', 'all');
   await runPhase(host, rebuild, 'kubeconfig', 'all');
 }
@@ -131,7 +135,7 @@ async function restoreData(
       members: [`${node.name}=${peerUrlOf(old, node)}`],
       token: `rebuilt-${time}`,
       dest,
-      bump_revision: canBump ? BUMP : 0,
+      bump_revision: canBump ? REVISION_BUMP : 0,
       without_checksum: false,
       environment_module: '',
     };
@@ -140,6 +144,18 @@ async function restoreData(
     const walDir = separateWalDir(old.etcd, dest);
     await runChecked(host, ['sh', '-c', PUT_IN_PLACE, 'sh', dest, TEMPORARY, time, walDir]);
   });
+}
+
+/** Gives the node the labels and taints of the old one. kubeadm would add its own taint, even if the old node ran workloads. */
+async function markNode(host: Host, rebuild: Rebuild): Promise<void> {
+  const { old, node } = rebuild;
+  const kubectl = (...words: readonly string[]) =>
+    runChecked(host, [...KUBECTL, ...words], { environment: WITHOUT_PROXY });
+  const json = await kubectl('get', 'node', '--ignore-not-found', '--output=json', '--', old.etcd.name);
+  const marks = json.trim() === '' ? undefined : marksOf(JSON.parse(json));
+  if (!marks) return await runPhase(host, rebuild, 'mark-control-plane');
+  await kubectl('label', 'node', '--overwrite', '--', node.name, ...marks.labels);
+  if (marks.taints.length > 0) await kubectl('taint', 'node', '--overwrite', '--', node.name, ...marks.taints);
 }
 
 /** Waits until the kubelet has registered the node, as seen through the address that clients use. */

@@ -2,6 +2,9 @@
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { unlessDamaged } from '../../etcd/client/snapshot/pages.ts';
+import { readDatabase } from '../../etcd/model/database/database.ts';
+import { readerOn } from '../../host/read-bytes.ts';
 import { planRebuild, type Rebuild } from '../../platforms/kubeadm/rebuild/plan.ts';
 import { type OpenSnapshot, sourceParams, withCopy } from '../etcd/snapshots/snapshot-source.ts';
 
@@ -29,5 +32,8 @@ export async function withRebuild<T>(
         hint: 'list the fresh nodes in the group kube_control_plane, and none in the group etcd. On other platforms, set etcd up again, and run restore-cluster with the copy',
       },
     );
-  return await withCopy(host, given, async copy => await work(await planRebuild(host, copy, given.lost), copy));
+  return await withCopy(host, given, async copy => {
+    const { members } = await unlessDamaged(copy.name, () => readDatabase(readerOn(copy.host, copy.path)));
+    return await work(await planRebuild(host, { ...copy, members }, given.lost), copy);
+  });
 }

@@ -5,8 +5,15 @@ import { otherHost } from '../../../etcd/client/client.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
 import { TEST_RESTORE } from '../../../host/scripts/snapshots.ts';
 import { keyInPrefix } from '../../../platforms/kubernetes/encryption.ts';
+import { checkRebuild } from '../../kubeadm/check-rebuild.ts';
 import { firstAnswering, followersFirst } from '../snapshots/choose-snapshot.ts';
-import { type OpenSnapshot, sourceParams, withSnapshot, withSnapshotOn } from '../snapshots/snapshot-source.ts';
+import {
+  linesAbout,
+  type OpenSnapshot,
+  sourceParams,
+  withSnapshot,
+  withSnapshotOn,
+} from '../snapshots/snapshot-source.ts';
 import { runOnScratchEtcd } from './scratch-etcd.ts';
 import { checkSecretKeys } from './secret-keys.ts';
 
@@ -30,11 +37,15 @@ const returns = Type.Object({
   revision: Type.Integer({ description: 'The revision that the restored etcd reports.' }),
   key_count: Type.Integer(),
   resources: Type.Array(Type.Object({ name: Type.String(), key_count: Type.Integer() }), {
-    description: 'The keys below `/registry/` by resource of Kubernetes, the most frequent first.',
+    description: 'The keys of Kubernetes by resource, the most frequent first.',
   }),
   seconds: Type.Number({ description: 'The time to restore the snapshot, start etcd and read the keys.' }),
   encryption: Type.String({
     description: 'Whether the keys for encryption at rest are at hand, in a sentence; empty if no Secret needs one.',
+  }),
+  about: Type.Array(Type.String(), { description: 'Its time, revision and number of keys, as lines for a person.' }),
+  no_rebuild: Type.String({
+    description: 'Under kubeadm, why no control plane can be rebuilt from an off-site copy that has only the snapshot.',
   }),
   missing_keys: Type.Array(Type.String(), {
     description: 'The keys that Secrets need, and that the off-site copy, or else the API server, does not name.',
@@ -50,6 +61,7 @@ export const etcdTestRestore = act<typeof params, typeof returns>({
     'The scratch etcd listens only on sockets in a private directory, so no other user or host can read the secrets in it.',
     '',
     'The task fails if the newest snapshot is damaged, even if an older one is whole, and if `scratch_dir` has less room than twice the snapshot and 256 MiB.',
+    'Under kubeadm, it fails if an off-site copy has files of Kubernetes from which no control plane can be rebuilt.',
     "If etcd's own authentication is enabled in the snapshot, reading it needs `etcdctl_user` and `etcdctl_password` in the inventory.",
   ].join('\n'),
   params,
@@ -60,7 +72,8 @@ export const etcdTestRestore = act<typeof params, typeof returns>({
       yaml: '- etcd_test_restore:\n    directory: /cm/shared/backup/etcd\n  register: tested',
     },
   ],
-  warning: ({ missing_keys, encryption }) => (missing_keys.length > 0 ? encryption : undefined),
+  warning: ({ missing_keys, encryption, no_rebuild }) =>
+    [missing_keys.length > 0 ? encryption : '', no_rebuild].filter(Boolean).join('\n') || undefined,
   repeat: () => 'safe',
   changes: () => 'no',
   risks: noRisks,
@@ -77,19 +90,23 @@ export const etcdTestRestore = act<typeof params, typeof returns>({
 
 async function restoreAndRead(snapshot: OpenSnapshot, parent: string): Promise<Static<typeof returns>> {
   const { host, name: path, sha256 } = snapshot;
+  const no_rebuild = checkRebuild(snapshot);
   host.progress({ text: `restoring ${path} on ${host.name}` });
   const out = await runOnScratchEtcd(snapshot, { command: ['sh', '-c', TEST_RESTORE], parent, done: 'tested' });
   const [range = '', ...lines] = out.stdout.trimEnd().split('\n');
   const { header, count } = mapIn(parseEtcdJson(range));
   const counts = lines.map(line => ({ name: line.slice(line.indexOf(' ') + 1), key_count: Number.parseInt(line, 10) }));
   const neededKeys = counts.flatMap(({ name }) => keyInPrefix(name) ?? []);
+  const [revision, keyCount] = [numberIn(mapIn(header).revision), numberIn(count)];
   return {
     changed: false,
     path,
     sha256,
     host: host.name,
-    revision: numberIn(mapIn(header).revision),
-    key_count: numberIn(count),
+    revision,
+    key_count: keyCount,
+    about: linesAbout(snapshot, { revision, keyCount }),
+    no_rebuild,
     resources: counts.filter(({ name }) => keyInPrefix(name) === undefined),
     seconds: Math.round(out.durationMs / 100) / 10,
     ...(await checkSecretKeys(snapshot, neededKeys)),

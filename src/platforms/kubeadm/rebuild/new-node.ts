@@ -7,19 +7,40 @@ import { ETCD_MANIFEST, MANIFESTS } from '../../../host/scripts/static-pod.ts';
 import { pathOnHost } from '../../kubernetes/api-server-files.ts';
 import { hostOfUrl, rename } from '../../systemd/renaming.ts';
 import { parsePod, withFlags } from '../manifest.ts';
-import { flagOf, KUBELET_CONFIG, type OldNode } from './old-node.ts';
+import { flagOf, KUBELET_CONFIG, LASTING, type OldNode, PKI } from './old-node.ts';
 
 export interface NewNode {
   readonly name: string;
   readonly address: string;
 }
 
-/** The files that kubeadm makes anew for the node, and quorate's own backups and markers. */
-const MADE_ANEW = [
-  /^\/etc\/kubernetes\/(admin|super-admin|kubelet|bootstrap-kubelet|controller-manager|scheduler)\.conf$/,
-  /^\/etc\/kubernetes\/pki\/(apiserver(-etcd-client|-kubelet-client)?|front-proxy-client|etcd\/(server|peer|healthcheck-client))\.(crt|key)$/,
-  /^\/etc\/kubernetes\/quorate-|~$|\/\.[^/]*$/,
-];
+const KUBECONFIG =
+  /^\/etc\/kubernetes\/(admin|super-admin|kubelet|bootstrap-kubelet|controller-manager|scheduler)\.conf$/;
+const OWN_CERTIFICATE =
+  /^(apiserver(-etcd-client|-kubelet-client)?|front-proxy-client|etcd\/(server|peer|healthcheck-client))\.(crt|key)$/;
+/** The markers and backups of quorate, and those of editors. */
+const LEFTOVER = /^\/etc\/kubernetes\/quorate-|~$|\/\.[^/]*$/;
+
+/** Returns the path under which the copy has a file whose directory was a link. */
+export function realPathOf({ links, certificatesDir }: OldNode, path: string): string {
+  const link = links.find(one => path.startsWith(`${one}/`));
+  return link === undefined ? path : certificatesDir + path.slice(link.length);
+}
+
+/** True for the files that kubeadm makes anew for the node, and for those that no node needs. */
+export function isNotTakenOver(old: OldNode, path: string): boolean {
+  const isCertificate = OWN_CERTIFICATE.test(posix.relative(old.certificatesDir, realPathOf(old, path)));
+  return isCertificate || path === KUBELET_CONFIG || KUBECONFIG.test(path) || LEFTOVER.test(path);
+}
+
+/** Returns the words of the commands in the old manifests, with the value of each as a path on the host. */
+export function wordsInManifests(old: OldNode): readonly { readonly word: string; readonly path: string }[] {
+  return [...old.files].flatMap(([path, { bytes }]) => {
+    const pod = isManifest(path) ? parsePod({ path, text: bytes.toString() }) : undefined;
+    const words = pod?.launch.words.map(({ value }) => value) ?? [];
+    return words.map(word => ({ word, path: realPathOf(old, pathOnHost(pod, word.replace(/^--[\w-]+=/, ''))) }));
+  });
+}
 
 export const isManifest = (path: string): boolean => posix.dirname(path) === MANIFESTS;
 
@@ -28,17 +49,18 @@ export const peerUrlOf = (old: OldNode, { address }: NewNode): string =>
 
 /**
  * Returns the files to install. The old manifests are used, because kubeadm's would lack what was added by hand, such as
- * the encryption at rest. A file outside /etc/kubernetes is installed only if a flag in a manifest names it.
+ * the encryption at rest. A file outside /etc/kubernetes is installed only if a flag in a manifest names it,
+ * or if it is an authority.
  */
 export function filesFor(old: OldNode, node: NewNode): CopiedFiles {
-  const named = [...old.files].flatMap(([path, { bytes }]) => {
-    const pod = isManifest(path) ? parsePod({ path, text: bytes.toString() }) : undefined;
-    return pod?.launch.words.map(({ value }) => pathOnHost(pod, value.replace(/^--[\w-]+=/, ''))) ?? [];
-  });
+  const named = [
+    ...wordsInManifests(old).map(({ path }) => path),
+    ...LASTING.map(name => `${old.certificatesDir}/${name}`),
+  ];
   const isInstalled = (path: string): boolean =>
     (path.startsWith('/etc/kubernetes/') || named.includes(path)) &&
-    path !== KUBELET_CONFIG &&
-    !MADE_ANEW.some(pattern => pattern.test(path));
+    realPathOf(old, path) === path &&
+    !isNotTakenOver(old, path);
   const adapted = (path: string, { bytes, mode }: CopiedFile): CopiedFile => ({
     bytes: isManifest(path) ? Buffer.from(manifestFor(path, bytes.toString(), old, node)) : bytes,
     mode: (mode & 0o644) | 0o600,
@@ -66,6 +88,13 @@ export const versionOf = ({ apiServer }: OldNode): string => partsOf(apiServer.i
 export const hadNoEndpoint = (old: OldNode): boolean =>
   hostOfUrl(old.server.href) === (flagOf(old.apiServer, 'advertise-address') ?? old.address);
 
+/** Returns the names in a certificate of the old member that kubeadm would not put there by itself. */
+function addedNames({ etcd, address, etcdNames }: OldNode, side: 'server' | 'peer'): readonly string[] | undefined {
+  const usual = [etcd.name, address, 'localhost', '127.0.0.1', '0:0:0:0:0:0:0:1'];
+  const added = etcdNames[side].filter(name => !usual.includes(name));
+  return added.length > 0 ? added : undefined;
+}
+
 /**
  * Builds the configuration for the phases of `kubeadm init` that issue certificates and set up the kubelet. It is never
  * uploaded: the snapshot has the cluster's own.
@@ -88,9 +117,18 @@ export function configurationFor(old: OldNode, { name, address }: NewNode): stri
     kubernetesVersion: version,
     imageRepository: partsOf(old.apiServer.image).repository,
     controlPlaneEndpoint: hadNoEndpoint(old) ? undefined : `${old.server.hostname}:${old.server.port || 443}`,
+    certificatesDir: old.certificatesDir === PKI ? undefined : old.certificatesDir,
     apiServer: { certSANs: old.names },
     networking: { serviceSubnet: flagOf(old.apiServer, 'service-cluster-ip-range') },
-    etcd: { local: { dataDir: old.etcd.dataDir, imageRepository: etcdImage.repository, imageTag: etcdImage.tag } },
+    etcd: {
+      local: {
+        dataDir: old.etcd.dataDir,
+        imageRepository: etcdImage.repository,
+        imageTag: etcdImage.tag,
+        serverCertSANs: addedNames(old, 'server'),
+        peerCertSANs: addedNames(old, 'peer'),
+      },
+    },
   };
   return [init, cluster, old.kubeletConfiguration].map(one => stringify(one, { version: '1.1' })).join('---\n');
 }

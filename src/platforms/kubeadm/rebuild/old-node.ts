@@ -1,4 +1,6 @@
 // Reads the control-plane node that made an off-site copy from the files in it. They may be forged.
+import type { X509Certificate } from 'node:crypto';
+import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
 import { Failure } from '../../../core/failure.ts';
 import type { CopiedFiles } from '../../../etcd/client/offsite/open.ts';
@@ -11,21 +13,15 @@ import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../../host/scripts/stat
 import { fieldOf, listAt } from '../../kubernetes/manifest.ts';
 import { hostOfUrl } from '../../systemd/renaming.ts';
 import { ADMIN_CONF } from '../control-plane.ts';
-import { type Pod, parsePod, settingsOnHost } from '../manifest.ts';
+import { type Pod, parsePod, pathOnHost, settingsOnHost } from '../manifest.ts';
 
 export const PKI = '/etc/kubernetes/pki';
 export const KUBELET_CONFIG = '/var/lib/kubelet/config.yaml';
 
-const AUTHORITIES = ['ca', 'front-proxy-ca', 'etcd/ca'].flatMap(name => [`${PKI}/${name}.crt`, `${PKI}/${name}.key`]);
-const NEEDED = [
-  ETCD_MANIFEST,
-  API_SERVER,
-  ...AUTHORITIES,
-  `${PKI}/sa.key`,
-  `${PKI}/apiserver.crt`,
-  ADMIN_CONF,
-  KUBELET_CONFIG,
-];
+const AUTHORITIES = ['ca', 'front-proxy-ca', 'etcd/ca'];
+
+/** The files of the certificate directory that cannot be made anew. */
+export const LASTING = [...AUTHORITIES.flatMap(name => [`${name}.crt`, `${name}.key`]), 'sa.key'];
 
 /** A manifest may have been moved away while the copy was made. */
 const STOPPED: ReadonlyMap<string, string> = new Map([
@@ -44,9 +40,16 @@ export interface OldNode {
   readonly clusterName: string;
   /** The names and addresses in the certificate of its API server. */
   readonly names: readonly string[];
+  /** The names and addresses in the certificates of its member. */
+  readonly etcdNames: { readonly server: readonly string[]; readonly peer: readonly string[] };
   readonly kubeletConfiguration: object;
-  /** The SHA-256 of the certificate of the cluster's authority, as openssl prints it. */
-  readonly authority: string;
+  /** The directory with the authorities. */
+  readonly certificatesDir: string;
+  /** The paths that stand for that directory, and must be links to it. kubespray's `pki` is one. */
+  readonly links: readonly string[];
+  /** The certificates of the authorities of Kubernetes and of etcd. */
+  readonly authority: X509Certificate;
+  readonly etcdAuthority: X509Certificate;
 }
 
 export const flagOf = ({ launch }: Pod, name: string): string | undefined =>
@@ -63,33 +66,75 @@ export function readOldNode(copy: string, copied: CopiedFiles): OldNode {
     new Failure('task-failed', `no control plane can be rebuilt from ${copy}: ${why}`, {
       hint: 'use a copy that a control-plane node of kubeadm made with kubernetes_files=true; `quorate snapshots --remote` shows which have files',
     });
-  const lacking = NEEDED.filter(path => !files.has(path));
-  if (lacking.length > 0)
-    throw unusable(files.size === 0 ? 'it has only the snapshot' : `it lacks ${lacking.join(', ')}`);
+  const need = (...paths: readonly string[]): void => {
+    const lacking = paths.filter(path => !files.has(path));
+    if (lacking.length > 0) throw unusable(`it lacks ${lacking.join(', ')}`);
+  };
+  if (files.size === 0) throw unusable('it has only the snapshot');
+  need(ETCD_MANIFEST, API_SERVER, ADMIN_CONF, KUBELET_CONFIG);
   const textOf = (path: string): string => files.get(path)?.bytes.toString() ?? '';
   const read = <T>(path: string, parse: (text: string) => T | null | undefined): T => {
     const value = orUndefined(() => parse(textOf(path)));
     if (value === undefined || value === null) throw unusable(`its ${path} cannot be read`);
     return value;
   };
-  const { X509Certificate } = process.getBuiltinModule('node:crypto');
   const etcdPod = read(ETCD_MANIFEST, text => parsePod({ path: ETCD_MANIFEST, text }));
   const etcd = settingsOnHost(etcdPod.launch, etcdPod.mounts);
   const [cluster] = listAt(read(ADMIN_CONF, parseMapping), 'clusters');
-  const names = read(`${PKI}/apiserver.crt`, text => new X509Certificate(text).subjectAltName);
+  const apiServer = read(API_SERVER, text => parsePod({ path: API_SERVER, text }));
+  const inFlags = posix.dirname(pathOnHost(flagOf(apiServer, 'client-ca-file') ?? `${PKI}/ca.crt`, apiServer.mounts));
+  const directory = realDirectoryOf(inFlags, files);
+  need(...[...LASTING, 'apiserver.crt'].map(name => `${directory}/${name}`));
+
+  const crypto = process.getBuiltinModule('node:crypto');
+  const certificate = (name: string) => read(`${directory}/${name}.crt`, text => new crypto.X509Certificate(text));
+  const namesIn = (name: string): readonly string[] =>
+    files.has(`${directory}/${name}.crt`) ? alternativeNames(certificate(name)) : [];
+  for (const name of AUTHORITIES) {
+    const authority = certificate(name);
+    if (!authority.checkPrivateKey(read(`${directory}/${name}.key`, crypto.createPrivateKey)))
+      throw unusable(`its ${directory}/${name}.key is not the key of ${name}.crt`);
+  }
   return {
     files,
     etcd,
     etcdImage: etcdPod.image,
-    apiServer: read(API_SERVER, text => parsePod({ path: API_SERVER, text })),
+    apiServer,
     address: hostOfUrl(etcd.peerUrls[0] ?? ''),
     server: read(ADMIN_CONF, () => URL.parse(String(fieldOf(fieldOf(cluster, 'cluster'), 'server')))),
     clusterName: String(fieldOf(cluster, 'name')),
-    names: names.split(', ').flatMap(entry => /^(?:DNS|IP Address):(.+)$/.exec(entry)?.[1] ?? []),
+    names: namesIn('apiserver'),
+    etcdNames: { server: namesIn('etcd/server'), peer: namesIn('etcd/peer') },
     kubeletConfiguration: read(KUBELET_CONFIG, parseMapping),
-    authority: read(`${PKI}/ca.crt`, text => new X509Certificate(text).fingerprint256),
+    certificatesDir: directory,
+    links: [...new Set([inFlags, PKI])].filter(path => isAliasOf(directory, path, files)),
+    authority: certificate('ca'),
+    etcdAuthority: certificate('etcd/ca'),
   };
 }
+
+/**
+ * A copy holds no links. If the directory in the flags was one, the copy has only the files there that flags name, and
+ * has all files under the real name.
+ */
+function realDirectoryOf(inFlags: string, files: CopiedFiles): string {
+  const isComplete = (directory: string): boolean => LASTING.every(name => files.has(`${directory}/${name}`));
+  if (isComplete(inFlags) || !files.has(`${inFlags}/ca.crt`)) return inFlags;
+  const directories = [...files.keys()].filter(path => posix.basename(path) === 'sa.key').map(posix.dirname);
+  return directories.sort().find(one => isComplete(one) && isAliasOf(one, inFlags, files)) ?? inFlags;
+}
+
+/** True if `path` is another name than `directory`, and has no file that is not the same there. */
+function isAliasOf(directory: string, path: string, files: CopiedFiles): boolean {
+  const within = [...files].filter(([name]) => name.startsWith(`${path}/`));
+  const isSame = within.every(([name, { bytes }]) =>
+    files.get(directory + name.slice(path.length))?.bytes.equals(bytes),
+  );
+  return path !== directory && isSame;
+}
+
+const alternativeNames = ({ subjectAltName = '' }: X509Certificate): readonly string[] =>
+  subjectAltName.split(', ').flatMap(entry => /^(?:DNS|IP Address):(.+)$/.exec(entry)?.[1] ?? []);
 
 function orUndefined<T>(parse: () => T): T | undefined {
   try {

@@ -6,6 +6,7 @@ import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import type { CopiedFiles } from '../../../etcd/client/offsite/open.ts';
+import type { Member } from '../../../etcd/model/cluster.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { readText } from '../../../host/read-file.ts';
 import { renamingOf } from '../../systemd/renaming.ts';
@@ -14,6 +15,7 @@ import { checkNodeIsEmpty, checkVersion } from '../join/prerequisites.ts';
 import { readPod } from '../read-pod.ts';
 import { configurationFor, filesFor, type NewNode, versionOf } from './new-node.ts';
 import { type OldNode, readOldNode } from './old-node.ts';
+import { checkNothingServes } from './still-serving.ts';
 
 /** While this file exists, what is on the node comes from the rebuild whose digest it contains. */
 export const MARKER = '/etc/kubernetes/quorate-rebuild';
@@ -32,6 +34,8 @@ export interface Rebuild {
 interface Copy {
   readonly name: string;
   readonly sha256: string;
+  /** The members that its snapshot lists. */
+  readonly members: readonly Member[];
   readonly files?: CopiedFiles | undefined;
 }
 
@@ -46,12 +50,18 @@ export async function planRebuild(host: Probe, copy: Copy, lost: readonly string
   const files = filesFor(old, node);
   const configuration = configurationFor(old, node);
   const contents = [...files].map(([path, { bytes, mode }]) => [path, mode, bytes.toString('base64')]);
-  const sum = digest('sha256', JSON.stringify([copy.sha256, configuration, contents])).toString('hex');
-  const isBegun = (await readText(host, MARKER))?.trim() === sum;
+  const digestWith = (text: string): string =>
+    digest('sha256', JSON.stringify([copy.sha256, text, contents])).toString('hex');
+  const sum = digestWith(configuration);
+  // Up to 0.7, the configuration lacked the further names in the certificates of etcd.
+  const ofEarlierRelease = digestWith(configurationFor({ ...old, etcdNames: { server: [], peer: [] } }, node));
+  const isBegun = [sum, ofEarlierRelease].includes((await readText(host, MARKER))?.trim() ?? '');
   if (!isBegun) {
     await checkNodeIsEmpty(host, { dataDir: old.etcd.dataDir });
     await checkNothingIsReplaced(host, files);
+    await checkLinksAreFree(host, old);
   }
+  await checkNothingServes(host, old, { members: copy.members, isBegun });
   return { old, node, files, configuration, digest: sum, isBegun };
 }
 
@@ -99,6 +109,12 @@ async function identify(host: Probe, { etcd, address: oldAddress }: OldNode): Pr
     `it is not known which address of ${host.name} takes the place of ${oldAddress}`,
     `set etcd_address for it in the inventory, to one of ${identity.addresses.join(', ')}`,
   );
+}
+
+async function checkLinksAreFree(host: Probe, { links, certificatesDir }: OldNode): Promise<void> {
+  for (const link of links)
+    if ((await host.read(readCommand(['ls', '-A', '--', `${link}/`]))).stdout !== '')
+      throw refusal(`${link} on ${host.name} has files, and must become a link to ${certificatesDir}`, 'move it away');
 }
 
 async function checkNothingIsReplaced(host: Probe, files: CopiedFiles): Promise<void> {

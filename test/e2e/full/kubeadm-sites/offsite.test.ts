@@ -1,18 +1,17 @@
 // The manual's ways back from a deleted namespace and from nothing, on a real control plane with encryption at rest and an
 // S3 server.
 
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import type { Inspection } from '../../../../src/cli/inspect/render.ts';
 import { MANIFEST } from '../../../../src/host/scripts/find-api-server.ts';
 import { withChain } from '../../../support/chain.ts';
-import { describeWithKubernetes, untilApiServerIsReady } from '../../../support/kubeadm-lab.ts';
+import { describeWithKubernetes } from '../../../support/kubeadm-lab.ts';
 import { succeeded } from '../../../support/lab.ts';
 import { written } from '../../../support/manual.ts';
-import { installAgeAndRclone, useS3AsRemote } from '../../../support/offsite.ts';
-import { until } from '../../../support/runs.ts';
+import { encryptAtRest, installAgeAndRclone, useS3AsRemote } from '../../../support/offsite.ts';
 import { etcdctlAt, votersAt } from '../../../support/systemd-lab.ts';
 
 const NODES = ['node001', 'node002'];
@@ -29,26 +28,6 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
   const leftovers = async () =>
     (await Promise.all(['headnode', 'node001'].map(host => lab.must(host, ['sh', '-c', LEFTOVERS])))).join('');
 
-  /** Edits the manifest by hand, as the manual of Kubernetes does. The container sees the file at another path. */
-  async function encryptAtRest(): Promise<void> {
-    const keys = [{ name: 'first', secret: randomBytes(32).toString('base64') }];
-    const resources = [{ resources: ['secrets'], providers: [{ aescbc: { keys } }, { identity: {} }] }];
-    const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources };
-    await lab.must(
-      'node001',
-      ['sh', '-c', 'umask 077; mkdir /srv/keys; cat > /srv/keys/at-rest'],
-      JSON.stringify(config),
-    );
-    const pod = parseDocument(await lab.must('node001', ['cat', MANIFEST]));
-    pod.addIn(['spec', 'containers', 0, 'command'], '--encryption-provider-config=/keys/at-rest');
-    pod.addIn(['spec', 'containers', 0, 'volumeMounts'], { name: 'keys', mountPath: '/keys' });
-    pod.addIn(['spec', 'volumes'], { name: 'keys', hostPath: { path: '/srv/keys' } });
-    await lab.must('node001', ['sh', '-c', `cat > /root/edited; mv /root/edited ${MANIFEST}`], pod.toString());
-    const runs = ['pgrep', '-f', '^kube-apiserver .*encryption-provider'];
-    await until('the API server restarts', async () => (await lab.exec('node001', runs)).exitCode === 0, 180_000);
-    await untilApiServerIsReady(lab, 'node001');
-  }
-
   /** Creates a custom resource that belongs to the deployment with this UID. */
   async function createWidget(name: string, uid: string): Promise<void> {
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid }];
@@ -61,7 +40,7 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
 
   beforeAll(async () => {
     await installAgeAndRclone(lab, ['headnode', 'node001']);
-    await Promise.all([encryptAtRest(), useS3AsRemote(lab)]);
+    await Promise.all([encryptAtRest(lab, 'node001'), useS3AsRemote(lab)]);
     await type('kubectl create -f -', await readFile(new URL('objects.yaml', import.meta.url), 'utf8'));
     await type('kubectl wait --for=condition=Established crd/widgets.example.com');
     await type('kubectl wait --for=jsonpath={.status.phase}=Bound --timeout=300s -n shop pvc/data');
@@ -111,7 +90,7 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
     await type('kubectl delete namespace shop --timeout=300s; kubectl create configmap newer');
     const newer = "kubectl get configmap newer -o jsonpath='{.metadata.resourceVersion}'";
     const version = await type(newer);
-    const said = await type(await written('backups', 'export-objects -e'));
+    const said = await type(await written('getting-data-back', 'export-objects -e'));
     expect(said).toMatch(/left out: Job migrate: it would run again/);
     expect(await type('stat -c %a shop shop/*-secret.yaml')).toMatch(/^700\n600\s*$/);
     expect(await attempt("grep -rE 'uid|ownerReferences|resourceVersion' shop")).toMatchObject({
@@ -132,21 +111,21 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
   });
 
   test('a control plane that still exists is not rebuilt', async () => {
-    const refused = await attempt(`${await written('backups', 'rebuild-control-plane -e')} --yes`);
+    const refused = await attempt(`${await written('getting-data-back', 'rebuild-control-plane -e')} --yes`);
     expect(refused).toMatchObject({ exitCode: 4, stdout: expect.stringMatching(/is\s+not\s+gone/) });
   });
 
   test('after every node is wiped, the copy brings the cluster back on another one, despite two kills', async () => {
     for (const fault of ['wipe', 'power-on']) for (const node of NODES) succeeded(await lab.lab('fault', fault, node));
     expect((await attempt('quorate status')).stdout).toContain('rebuild-control-plane');
-    const rebuild = `${await written('backups', 'rebuild-control-plane -e')} --yes`;
+    const rebuild = `${await written('getting-data-back', 'rebuild-control-plane -e')} --yes`;
     for (const file of ['/etc/kubernetes/pki/apiserver.crt', MANIFEST]) {
       const wait = `until ssh node002 test -e ${file}; do kill -0 $!; done`;
       const { exitCode, stdout } = await attempt(`${rebuild} & ${wait}; kill -KILL $!; wait $!`);
       expect(exitCode, `the run has ended before ${file} was there: ${stdout}`).toBe(137);
     }
     const said = await type(rebuild);
-    const [, fingerprint] = (await type(await written('backups', '-fingerprint'))).trim().split('=');
+    const [, fingerprint] = (await type(await written('getting-data-back', '-fingerprint'))).trim().split('=');
     expect(said).toContain(fingerprint);
     expect(said).toContain('install /srv/keys/at-rest');
     expect(await type(PASSWORD)).toBe('very-secret');
