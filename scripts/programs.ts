@@ -37,7 +37,15 @@ const checkout: readonly Need[] = [{ programs: ['node', 'npm'] }, from('git', 'g
 const offsiteCopies = [from('age', 'age', 'age-keygen'), from('rclone', 'rclone')];
 
 const ansible = [
-  from('ansible-core', 'ansible', 'ansible-doc', 'ansible-inventory', 'ansible-playbook', 'ansible-vault'),
+  from(
+    'ansible-core',
+    'ansible',
+    'ansible-doc',
+    'ansible-galaxy',
+    'ansible-inventory',
+    'ansible-playbook',
+    'ansible-vault',
+  ),
   from('python3', 'python3'),
   pythonModule('python3-jinja2', 'jinja2'),
   pythonModule('python3-passlib', 'passlib'),
@@ -52,7 +60,9 @@ const integration = [
   ...ansible,
   from('rsync', 'rsync'),
   from('sudo', 'sudo'),
-  from('procps', 'ps', 'kill'),
+  from('procps', 'ps', 'kill', 'pgrep'),
+  from('iproute2', 'ss'),
+  from('curl', 'curl'),
   from('openssl', 'openssl'),
   from('clustershell', 'clush', 'nodeset'),
   from('busybox-static', 'busybox'),
