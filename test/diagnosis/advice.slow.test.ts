@@ -139,10 +139,9 @@ describe('while the data of one voter are corrupt', () => {
     expect(planAfter(spared('node002'))).toEqual([undefined]);
   });
 
-  test('without a majority, no member is added, and no healthy one removed', () => {
-    expect(planAfter(wiped('node003'), deletedOn('node002'))).toEqual([
-      'quorate run remove-member -e node=node003',
-      undefined,
+  test('without a majority, no member is added or removed before the data are saved', () => {
+    expect(statusAfter(odd, wiped('node003'), deletedOn('node002')).plan).toMatchObject([
+      { action: 'decide how to save the data' },
     ]);
   });
 

@@ -89,26 +89,37 @@ const removeLost: Remedy = {
 
 const SPOILT: readonly FindingKind[] = ['data-deleted', 'data-differ'];
 
+/** True if a voter is known to hold all data in files that would outlast it. */
+function hasSoundVoter(finding: Finding, { open }: PlanState, evidence: ClusterEvidence): boolean {
+  const doubts = open.filter(({ kind }) => SPOILT.includes(kind));
+  if (doubts.some(({ memberId }) => memberId === undefined)) return false;
+  // A voter that an earlier step brings back lacks the newest writes, so only those count that serve now.
+  const serving = votersOf(evidence.cluster.members).filter(({ health }) => health === 'healthy');
+  // Whatever has deleted the files of one member may have deleted those of a member that could not be inspected.
+  const isKnown = (voter: PlacedMember): boolean =>
+    finding.kind !== 'data-deleted' || nodeOfMember(evidence, voter)?.nextStart !== undefined;
+  return serving.some(voter => isKnown(voter) && !doubts.some(({ memberId }) => memberId === voter.id));
+}
+
+/** True if the newest data exist only in files that were deleted. They are gone with the processes that have them open. */
+export const isLastOpenCopy = (finding: Finding, state: PlanState, evidence: ClusterEvidence): boolean =>
+  finding.kind === 'data-deleted' && !hasSoundVoter(finding, state, evidence);
+
 const removeSpoilt: Remedy = {
   cures: SPOILT,
   propose(finding, state, evidence) {
-    const voters = votersOf(state.cluster.members);
-    if (voters.some(({ health }) => health !== 'healthy')) return undefined;
-    const doubts = state.open.filter(({ kind }) => SPOILT.includes(kind));
-    const undecided = doubts.find(({ memberId }) => memberId === undefined);
-    // Whatever has deleted the files of one member may have deleted those of a member that could not be inspected.
-    const isKnown = (voter: PlacedMember): boolean =>
-      finding.kind !== 'data-deleted' || nodeOfMember(evidence, voter)?.nextStart !== undefined;
-    const isSound = (voter: PlacedMember): boolean =>
-      !undecided && isKnown(voter) && !doubts.some(({ memberId }) => memberId === voter.id);
+    const isVoterDown = votersOf(state.cluster.members).some(({ health }) => health !== 'healthy');
+    if (isVoterDown && !isLastOpenCopy(finding, state, evidence)) return undefined;
     const member = memberOf(state, finding);
-    if (!member || !voters.some(isSound))
+    if (!member || !hasSoundVoter(finding, state, evidence)) {
+      const undecided = state.open.find(({ kind, memberId }) => SPOILT.includes(kind) && memberId === undefined);
       return {
         action: 'decide how to save the data',
         hint: (undecided ?? finding).hint,
         cures: [finding],
         isLast: true,
       };
+    }
     const proposal = removal(member, state, evidence, 'remove-member');
     return (
       proposal && { ...proposal, hint: 'Remove the member; a later step adds it again, with the data of the others' }

@@ -7,7 +7,7 @@ import type { ClusterEvidence } from '../checks/check.ts';
 import { commandText } from '../commands.ts';
 import { actionFor, effectOf, type Finding, inOrder, merged, subjectsOf } from '../finding.ts';
 import { sentence } from '../words.ts';
-import { MEMBERSHIP_CHANGES } from './membership.ts';
+import { isLastOpenCopy, MEMBERSHIP_CHANGES } from './membership.ts';
 import { whyRefused } from './needs.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { REPAIRS } from './repairs.ts';
@@ -59,7 +59,8 @@ function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Findi
   // A single control plane is often a deliberate choice, so everything else comes before adding to it.
   const isSingle = platformOf(evidence.site.cluster).traits.local_api_servers && evidence.cluster.members.length === 1;
   const waits = ({ kind }: Finding): number => Number(isSingle && kind === 'voters-few');
-  for (const finding of inOrder(state.open).toSorted((a, b) => waits(a) - waits(b))) {
+  const urgent = state.open.filter(finding => isLastOpenCopy(finding, state, evidence));
+  for (const finding of [...urgent, ...inOrder(state.open).toSorted((a, b) => waits(a) - waits(b))]) {
     const proposal = proposalsFor(finding, state, evidence).find(one => whyRefused(one, state, evidence) === undefined);
     if (proposal) return { finding, proposal };
   }
