@@ -18,6 +18,7 @@ import {
   READ_STATIC_POD,
   RESTART_WAITING_KUBELET,
   SAVE_POD_LOG,
+  SAVED_LOG,
 } from '../../host/scripts/static-pod.ts';
 import { JOIN_RECORD } from '../../modules/kubeadm/join-record.ts';
 import { examineNode, readMemberData } from '../commands/examine.ts';
@@ -86,6 +87,7 @@ const readPodLog: Program = (_, { machine, cluster }) => {
 
 const savePodLog: Program = (_, { machine }) => {
   kubeletOn(machine).savedLog = machine.journal;
+  machine.disk.writeText(SAVED_LOG, '', 0o600);
   return '';
 };
 

@@ -1,4 +1,6 @@
 // Simulates a node's kubelet, which runs a static pod for as long as its manifest is in the manifests folder.
+
+import { SAVED_LOG } from '../../host/scripts/static-pod.ts';
 import type { JournalEntry, Machine } from '../machine.ts';
 import { manifestPath, POD_NAMES, type PodName, processName } from './pods.ts';
 
@@ -83,7 +85,7 @@ export class Kubelet {
     else machine.enabledUnits.delete(processName(name));
     if (name !== 'etcd') return;
     machine.etcdFailure = undefined;
-    machine.journal = pod ? [] : this.savedLog;
+    machine.journal = pod || !machine.disk.find(SAVED_LOG) ? [] : this.savedLog;
   }
 
   #apiServerDelayMs(name: PodName): number {

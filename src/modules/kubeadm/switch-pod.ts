@@ -5,7 +5,7 @@ import type { Host, Probe } from '../../core/host.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { signalArgv } from '../../host/scripts/own-pids.ts';
-import { ETCD_MANIFEST, SAVE_POD_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { ETCD_MANIFEST, SAVE_POD_LOG, SAVED_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
@@ -74,6 +74,8 @@ export async function startPod(host: Host, manifest: string, timeoutS: number): 
   const hasStarted = ({ running, logs }: PodState): boolean =>
     running !== undefined || logs.some(log => !earlier.includes(log));
   await waitForKubelet(host, 'start', timeoutS, hasStarted);
+  // The log of the last stop says nothing about this start, whose data may be others.
+  await runChecked(host, ['rm', '-f', '--', SAVED_LOG]);
 }
 
 async function waitForKubelet(
