@@ -74,8 +74,9 @@ function undecided(
   groups: readonly (readonly string[])[],
   { site, dumpCommands }: ClusterEvidence,
 ): Finding {
-  const [one, other] = groups.flatMap(([id = '']) => dumpCommands?.get(id) ?? []);
-  const how = other === undefined ? '' : `: diff -a <(${one}) <(${other})`;
+  const [first, ...others] = groups.flatMap(([id = '']) => dumpCommands?.get(id) ?? []);
+  const comparisons = others.map(other => `diff -a <(${first}) <(${other})`);
+  const how = comparisons.length === 0 ? '' : `: ${comparisons.join('; ')}`;
   return {
     kind: 'data-differ',
     text: `the data of ${compared.map(labelOf).toSorted().join(', ')} differ, and no majority proves which are right`,

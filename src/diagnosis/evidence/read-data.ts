@@ -51,7 +51,8 @@ export async function compareData(
   if (voters.length < 2 || !(largest <= HASHED_BYTES || isSuspicious || isWanted)) return {};
   const hashes = await readHashes(client, voters);
   if (new Set(hashes?.map(({ hash }) => hash)).size < 2) return { hashes };
-  const words = `get --from-key / --rev=${Math.min(...voters.map(({ status }) => status?.revision ?? 0))}`;
+  // Members with different histories give the same write different revisions, so each is listed as it is now.
+  const words = 'get --from-key /';
   const commands = await Promise.all(voters.map(voter => orNothing(() => commandOn(voter, client.probe, words))));
   return { hashes, dumpCommands: new Map(commands.filter(command => command !== undefined)) };
 }
