@@ -48,7 +48,8 @@ export function notShared({ backups, nodes }: ClusterEvidence): readonly Finding
   const storage = backups?.sharedStorage;
   if (storage === undefined) return [];
   const isMounted = (point: string): boolean => point !== '/' && `${storage}/`.startsWith(`${point}/`);
-  const lacking = nodes.filter(isExamined).filter(node => !node.isLocal && !node.report.mountPoints.some(isMounted));
+  const known = nodes.filter(isExamined).filter(node => !node.isLocal && !node.unread?.includes('properties'));
+  const lacking = known.filter(node => !node.report.mountPoints.some(isMounted));
   const [first] = lacking;
   if (!first) return [];
   return [
