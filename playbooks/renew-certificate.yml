@@ -58,7 +58,11 @@
           register: site
           failed_when: false
         - name: Check the certificates of etcdctl and of the API servers
-          etcd_client_certificates: { days: "{{ days }}", hosts: "{{ node }}", api_hosts: "{{ site.api_hosts | default([]) }}" }
+          etcd_client_certificates:
+            days: "{{ days }}"
+            # The administrator's certificate lies beside the authority, and tends to end together with those of the members.
+            hosts: "{{ node + [inventory_hostname, 'localhost'] if node != [] else [] }}"
+            api_hosts: "{{ site.api_hosts | default([]) }}"
           check_mode: true
           changed_when: false
           register: clients

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { AUTHORITY as FILES } from '../../../src/lab/systemd/installation.ts';
-import { DAY_MS, issueCertificate } from '../../../src/memory-cluster/certificates.ts';
+import { certificateOfHost, DAY_MS, issueCertificate, MEMBER_KEY } from '../../../src/memory-cluster/certificates.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
@@ -34,6 +34,16 @@ describe('renew-certificate', () => {
     expect(JSON.stringify(advice)).toContain('quorate run renew-certificate');
     expect(said(await runOn(cluster, 'renew-certificate'))).toBe('');
     expect(daysLeft(cluster)).toBeGreaterThan(360);
+  });
+
+  test("renews the administrator's certificate beside the authority, also if only members are named", async () => {
+    const cluster = await site();
+    const { disk } = cluster.machine('headnode');
+    const admin = FILES.cert.replace(/ca\.pem$/, 'admin-headnode.pem');
+    disk.writeText(admin, certificateOfHost(cluster.machine('headnode'), cluster.clock.now() + DAY_MS));
+    disk.writeText(admin.replace(/\.pem$/, '-key.pem'), MEMBER_KEY, 0o600);
+    expect(said(await runOn(cluster, 'renew-certificate', { node: MEMBERS }))).toBe('');
+    expect(Date.parse(read(cluster, 'headnode', admin)[0].validTo)).toBeGreaterThan(cluster.clock.now() + 300 * DAY_MS);
   });
 
   test("fails and names it if the authority's key is not at hand", async () => {
