@@ -45,6 +45,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   isCompacted: 'the size of the history',
   hangingApiServers: 'the readiness of the API servers',
   apiServersAside: 'the stopped API servers',
+  apiServersMissing: 'the hosts without their API server',
   apiServers: 'the API servers',
   firstSeen: 'the times of earlier findings',
   bcmVersion: 'the version of BCM',

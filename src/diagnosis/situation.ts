@@ -265,8 +265,8 @@ export interface Situation {
   /** A data mismatch between voters that an earlier status check recorded. */
   readonly dispute?: Dispute | undefined;
   /**
-   * For each voter ID, a command to run on this machine that prints the voter's keys at the compared revision. It is
-   * set only if the hashes differ.
+   * For each voter ID, a command to run on this machine that prints the voter's keys. It is set
+   * only if the hashes differ.
    */
   readonly dumpCommands?: ReadonlyMap<string, string> | undefined;
   /** The metrics of each member, keyed by member ID. */
@@ -302,6 +302,8 @@ export interface Situation {
   readonly hangingApiServers?: readonly string[] | undefined;
   /** The hosts on which a run has stopped the API server by moving its manifest aside. */
   readonly apiServersAside?: readonly string[];
+  /** The hosts that should run an API server according to the platform, and have none. */
+  readonly apiServersMissing?: readonly string[];
   /** The API servers that use this cluster. */
   readonly apiServers?: readonly ApiServerReport[];
 }

@@ -109,6 +109,8 @@ export interface PlatformNodes {
   readonly clusters: ReadonlyMap<string, string>;
   /** The hosts on which an API server of Kubernetes may run. */
   readonly apiHosts: readonly string[];
+  /** The hosts that the platform has configured to run one. */
+  readonly assignedApiHosts?: readonly string[];
 }
 
 /** The empty result for a platform that keeps no records of nodes or cannot be queried. */

@@ -216,6 +216,16 @@ export const measuredCases: readonly {
     edits: [situation => ({ ...situation, apiServersAside: [NODE] })],
   },
   {
+    cause: 'api-server-missing',
+    says: 'node003 belongs to the control plane, but no API server',
+    edits: [situation => ({ ...situation, apiServersMissing: [NODE] })],
+  },
+  {
+    cause: 'peers-unencrypted',
+    says: 'the other members reach node003 without TLS',
+    edits: [member(() => ({ peerUrls: ['http://10.141.0.3:2380'] }))],
+  },
+  {
     cause: 'api-server-fails',
     says: 'A restart would not help',
     edits: [

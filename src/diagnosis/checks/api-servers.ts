@@ -91,6 +91,16 @@ export function leftStopped(evidence: ClusterEvidence): readonly Finding[] {
   return [{ kind: 'api-server-stopped', text, command: { playbook: 'start-api-servers' } }];
 }
 
+export function missing({ apiServersMissing = [], lock, unfinishedRun }: ClusterEvidence): readonly Finding[] {
+  if (lock || unfinishedRun) return [];
+  return apiServersMissing.map(node => ({
+    kind: 'api-server-missing',
+    node,
+    text: `${node} belongs to the control plane, but no API server of Kubernetes runs there, and none would be started`,
+    hint: `If it ran as a static pod, put its manifest back as ${MANIFEST}. If it ran as a unit: ${onNode({ name: node }, 'systemctl status kube-apiserver')}`,
+  }));
+}
+
 function whyNotReady(hanging: readonly string[], evidence: ClusterEvidence): readonly Finding[] {
   const { cluster, apiServers = [], authentication, clientCertificates, nowMs } = evidence;
   const cutOff = cutOffApiServers(evidence);

@@ -2,7 +2,7 @@ import type { Member } from '../../etcd/model/cluster.ts';
 import { hasPeerUrl } from '../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import { isLoopbackHost } from '../../facts/host/listeners.ts';
-import { manualSteps } from '../commands.ts';
+import { manualSteps, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from './check.ts';
 import { isOddOneOut } from './clues/differences.ts';
@@ -43,6 +43,24 @@ export function allAddressesChanged(evidence: ClusterEvidence): Finding | undefi
     kind: 'addresses-changed',
     text: 'the members still know each other by their old addresses, and only a quorum could change those peer URLs',
     evidence: moved.flatMap(({ member, node }) => wrongPeerUrl(member, node)?.text ?? []).toSorted(),
+  };
+}
+
+/** Reports members that are set up to advertise TLS to their peers, while etcd's list still has them without it. */
+export function unencryptedPeers(evidence: ClusterEvidence): Finding | undefined {
+  const isPlain = (url: string): boolean => url.startsWith('http://');
+  const plain = examinedMembers(evidence).filter(({ member, node }) => {
+    const advertised = node.report.settings.get('initial-advertise-peer-urls') ?? '';
+    return member.health === 'healthy' && advertised.startsWith('https://') && member.peerUrls.every(isPlain);
+  });
+  const names = plain.map(({ node }) => node.name).toSorted();
+  const [first] = names;
+  if (first === undefined) return undefined;
+  const update = runCommand(evidence.site, 'update-peer-url', { node: first });
+  return {
+    kind: 'peers-unencrypted',
+    text: `the other members reach ${names.join(', ')} without TLS: the settings there advertise https, but etcd's list of members has http`,
+    hint: `Change one member at a time. Give ${first} https in --listen-peer-urls and restart it, and then: ${update}`,
   };
 }
 

@@ -20,6 +20,7 @@ import {
 } from '../../platforms/kubernetes/api-server.ts';
 import { usesOtherCluster } from '../../platforms/pki/holders.ts';
 import type { ApiServerReport, ClientCertificate, NodeState } from '../situation.ts';
+import type { Nodes } from './nodes.ts';
 
 /**
  * The readiness check is retried because an API server tries the members one after another, waiting up to two seconds
@@ -47,6 +48,22 @@ export async function findApiServer(host: Probe): Promise<PlacedApiServer | unde
   const server = await orNothing(() => readApiServer(host));
   if (!server || usesOtherCluster(server, host)) return undefined;
   return server.pid !== undefined || server.runsAs === 'static pod' ? { host, server } : undefined;
+}
+
+/** Returns the expected hosts that answer, and have no API server that runs or that a kubelet would start. */
+export async function missingApiServers(
+  nodes: Nodes,
+  expected: readonly string[],
+  found: readonly PlacedApiServer[],
+): Promise<readonly string[]> {
+  const suspects = expected.filter(name => !found.some(({ host }) => host.name === name));
+  // The first search does not tell a host without an API server from one that could not be read.
+  return await nodes.onEach(suspects, host =>
+    orNothing(async () => {
+      const server = await readApiServer(host);
+      return server?.pid === undefined && server?.runsAs !== 'static pod' ? host.name : undefined;
+    }),
+  );
 }
 
 export const isMovedAside = ({ server }: PlacedApiServer): boolean => !server.isEnabled && server.pid === undefined;

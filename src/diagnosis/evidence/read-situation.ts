@@ -32,6 +32,7 @@ import {
   findApiServer,
   isMovedAside,
   isOfMember,
+  missingApiServers,
   readAuthentication,
   whyCannotAsk,
 } from './clients.ts';
@@ -183,6 +184,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const isReachable = (node: string): boolean => reachable.includes(node) || !nodes.listed.includes(node);
   // The cluster description may be missing, because a host that is off can make it time out.
   const neededHosts = description ? [...description.nodes, ...description.api_hosts] : site.apiHosts;
+  const withApiServer = platform.traits.local_api_servers ? voters : (site.assignedApiHosts ?? []);
   const [paths, inspected, rotation, workloads] = await measuring;
   const situation: Situation = {
     cluster,
@@ -203,6 +205,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     hangingApiServers,
     apiServers: servers,
     apiServersAside: quorate ? (await allApiServers).filter(isMovedAside).map(({ host }) => host.name) : [],
+    apiServersMissing: quorate ? await missingApiServers(nodes, withApiServer, await allApiServers) : [],
     snapshotSchedule,
     authentication,
     ...locks,

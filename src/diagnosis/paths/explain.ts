@@ -57,7 +57,7 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
         ...fault,
         side: target?.name,
         why: `${to} does not speak ${protocol.slice(0, -1)} at ${host}`,
-        hint: `Use the same scheme in that URL and in the URLs on which ${to} listens${settingsOn(target, evidence)}`,
+        hint: whichSchemeToChange(path, to, evidence) + settingsOn(target, evidence),
       };
     case 'server-rejected':
       return (
@@ -173,6 +173,14 @@ function chainCheck({ from, files: { cert, authority } = {} }: Path): string {
   if (cert === undefined || authority === undefined) return '';
   const verify = ['openssl', 'verify', '-purpose', 'sslclient', '-CAfile', authority, '-untrusted', cert, cert];
   return `. To check the chain: ${onNode({ name: from }, shellCommand(verify))}`;
+}
+
+/** A peer URL is in etcd's list of members, which only a quorum can change. */
+function whichSchemeToChange({ user, url }: Path, to: string, { cluster, site }: ClusterEvidence): string {
+  if (user !== 'peer') return `Use the same scheme in that URL and in the URLs on which ${to} listens`;
+  const listen = `give ${to} ${new URL(url).protocol.slice(0, -1)} in --listen-peer-urls again, and restart it`;
+  if (!cluster.linearizable) return `Only a quorum can change that URL, so first ${listen}`;
+  return `If ${to} listens as it should, change that URL: ${runCommand(site, 'update-peer-url', { node: to })}. Otherwise ${listen}`;
 }
 
 const listenFlag = ({ user }: Path): string => (user === 'peer' ? 'listen-peer-urls' : 'listen-client-urls');

@@ -213,6 +213,15 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
     find: apiServers.leftStopped,
   },
   {
+    id: 'api-servers/missing',
+    check: 'api-servers',
+    kinds: ['api-server-missing'],
+    when: 'A host of the control plane has neither a running API server nor its manifest.',
+    needs: ['apiServers'],
+    applies: withQuorum,
+    find: apiServers.missing,
+  },
+  {
     id: 'api-servers/agreement',
     check: 'api-servers',
     kinds: ['prefixes-differ', 'encryption-differs'],

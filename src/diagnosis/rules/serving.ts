@@ -4,13 +4,13 @@ import { servingUnexamined } from '../checks/absent.ts';
 import { expiringCertificates } from '../checks/certificates.ts';
 import { bootFindings, startFindings } from '../checks/member/next-start.ts';
 import { outOfFiles, pendingRestart } from '../checks/member/process.ts';
-import { wrongPeerUrl } from '../checks/peer-url.ts';
+import { unencryptedPeers, wrongPeerUrl } from '../checks/peer-url.ts';
 import { foundsAlone, unsteadiness } from '../checks/threats.ts';
 import { serving } from './member-rows.ts';
 import { OUTSIDE_OVERLAY } from './platforms/head-node.ts';
 import { POD_THREATS } from './platforms/kubelet.ts';
 import { UNIT_THREATS } from './platforms/systemd.ts';
-import type { Rule } from './rule.ts';
+import { type Rule, withQuorum } from './rule.ts';
 
 const explains = { rules: ['serving/unsteady'] };
 
@@ -72,6 +72,15 @@ export const SERVING_RULES: readonly Rule[] = [
     needs: [],
     find: ({ node, evidence }) => bootFindings(node, evidence),
   }),
+  {
+    id: 'serving/peers-unencrypted',
+    check: 'links',
+    kinds: ['peers-unencrypted'],
+    when: "A member's settings advertise an https peer URL, but the member is registered with http.",
+    needs: ['settings'],
+    applies: withQuorum,
+    find: unencryptedPeers,
+  },
   {
     id: 'certificates/expiry',
     check: 'certificates',

@@ -65,6 +65,7 @@ export async function readBcmSite(
     roles: new Map(sources),
     clusters: new Map((await Promise.all(clusters)).flat()),
     apiHosts,
+    assignedApiHosts: apiHosts,
   };
 }
 
