@@ -84,7 +84,7 @@
             msg: >-
               {{ file.path }} {{ 'is empty: no key was ever written to it' if file.is_empty | default(false)
               else 'holds the data up to revision ' ~ file.revision ~ (', with at most ' ~ file['keys'] ~ ' keys' if file['keys'] > 0 else '') }},
-              and was taken at {{ file.taken_at | default(file.written_at) }}; {{ restore.revision_note }}
+              and was {{ file.time }}; {{ restore.revision_note }}
             in_plan: true
     - name: Report that the data is not restored again
       debug:

@@ -1,8 +1,8 @@
 // Finds the snapshots of a cluster among those on its disks, and the newest that can be restored.
 import { dirname, join } from 'node:path/posix';
 import { chooseCopy, ofTwoClusters } from '../../etcd/model/copies/choose.ts';
-import { timeInName } from '../../etcd/model/copies/describe.ts';
 import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
+import { timeInName } from '../../etcd/model/copies/time.ts';
 import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
 
 export interface Snapshot extends DatabaseSummary {

@@ -1,7 +1,7 @@
 // Reads the metadata of a snapshot file, wherever it is stored and whoever took it.
 import { basename } from 'node:path/posix';
 import { digest } from '../../core/digest.ts';
-import { timeInName } from '../../etcd/model/copies/describe.ts';
+import { timeInName } from '../../etcd/model/copies/time.ts';
 import { NoDatabase, type ReadAt } from '../../etcd/model/database/bolt.ts';
 import { type Database, readDatabase } from '../../etcd/model/database/database.ts';
 import type { Snapshot } from './choose.ts';

@@ -1,7 +1,7 @@
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { timeInName } from '../../etcd/model/copies/describe.ts';
+import { timeInName } from '../../etcd/model/copies/time.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
 

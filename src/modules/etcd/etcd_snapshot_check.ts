@@ -9,11 +9,10 @@ import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { checkOnAllHosts, readOnce, snapshotContents } from '../../etcd/client/snapshot/check.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
 import { openClientOrSpare } from '../../etcd/client/survey/spare-client.ts';
-import { timeInName, utcTime } from '../../etcd/model/copies/describe.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { timeName } from '../paths.ts';
-import { modifiedAt } from './written-at.ts';
+import { describeTime, modifiedAt } from './written-at.ts';
 
 const params = Type.Object(
   {
@@ -47,7 +46,9 @@ const returns = Type.Object({
   has_checksum: Type.Boolean({ description: 'False for a bare copy of a database.' }),
   revision: Type.Integer({ description: '0 if it cannot be read.' }),
   written_at: Type.String({ description: 'When the file was last written, such as 2026-04-01 08:30:00 UTC.' }),
-  taken_at: Type.String({ description: 'The time in its name, which survives copying, or else `written_at`.' }),
+  time: Type.String({
+    description: 'For a person: `taken at` the time in its name, or else `last written at` its date.',
+  }),
   checked_at: Type.String({
     description: 'The time of this check, such as 20260401T083000Z; can be used for a new cluster token.',
   }),
@@ -104,7 +105,6 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
         hint: "use another member's copy, or a snapshot",
       });
     const written_at = await modifiedAt(probe, path);
-    const takenMs = timeInName(path);
     return {
       path,
       size,
@@ -113,7 +113,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       ...contents,
       is_empty: needed > 0 && contents.revision === 0,
       written_at,
-      taken_at: takenMs === undefined ? written_at : utcTime(takenMs),
+      time: await describeTime(probe, path),
       checked_at: timeName(probe.clock.now()),
     };
   },

@@ -1,6 +1,7 @@
 import type { Probe } from '../../core/host.ts';
 import { findDeletedDatabase } from '../../etcd/client/restart/next-start.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
+import { timeInName } from '../../etcd/model/copies/time.ts';
 import { readCommand } from '../../host/read-command.ts';
 
 /** The errors of `stat` that leave open whether the file exists. */
@@ -14,8 +15,16 @@ export async function modifiedAt(probe: Probe, path: string): Promise<string> {
   const out = await probe.read(readCommand(['stat', '--format=%Y', '--', path]));
   const seconds = Number.parseInt(out.stdout, 10);
   if (out.code !== 0 || !Number.isFinite(seconds)) return INCONCLUSIVE.test(out.stderr) ? 'at an unknown time' : '';
-  return `${new Date(seconds * 1000).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+  return utcTime(seconds * 1000);
 }
+
+/** Words the time of a copy. A file's date changes when it is copied, so the time in its name comes first. */
+export async function describeTime(probe: Probe, path: string): Promise<string> {
+  const takenMs = timeInName(path);
+  return takenMs === undefined ? `last written at ${await modifiedAt(probe, path)}` : `taken at ${utcTime(takenMs)}`;
+}
+
+const utcTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 
 /** Returns the path of a member's database. One that was deleted while etcd runs is read through the open file. */
 export async function locateDatabase(probe: Probe, dataDir: string): Promise<string> {

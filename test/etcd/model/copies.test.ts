@@ -1,8 +1,8 @@
 // The rule that chooses among copies.
 import { expect, test } from 'vitest';
 import { chooseCopy } from '../../../src/etcd/model/copies/choose.ts';
-import { timeInName } from '../../../src/etcd/model/copies/describe.ts';
 import { type Copy, REVISION_BUMP, relationOf } from '../../../src/etcd/model/copies/relation.ts';
+import { timeInName } from '../../../src/etcd/model/copies/time.ts';
 import { COPY_CASES, type Facts } from '../../support/copy-cases.ts';
 
 function copyOf([identity, clusterId, revision]: Facts, position: number, host = ''): Copy {

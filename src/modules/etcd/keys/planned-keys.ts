@@ -34,16 +34,16 @@ interface Wanted extends Source {
   readonly overwrite: boolean;
 }
 
-export interface StoredKeys extends Values, Pick<OpenSnapshot, 'name' | 'sha256' | 'passedOver'> {}
+export interface StoredKeys extends Values, Pick<OpenSnapshot, 'name' | 'sha256' | 'time' | 'passedOver'> {}
 
 /** Reads the keys below the prefix. Throws Failure `task-failed` if there are none, or if they are those of Kubernetes. */
 export async function readStoredKeys(from: Host, wanted: Wanted): Promise<StoredKeys> {
   const prefix = keyOfText(wanted.prefix);
   if (prefix.startsWith(KUBERNETES_PREFIX)) throw ofKubernetes(from, wanted);
   const stored = await withSnapshot(from, wanted, snapshotHosts(from), async snapshot => {
-    const { host, name, path, size, sha256, passedOver } = snapshot;
+    const { host, name, path, size, sha256, time, passedOver } = snapshot;
     const read = () => unlessDamaged(name, () => readValues(fileOn(host, path, size), prefix));
-    return { name, sha256, passedOver, ...(await host.memo(`values ${sha256} ${prefix}`, read)) };
+    return { name, sha256, time, passedOver, ...(await host.memo(`values ${sha256} ${prefix}`, read)) };
   });
   if (stored.values.size === 0)
     throw new Failure('task-failed', `${stored.name} has no keys that begin with ${wanted.prefix}`, {

@@ -9,9 +9,9 @@ import { type CheckedSnapshot, checkSnapshot } from '../../../etcd/client/snapsh
 import { CompressedSnapshot, withUnpacked } from '../../../etcd/client/snapshot/compressed.ts';
 import { copySnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { withScratch } from '../../../etcd/client/snapshot/scratch.ts';
-import { type CopyFigures, describeCopy, timeInName } from '../../../etcd/model/copies/describe.ts';
 import { absolutePath } from '../../../host/host-path.ts';
 import { PATH } from '../../paths.ts';
+import { describeTime } from '../written-at.ts';
 import { chooseSnapshot } from './choose-snapshot.ts';
 
 export const sourceParams = Type.Object({
@@ -36,6 +36,8 @@ export type Source = Static<typeof sourceParams>;
 export interface OpenSnapshot extends CheckedSnapshot {
   /** Its lasting place, which `snapshot` accepts. */
   readonly name: string;
+  /** When it was taken, as `describeTime` words that. */
+  readonly time: string;
   readonly host: Host;
   readonly path: string;
   /** The other files of an off-site copy. */
@@ -46,10 +48,10 @@ export interface OpenSnapshot extends CheckedSnapshot {
 
 /** Returns the lines with which a plan shows the copy that it uses. */
 export function linesAbout(
-  { name, passedOver }: Pick<OpenSnapshot, 'name' | 'passedOver'>,
-  figures: Omit<CopyFigures, 'takenMs'>,
+  { name, time, passedOver }: Pick<OpenSnapshot, 'name' | 'time' | 'passedOver'>,
+  { revision, keyCount }: { readonly revision: number; readonly keyCount: number },
 ): string[] {
-  const line = describeCopy(name, { ...figures, takenMs: timeInName(name) });
+  const line = `${name} was ${time}, and has ${keyCount} keys at revision ${revision}`;
   return passedOver === undefined ? [line] : [line, passedOver];
 }
 
@@ -95,11 +97,11 @@ export async function withSnapshotOn<T>(host: Host, snapshot: OpenSnapshot, pare
   });
 }
 
-async function verified(place: Omit<OpenSnapshot, keyof CheckedSnapshot>): Promise<OpenSnapshot> {
+async function verified(place: Omit<OpenSnapshot, keyof CheckedSnapshot | 'time'>): Promise<OpenSnapshot> {
   const { name, host, path } = place;
   host.progress({ text: `verifying ${name} on ${host.name}` });
   try {
-    return { ...place, ...(await checkSnapshot(host, path, false)) };
+    return { ...place, ...(await checkSnapshot(host, path, false)), time: await describeTime(host, name) };
   } catch (error) {
     if (!(error instanceof Failure) || error instanceof CompressedSnapshot || error.code !== 'task-failed') throw error;
     throw unusable(name, error.message.replace(path, name));
