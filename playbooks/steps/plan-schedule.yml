@@ -32,8 +32,9 @@
       vars:
         configuration: "{{ lookup('file', rclone_config) }}"
         section: "{{ configuration.split('[' ~ wanted.options.remote.split(':')[0] ~ ']')[1:] | map('split', '\n[') | map('first') | join }}"
+        has_token_of_box: "{{ section is search('type *= *box') and 'box_config_file' not in section }}"
       assert:
-        that: section is not search('type *= *box') or 'box_config_file' in section
+        that: not has_token_of_box
         fail_msg: >-
           a token of Box works only once, so {{ keepers | join(', ') }} cannot share it. Leave out rclone_config, and set the remote up
           for root on each of these hosts

@@ -5,7 +5,7 @@ import { type Caller, completeCommands } from '../../core/commands/next-command.
 import { Cancelled, Failure } from '../../core/failure.ts';
 import { visibleLine } from '../../core/visible.ts';
 import { REMOTE } from '../../etcd/client/offsite/copies.ts';
-import { findCopy, isOffsite, keyIsMissing, openCopy } from '../../etcd/client/offsite/open.ts';
+import { findCopy, isOffsite, mayBeRemote, openCopy } from '../../etcd/client/offsite/open.ts';
 import { withUnpacked } from '../../etcd/client/snapshot/compressed.ts';
 import { unlessDamaged } from '../../etcd/client/snapshot/pages.ts';
 import { withScratch } from '../../etcd/client/snapshot/scratch.ts';
@@ -51,7 +51,7 @@ export class Sources {
       );
     } catch (error) {
       if (!(error instanceof Failure) || error instanceof Cancelled || error.hint === undefined) throw error;
-      if (error.code === 'file-not-found' && REMOTE.test(source)) throw keyIsMissing(source);
+      if (error.code === 'file-not-found' && REMOTE.test(source)) throw mayBeRemote(source);
       throw new Failure(error.code, error.message, { hint: completeCommands(error.hint, this.caller) });
     }
   }

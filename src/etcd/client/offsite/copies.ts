@@ -4,6 +4,7 @@ import type { Probe } from '../../../core/host.ts';
 import { compareTexts } from '../../../core/value.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { LIST_COPIES } from '../../../host/scripts/snapshots.ts';
+import { timeInName } from '../../model/copies/time.ts';
 import { lastLine } from '../client.ts';
 
 export interface OffsiteCopy {
@@ -28,7 +29,7 @@ export const COPY_ENDING = '.tar.gz.age';
 /** A remote of rclone's configuration, with a path. Remotes that are defined on the fly can run programs. */
 export const REMOTE = /^\w[\w.-]*:[\w./+-]*$/;
 
-const NAME = /^etcd-([\w.-]+)-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)-([\w.-]+)\.tar\.gz\.age$/;
+const NAME = /^etcd-([\w.-]+)-\d{14}-([\w.-]+)\.tar\.gz\.age$/;
 const LIMIT_MS = 300_000;
 
 /**
@@ -58,9 +59,9 @@ export function parseCopies(remote: string, output: string): readonly OffsiteCop
   const records = new Map(sideFiles.split(/^name=/m).map(text => [text.split('\n', 1)[0], text]));
   const copies = files.split('\n').flatMap((line): readonly OffsiteCopy[] => {
     const [size, name = ''] = line.split(' ');
-    const [, cluster, year, month, day, hour, minute, second, host = ''] = NAME.exec(name) ?? [];
-    const takenMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
-    if (cluster === undefined || Number.isNaN(takenMs)) return [];
+    const [, cluster, host = ''] = NAME.exec(name) ?? [];
+    const takenMs = timeInName(name);
+    if (cluster === undefined || takenMs === undefined) return [];
     const lines = records.get(name)?.split('\n') ?? [];
     const field = (key: string): string => lines.find(one => one.startsWith(`${key}=`))?.slice(key.length + 1) ?? '';
     return [

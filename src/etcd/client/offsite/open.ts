@@ -58,18 +58,24 @@ function chooseIn(remote: string, copies: readonly OffsiteCopy[]): FoundCopy {
   const [best] = choice.ranked;
   if (!best)
     throw notChosen(`there is no copy in ${remote}${copies.length > 0 ? ' whose side file can be read' : ''}`, remote);
-  const unread = copies.find(({ revision, takenMs }) => revision === null && takenMs > best.takenMs);
-  const incomplete =
-    unread && `${unread.path} is later, but was passed over, because its side file is missing or cannot be read`;
-  return { path: best.path, passedOver: choice.passedOver ?? incomplete };
+  return { path: best.path, passedOver: choice.passedOver ?? aboutUnread(copies, best.takenMs) };
+}
+
+/** A copy without a side file could have changed the choice if it is later than the chosen one, or the first of all. */
+function aboutUnread(copies: readonly OffsiteCopy[], chosenMs: number): string | undefined {
+  const unread = copies.find(copy => copy.revision === null && (copy.takenMs > chosenMs || copy === copies.at(-1)));
+  return unread && `${unread.path} was passed over, because its side file is missing or cannot be read`;
 }
 
 const notChosen = (message: string, remote: string): Failure =>
   new Failure('task-failed', message, { hint: `to list the copies there: quorate snapshots --remote ${remote}` });
 
-/** The failure for a copy, or for what looks like a remote, that is given without a key. */
-export const keyIsMissing = (source: string): Failure =>
-  new Failure('invalid-value', `${source} is off the site and encrypted, and no key is given`, {
+/** The failure for a name that no snapshot has, and that looks like a remote. */
+export const mayBeRemote = (name: string): Failure =>
+  keyIsMissing(`there is no snapshot ${name}. If that is a remote, its copies are encrypted`);
+
+const keyIsMissing = (cause: string): Failure =>
+  new Failure('invalid-value', `${cause}, and no key is given`, {
     hint: 'name the file that age-keygen has made: -e offsite_key=FILE, or for inspect --offsite-key FILE',
   });
 
@@ -81,7 +87,7 @@ export const snapshotNameOf = (copy: string): string => posix.basename(copy.repl
  * `task-failed` if the copy cannot be read or decrypted.
  */
 export async function openCopy(here: Shell, copy: string, key: string, dest: string): Promise<CopiedFiles> {
-  if (key === '') throw keyIsMissing(copy);
+  if (key === '') throw keyIsMissing(`${copy} is encrypted`);
   here.progress({ text: `fetching and decrypting ${copy}` });
   const out = await here.run(['bash', '-c', OPEN_COPY, 'bash', copy, key, dest, TAKE_FROM_COPY]);
   const unusable = (why: string, hint?: string): Failure =>

@@ -8,7 +8,7 @@ import { undecidedCluster } from '../../../etcd/client/access.ts';
 import { describeFailure, etcdctlHosts, otherHost } from '../../../etcd/client/client.ts';
 import { nodeOf } from '../../../etcd/client/find-member.ts';
 import { REMOTE } from '../../../etcd/client/offsite/copies.ts';
-import { keyIsMissing } from '../../../etcd/client/offsite/open.ts';
+import { mayBeRemote } from '../../../etcd/client/offsite/open.ts';
 import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
 import { chooseBackups, type Lineage } from '../../../facts/snapshots/choose.ts';
 import { readLineage } from '../../../facts/snapshots/lineage.ts';
@@ -115,7 +115,7 @@ async function whereIs(probe: Probe, { snapshot, directory }: Wanted, hosts: rea
       unasked.set(node, describeFailure(error));
     }
   }
-  if (REMOTE.test(snapshot)) throw keyIsMissing(snapshot);
+  if (REMOTE.test(snapshot)) throw mayBeRemote(snapshot);
   throw notFound(`no file ${path}`, hosts, unasked, {
     hint: 'copy it to one of these hosts; to list the snapshots: quorate snapshots',
     next: [{ report: 'snapshots' }],

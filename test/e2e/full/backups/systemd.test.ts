@@ -35,6 +35,18 @@ describeOnLab('schedule-snapshots under systemd', () => {
     await installAgeAndRclone(lab, ['headnode', ...nodesUpTo(3)]);
     await useFolderAsRemote(lab);
     await type('quorate run schedule-snapshots -e command=none');
+    const box = await lab.exec('headnode', [
+      'bash',
+      '--login',
+      '-c',
+      `printf '[other]\\ntype = local\\n[box]\\ntype = box\\ntoken = very-secret\\n' > /root/box.conf
+      quorate run schedule-snapshots -e remote=box:etcd -e recipient=age1${'q'.repeat(58)} -e rclone_config=/root/box.conf --check --json`,
+    ]);
+    expect([box.exitCode, /token of Box/.test(box.stdout), box.stdout.includes('very-secret')]).toEqual([
+      4,
+      true,
+      false,
+    ]);
     // As the manual says for an etcd without Kubernetes.
     await type((await written('backups', 'age-keygen')).replace(' -e kubernetes_files=true', ''));
     const said = await type(await written('backups', 'snapshots --remote'));

@@ -23,7 +23,7 @@ const inShop = (kind: string, name: string, fields: object): string =>
   JSON.stringify({ apiVersion: 'v1', kind, metadata: { name, namespace: 'shop' }, ...fields });
 
 describeWithKubernetes("a round trip through a backup, with kubespray's layout", () => {
-  const lab = withChain('e2e-kubeadm-round-trip', '--platform', 'kubeadm', '--nodes', '2', '--members', '1');
+  const lab = withChain('e2e-round-trip', '--platform', 'kubeadm', '--nodes', '2', '--members', '1');
   const shell = (commands: string) => ['bash', '--login', '-ec', `set -o pipefail; cd /root\n${commands}`];
   const type = (commands: string, input?: string) => lab.must('headnode', shell(commands), input);
   const attempt = (commands: string) => lab.exec('headnode', shell(commands));
