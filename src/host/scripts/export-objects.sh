@@ -12,10 +12,10 @@ start_etcd http://127.0.0.1:2379
 report() { sed "s/^/$1 /" >> "$RESULT" || fail "$RESULT cannot be written" 1; }
 # The keys are listed first, because the API server adds some.
 get_keys() { ask --command-timeout=10m get --prefix --keys-only "$@"; }
-get_keys --limit=1 --write-out=json '' > range && get_keys -- "$KEY_PREFIX" > listed || exit 1
+get_keys --limit=1 --write-out=json '' > totals && get_keys -- "$KEY_PREFIX" > listed || exit 1
 awk 'NF { key = substr($0, length(ENVIRON["KEY_PREFIX"]) + 1) }
   NF && (ENVIRON["EXPORTED_NAMESPACE"] == "" || index(key "/", "/" ENVIRON["EXPORTED_NAMESPACE"] "/")) { print key }' listed > keys
-report range < range
+report range < totals
 report key < keys
 
 token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
@@ -75,11 +75,11 @@ fi
 read_objects() {
   word=$1
   shift
-  kube get --chunk-size=50 --output="jsonpath={range .items[*]}$word {@}{\"\\n\"}{end}" "$@" >> "$RESULT" 2> error && return
-  grep -q . error || echo 'kubectl has failed without a message' > error
+  kube get --chunk-size=50 --output="jsonpath={range .items[*]}$word {@}{\"\\n\"}{end}" "$@" >> "$RESULT" 2> said && return
+  grep -q . said || echo 'kubectl has failed without a message' > said
   # It may have stopped within a line.
   echo >> "$RESULT"
-  report error < error
+  report error < said
 }
 if [ -n "$EXPORTED_NAMESPACE" ]; then
   scope=--namespace=$EXPORTED_NAMESPACE
