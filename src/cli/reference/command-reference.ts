@@ -23,6 +23,8 @@ export const environmentVariables = Object.entries({
   QUORATE_IDENTITY: '`off` keeps runs from writing the key `quorate/identity`',
   QUORATE_SEMANTICS: '`ansible` or `quorate`: whose meaning a playbook has where the two differ',
   QUORATE_ANSIBLE_PYTHON: 'the Python that has ansible-core (default: that of the command `ansible`, then python3)',
+  QUORATE_UNLOCKED_KEY:
+    'a decrypted key to use if that for off-site copies has a passphrase; quorate sets it after it has asked',
   XDG_STATE_HOME: 'the folder of the state directory (default: ~/.local/state)',
   NO_COLOR: 'turns colours off, as does TERM=dumb',
   SUDO_USER: 'the user that journals and locks name',
