@@ -29,7 +29,8 @@ export function inHostArgv(leader: number, argv: readonly string[], terminal?: s
     '--net',
     '--pid',
     '--',
-    'env',
+    // nsenter would search the caller's PATH, whose folders need not exist in the host.
+    '/usr/bin/env',
     '--ignore-environment',
     '--chdir=/root',
     ...hostEnvironment(terminal),
