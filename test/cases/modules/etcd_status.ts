@@ -1,8 +1,11 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, CLUSTER_ID, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { answersOn, CLUSTER_ID, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 
 const hosts = (cluster: FakeCluster) => ({ headnode: {}, node001: { answers: answersOn('node001', cluster) } });
+const keyCount = (node: string) => ({
+  [etcdctl([node], 'get  --from-key --keys-only --limit=1 --write-out=json', 5)]: '{"count":7}',
+});
 const groups = { etcd: ['node001'] };
 
 export const cases: readonly ModuleCase[] = [
@@ -77,13 +80,13 @@ export const cases: readonly ModuleCase[] = [
     params: { via: ['node001', 'node002'] },
     hosts: {
       headnode: {},
-      node001: { answers: answersOn('node001', { members: [NODE1] }) },
-      node002: { answers: answersOn('node002', { members: [NODE2], id: 'abcdef' }) },
+      node001: { answers: { ...answersOn('node001', { members: [NODE1] }), ...keyCount('node001') } },
+      node002: { answers: { ...answersOn('node002', { members: [NODE2], id: 'abcdef' }), ...keyCount('node002') } },
     },
     expect: {
       failure: {
         code: 'wrong-cluster',
-        message: /the cluster eef6e88516650e5b on node001 .*; the cluster abcdef on node002/,
+        message: /the cluster eef6e88516650e5b on node001 .* it has 7 keys.*; the cluster abcdef on node002/,
       },
     },
   },

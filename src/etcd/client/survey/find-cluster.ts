@@ -1,9 +1,11 @@
 // Finds the user's cluster among the etcd servers that answer. The result never depends on the order of their answers.
+
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { valueIfRead } from '../../model/answer.ts';
 import type { Cluster, MemberStatus } from '../../model/cluster.ts';
+import { isStarted } from '../../model/cluster.ts';
 import { similarity } from '../../model/survey/choose.ts';
 import { describeCluster, type FoundCluster } from '../../model/survey/clusters.ts';
 import { isDefaultPeerUrl } from '../../model/survey/host.ts';
@@ -100,6 +102,8 @@ async function isKnown(probe: Probe, access: ClusterAccess, { id, members }: Clu
   const isUnconfigured = members.flatMap(({ peerUrls }) => peerUrls).every(isDefaultPeerUrl);
   if (isUnconfigured) return false;
   if (earlier) return earlier.clusterId === id && similarity(memberIds, earlier.memberIds) >= 0.5;
+  // An initial member that has never run in this cluster may be running the real one.
+  if (members.some(member => isStarted(member) && member.clientUrls.length === 0)) return false;
   const hosts = etcdctlHosts(probe, access);
   return members.filter(member => hosts.includes(nodeOf(probe, member) ?? '')).length * 2 > hosts.length;
 }

@@ -5,15 +5,17 @@ import type { ClusterAccess } from '../../../core/cluster.ts';
 import { type Caller, formatCommand, STATUS } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { sharedRead } from '../../../host/shared-reads.ts';
 import { type Answer, valueIfRead } from '../../model/answer.ts';
 import type { Cluster, Member } from '../../model/cluster.ts';
 import { type Choice, chooseCluster } from '../../model/survey/choose.ts';
-import { describeCluster, type FoundCluster, groupClusters, storedCluster } from '../../model/survey/clusters.ts';
-import { type Installation, isServing, type SurveyedHost } from '../../model/survey/host.ts';
+import { describeCandidate, type FoundCluster, groupClusters, storedCluster } from '../../model/survey/clusters.ts';
+import type { Installation, SurveyedHost } from '../../model/survey/host.ts';
 import { type Attempt, type Attempts, askHost, reachableHosts } from '../ask-hosts.ts';
-import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
+import { type Client, cacheKey, etcdctlHosts, otherHost, readEtcdctl } from '../client.ts';
+import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { listMembers } from '../reads.ts';
 import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { readEarlierLook, readRestores } from './evidence.ts';
@@ -48,9 +50,25 @@ export async function surveyCluster(probe: Probe, access: ClusterAccess, options
     readRestores(probe, access, clusters.length > 1 ? hosts : []),
   ]);
   const unreadableHosts = hosts.filter(isUnreadable).map(({ name }) => name);
-  const survey = { hosts, clusters, choice: chooseCluster(clusters, { earlier, restores, unreadableHosts }) };
+  const choice = chooseCluster(clusters, { earlier, restores, unreadableHosts });
+  const survey = { hosts, clusters, choice: await withKeysCounted(choice, probe, access) };
   for (const stranger of runningStrangers(survey)) noteRivalHosts(probe, access, stranger.servingHosts);
   return survey;
+}
+
+async function withKeysCounted(choice: Choice, probe: Probe, access: ClusterAccess): Promise<Choice> {
+  if (choice.kind !== 'undecided') return choice;
+  const counted = choice.candidates.map(async cluster => {
+    const [host] = cluster.servingHosts;
+    const asked = host === undefined ? undefined : await askHost(probe, host, access);
+    return { ...cluster, keys: asked?.kind === 'answers' ? await countKeys(asked.client) : undefined };
+  });
+  return { ...choice, candidates: await Promise.all(counted) };
+}
+
+async function countKeys(client: Client): Promise<number | undefined> {
+  const out = await orNothing(() => readEtcdctl(client, ['get', '', '--from-key', '--keys-only', '--limit=1']));
+  return out?.code === 0 ? numberIn(mapIn(parseEtcdJson(out.stdout)).count) : undefined;
 }
 
 export function noteRivalHosts({ clusterCache }: Probe, access: ClusterAccess, hosts: readonly string[]): void {
@@ -127,11 +145,7 @@ export async function readStoredCluster(probe: Probe, access: ClusterAccess): Pr
 
 /** Returns the clusters other than the user's that have a running etcd. Leftover data alone are harmless. */
 export function runningStrangers(survey: Survey): readonly FoundCluster[] {
-  const runs = (host: SurveyedHost): boolean =>
-    isServing(host) || valueIfRead(host.installation)?.settings.running !== undefined;
-  const running = survey.hosts.filter(runs).map(({ name }) => name);
-  const others = survey.clusters.filter(cluster => cluster !== chosenCluster(survey));
-  return others.filter(({ hosts }) => hosts.some(host => running.includes(host)));
+  return survey.clusters.filter(cluster => cluster !== chosenCluster(survey) && cluster.isRunning);
 }
 
 /** Builds the error for the case that several clusters were found and it is unclear which is the user's. */
@@ -140,7 +154,7 @@ export function undecidedFailure(candidates: readonly FoundCluster[], caller: Ca
 }
 
 export function describeCandidates(candidates: readonly FoundCluster[]): string {
-  return `nothing shows which of these clusters is the right one: ${candidates.map(describeCluster).join('; ')}`;
+  return `nothing shows which of these clusters is the right one: ${candidates.map(describeCandidate).join('; ')}`;
 }
 
 export function howToChoose(candidates: readonly FoundCluster[], caller: Caller): string {

@@ -113,12 +113,27 @@ function strongestOf(candidates: readonly FoundCluster[]): Choice {
 }
 
 /**
- * True if cluster `a` is a better candidate than `b`: it has more hosts or is the only one serving clients, and it is
- * not behind in either respect or in its revision.
+ * True if cluster `a` is the user's rather than `b`. A cluster with data is never given up for a younger one, for one
+ * that is behind it, or because its revision could not be read.
  */
 function outweighs(a: FoundCluster, b: FoundCluster): boolean {
-  const hosts = a.hosts.length - b.hosts.length;
+  if (a.revision === undefined || b.revision === undefined || a.revision < b.revision) return false;
   const service = Math.sign(a.servingHosts.length) - Math.sign(b.servingHosts.length);
-  const isOlder = a.revision !== undefined && b.revision !== undefined && a.revision < b.revision;
-  return hosts >= 0 && service >= 0 && hosts + service > 0 && !isOlder;
+  const [isYounger, isOlder] = [isFoundedAfter(a, b), isFoundedAfter(b, a)];
+  if (isYounger && !isEmpty(b)) return false;
+  // A cluster that was founded with the address of a running member of an older one is a failed attempt to join it.
+  const sharesAddress = a.peerUrls?.some(url => b.peerUrls?.includes(url));
+  if (isOlder && sharesAddress && a.isRunning && (service >= 0 || b.beganEmpty)) return true;
+  if (a.id !== b.id) return service > 0;
+  // The parts of a cluster that has split have one history, so the majority continues it.
+  const hosts = a.hosts.length - b.hosts.length;
+  return hosts >= 0 && service >= 0 && hosts + service > 0;
+}
+
+/** The members of one cluster get their data directories within this time of each other, or join it later. */
+const FOUNDING_MS = 10_000;
+
+function isFoundedAfter(a: FoundCluster, b: FoundCluster): boolean {
+  if (a.createdMs === undefined || b.createdMs === undefined) return false;
+  return a.createdMs > b.createdMs + FOUNDING_MS && (a.id !== b.id || a.beganEmpty === true);
 }

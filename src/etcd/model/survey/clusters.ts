@@ -1,8 +1,9 @@
 // Groups the hosts of a survey into the clusters that they belong to.
+
 import { valueIfRead } from '../answer.ts';
 import type { Cluster, Member, ObservedMember } from '../cluster.ts';
 import { effectiveSettings } from '../settings.ts';
-import { dataFoundOn, isServing, isUnconfigured, ownerOn, revisionOn, type SurveyedHost } from './host.ts';
+import { dataFoundOn, isServing, isUnconfigured, ownerOn, revisionOn, runsEtcd, type SurveyedHost } from './host.ts';
 import { splitByMembership } from './split.ts';
 
 /** The revision that a cluster reports if nothing was ever written to it. Its database file has revision 0. */
@@ -23,6 +24,16 @@ export interface FoundCluster {
   /** The highest revision that could be read on any of the cluster's hosts. */
   readonly revision: number | undefined;
   readonly isUnconfigured: boolean;
+  /** When the oldest of its data directories was created, if that is known. */
+  readonly createdMs?: number | undefined;
+  /** True if all its members that were found have started without data, as the founders of a new cluster. */
+  readonly beganEmpty?: boolean;
+  /** The peer URLs of all members that it lists. */
+  readonly peerUrls?: readonly string[];
+  /** True if etcd runs on one of its hosts, with or without a quorum. */
+  readonly isRunning?: boolean;
+  /** The number of its keys. They are counted only if the user has to choose among clusters. */
+  readonly keys?: number | undefined;
 }
 
 /** True only if the cluster is proven to hold no data. */
@@ -54,10 +65,14 @@ function splitServing(hosts: readonly SurveyedHost[]): readonly (readonly Survey
   );
 }
 
+const membersKnownTo = ({ members, database }: SurveyedHost): readonly Member[] =>
+  valueIfRead(members) ?? valueIfRead(database)?.members ?? [];
+
 function summarize(hosts: readonly SurveyedHost[]): FoundCluster {
   const owners = hosts.flatMap(host => ownerOn(host) ?? []);
   const serving = hosts.filter(isServing);
   const revisions = (serving.length > 0 ? serving : hosts).flatMap(host => revisionOn(host) ?? []);
+  const createdMs = hosts.flatMap(host => dataFoundOn(host)?.createdMs ?? []);
   return {
     id: owners[0]?.clusterId ?? '',
     hosts: hosts.map(({ name }) => name),
@@ -65,6 +80,10 @@ function summarize(hosts: readonly SurveyedHost[]): FoundCluster {
     memberIds: serving[0] ? listedIds(serving[0]) : owners.map(({ memberId }) => memberId),
     revision: revisions.length > 0 ? Math.max(...revisions) : undefined,
     isUnconfigured: hosts.every(isUnconfigured),
+    createdMs: createdMs.length > 0 ? Math.min(...createdMs) : undefined,
+    beganEmpty: hosts.every(host => dataFoundOn(host)?.isFounder === true),
+    peerUrls: [...new Set(hosts.flatMap(membersKnownTo).flatMap(({ peerUrls }) => peerUrls))],
+    isRunning: hosts.some(runsEtcd),
   };
 }
 
@@ -72,6 +91,17 @@ function summarize(hosts: readonly SurveyedHost[]): FoundCluster {
 export function describeCluster(cluster: FoundCluster): string {
   const state = cluster.servingHosts.length > 0 ? 'serves clients' : 'has no quorum';
   return `the cluster ${cluster.id} on ${cluster.hosts.join(', ')} (${state}, ${describeContents(cluster)})`;
+}
+
+/** Describes a cluster with all that helps a person to tell it from another: also its keys and its age. */
+export function describeCandidate(cluster: FoundCluster): string {
+  const { keys, createdMs } = cluster;
+  const count = keys === undefined ? 'its keys were not counted' : `it has ${keys} ${keys === 1 ? 'key' : 'keys'}`;
+  const age =
+    createdMs === undefined
+      ? 'its age is unknown'
+      : `its oldest data directory is from ${new Date(createdMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+  return `${describeCluster(cluster)}: ${count}, and ${age}`;
 }
 
 function describeContents(cluster: FoundCluster): string {

@@ -41,6 +41,9 @@ export interface SurveyedHost {
 
 export const isServing = (host: SurveyedHost): boolean => 'value' in host.members;
 
+export const runsEtcd = (host: SurveyedHost): boolean =>
+  isServing(host) || ('value' in host.installation && host.installation.value.settings.running !== undefined);
+
 /** The data that were found on a host; undefined if there are none, or if the host could not be read. */
 export function dataFoundOn({ installation }: SurveyedHost): MemberData | undefined {
   return 'value' in installation ? installation.value.data : undefined;
