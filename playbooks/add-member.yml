@@ -9,12 +9,13 @@
     node: { type: node, description: The node to add as a member }
     even: { type: boolean, default: false, description: Allow an even number of voters }
   common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
-    stable_for, start_timeout, stall_timeout, settle_timeout, join_config]
+    stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout, join_config]
   tasks:
     - name: Check the cluster
       block:
         - import_tasks: steps/read-site.yml
         - import_tasks: steps/check-health.yml
+          vars: { to_be_added: ["{{ node }}"] }
         - name: Check that {{ node }} can be added
           etcd_preconditions: { of: add-member, node: "{{ node }}", even: "{{ even }}", site: "{{ site }}" }
           register: plan
@@ -23,6 +24,15 @@
     - name: Take a snapshot
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: node in plan.to_add
+
+    - include_tasks: steps/clean-up.yml
+      loop: "{{ plan.to_clean }}"
+      loop_control: { loop_var: attempt, label: "{{ attempt.node }}" }
+      vars: { node: "{{ attempt.node }}" }
+
+    - include_tasks: steps/give-role.yml
+      loop: "{{ plan.to_settle }}"
+      loop_control: { loop_var: node }
 
     - include_tasks: steps/add-member.yml
       when: node in plan.to_add

@@ -7,7 +7,7 @@
 #
 #   1    check that the voters are healthy     steps/check-health.yml
 #   4    take a snapshot                       extend-to-three.yml
-#   6.1  move old data aside                   steps/add-member.yml
+#   6.1  move old data aside                   steps/set-data-aside.yml
 #   6.2  add a learner                         steps/add-member.yml
 #   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
 #   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
@@ -19,12 +19,13 @@
   params:
     nodes: { type: nodes, minItems: 1, description: "All nodes of the extended cluster, including the current members" }
   common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
-    stable_for, start_timeout, stall_timeout, settle_timeout, join_config]
+    stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout, join_config]
   tasks:
     - name: Check the cluster
       block:
         - import_tasks: steps/read-site.yml
         - import_tasks: steps/check-health.yml
+          vars: { to_be_added: "{{ nodes }}" }
         - name: Check that the nodes can be added
           etcd_preconditions: { of: extend-to-three, nodes: "{{ nodes }}", site: "{{ site }}" }
           register: plan
@@ -34,6 +35,11 @@
     - name: Take a snapshot
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: plan.to_add != []
+
+    - include_tasks: steps/clean-up.yml
+      loop: "{{ plan.to_clean }}"
+      loop_control: { loop_var: attempt, label: "{{ attempt.node }}" }
+      vars: { node: "{{ attempt.node }}" }
 
     - include_tasks: steps/add-member.yml
       loop: "{{ plan.to_add }}"

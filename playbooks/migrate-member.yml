@@ -8,7 +8,7 @@
 #
 #   1    check that the voters are healthy     steps/check-health.yml
 #   4    take a snapshot                       migrate-member.yml
-#   6.1  move old data aside                   steps/add-member.yml
+#   6.1  move old data aside                   steps/set-data-aside.yml
 #   6.2  add a learner                         steps/add-member.yml
 #   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
 #   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
@@ -33,6 +33,7 @@
           etcd_preconditions: { of: migrate-member, from: "{{ from }}", to: "{{ to }}", site: "{{ site }}", repeated: "{{ repeated_run }}" }
           register: plan
         - import_tasks: steps/check-health.yml
+          vars: { to_be_added: ["{{ to }}"] }
           when: not plan.has_stopped_voter
         - import_tasks: steps/check-nodes.yml
 
@@ -40,6 +41,15 @@
     - name: Take a snapshot
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: to in plan.to_add
+
+    - include_tasks: steps/clean-up.yml
+      loop: "{{ plan.to_clean }}"
+      loop_control: { loop_var: attempt, label: "{{ attempt.node }}" }
+      vars: { node: "{{ attempt.node }}" }
+
+    - include_tasks: steps/give-role.yml
+      loop: "{{ plan.to_settle }}"
+      loop_control: { loop_var: node }
 
     - include_tasks: steps/add-member.yml
       vars: { node: "{{ to }}" }

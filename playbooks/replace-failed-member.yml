@@ -10,7 +10,7 @@
 #
 #   5.1  take the node out of the overlay      platforms/bcm/stop-member.yml
 #   5.2  remove its member                     steps/remove-member.yml
-#   6.1  move old data aside                   steps/add-member.yml
+#   6.1  move old data aside                   steps/set-data-aside.yml
 #   6.2  add a learner                         steps/add-member.yml
 #   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
 #   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
@@ -52,6 +52,11 @@
           register: plan
         - import_tasks: steps/check-nodes.yml
 
+    - include_tasks: steps/clean-up.yml
+      loop: "{{ plan.to_clean }}"
+      loop_control: { loop_var: attempt, label: "{{ attempt.node }}" }
+      vars: { node: "{{ attempt.node }}" }
+
     - include_tasks: steps/remove-member.yml
       when: node in plan.to_remove
 
@@ -59,6 +64,9 @@
       block:
         - name: Wait until the remaining voters are healthy
           etcd_health: { stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
+        - include_tasks: steps/give-role.yml
+          loop: "{{ plan.to_settle }}"
+          loop_control: { loop_var: node }
         - include_tasks: steps/add-member.yml
           vars: { node: "{{ replacement }}" }
       when: replacement in plan.to_add

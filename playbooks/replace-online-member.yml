@@ -57,6 +57,10 @@
           debug: { msg: "{{ node }} has rebooted since boot {{ boot }}, so it is not reinstalled; only the remaining steps run" }
           when: plan.boot_id not in [boot, '']
 
+    - include_tasks: steps/give-role.yml
+      loop: "{{ plan.to_settle }}"
+      loop_control: { loop_var: node }
+
     - include_tasks: steps/backup-member.yml
       when: way == 'rsync' and plan.boot_id == boot and node in plan.voter_nodes
 

@@ -1,6 +1,9 @@
 # Starts etcd on the nodes of members, for example after it was stopped by hand. Restarts it if it runs but does not answer, and unmasks its
-# unit if necessary. Starting a dead member is never refused. Without quorum, name all stopped members, because they wait for each other;
-# nodes that are missing from their configuration overlay are then put back into it. Fails if the cluster still has no quorum.
+# unit if necessary. Starting a dead member is never refused. Without quorum, name all stopped members, because they wait for each other.
+# Fails if the cluster still has no quorum.
+#
+# A node that is missing from its configuration overlay is put back into it, because its next boot would delete the member. A second voter
+# that was added and has never joined is started with the state `existing`.
 #
 #   quorate run start-member -e node=node002
 - name: Start members of an etcd cluster
@@ -9,29 +12,49 @@
   params:
     node: { type: nodes, minItems: 1, description: "The node on which to start etcd, or several" }
     start_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for a member to be healthy }
-  common_params: [etcd_cluster, overlay, stable_for]
+  common_params: [etcd_cluster, overlay, learners_overlay, backup_dir, keep, stable_for, stall_timeout, stop_timeout]
+  vars:
+    outside: "{{ node | difference(groups.etcd | default([])) }}"
   tasks:
     - name: Check the cluster
-      etcd_preconditions: { of: start-member, nodes: "{{ node }}" }
-      register: plan
+      block:
+        - name: Check the cluster
+          etcd_preconditions: { of: start-member, nodes: "{{ node }}" }
+          register: plan
+        - import_tasks: steps/check-other-clusters.yml
+
+    - include_tasks: steps/join-voter.yml
+      loop: "{{ plan.to_join }}"
+      loop_control: { loop_var: attempt, label: "{{ attempt.node }}" }
+      vars: { node: "{{ attempt.node }}" }
 
     - name: Start {{ node | join(', ') }}
+      when: plan.to_join == []
       block:
-        # If the cluster has quorum, add-member handles such nodes instead, one at a time.
-        - when: not plan.has_quorum and node is not subset(groups.etcd | default([]))
+        - name: Find out whether {{ item }} has a unit
+          etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}", unit_required: false }
+          delegate_to: "{{ item }}"
+          loop: "{{ outside if plan.has_quorum else [] }}"
+          register: outside_units
+        # BCM restarts the other voters when the overlay gains a node. So if it can, the member starts first, and gets its role below.
+        - when: outside != [] and (not plan.has_quorum or '' in outside_units.results | map(attribute='file'))
           block:
             - include_tasks: steps/read-site.yml
+            - name: Take a snapshot before the other voters are restarted
+              etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+              when: plan.has_quorum
             - include_tasks: platforms/{{ site.steps }}/start-members.yml
               vars: { nodes: "{{ node }}" }
         # Unmasking can expose a unit that would start a new, separate cluster.
         - name: Check that etcd will find its data on {{ item }}
-          etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}" }
+          etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}", unit_required: "{{ item not in outside or not plan.has_head_node }}" }
           delegate_to: "{{ item }}"
           loop: "{{ node }}"
           register: units
         - include_tasks: platforms/{{ plan.steps }}/start-etcd.yml
           vars:
-            nodes: "{{ node }}"
+            # BCM starts etcd itself once it has written a missing unit.
+            nodes: "{{ node | difference(units.results | rejectattr('file') | map(attribute='item') | select('in', outside) | list) }}"
             repairs: true
             # Unhealthy members count as hanging, unless the platform has only just started them.
             hanging: "{{ plan.unhealthy_nodes if plan.has_quorum or node is subset(groups.etcd | default([])) else [] }}"
@@ -43,7 +66,7 @@
             name: "{{ item }}"
             stable_for: "{{ stable_for }}"
             timeout: "{{ start_timeout }}"
-            data_dir: "{{ units.results[node.index(item)].data_dir | default(omit, true) }}"
+            data_dir: "{{ units.results[node.index(item)].data_dir | default(omit, true) if plan.to_join == [] else omit }}"
             via: "{{ groups.etcd | default([]) | union(node) }}"
           loop: "{{ node }}"
           register: waited
@@ -77,3 +100,10 @@
         - name: Check that the members are healthy
           etcd_postconditions: { healthy: "{{ node }}", via: "{{ groups.etcd | default([]) | union(node) }}" }
           when: not check_mode
+
+    - when: outside != [] and plan.has_quorum and plan.has_head_node
+      block:
+        - import_tasks: steps/read-site.yml
+        - include_tasks: steps/give-role.yml
+          loop: "{{ outside | difference(site.configured_nodes) }}"
+          loop_control: { loop_var: node }

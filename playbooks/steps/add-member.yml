@@ -8,18 +8,9 @@
       etcd_status:
       register: seen
 
-    # Section 6.1 of the vendor's article. It deletes old data, which may be the only copy of something.
-    - when: node not in seen.member_nodes and peer_url not in seen.peer_urls
-      block:
-        - name: Check that etcd is stopped on {{ node }}
-          wait_for_etcd: { state: inactive, timeout: 0 }
-          delegate_to: "{{ node }}"
-        - import_tasks: save-old-data.yml
-          vars: { holders: ["{{ node }}"], kept_by: { cluster_id: "{{ seen.cluster_id }}" } }
-        - name: Move old data on {{ node }} aside
-          directory: { path: "{{ site.data_dirs[node] }}", state: empty, keep: "{{ keep }}", mode: "0700", unless_active: etcd }
-          delegate_to: "{{ node }}"
-        - include_tasks: move-wal-aside.yml
+    - include_tasks: set-data-aside.yml
+      vars: { cluster_id: "{{ seen.cluster_id }}" }
+      when: node not in seen.member_nodes and peer_url not in seen.peer_urls
 
     - include_tasks: platforms/{{ site.steps }}/prepare-node.yml
       when: node not in seen.voter_nodes
@@ -48,6 +39,7 @@
         polls: "{{ 1 if site.traits.restarts_learners and not added.started else 3 }}"
 
     - include_tasks: platforms/{{ site.steps }}/finish-joining.yml
+      vars: { had_started: "{{ added.started }}" }
 
     # Section 6.4. The article promotes before 6.5, whose restart then costs a voter.
     - name: Promote {{ node }}

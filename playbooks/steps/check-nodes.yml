@@ -1,4 +1,6 @@
 # Checks that the other hosts are ready before a membership change begins. `plan` is the result of etcd_preconditions.
+- import_tasks: check-other-clusters.yml
+
 - name: Check that etcd is stopped on {{ item }}
   wait_for_etcd: { state: inactive, timeout: 0 }
   delegate_to: "{{ item }}"

@@ -32,7 +32,7 @@
           vars: { options: "{{ change.previous }}", undoes: true }
         - name: Wait until {{ node }} is healthy
           wait_for_member: { name: "{{ node }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}", tolerate_for: 60 }
-          when: node not in plan.unhealthy_nodes
+          when: node not in plan.unhealthy_nodes and started | default({}) is reachable
         # An API server that stays down must not keep the other members from getting their old options.
         - name: Wait until the API server on {{ node }} is ready
           api_server_status: { hosts: ["{{ node }}"], timeout: "{{ settle_timeout }}" }

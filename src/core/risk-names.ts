@@ -130,6 +130,12 @@ export const risks = {
       'BCM keeps the option for the whole cluster, or the overlay of the members has the highest priority, so no second overlay can change them one by one. Clients cannot write until they are back.',
     page: 'maintenance.md',
   },
+  'other-cluster': {
+    summary: 'A node would be cleaned up whose etcd runs as another cluster, which has keys of its own.',
+    explanation:
+      "The node's name may be mistyped, or clients may have written to that cluster by mistake. Its data are kept, but its keys do not get into your cluster. `quorate status` shows both clusters.",
+    page: 'by-hand.md#a-second-cluster',
+  },
   'unknown-clients': {
     summary:
       'Clients that quorate does not know are connected, and the members would get certificates of a new authority.',

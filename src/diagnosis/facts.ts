@@ -24,6 +24,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   unfinishedRun: 'the unfinished runs',
   failedRun: 'the last run',
   stoppedForBackup: 'the members that were stopped for a backup',
+  memberCopies: 'the copies of members',
   hashes: 'the hashes of the data',
   dispute: 'the record of differing data',
   dumpCommands: 'the commands that list the keys',

@@ -16,11 +16,18 @@ const run = Type.Object(
   },
 );
 
+const canWait = Type.Optional(
+  Type.Literal(true, {
+    description: 'There is no quorum, and this has no bearing on it. Only `--details` shows it then.',
+  }),
+);
+
 const step = Type.Object({
   action: Type.String(),
   command: Type.Optional(text('Absent if a person has to act, or if it depends on the result of an earlier step.')),
   run: Type.Optional(run),
   hint: Type.Optional(text('What to do or wait for, or what to know before typing the command.')),
+  canWait,
 });
 
 const cause = Type.Object({
@@ -31,6 +38,7 @@ const cause = Type.Object({
   evidence: Type.Optional(Type.Array(text('A line of the log, or a difference from the healthy members.'))),
   command: Type.Optional(text('That of the step which cures it. Earlier steps may have to come first.')),
   hint: Type.Optional(Type.String()),
+  canWait,
 });
 
 const member = Type.Object({

@@ -30,6 +30,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
     action: step.action,
     ...instructions(step, site),
     ...(step.run && { run: runAsJson(step.run) }),
+    ...markIfWaiting(step, diagnosis),
   });
   const report: StatusReport = {
     cluster: site.cluster?.name ?? '',
@@ -75,6 +76,11 @@ function instructions({ command, hint }: Pick<Finding, 'command' | 'hint'>, site
   return shown;
 }
 
+/** If it is unknown whether there is a quorum, a warning may be all that there is to say. */
+function markIfWaiting(step: RepairStep | undefined, { impact, steps }: Diagnosis): { canWait?: true } {
+  return step?.canWait && step !== steps[0] && impact.service === 'down' ? { canWait: true } : {};
+}
+
 function listed({ findings }: Diagnosis): ReadonlyMap<Finding, readonly Finding[]> {
   return merged(inOrder(findings.filter(({ isImplied }) => !isImplied)));
 }
@@ -96,6 +102,7 @@ function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'
       ...withoutUndefined({ sinceMs: finding.sinceMs }),
       ...(finding.evidence && { evidence: [...finding.evidence] }),
       ...instructions(step ?? finding, site),
+      ...markIfWaiting(step, diagnosis),
     }));
 }
 

@@ -94,6 +94,14 @@ export interface StoppedForBackup {
   readonly copiesDir?: string | undefined;
 }
 
+/** A copy of a member's directories on shared storage, with what its database holds. */
+export interface MemberCopy {
+  readonly node: string;
+  readonly directory: string;
+  readonly revision: number;
+  readonly memberIds: readonly string[];
+}
+
 /**
  * A run's lock on the membership. `remove` is the command that deletes the lock of a dead run; it is absent if the lock
  * goes away by itself.
@@ -260,6 +268,8 @@ export interface Situation {
   readonly authentication?: 'on' | 'denied' | undefined;
   readonly unfinishedRun?: UnfinishedRun | undefined;
   readonly stoppedForBackup?: readonly StoppedForBackup[] | undefined;
+  /** The copies of members whose nodes are empty. They are read only if there is no quorum. */
+  readonly memberCopies?: readonly MemberCopy[] | undefined;
   /** The data hashes of the healthy voters, all taken at the same revision. */
   readonly hashes?: readonly MemberHash[] | undefined;
   /** A data mismatch between voters that an earlier status check recorded. */

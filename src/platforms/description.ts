@@ -45,6 +45,10 @@ export const clusterDescription = Type.Object({
   }),
   certificate_dir: Type.String(),
   options: Type.Array(Type.String(), { description: 'The options that the role passes to etcd.' }),
+  learner_options: Type.Array(Type.String(), {
+    description:
+      "The options with which a learner starts: `options`, those that only the learners' overlay has, and the state `existing`.",
+  }),
   cluster_options: Type.Optional(
     Type.Record(Type.String(), Type.Integer(), {
       description: 'The flags that the platform keeps for the whole cluster and not in `options`, with their values.',
@@ -74,6 +78,15 @@ export const clusterDescription = Type.Object({
   }),
   joining_nodes: Type.Array(Type.String(), {
     description: 'Nodes that are still set up to join the cluster; on BCM, those in the overlay for learners.',
+  }),
+  trial_nodes: Type.Array(Type.String(), {
+    description: 'Nodes that an unfinished `set-options` has left in its trial overlay.',
+  }),
+  differing_nodes: Type.Array(Type.String(), {
+    description: 'Those of `nodes` whose role has other settings than that of `overlay`.',
+  }),
+  disabled_nodes: Type.Array(Type.String(), {
+    description: 'Those of `nodes` on which etcd runs, but would not start at boot.',
   }),
   free_nodes: Type.Array(Type.String(), { description: 'Nodes on which BCM runs no etcd, without head nodes.' }),
   taken_nodes: Type.Array(Type.String(), {

@@ -5,6 +5,8 @@ export interface EtcdRoleSource {
   readonly name: string;
   /** True if the source exists only to start new members, which then move to the cluster's own. */
   readonly isForLearners?: boolean;
+  /** True if the source exists only while the members get new options one at a time. */
+  readonly isTrial?: boolean;
 }
 
 /** A node on which an operator is to carry out a manual step. */
@@ -39,6 +41,6 @@ export interface ManualSteps {
   restoreUnit(node: ManualNode): ManualRepair;
   correctOptions(node: ManualNode): ManualRepair;
   correctDataDirectory(directory: string): ManualRepair;
-  /** Returns instructions for starting a member that was added and has no data yet. */
-  join(node: string): ManualRepair;
+  /** Returns instructions for starting a member that was added and has no data yet. On BCM, `start-member` does that. */
+  join?(node: string): ManualRepair;
 }

@@ -1,21 +1,23 @@
-# Moves `node` to the overlay of the voters, which restarts its etcd. `seen` is the cluster before the addition, `added` its learner.
+# Moves `node` to the overlay of the voters, which may restart its etcd. `seen` is the cluster before that, and `had_started` is true if
+# the member ran before this run.
 - name: Read the process ID of etcd on {{ node }}
   systemd_check: { unit: etcd, timeout: 60 }
   delegate_to: "{{ node }}"
   register: running
 
-# BCM restarts all other voters if it did not run etcd on this one before: it was started by hand, or its overlay had been emptied.
-- when: node in seen.voter_nodes and node not in site.nodes
+- when: had_started
+  vars: { is_voter: "{{ node in seen.voter_nodes }}" }
   block:
-    - name: Take a snapshot before BCM restarts the other voters
+    - name: Take a snapshot before BCM restarts a voter
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", reuse: true }
+      when: is_voter or node not in site.nodes
+    # BCM restarts all other voters if it did not run etcd on this one before: it was started by hand, or its overlay had been emptied.
     - name: Move leadership to {{ node }}, which keeps running
       etcd_move_leader: { to: "{{ node }}" }
-
-# The member is already a voter, and may be the leader, if it was added by hand.
-- name: Move leadership away from {{ node }}, which restarts
-  etcd_move_leader: { away_from: "{{ node }}" }
-  when: node in seen.voter_nodes and node in site.joining_nodes
+      when: is_voter and node not in site.nodes
+    - name: Move leadership away from {{ node }}, which restarts
+      etcd_move_leader: { away_from: "{{ node }}" }
+      when: is_voter and seen.voters > 1 and node in site.joining_nodes + site.trial_nodes
 
 # Section 6.5 of the vendor's article. It comes before the promotion of 6.4, because a learner's restart costs nothing.
 - name: Move {{ node }} to the voters' overlay
@@ -23,11 +25,12 @@
     overlays:
       - { name: "{{ site.learners_overlay }}", nodes_absent: ["{{ node }}"] }
       - { name: "{{ site.overlay }}", nodes_present: ["{{ node }}"] }
+      - { name: "{{ site.overlay }}-new-options", nodes_absent: ["{{ node }}"] }
   register: moved
 
 - when: moved is changed
-  # If BCM did not run etcd there before, it may leave the running process alone.
-  vars: { restarts: "{{ node in site.nodes or not added.started }}" }
+  # If the settings of the node stay the same, or BCM did not run etcd there, it may leave the running process alone.
+  vars: { restarts: "{{ node in site.differing_nodes or not had_started }}" }
   block:
     - name: Wait until BCM runs etcd on {{ node }}
       systemd_check: { unit: etcd, other_than_pid: "{{ running.main_pid if restarts else omit }}", timeout: "{{ start_timeout }}" }

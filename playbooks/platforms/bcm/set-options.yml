@@ -9,6 +9,8 @@
   delegate_to: "{{ node }}"
   register: started
   failed_when: false
+  # An undo must take a dead node out of the trial overlay too, which needs only cmsh.
+  ignore_unreachable: "{{ undoes is defined }}"
 
 # The role has the options already, and etcd was not restarted with them.
 - import_tasks: restart-etcd.yml
@@ -45,4 +47,4 @@
     - name: Wait until BCM has restarted etcd on {{ node }}
       systemd_check: { unit: etcd, other_than_pid: "{{ started.main_pid }}", tolerate_for: 30, timeout: "{{ settle_timeout }}" }
       delegate_to: "{{ node }}"
-      when: tried is changed or left is changed or committed is changed
+      when: started is reachable and (tried is changed or left is changed or committed is changed)

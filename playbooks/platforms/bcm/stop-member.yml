@@ -5,3 +5,10 @@
     overlays:
       - { name: "{{ site.overlay }}", nodes_absent: ["{{ node }}"] }
       - { name: "{{ site.learners_overlay }}", nodes_absent: ["{{ node }}"] }
+      - { name: "{{ site.overlay }}-new-options", nodes_absent: ["{{ node }}"] }
+
+# BCM stops only what it has started.
+- name: Stop the etcd that was started by hand on {{ node }}
+  systemd_service: { name: etcd, state: stopped }
+  delegate_to: "{{ node }}"
+  when: node in plan.running_nodes | default([]) and node not in site.nodes

@@ -2,4 +2,4 @@
 - name: Check that the kubelet keeps etcd running on {{ node }}
   wait_for_etcd: { timeout: "{{ start_timeout }}" }
   delegate_to: "{{ node }}"
-  when: added.started
+  when: had_started

@@ -2,4 +2,4 @@
 - name: Enable etcd on {{ node }} at boot
   systemd_service: { name: etcd, enabled: true }
   delegate_to: "{{ node }}"
-  when: added.started
+  when: had_started

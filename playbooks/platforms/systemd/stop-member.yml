@@ -2,5 +2,5 @@
 - name: Stop and disable etcd on {{ node }}
   systemd_service: { name: etcd, state: stopped, enabled: false }
   delegate_to: "{{ node }}"
-  when: node in site.configured_nodes
+  when: node in site.configured_nodes + plan.running_nodes | default([])
   ignore_unreachable: true

@@ -27,7 +27,9 @@ export function renderStatus(
   columns = Number.POSITIVE_INFINITY,
   caller: Caller = {},
 ): string {
-  const { advice, causes, plan, fallback, notes, remarks = [], relevantRemarks = [], otherClusters } = report;
+  const { advice, fallback, notes, remarks = [], relevantRemarks = [], otherClusters } = report;
+  const isShown = ({ canWait }: { readonly canWait?: true }): boolean => details || !canWait;
+  const [causes, plan] = [report.causes.filter(isShown), report.plan.filter(isShown)];
   const lines = [
     ...(causes.length === 0
       ? [advice.reason]
@@ -38,7 +40,9 @@ export function renderStatus(
       name => `another etcd cluster: ${formatCommand({ ...STATUS, site: { etcd_cluster: name } }, caller)}`,
     ),
     ...(plan.length > 1 ? [paint('bold', 'plan:'), ...stepLines(plan)] : []),
-    ...(fallback ? [paint('bold', `${ifNeverBack(fallback.nodes)}:`), ...stepLines(fallback.plan, true)] : []),
+    ...(fallback
+      ? [paint('bold', `${ifNeverBack(fallback.nodes)}:`), ...stepLines(fallback.plan.filter(isShown), true)]
+      : []),
     lastLine(report, paint),
   ];
   return `${renderOverview(report, paint, columns)}${lines.join('\n')}\n`;
@@ -132,6 +136,7 @@ function checkSummary(report: StatusReport): readonly string[] {
   const hasError = causes.some(({ severity }) => severity === 'error');
   const gaps = hasError ? [] : [...Map.groupBy(incomplete, ({ text }) => oneLine(text))];
   const rest = [
+    [causes.filter(({ canWait }) => canWait).length, 'warning'],
     [hasError ? incomplete.length : 0, 'incomplete check'],
     [remarks.length - relevantRemarks.length, 'note'],
   ] as const;

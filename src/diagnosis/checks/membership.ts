@@ -4,6 +4,7 @@ import { isLeftOver } from '../../facts/host/node-report.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { type ClusterEvidence, possibleHosts } from './check.ts';
+import { describeState, stateOf } from './node-states.ts';
 
 export function leftOverNodes(evidence: ClusterEvidence): readonly Finding[] {
   const { cluster, nodes } = evidence;
@@ -11,11 +12,15 @@ export function leftOverNodes(evidence: ClusterEvidence): readonly Finding[] {
   return nodes
     .filter(node => !cluster.members.some(member => member.node === node.name) && !possible.includes(node))
     .filter(({ role, report }) => role || (report && isLeftOver(report, cluster)))
-    .map(aboutLeftOver);
+    .map(node => aboutLeftOver(node, evidence));
 }
 
-function aboutLeftOver({ name, report }: NodeState): Finding {
+function aboutLeftOver(node: NodeState, evidence: ClusterEvidence): Finding {
+  const { name, report } = node;
   const hook = report?.host?.conditions?.harmfulHook;
+  const wasMember = stateOf(node, evidence).name === 'half removed' || evidence.lastHosts?.includes(name);
+  if (!wasMember && hook === undefined)
+    return { kind: 'removed-member-runs', node: name, text: describeState(node, evidence) };
   return {
     kind: 'removed-member-runs',
     node: name,

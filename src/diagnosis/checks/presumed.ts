@@ -1,4 +1,5 @@
 import { addressesIn, hostOfMember, type MemberLocator } from '../../core/survey/placement.ts';
+import type { Role } from '../../etcd/model/cluster.ts';
 import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 import { isJoining } from './check.ts';
@@ -19,13 +20,17 @@ export function presumedCluster(
     url: peerUrls[0] ?? '',
     node: hostOfMember(locator, id, peerUrls),
   }));
+  const storedRole = (memberId: string | undefined): Role =>
+    storedCluster?.members.find(({ id }) => id === memberId)?.role ?? 'voter';
   const peerOn = ({ name }: NodeState) => peers.find(({ node }) => node === name);
   const hasTrace = (node: NodeState) => node.role !== null || node.report?.data.owner || peerOn(node);
   // If no trace of the cluster is left, only the previous status check shows which hosts it ran on.
   const isVanished = !nodes.some(hasTrace);
   const known = nodes.flatMap((node): readonly PlacedMember[] => {
     const { name, role, report, status } = node;
-    const owner = report?.data.owner;
+    // The data of a cluster that the node has founded by mistake say nothing about its member in this one.
+    const isForeign = storedCluster !== undefined && report?.data.owner?.clusterId !== storedCluster.id;
+    const owner = isForeign ? undefined : report?.data.owner;
     const { id: peerId, url: peerUrl } = peerOn(node) ?? {};
     if (!(isVanished ? lastHosts.includes(name) : hasTrace(node)) || wasRemoved(owner?.memberId ?? '', nodes))
       return [];
@@ -40,7 +45,7 @@ export function presumedCluster(
         id: owner?.memberId ?? peerId ?? name,
         name: neverStarted ? '' : name,
         node: name,
-        role: status?.role ?? 'voter',
+        role: status?.role ?? storedRole(peerId),
         // The other members use the stored URLs, whatever this one advertises.
         peerUrls:
           storedCluster?.members.find(({ id }) => id === owner?.memberId)?.peerUrls ??
@@ -62,13 +67,13 @@ export function presumedCluster(
     ({ id, url }): PlacedMember => ({
       id,
       name: '',
-      role: 'voter',
+      role: storedRole(id),
       peerUrls: [url],
       clientUrls: [],
       health: 'unhealthy',
     }),
   );
-  const id = nodes.map(({ report }) => report?.data.owner?.clusterId).find(Boolean) ?? '';
+  const id = storedCluster?.id ?? nodes.map(({ report }) => report?.data.owner?.clusterId).find(Boolean) ?? '';
   return { id, members: [...known, ...strangers], alarms: [], linearizable: false };
 }
 

@@ -20,11 +20,14 @@ export function foundsAlone(node: ExaminedNode, { site, cluster }: ClusterEviden
   if (report.foundsAlone === undefined || nextStart?.obstacles.length) return undefined;
   // kubeadm writes a single-member --initial-cluster at every upgrade, so the warning would be permanent there.
   // Instead, the guard refuses an unsafe start.
-  if (platformOf(site.cluster).traits.local_api_servers || votersOf(cluster.members).length < 2) return undefined;
+  const { local_api_servers, writes_settings } = platformOf(site.cluster).traits;
+  if (local_api_servers || votersOf(cluster.members).length < 2) return undefined;
   return {
     kind: 'founds-alone',
     text: `if etcd on ${name} ever starts without its data, it bootstraps a cluster of its own, because its --initial-cluster names no other member`,
-    hint: `Set --initial-cluster-state to existing in ${report.foundsAlone} on ${name}. That needs no restart`,
+    hint: writes_settings
+      ? 'The platform lists the nodes that have the role of etcd, so this ends when the other voters have it'
+      : `Set --initial-cluster-state to existing in ${report.foundsAlone} on ${name}. That needs no restart`,
   };
 }
 

@@ -68,7 +68,7 @@ export function sparesAmong(
  */
 export function overlayIn({ roles }: PlatformNodes, nodes: readonly string[]): { readonly overlay?: string } {
   const names = [...roles].flatMap(([node, role]) =>
-    role?.from === 'overlay' && !role.isForLearners && nodes.includes(node) ? [role.name] : [],
+    role?.from === 'overlay' && !role.isForLearners && !role.isTrial && nodes.includes(node) ? [role.name] : [],
   );
   const counts = [...Map.groupBy(names, name => name)].toSorted(([, a], [, b]) => b.length - a.length);
   const [overlay] = counts[0] ?? [];

@@ -41,6 +41,7 @@ import { readProvisions } from './control-plane.ts';
 import { type Records, readHistory } from './history.ts';
 import { inBackground } from './in-background.ts';
 import { findRotation, readPaths, withNextStart } from './measure.ts';
+import { readMemberCopies } from './member-copies.ts';
 import { overWindow, type Reading, readAllMetrics } from './metrics.ts';
 import { involved, overlayIn, sparesAmong, withoutQuorum } from './node-states.ts';
 import { Nodes } from './nodes.ts';
@@ -212,6 +213,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     lock,
     unfinishedRun,
     stoppedForBackup: records.stoppedForBackup,
+    memberCopies: quorate ? undefined : await readMemberCopies(probe, nodes.states(site)),
     ...history,
     silentHosts: neededHosts.filter(host => !names.includes(host) && !isReachable(host)),
     lastHealthy: memory.lastHealthy,

@@ -59,11 +59,15 @@ const replace: Remedy = {
     if (member?.node === undefined || !isLost(state, member) || !state.cluster.linearizable) return undefined;
     const { node } = member;
     const others = state.cluster.members.filter(other => other !== member);
-    const [replacement] = isReusable(member, state, evidence) ? [node] : state.spares;
+    // A learner that serves has the data already, and no other member could be added beside it.
+    const learners = learnersOf(others).filter(({ health }) => health === 'healthy');
+    const [replacement] = [...nodesOf(learners), ...(isReusable(member, state, evidence) ? [node] : state.spares)];
     // etcd refuses to add a member while a voter is down.
     if (replacement === undefined || votersOf(others).some(({ health }) => health !== 'healthy')) return undefined;
     // A new member is started with the platform's list of members, which must be complete.
-    if (state.open.some(({ kind }) => kind === 'outside-overlay')) return undefined;
+    const lacksRole = ({ kind, node: other }: Finding): boolean =>
+      kind === 'outside-overlay' && evidence.nodes.some(({ name, role }) => name === other && role === null);
+    if (state.open.some(lacksRole)) return undefined;
     // The playbook refuses to replace a member that still has data. Here the data are known to be useless, so that
     // check is overridden.
     const hasData = finding.kind === 'data-corrupt' || nodeOfMember(evidence, member)?.report?.data.owner !== undefined;
@@ -73,7 +77,7 @@ const replace: Remedy = {
         replacement === node ? `set up ${node} anew, with the data of the others` : `replace ${node} by ${replacement}`,
       run: { playbook: 'replace-failed-member', inputs },
       restartsVoters: true,
-      cures: aboutMember(state, member),
+      cures: [member, ...learners].flatMap(one => aboutMember(state, one)),
       effect: now => withVoters(withMembers(now, others), [replacement]),
     };
   },
@@ -138,7 +142,7 @@ const cancelAdd: Remedy = {
 const finishRemoval: Remedy = {
   cures: ['removed-member-runs'],
   propose: finding => ({
-    action: `complete the removal of ${finding.node}`,
+    action: `take etcd off ${finding.node}`,
     run: { playbook: 'remove-member', inputs: { node: finding.node } },
     cures: [finding],
     effect: now => ({ ...now, spares: [...nodesOf([finding]), ...now.spares] }),
@@ -171,7 +175,7 @@ const grow: Remedy = {
 const configure: Remedy = {
   cures: ['outside-overlay'],
   propose: finding => ({
-    action: `put ${finding.node} into the overlay`,
+    action: `put ${finding.node} into the members' overlay`,
     run: { playbook: 'add-member', inputs: { node: finding.node } },
     change: { kind: 'add-learner' },
     restartsVoters: true,

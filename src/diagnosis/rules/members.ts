@@ -109,6 +109,8 @@ const HIDDEN_DATA: readonly MemberRule[] = [
     when: "The member's data are there, but the unit or the manifest that starts etcd with them is missing.",
     needs: [],
     explains: { rules: ['member/stopped/masked'] },
+    // BCM writes the unit when the node gets its role back.
+    applies: ({ node }) => node.role !== null || node.report.unit.masked,
     find: ({ member, node, evidence }) =>
       hiddenData(member, node, evidence).filter(({ kind }) => kind === 'unit-missing'),
   }),

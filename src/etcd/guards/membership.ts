@@ -31,7 +31,7 @@ import { mayRunEtcd } from './hosts.ts';
 import { locate } from './locate.ts';
 import { memberChangeOf } from './member-change.ts';
 import { dataRefusals } from './only-copy.ts';
-import { clustersFoundedSince, rivalClusters, stopsOnlyEmptyStrays, strangerRefusals } from './other-clusters.ts';
+import { clustersFoundedSince, rivalClusters, strangerRefusals, touchesOnlyEmptyStrays } from './other-clusters.ts';
 import { findRefusals, quorumElsewhere, restoredClusterRefusal } from './refusals.ts';
 import { startRefusals } from './start.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
@@ -106,6 +106,8 @@ async function membership(probe: Probe, access: ClusterAccess): Promise<Membersh
   }
 }
 
+const ONLY_EMPTY_STRAYS = 'it only affects an empty etcd that is not a member';
+
 type ClusterRisk = MembershipRisk | ServiceRisk;
 
 /** True if the error is a failure to read the cluster, as opposed to a cancellation or a bug. */
@@ -129,6 +131,8 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
 async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, client }: ClusterView): Promise<Verdict> {
   const { probe } = context;
   if (risk.kind === 'membership' && risk.answers) return untouched(risk, cluster, 'the member answers at its new URL');
+  if (risk.kind === 'service' && !cluster.linearizable && (await touchesOnlyEmptyStrays(risk, probe)))
+    return untouched(risk, cluster, ONLY_EMPTY_STRAYS);
   const { step, otherHosts } = await memberChangeOf(risk, probe, cluster);
   const ofHosts = await Promise.all([
     dataRefusals(risk, probe, { cluster, step }),
@@ -159,8 +163,8 @@ async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Fai
     const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}`, ...numbers } as const;
     return withRefusals(safe, await quorumElsewhere(probe, risk));
   }
-  if (hasNoQuorum && risk.kind === 'service' && (await stopsOnlyEmptyStrays(risk, probe)))
-    return { kind: 'safe', risk, reason: 'it only stops an empty etcd that is not a member' };
+  if (hasNoQuorum && risk.kind === 'service' && (await touchesOnlyEmptyStrays(risk, probe)))
+    return { kind: 'safe', risk, reason: ONLY_EMPTY_STRAYS };
   const next = error.hint ?? 'to see the state of the cluster: quorate status';
   return refusedVerdict({ risk, ...numbers }, [
     { name: 'unseen', reason: `the state of the cluster cannot be read: ${error.message}`, next },

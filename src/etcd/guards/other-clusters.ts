@@ -8,7 +8,7 @@ import { cacheKey, etcdctlHosts, otherHost, seenHosts } from '../client/client.t
 import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
-import { surveyHosts } from '../client/survey/survey.ts';
+import { chosenCluster, surveyCluster, surveyHosts } from '../client/survey/survey.ts';
 import type { Answer } from '../model/answer.ts';
 import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
 import { initialMember } from '../model/initial-ids.ts';
@@ -68,13 +68,20 @@ async function emptyStrays(probe: Probe, access: ClusterAccess, hosts: readonly 
   return clusters.filter(one => isEmpty(one) && one.memberIds.length === 1).flatMap(one => one.servingHosts);
 }
 
-/** True if a change stops only empty single-member clusters. That is safe even if the user's cluster cannot be read. */
-export async function stopsOnlyEmptyStrays(
-  { effect, hosts, anyHost, access }: ServiceRisk,
-  probe: Probe,
-): Promise<boolean> {
-  if (effect !== 'stop' || anyHost || hosts.length === 0) return false;
-  return (await emptyStrays(probe, access, hosts)).length === hosts.length;
+/**
+ * True if a change stops or wipes only empty clusters: one of a single member, or one that has formed beside the user's.
+ * That is safe even if the user's cluster has no quorum.
+ */
+export async function touchesOnlyEmptyStrays(risk: ServiceRisk, probe: Probe): Promise<boolean> {
+  const { effect, hosts, anyHost, access } = risk;
+  if ((effect !== 'stop' && effect !== 'wipe') || anyHost || hosts.length === 0) return false;
+  if (effect === 'stop' && (await emptyStrays(probe, access, hosts)).length === hosts.length) return true;
+  const survey = await surveyCluster(probe, access, {
+    hosts: [...new Set([...etcdctlHosts(probe, access), ...hosts])],
+  });
+  const own = chosenCluster(survey);
+  const strays = survey.clusters.filter(cluster => cluster.id !== own?.id && isEmpty(cluster));
+  return own !== undefined && hosts.every(host => strays.some(stray => stray.hosts.includes(host)));
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readEqualHash } from '../../etcd/client/hashes.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
@@ -12,7 +13,7 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd/client/schemas.ts';
 import { provenStableMs } from '../../etcd/client/watch/stability.ts';
 import type { Alarm, Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
-import { displayName, learnersOf, termOf, votersOf } from '../../etcd/model/cluster.ts';
+import { displayName, isStarted, learnersOf, termOf, votersOf } from '../../etcd/model/cluster.ts';
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
@@ -46,6 +47,10 @@ const params = Type.Object(
     known_alarms: Type.Array(alarmSchema, {
       default: [],
       description: 'Alarms to ignore because they were raised before, as returned by `etcd_status`.',
+    }),
+    may_be_unstarted: Type.Array(Type.String(), {
+      default: [],
+      description: 'Nodes whose voter is ignored if it was added and has never started.',
     }),
     equal_hashes: Type.Boolean({
       default: false,
@@ -149,7 +154,10 @@ type Look =
 async function lookAt(probe: Probe, p: Params): Promise<Look> {
   try {
     const seen = await readCluster(probe, accessOf(probe, p));
-    return whatIsWrong(seen.cluster, p) ?? { wrong: undefined, seen };
+    const isIgnored = (member: ObservedMember): boolean =>
+      !isStarted(member) && p.may_be_unstarted.includes(nodeOf(probe, member) ?? '');
+    const members = seen.cluster.members.filter(member => !isIgnored(member));
+    return whatIsWrong({ ...seen.cluster, members }, p) ?? { wrong: undefined, seen };
   } catch (error) {
     if (error instanceof Failure && error.code === 'no-quorum') return { wrong: error, final: false };
     throw error;

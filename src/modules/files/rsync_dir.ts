@@ -203,8 +203,10 @@ function transfersOf({ marker }: Params, paths: Pick<State, 'src' | 'dest' | 'wa
 }
 
 function staleCopy(probe: Probe, src: string, why: string): Failure {
+  const replace = { playbook: 'replace-failed-member', inputs: { node: probe.name } };
   return new Failure('task-failed', `the copy ${src} must not be restored on ${probe.name}: ${why}`, {
-    hint: `replace the member, so that it gets its data from the others: ${commandFor(probe, { playbook: 'replace-failed-member', inputs: { node: probe.name } })}`,
+    hint: `replace the member, so that it gets its data from the others: ${commandFor(probe, replace)}`,
+    next: [replace],
     result: { stale: why },
   });
 }

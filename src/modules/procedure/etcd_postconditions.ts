@@ -70,9 +70,10 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     const isAboutMembers = before !== undefined || voters.length + gone.length > 0 || settled;
     const site = isAboutMembers ? await describeAgain(probe, before) : siteFromInventory(probe);
     const status = await readStatus(probe, { without_quorum: 'fail', via });
-    // A dry run does not model that the unit of a stopped member is disabled.
+    // A dry run does not model that units are enabled and disabled.
     const configured_nodes = site.configured_nodes.filter(node => !probe.check || !gone.includes(node));
-    const shortfall = shortfallOf({ voters, gone, settled }, situationOf(status, { ...site, configured_nodes }));
+    const expected = probe.check ? { ...site, configured_nodes, disabled_nodes: [] } : site;
+    const shortfall = shortfallOf({ voters, gone, settled }, situationOf(status, expected));
     if (shortfall) throw failureOf(probe, shortfall, site);
     if (hasMeasuredGoals(measured)) {
       const missed = await missedGoals(measured, await readCluster(probe, accessOf(probe, { via })));

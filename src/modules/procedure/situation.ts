@@ -68,6 +68,7 @@ export const nodeList = (description: string) => Type.Array(Type.String(), { def
 export function situationOf(status: ClusterStatus, site: SiteParameter): StartingState {
   return {
     site,
+    clusterId: status.cluster_id,
     members: status.members.map(member => ({ ...member, peerUrls: member.peer_urls, clientUrls: member.client_urls })),
     linearizable: status.quorum_status.spare_voters >= 0,
     alarms: status.alarms.map(({ member_id, alarm }) => ({ memberId: member_id, kind: alarm })),

@@ -8,7 +8,15 @@ import { repeatedInputs } from '../description.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
 import { CLUSTER_FLAGS, readEtcdClusterObject } from './etcd-cluster.ts';
 import { withEtcdAddresses } from './etcd-network.ts';
-import { type EtcdRole, type RoleSource, urlOn } from './etcd-role.ts';
+import {
+  type EtcdRole,
+  LEARNERS_SUFFIX,
+  type RoleSource,
+  TRIAL_SUFFIX,
+  urlOn,
+  withoutTrialSuffix,
+} from './etcd-role.ts';
+import { learnerOptions } from './learner-options.ts';
 import { assumedOverlays, sameName } from './overlay.ts';
 import { readOverlay } from './read-overlay.ts';
 import { roleHint } from './role-hint.ts';
@@ -35,12 +43,6 @@ const NO_OVERRIDES = {
 /** The article's directory for certificates. It applies if neither the role nor the mode `etcd` names one. */
 const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
 
-/**
- * The suffix of the temporary overlay through which `set-options` moves the members. That overlay is treated as the one
- * that it was cloned from.
- */
-const TRIAL_SUFFIX = /-new-options$/;
-
 /** Reads how BCM runs a cluster. `probe` is the active head node. */
 export async function describeOverlays(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout> {
   const given = { ...NO_OVERRIDES, ...overrides, etcd_cluster: cluster.name };
@@ -66,10 +68,11 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     devices.map(async device => await roleOn(device, roles.get(device.name) ?? [], reader)),
   );
   const members = nodeRoles.filter(({ role }) => role?.etcdCluster === given.etcd_cluster);
-  const overlay = given.overlay || (await findOverlay(given.etcd_cluster, members, reader));
+  const overlay = given.overlay || (await findOverlay(given, members, reader));
   const role = await reader.read({ from: 'overlay', name: overlay });
   if (role?.etcdCluster !== given.etcd_cluster) throw await noOverlay(given, role, reader);
-  const learners = given.learners_overlay || `${overlay}-learners`;
+  const learners = given.learners_overlay || `${overlay}${LEARNERS_SUFFIX}`;
+  const trial = `${overlay}${TRIAL_SUFFIX}`;
   const nodes = members.map(({ device }) => device.name);
   const [learnersRole, voting, joining, addressed, api_hosts, shared] = await Promise.all([
     reader.read({ from: 'overlay', name: learners }),
@@ -92,9 +95,11 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     );
   const peerUrls = urlsOf(({ advertisePeerUrls }) => advertisePeerUrls);
   const isOtherSource = ({ role: name, from, source }: EffectiveRole): boolean =>
-    sameName(name, 'Etcd::Host') && !(from === 'overlay' && [overlay, learners].includes(source));
+    sameName(name, 'Etcd::Host') && !(from === 'overlay' && [overlay, learners, trial].includes(source));
   const taken = nodeRoles.filter(({ role: own }) => own && own.etcdCluster !== given.etcd_cluster);
-  const bound = nodes.filter(node => !voting.includes(node) && !joining.includes(node));
+  const onTrial = members.flatMap(({ device, source }) => (source?.name === trial ? [device.name] : []));
+  const bound = nodes.filter(node => ![...voting, ...joining, ...onTrial].includes(node));
+  const unlike = members.filter(({ role: own }) => JSON.stringify(own) !== JSON.stringify(role));
   const assumed = assumedOverlays(probe);
   const nodesBy = (name: string, now: readonly string[]) =>
     assumed.has(name) ? (assumed.get(name)?.nodes ?? []) : now;
@@ -106,10 +111,8 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   const isOverridden = [...CLUSTER_FLAGS.keys()].some(flag => roleFlags.has(flag));
   const otherRoles = nodes.flatMap(node => roles.get(node)?.filter(isOtherSource) ?? []);
   const others = new Map(otherRoles.map(({ from, source: name }) => [`${from} ${name}`, { from, name }]));
-  const differing = members.flatMap(({ source, role: own }) =>
-    source && others.has(`${source.from} ${source.name}`) && JSON.stringify(own) !== JSON.stringify(role)
-      ? [source]
-      : [],
+  const differing = unlike.flatMap(({ source }) =>
+    source && others.has(`${source.from} ${source.name}`) ? [source] : [],
   );
   return {
     etcd_cluster: given.etcd_cluster,
@@ -123,6 +126,7 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     member_names: firstOfEach(urlsOf(({ memberName }) => [memberName])),
     certificate_dir: given.certificate_dir || (certificate ? posix.dirname(certificate) : CERTIFICATE_DIR),
     options: [...role.options],
+    learner_options: learnerOptions(role.options, learnersRole?.options ?? []),
     cluster_options: isOverridden ? {} : shared.flags,
     ...repeatedInputs(cluster, {
       overlay: given.overlay,
@@ -136,6 +140,9 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     nodes,
     configured_nodes: [...nodesBy(overlay, voting), ...bound].filter(node => !joiningNodes.includes(node)),
     joining_nodes: [...joiningNodes],
+    trial_nodes: [...nodesBy(trial, onTrial)],
+    differing_nodes: unlike.map(({ device }) => device.name),
+    disabled_nodes: [],
     free_nodes: nodeRoles.flatMap(({ device, source }) => (source || device.kind === 'head' ? [] : [device.name])),
     taken_nodes: taken.map(({ device }) => device.name),
     taken_urls: taken.flatMap(({ device, role: own }) =>
@@ -213,15 +220,19 @@ class RoleReader {
  * Finds the overlay that gives the members their etcd role. If there are no members, as during a restore, it finds the
  * overlay that would do so.
  */
-async function findOverlay(cluster: string, members: readonly NodeRole[], reader: RoleReader): Promise<string> {
+async function findOverlay(given: Params, members: readonly NodeRole[], reader: RoleReader): Promise<string> {
+  const { etcd_cluster: cluster, learners_overlay } = given;
+  // The learners' overlay is also known by its name, because its option may have been forgotten.
+  const isOfMembers = (name: string, role: EtcdRole): boolean =>
+    !role.joinsExisting && name !== learners_overlay && !name.endsWith(LEARNERS_SUFFIX);
   const starting = members.flatMap(({ source, role }) =>
-    source?.from === 'overlay' && role && !role.joinsExisting ? [source.name.replace(TRIAL_SUFFIX, '')] : [],
+    source?.from === 'overlay' && role && isOfMembers(source.name, role) ? [withoutTrialSuffix(source.name)] : [],
   );
   const empty = async () =>
     (await reader.overlays()).flatMap(({ name, role }) =>
-      role.etcdCluster === cluster && !role.joinsExisting ? [name] : [],
+      role.etcdCluster === cluster && isOfMembers(name, role) ? [withoutTrialSuffix(name)] : [],
     );
-  const names = starting.length > 0 ? [...new Set(starting)] : await empty();
+  const names = [...new Set(starting.length > 0 ? starting : await empty())];
   const [first, second] = names;
   if (first === undefined) return `${cluster}-etcd`;
   if (second === undefined) return first;

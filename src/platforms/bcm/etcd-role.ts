@@ -33,6 +33,13 @@ export interface EtcdRole {
 /** The playbooks start a new member in a clone of the cluster's overlay. By default, its name has this suffix. */
 export const LEARNERS_SUFFIX = '-learners';
 
+/** `set-options` moves the members through a clone of their overlay, whose name has this suffix. */
+export const TRIAL_SUFFIX = '-new-options';
+
+/** Returns the overlay from which a trial overlay was cloned, and any other name as it is. */
+export const withoutTrialSuffix = (overlay: string): string =>
+  overlay.endsWith(TRIAL_SUFFIX) ? overlay.slice(0, -TRIAL_SUFFIX.length) : overlay;
+
 const modes: Readonly<Record<string, string>> = {
   overlay: 'configurationoverlay',
   category: 'category',

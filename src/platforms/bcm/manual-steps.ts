@@ -4,7 +4,8 @@ import type { ManualSteps } from '../manual-steps.ts';
 const cmsh = (commands: string): string => shellCommand(['cmsh', '-c', commands]);
 
 export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
-  const role = `configurationoverlay; use ${overlay}; roles; use etcd::host`;
+  const roleIn = (name: string): string => `configurationoverlay; use ${name}; roles; use etcd::host`;
+  const role = roleIn(overlay);
   return {
     notConfigured: 'no configuration overlay makes BCM run etcd',
     daemon: {
@@ -25,17 +26,8 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
           : `To have BCM write it again: ${onNode(node, 'systemctl restart cmd')}. If that doesn't help: ${cmsh(`device; use ${node.name}; reboot`)}`,
     }),
     correctOptions: node => ({
-      hint: `Its settings come from its role, and from any drop-ins: ${cmsh(`${role}; show`)}; ${onNode(node, 'systemctl cat etcd')}`,
+      hint: `Its settings come from its role, and from any drop-ins: ${cmsh(`${node.role?.from === 'overlay' ? roleIn(node.role.name) : role}; show`)}; ${onNode(node, 'systemctl cat etcd')}`,
     }),
     correctDataDirectory: directory => ({ hint: `Change it back in cmsh: ${role}; set spool ${directory}; commit` }),
-    join: node => {
-      const learners = `${overlay}-learners`;
-      const option = 'roles; use etcd::host; append options "--initial-cluster-state=existing"';
-      const nodes = `set priority 510; set allheadnodes no; clear categories; set nodes ${node}`;
-      return {
-        command: cmsh(`configurationoverlay; clone ${overlay} ${learners}; ${nodes}; ${option}; commit`),
-        hint: `If ${learners} exists already: ${cmsh(`configurationoverlay; use ${learners}; set nodes ${node}; commit`)}`,
-      };
-    },
   };
 }

@@ -12,7 +12,7 @@ import {
   type Question,
   winningRole,
 } from './devices.ts';
-import { etcdRolePath, LEARNERS_SUFFIX } from './etcd-role.ts';
+import { etcdRolePath, LEARNERS_SUFFIX, TRIAL_SUFFIX } from './etcd-role.ts';
 import { type CmshOutput, problemIn } from './output.ts';
 import { parseTogether, readTogether } from './reading.ts';
 import { invocation, scriptText } from './script.ts';
@@ -43,7 +43,9 @@ export async function readBcmSite(
   const sources = [...(roles ?? [])].map(([node, all]): [string, EtcdRoleSource | null] => {
     const role = winningRole(all, 'Etcd::Host');
     if (!role) return [node, null];
-    return [node, { from: role.from, name: role.source, isForLearners: role.source.endsWith(LEARNERS_SUFFIX) }];
+    const { from, source: name } = role;
+    const source = { from, name, isForLearners: name.endsWith(LEARNERS_SUFFIX) };
+    return [node, name.endsWith(TRIAL_SUFFIX) ? { ...source, isTrial: true } : source];
   });
   const names = new Map<string, Promise<string | undefined>>();
   const clusterOf = async (source: EtcdRoleSource): Promise<string | undefined> => {

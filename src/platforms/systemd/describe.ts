@@ -85,6 +85,7 @@ export async function describeHosts(
     ),
     nodes: running,
     configured_nodes: running,
+    disabled_nodes: isExternal ? [] : running.filter(name => hosts.get(name)?.isEnabled === false),
     free_nodes: [...hosts.keys()].filter(name => !running.includes(name)),
     ...WITHOUT_BCM,
   };
@@ -94,7 +95,10 @@ const WITHOUT_BCM = {
   overlay: '',
   learners_overlay: '',
   options: [],
+  learner_options: [],
   joining_nodes: [],
+  trial_nodes: [],
+  differing_nodes: [],
   taken_nodes: [],
   taken_urls: [],
   bound_nodes: [],

@@ -1,6 +1,7 @@
 // Explains why a member that was added has not joined the cluster.
 
 import { isStarted, votersOf } from '../../../etcd/model/cluster.ts';
+import { dataFaultIn } from '../../../facts/host/log/node-log.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { etcdCommands, manualSteps, onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
@@ -14,7 +15,8 @@ import {
   labelOf,
   nodeOfMember,
 } from '../check.ts';
-import { isRepairedSince } from '../obstacles.ts';
+import { stateOf } from '../node-states.ts';
+import { currentSigns, isRepairedSince } from '../obstacles.ts';
 import { isRegisteredOnLoopback } from '../peer-url.ts';
 import { MANY_FAILURES } from '../threats.ts';
 import { isSetToJoin, wrongInitialCluster } from './initial-cluster.ts';
@@ -28,12 +30,19 @@ export function whyNotJoined(
   node: NodeState | undefined,
   evidence: ClusterEvidence,
 ): readonly Finding[] {
+  if (node && needsCleanUp(node, evidence)) return neverStarted(member, node, evidence);
   if (node?.report?.unit.hasProcess) return wrongInitialCluster(member, node, evidence);
   const pending = aboutToJoin(member, node, evidence);
   if (pending) return [pending];
   // Once its fault is removed, the voter can join, so the plan must not go on to remove it.
   const faults = failedJoin(member, node, evidence).map((fault): Finding => ({ ...fault, isLast: true }));
   return [...faults, ...neverStarted(member, node, evidence)];
+}
+
+/** True if the node has the data of another cluster or member. Its failures follow from those, and end with a clean-up. */
+function needsCleanUp(node: NodeState, evidence: ClusterEvidence): boolean {
+  const { name } = stateOf(node, evidence);
+  return name === 'started as new' || name === 'added on old data';
 }
 
 /**
@@ -45,7 +54,7 @@ function neverStarted(
   node: NodeState | undefined,
   evidence: ClusterEvidence,
 ): readonly Finding[] {
-  const { cluster, site, overlay } = evidence;
+  const { cluster, site } = evidence;
   const text = `${labelOf(member)} was added as a voter but never started`;
   const started = votersOf(cluster.members).filter(isStarted);
   const isNeeded = started.length * 2 <= votersOf(cluster.members).length;
@@ -64,12 +73,12 @@ function neverStarted(
     ];
   if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
     return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
-  if (!node || !isJoining(node))
+  if (!node || !isJoining(node) || needsCleanUp(node, evidence))
     return [
       {
         kind: 'voter-not-joined',
         text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,
-        ...manualSteps(site, overlay).join(member.node),
+        ...howToJoin(member.node, evidence),
       },
     ];
   return [
@@ -79,6 +88,18 @@ function neverStarted(
       hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, etcdCommands(evidence.site).log)}`,
     },
   ];
+}
+
+/** `start-member` needs a node that is set up already if etcd is part of the control plane. */
+function howToJoin(node: string, { site, overlay, isPresumed }: ClusterEvidence): Pick<Finding, 'command' | 'hint'> {
+  const { traits, starter } = platformOf(site.cluster);
+  if (!traits.starts_members || traits.local_api_servers) return manualSteps(site, overlay).join?.(node) ?? {};
+  const command = { playbook: 'start-member', inputs: { node } };
+  if (!traits.writes_settings) return { command };
+  return {
+    command: { ...command, allow: [isPresumed ? 'unseen' : 'voters-down'] },
+    hint: `For this, ${starter} also restarts the other voter`,
+  };
 }
 
 /** Reports a new voter that needs only a start, because its node has just been set up or repaired. */
@@ -113,7 +134,8 @@ export function failedJoin(
   // BCM starts a new member a few times before it has issued its certificate.
   const mayPass = isJoining(node) && report.recentFailures <= MANY_FAILURES;
   if (report.lastFailure === undefined || mayPass || isRepairedSince(report)) return [];
-  // The data of an earlier member are moved aside when the node is added again.
-  if (report.data.owner && report.data.owner.memberId !== member.id) return [];
+  // These failures are those of an earlier member on that node.
+  const isOfEarlier = node.role === null || (!report.data.owner && dataFaultIn(currentSigns(report)) === 'removed');
+  if (isOfEarlier || needsCleanUp(node, evidence)) return [];
   return [{ ...crashes(node, evidence), kind: 'cannot-start', ...about(member) }];
 }

@@ -32,8 +32,9 @@ function lossIn(
   if (!owner && !isStarted(member)) return undefined;
   if (!owner) return { kind: 'data-gone', text: `the data of the member on ${name} are gone from ${directory}` };
   // Both sides log a mismatch of cluster IDs, so the log alone does not show whose data are wrong.
+  const isForeign = evidence.storedCluster !== undefined && owner.clusterId !== evidence.storedCluster.id;
   const isOther = evidence.isPresumed
-    ? signs.has('other-cluster') && isOutvoted(owner.clusterId, evidence)
+    ? isForeign || (signs.has('other-cluster') && isOutvoted(owner.clusterId, evidence))
     : owner.memberId !== member.id || owner.clusterId !== evidence.cluster.id;
   if (!isOther && fault === 'data-gone')
     return {

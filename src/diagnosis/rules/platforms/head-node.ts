@@ -1,9 +1,12 @@
 // The rules about clusters whose head node decides where etcd runs, as that of BCM does with its overlays.
 
+import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import type { ClusterEvidence, ExaminedNode } from '../../checks/check.ts';
+import { describeState, stateOf } from '../../checks/node-states.ts';
 import { manualSteps } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
+import type { MemberCopy } from '../../situation.ts';
 import { LAST_RESORTS, serving, stopped } from '../member-rows.ts';
 import { type ClusterRule, isDown, onHost } from '../rule.ts';
 
@@ -35,10 +38,10 @@ export const AWAITS_RESTORE = onHost({
 export const OVERLAY_EMPTIED = stopped({
   id: 'member/stopped/state/no-role',
   kinds: ['overlay-emptied'],
-  when: 'There is no quorum, and a member is stopped because its node has lost the role that runs etcd.',
+  when: 'A member is stopped because its node has lost the role that runs etcd, and there is no quorum or no unit.',
   needs: ['role'],
   explains: { rules: ['member/stopped'] },
-  applies: ({ node, evidence }) => node.role === null && !evidence.cluster.linearizable,
+  applies: ({ node, evidence }) => node.role === null && !(evidence.cluster.linearizable && node.report.unit.exists),
   find: ({ node, evidence }) => ({
     kind: 'overlay-emptied',
     text: `etcd is stopped on ${node.name}, because ${manualSteps(evidence.site).notConfigured} there`,
@@ -48,14 +51,49 @@ export const OVERLAY_EMPTIED = stopped({
 export const OUTSIDE_OVERLAY = serving({
   id: 'serving/no-role',
   kinds: ['outside-overlay'],
-  when: 'A member serves, but its node lacks the role that runs etcd.',
+  when: "A voter serves, but its node lacks the role that runs etcd, or has it from the learners' or a trial overlay.",
   needs: ['role'],
-  applies: ({ node }) => node.role === null,
-  find: ({ node, evidence }) => ({
-    kind: 'outside-overlay',
-    text: `${manualSteps(evidence.site).notConfigured} on ${node.name}, so it won't start after a reboot`,
-  }),
+  applies: ({ node, evidence }) => stateOf(node, evidence).toVoter.includes('give-role'),
+  find: ({ node, evidence }) => ({ kind: 'outside-overlay', text: describeState(node, evidence) }),
 });
+
+export const COPY_NOT_PUT_BACK: ClusterRule = {
+  id: 'member/copy',
+  check: 'members',
+  kinds: ['awaits-restore'],
+  when: "There is no quorum, and one of at most two members is empty, but has a copy from section 7.1 of the vendor's article.",
+  needs: [],
+  explains: { rules: ['member/joining', 'member/loss', 'member/stopped', ...LAST_RESORTS] },
+  find: evidence => (evidence.memberCopies ?? []).flatMap(copy => copyToPutBack(copy, evidence) ?? []),
+};
+
+/**
+ * An outdated copy does no harm beside one other voter, which has every write. For a single member, nothing may be known
+ * to be newer.
+ */
+function copyToPutBack(copy: MemberCopy, evidence: ClusterEvidence): Finding | undefined {
+  const { cluster, nodes, description, backups, sightings = [] } = evidence;
+  const { node, directory, revision, memberIds } = copy;
+  const member = cluster.members.find(one => one.node === node);
+  const others = cluster.members.filter(one => one !== member);
+  const newest = Math.max(backups?.newest?.revision ?? 0, ...sightings.map(seen => seen.revision));
+  const isAlone = others.length === 0 && memberIds.length === 1 && revision >= newest;
+  const isSecond = cluster.members.length === 2 && member && cluster.members.every(({ id }) => memberIds.includes(id));
+  if (!description || !(isAlone || isSecond)) return undefined;
+  const host = nodes.find(one => one.name === node) ?? { name: node, role: null };
+  const rsync = (name: string, target: string): string =>
+    onNode(host, shellCommand(['rsync', '--archive', `${directory}/${name}/`, `${target}/`]));
+  const putBack = `${rsync('etcd', description.data_dir)} && ${rsync('etc', description.certificate_dir)}`;
+  return {
+    kind: 'awaits-restore',
+    node,
+    memberId: member?.id,
+    text: `${node} has no data, but ${directory} has a copy of its member at revision ${revision}; section 7.2 puts it back`,
+    command: host.role ? manualSteps(evidence.site).stop(host) : putBack,
+    hint: host.role ? 'First keep BCM from starting etcd there' : 'Finish your work on the node first',
+    isLast: true,
+  };
+}
 
 function awaitsRestore({ name, role }: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const backup = evidence.stoppedForBackup?.find(({ node }) => node === name);

@@ -1,5 +1,7 @@
 // The preconditions of the procedures that change the membership.
+
 import { votersOf } from '../cluster.ts';
+import { isFinishedVoter, isPartlyRemoved, stateOf } from './node-states.ts';
 import {
   needsAnotherVoter,
   needsEqualData,
@@ -16,7 +18,6 @@ import {
 import {
   type Inputs,
   isHealthyVoter,
-  isRegularVoter,
   isSilent,
   isVoter,
   labelOf,
@@ -40,7 +41,8 @@ function* needsSoundCluster(nodes: readonly string[], situation: StartingState):
   yield* needsFreeNodes(nodes, situation);
   yield* needsQuorum(situation);
   yield* needsNoAlarm(situation);
-  yield* needsHealthyVoters(situation);
+  const neverStarted = nodes.filter(node => memberOn(node, situation)?.name === '');
+  yield* needsHealthyVoters(situation, neverStarted);
   yield* needsEqualData(situation);
 }
 
@@ -132,6 +134,10 @@ export function* cancelAdd(inputs: MemberInputs, situation: StartingState): Refu
   yield* needsNamedNode(nodeMeant(inputs, situation) ?? '', situation);
 }
 
+/** True for a node without a member whose state shows that it had one, or was about to get one. */
+const isHalfDone = (node: string, situation: StartingState): boolean =>
+  isPartlyRemoved(node, situation) || stateOf(node, situation).toFree.includes('stop');
+
 export function* replaceFailedMember(
   inputs: Pick<Inputs, 'node' | 'replacement' | 'despite_data'>,
   situation: StartingState,
@@ -145,8 +151,9 @@ export function* replaceFailedMember(
   yield* needsNamedNode(node, situation);
   yield* needsQuorum(situation);
   yield* needsNoAlarm(situation);
-  yield* needsMember(node, situation, replacement);
-  if (isHealthyVoter(node, situation) && !(situation.isRepeated && isSameNode))
+  if (!isHalfDone(node, situation)) yield* needsMember(node, situation, replacement);
+  const isReplacement = isSameNode && (situation.isRepeated || !isFinishedVoter(node, situation));
+  if (isHealthyVoter(node, situation) && !isReplacement)
     yield refusal(
       `${node} is healthy, so there is nothing to replace`,
       isSameNode
@@ -163,7 +170,8 @@ export function* replaceFailedMember(
       spare === undefined ? undefined : onSpare(spare),
       run('To remove the failed member without replacing it', 'remove-member', { node }),
     );
-  if (situation.startableNodes?.includes(node) && !despite_data && !situation.isRepeated)
+  const isStartable = situation.startableNodes?.includes(node) && stateOf(node, situation).toVoter.includes('start');
+  if (isStartable && !despite_data && !situation.isRepeated)
     yield refusal(
       `etcd is stopped on ${node}, and its data is intact`,
       run('To start it', 'start-member', { nodes: [node] }),
@@ -184,15 +192,16 @@ export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situat
   yield* needsFreeNodes([to], situation);
   yield* needsNamedNode(from, situation);
   yield* needsQuorum(situation);
-  if (!memberOn(from, situation) && memberOn(to, situation) && !situation.isRepeated)
+  const isUnderWay = situation.isRepeated || isPartlyRemoved(from, situation);
+  if (!memberOn(from, situation) && memberOn(to, situation) && !isUnderWay)
     yield refusal(
       `${from} is not a member, but ${to} is`,
       run('If you swapped the two', 'migrate-member', { from: to, to: from }),
     );
-  yield* needsMember(from, situation, to);
+  if (!isUnderWay) yield* needsMember(from, situation, to);
   yield* needsNewVoter(to, from, situation, spare => run(`To use ${spare}`, 'migrate-member', { from, to: spare }));
   yield* needsEqualData(situation);
-  yield* needsRoomFor([to], situation);
+  yield* needsRoomFor([to], situation, memberOn(from, situation) ? '' : from);
 }
 
 /** The length of a boot ID, which is a UUID. */
@@ -200,7 +209,7 @@ const BOOT_ID_LENGTH = 36;
 
 /** True for a voter that the platform no longer runs, because an earlier run has stopped it and copied its data. */
 export const isStoppedVoter = (node: string, situation: StartingState): boolean =>
-  isVoter(node, situation) && !isRegularVoter(node, situation);
+  isVoter(node, situation) && !situation.site.configured_nodes.includes(node);
 
 export function* replaceOnlineMember(
   { node, boot, way }: Pick<Inputs, 'node' | 'boot' | 'way'>,
@@ -220,7 +229,7 @@ export function* replaceOnlineMember(
   const wasCopied = isStopped && !situation.site.joining_nodes.includes(node);
   if (current !== '' && current !== boot && !wasCopied && !situation.isRepeated)
     yield refusal(`${node} has rebooted since boot ${boot}, and is a member`, again('To reinstall it now'));
-  if (isStopped) yield* needsHealthyVoters(situation, node);
+  if (isStopped) yield* needsHealthyVoters(situation, [node]);
   yield* needsEqualData(situation, memberOn(node, situation));
   yield* needsRoomFor([node], situation);
   if (way === 'rsync' && current === '' && situation.site.configured_nodes.includes(node))

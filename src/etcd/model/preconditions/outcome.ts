@@ -1,14 +1,6 @@
+import { isFinishedVoter, stateOf } from './node-states.ts';
 import { needsQuorum } from './rules.ts';
-import {
-  isRegularVoter,
-  listOf,
-  memberLabels,
-  memberOn,
-  refusal,
-  SEE_STATUS,
-  type StartingState,
-  type UnmetPrecondition,
-} from './situation.ts';
+import { listOf, memberLabels, refusal, SEE_STATUS, type StartingState, type UnmetPrecondition } from './situation.ts';
 
 /** The state in which a procedure is meant to leave the cluster. */
 export interface Outcome {
@@ -32,12 +24,9 @@ export function shortfallOf(outcome: Outcome, situation: StartingState): UnmetPr
 
 function* differences({ voters, gone, settled }: Outcome, situation: StartingState): Iterable<string> {
   const { members, site } = situation;
-  for (const node of voters)
-    if (!isRegularVoter(node, situation) || site.joining_nodes.includes(node))
-      yield `${node} has not been fully added as a voter`;
+  for (const node of voters) if (!isFinishedVoter(node, situation)) yield `${node} has not been fully added as a voter`;
   for (const name of gone) {
-    const isMember = memberOn(name, situation) !== undefined || members.some(({ id }) => id === name);
-    if (isMember || [...site.configured_nodes, ...site.joining_nodes].includes(name))
+    if (members.some(({ id }) => id === name) || stateOf(name, situation).toFree.includes('stop'))
       yield `${name} is still a member, or still set up for etcd`;
   }
   if (!settled) return;

@@ -1,6 +1,9 @@
 // The preconditions that several procedures share.
+
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../cluster.ts';
+import { describeNode } from '../node-table.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
+import { isFinishedVoter, isPartlyRemoved, stateOf } from './node-states.ts';
 import {
   differingVoters,
   isVoter,
@@ -17,6 +20,7 @@ import {
   type StartingState,
   type SuggestedAction,
   spareNodes,
+  voterLabels,
 } from './situation.ts';
 
 export function* needsQuorum(situation: StartingState): Refusals {
@@ -37,9 +41,9 @@ export function* needsNoAlarm({ alarms }: StartingState): Refusals {
     );
 }
 
-export function* needsHealthyVoters(situation: StartingState, except = ''): Refusals {
+export function* needsHealthyVoters(situation: StartingState, except: readonly string[]): Refusals {
   const down = votersOf(situation.members).filter(({ health }) => health !== 'healthy');
-  const others = down.map(member => labelOf(member, situation)).filter(label => label !== except);
+  const others = down.map(member => labelOf(member, situation)).filter(label => !except.includes(label));
   if (others.length > 0) yield refusal(`every voter must be healthy first; not healthy: ${listOf(others)}`, SEE_STATUS);
 }
 
@@ -113,7 +117,10 @@ export function addition(node: string, { members }: StartingState): SuggestedAct
   return run(`To add ${node}`, 'add-member', { node, even });
 }
 
-/** Refuses a replacement node that is already a voter, because the cluster would lose `leaving` and gain nothing. */
+/**
+ * Refuses a replacement node that is already a voter, because the cluster would lose `leaving` and gain nothing. That
+ * does not apply if the nodes or the number of voters show that the exchange is half done.
+ */
 export function* needsNewVoter(
   node: string,
   leaving: string,
@@ -121,6 +128,9 @@ export function* needsNewVoter(
   withNode: (spare: string) => SuggestedAction,
 ): Refusals {
   if (!isVoter(node, situation) || situation.isRepeated) return;
+  const voters = votersOf(situation.members).length;
+  const hasOneTooMany = voters > 2 && voters % 2 === 0;
+  if (hasOneTooMany || !isFinishedVoter(node, situation) || isPartlyRemoved(leaving, situation)) return;
   const [spare] = spareNodes(situation);
   yield refusal(
     `${node} is already a voter, so the cluster would lose ${leaving} without gaining a member. Nodes without etcd: ${listOf(spareNodes(situation))}`,
@@ -133,7 +143,7 @@ export function* needsNewVoter(
  * Checks for anything that blocks an addition: another learner, a member that never started, or a peer URL that differs
  * from the platform's.
  */
-export function* needsRoomFor(joining: readonly string[], situation: StartingState): Refusals {
+export function* needsRoomFor(joining: readonly string[], situation: StartingState, leaving = ''): Refusals {
   const { members, site } = situation;
   for (const member of members.filter(one => one.role === 'learner' || !isStarted(one))) {
     if (joining.some(node => isJoiningOn(node, member, situation))) continue;
@@ -142,6 +152,7 @@ export function* needsRoomFor(joining: readonly string[], situation: StartingSta
     const remedy = run('If nobody else is adding it now', playbook, { id: member.id });
     yield refusal(`${who} at ${member.peerUrls[0]} blocks the addition`, remedy);
   }
+  if (joining.some(node => !isVoter(node, situation))) yield* needsRolesOfMembers([...joining, leaving], situation);
   // A copy of a member's machine still has the settings of that member.
   for (const node of joining.filter(one => !memberOn(one, situation))) {
     const url = site.peer_urls[node] ?? '';
@@ -163,6 +174,24 @@ export function* needsRoomFor(joining: readonly string[], situation: StartingSta
       `etcd lists ${displayName(member)} at ${member.peerUrls[0]}, but a new member would look for it at ${url}${ifWrong}`,
       run("To correct etcd's list", 'update-peer-url', { node }),
     );
+  }
+}
+
+/**
+ * BCM starts a new member with the list of all nodes that have the role, and etcd refuses a list that differs from its
+ * own. A procedure puts only its own nodes in order.
+ */
+function* needsRolesOfMembers(own: readonly string[], situation: StartingState): Refusals {
+  const { site } = situation;
+  if (site.overlay === '') return;
+  const others = [...new Set([...site.nodes, ...voterLabels(situation)])].filter(node => !own.includes(node));
+  for (const node of others.filter(one => Object.hasOwn(site.peer_urls, one))) {
+    const state = stateOf(node, situation);
+    const reason = `no new member could join, because ${describeNode(node, state, true)}`;
+    if (state.toVoter.includes('add'))
+      yield refusal(reason, run(`To take etcd off ${node}`, 'remove-member', { node }));
+    if (state.name === 'voter without a role')
+      yield refusal(reason, run(`To give ${node} its role`, 'start-member', { nodes: [node] }));
   }
 }
 

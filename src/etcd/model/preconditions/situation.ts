@@ -1,5 +1,7 @@
 // The inputs and results of the precondition checks of the shipped procedures.
+
 import { type Cluster, hasPeerUrl, type MemberHash, type ObservedMember, votersOf } from '../cluster.ts';
+import type { HostReading } from '../node-table.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
 
 /**
@@ -15,9 +17,12 @@ export interface SiteNodes {
   readonly traits?: { readonly starts_members: boolean };
   readonly overlay: string;
   readonly peer_urls: Readonly<Record<string, string>>;
+  readonly member_names?: Readonly<Record<string, string>>;
   readonly nodes: readonly string[];
   readonly configured_nodes: readonly string[];
   readonly joining_nodes: readonly string[];
+  readonly trial_nodes?: readonly string[];
+  readonly disabled_nodes?: readonly string[];
   readonly free_nodes: readonly string[];
   readonly taken_nodes: readonly string[];
   readonly bound_nodes: readonly string[];
@@ -29,6 +34,9 @@ export interface StartingState extends Pick<Cluster, 'alarms' | 'linearizable'> 
   /** The cluster's members. Empty if no member could return the member list. */
   readonly members: readonly PlacedMember[];
   readonly site: SiteNodes;
+  readonly clusterId?: string;
+  /** What was read on the nodes that the inputs name, apart from those of healthy members. */
+  readonly hosts?: ReadonlyMap<string, HostReading> | undefined;
   /** True if an earlier run of the same command has begun the work, so that an intermediate state is expected. */
   readonly isRepeated?: boolean;
   /**
@@ -129,10 +137,6 @@ export const isVoter = (node: string, situation: StartingState): boolean => memb
 
 export const isHealthyVoter = (node: string, situation: StartingState): boolean =>
   isVoter(node, situation) && memberOn(node, situation)?.health === 'healthy';
-
-/** True if the node has a fully added voter, which the platform runs like the other members. */
-export const isRegularVoter = (node: string, situation: StartingState): boolean =>
-  isVoter(node, situation) && situation.site.configured_nodes.includes(node);
 
 /** Returns a label for a member: its node, or else its name or URL. */
 export const labelOf = (member: PlacedMember, situation: StartingState): string =>

@@ -1,0 +1,257 @@
+// The states in which a node can be, and the steps that lead from each to a voter or to a free node. The preconditions
+// of the membership playbooks, their steps, their goals and `status` all read this table.
+import type { Member } from './cluster.ts';
+
+/** Everything that decides what a node is to its cluster. */
+export interface NodeFacts {
+  /**
+   * What makes the platform run etcd there. Under BCM, that is the members' overlay, the learners' overlay, the trial
+   * overlay of `set-options`, or another source. Elsewhere, an enabled unit or a manifest counts as `members`.
+   */
+  readonly role: 'members' | 'learners' | 'trial' | 'other' | 'none' | 'unknown';
+  /** What etcd would do if it started without data, which its option `--initial-cluster-state` decides. */
+  readonly options: 'joins' | 'founds' | 'unknown';
+  /** The node's entry in etcd's member list. An added member has never started. */
+  readonly entry: 'none' | 'added-learner' | 'added-voter' | 'learner' | 'voter' | 'unknown';
+  /** Whose data the node has: those of its own member, of a member that was removed, or of another cluster. */
+  readonly data: 'none' | 'own' | 'removed' | 'foreign' | 'unknown';
+  readonly process: 'runs' | 'stopped' | 'unknown';
+}
+
+export type NodeStep =
+  /** Takes the role away, and stops etcd. */
+  | 'stop'
+  | 'remove-entry'
+  | 'set-data-aside'
+  /** Adds a learner to the member list. */
+  | 'add'
+  /** Starts etcd without data, with the members' options and the state `existing`. */
+  | 'join'
+  /** Starts etcd with the data that it has. */
+  | 'start'
+  /** Gives the node the lasting role of the members, and with it their options. */
+  | 'give-role'
+  | 'promote';
+
+export interface NodeRow {
+  readonly name: string;
+  /** The values that each fact may have. A fact that is left out may have any. */
+  readonly when: { readonly [Fact in keyof NodeFacts]?: readonly NodeFacts[Fact][] };
+  /** Describes the state, after the name of the node. */
+  readonly text: string;
+  /** If a slip leads to this state: what the vendor's article does at that point. */
+  readonly article?: string;
+  readonly toVoter: readonly NodeStep[];
+  /** For a voter that must join empty: the steps if there is no quorum without it, so that it cannot be removed. */
+  readonly withoutQuorum?: readonly NodeStep[];
+  readonly toFree: readonly NodeStep[];
+}
+
+const ADD = ['set-data-aside', 'add', 'join', 'give-role', 'promote'] as const;
+const LEAVE = ['stop', 'remove-entry', 'set-data-aside'] as const;
+
+const NOT_A_MEMBER = { toVoter: ['stop', ...ADD], toFree: ['stop', 'set-data-aside'] } as const;
+const BEGIN_AGAIN = { toVoter: ['stop', 'remove-entry', ...ADD], toFree: LEAVE } as const;
+const JOIN_AGAIN = { ...BEGIN_AGAIN, withoutQuorum: ['stop', 'set-data-aside', 'join'] } as const;
+const GIVE_ROLE = { toVoter: ['give-role'], toFree: LEAVE } as const;
+
+const ADDED = ['added-learner', 'added-voter'] as const;
+const NOT_RUNNING = ['stopped', 'unknown'] as const;
+const OLD_DATA = ['removed', 'foreign'] as const;
+
+const UNKNOWN = {
+  name: 'unknown',
+  when: {},
+  text: 'is in a state that could not be read',
+  toVoter: [],
+  toFree: [],
+} as const;
+
+/** The first row that fits applies. */
+export const NODE_TABLE = [
+  {
+    name: 'free with old data',
+    when: { entry: ['none'], role: ['none'], process: NOT_RUNNING, data: OLD_DATA },
+    text: 'is not a member, and has old data',
+    toVoter: ADD,
+    toFree: ['set-data-aside'],
+  },
+  {
+    name: 'free',
+    when: { entry: ['none'], role: ['none'], process: NOT_RUNNING },
+    text: 'is not a member',
+    toVoter: ADD,
+    toFree: [],
+  },
+  {
+    name: 'half removed',
+    when: { entry: ['none'], data: ['removed'] },
+    text: 'is not a member any more, but etcd is still started there',
+    article: 'section 5.1 takes the node out of the overlay',
+    ...NOT_A_MEMBER,
+  },
+  {
+    name: 'founded its own cluster',
+    when: { entry: ['none'], data: ['foreign'] },
+    text: 'was started without `member add`, and has the data of another cluster',
+    article: 'section 6.2 adds the member before the node gets its role',
+    ...NOT_A_MEMBER,
+  },
+  {
+    name: 'not added',
+    when: { entry: ['none'] },
+    text: 'is set up to run etcd, but has not been added as a member',
+    article: 'section 6.2 adds the member before the node gets its role',
+    ...NOT_A_MEMBER,
+  },
+  {
+    name: 'started as new',
+    when: { entry: ADDED, data: OLD_DATA, options: ['founds'] },
+    text: 'was started with the state `new`',
+    article: 'section 6.3 sets `existing`',
+    ...JOIN_AGAIN,
+  },
+  {
+    name: 'added on old data',
+    when: { entry: ADDED, data: OLD_DATA },
+    text: 'was added, but still has the data of an earlier member or of another cluster',
+    article: 'section 6.1 empties the data directory',
+    ...JOIN_AGAIN,
+  },
+  {
+    name: 'set to start as new',
+    when: { entry: ADDED, role: ['members', 'trial', 'other'], options: ['founds'] },
+    text: 'was added, but is set to start with the state `new`',
+    article: 'section 6.3 sets `existing`',
+    ...JOIN_AGAIN,
+  },
+  {
+    name: 'added as a voter',
+    when: { entry: ['added-voter'] },
+    text: 'was added as a voter, and has not joined',
+    article: 'section 6.2 has `--learner`',
+    ...BEGIN_AGAIN,
+    withoutQuorum: ['join'],
+  },
+  {
+    name: 'added as a learner',
+    when: { entry: ['added-learner'] },
+    text: 'was added as a learner, and has not joined',
+    toVoter: ['join', 'give-role', 'promote'],
+    toFree: LEAVE,
+  },
+  {
+    name: 'without its role and its data',
+    when: { entry: ['voter'], role: ['none'], data: ['none', ...OLD_DATA] },
+    text: 'is a voter, but neither has its data nor is set up to run etcd',
+    ...JOIN_AGAIN,
+  },
+  {
+    name: 'without its data',
+    when: { entry: ['learner', 'voter'], data: ['none', ...OLD_DATA] },
+    text: 'is a member, but does not have its data',
+    ...BEGIN_AGAIN,
+  },
+  {
+    name: 'stopped learner',
+    when: { entry: ['learner'], process: ['stopped'] },
+    text: 'is a learner whose etcd is stopped',
+    ...BEGIN_AGAIN,
+  },
+  {
+    name: 'learner',
+    when: { entry: ['learner'] },
+    text: 'is a learner',
+    toVoter: ['give-role', 'promote'],
+    toFree: LEAVE,
+  },
+  {
+    name: 'stopped without a role',
+    when: { entry: ['voter'], role: ['none'], process: ['stopped'] },
+    text: 'is still a voter, but is no longer set up to run etcd',
+    article: 'section 5.2 removes such a member, and section 7.2 brings it back',
+    toVoter: ['start', 'give-role'],
+    toFree: LEAVE,
+  },
+  {
+    name: 'voter without a role',
+    when: { entry: ['voter'], role: ['none'] },
+    text: "is a voter, but is not set up to run etcd, so it won't start after a reboot",
+    ...GIVE_ROLE,
+  },
+  {
+    name: "voter in the learners' overlay",
+    when: { entry: ['voter'], role: ['learners'] },
+    text: "is a voter, but gets its role and options from the learners' overlay",
+    article: 'section 6.3 clears the nodes of that overlay, and section 6.5 moves the new member out of it',
+    ...GIVE_ROLE,
+  },
+  {
+    name: 'voter in the trial overlay',
+    when: { entry: ['voter'], role: ['trial'] },
+    text: 'is a voter, but gets its role and options from the trial overlay of an unfinished set-options',
+    ...GIVE_ROLE,
+  },
+  {
+    name: 'stopped voter',
+    when: { entry: ['voter'], process: ['stopped'] },
+    text: 'is a voter whose etcd is stopped',
+    toVoter: ['start'],
+    toFree: LEAVE,
+  },
+  { name: 'voter', when: { entry: ['voter'] }, text: 'is a voter', toVoter: [], toFree: LEAVE },
+  UNKNOWN,
+] as const satisfies readonly NodeRow[];
+
+export type NodeStateName = (typeof NODE_TABLE)[number]['name'];
+
+export interface NamedNodeRow extends NodeRow {
+  readonly name: NodeStateName;
+}
+
+export function rowOf(facts: NodeFacts): NamedNodeRow {
+  const fits = ({ when }: NodeRow): boolean =>
+    [
+      when.role?.includes(facts.role),
+      when.options?.includes(facts.options),
+      when.entry?.includes(facts.entry),
+      when.data?.includes(facts.data),
+      when.process?.includes(facts.process),
+    ].every(isAmong => isAmong !== false);
+  return NODE_TABLE.find(fits) ?? UNKNOWN;
+}
+
+/** Describes the state of a node in a sentence. The vendor's article is about BCM, so only there is it cited. */
+export function describeNode(node: string, { text, article }: NodeRow, citesArticle: boolean): string {
+  return citesArticle && article !== undefined ? `${node} ${text}; ${article}` : `${node} ${text}`;
+}
+
+export function entryOf(member: Pick<Member, 'name' | 'role'> | undefined): NodeFacts['entry'] {
+  if (!member) return 'none';
+  return member.name === '' ? `added-${member.role}` : member.role;
+}
+
+/** What was read on a node itself. */
+export interface HostReading {
+  /** The IDs in its write-ahead log, if it has one. */
+  readonly owner: { readonly clusterId: string; readonly memberId: string } | undefined;
+  readonly runs: boolean;
+  /** Its `--initial-cluster-state`. */
+  readonly initialState: string | undefined;
+}
+
+/** Returns the facts that a node itself shows. `host` is undefined if it could not be read. */
+export function factsOnHost(
+  host: HostReading | undefined,
+  expected: { readonly clusterId: string; readonly memberId: string | undefined },
+): Pick<NodeFacts, 'options' | 'data' | 'process'> {
+  if (!host) return { options: 'unknown', data: 'unknown', process: 'unknown' };
+  const { owner, runs, initialState } = host;
+  const started = {
+    options: initialState === 'existing' ? 'joins' : 'founds',
+    process: runs ? 'runs' : 'stopped',
+  } as const;
+  if (!owner) return { ...started, data: 'none' };
+  if (owner.clusterId !== expected.clusterId) return { ...started, data: 'foreign' };
+  return { ...started, data: owner.memberId === expected.memberId ? 'own' : 'removed' };
+}
