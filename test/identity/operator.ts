@@ -19,16 +19,27 @@ const WAITS = ['etcd-starting', 'no-leader', 'etcd-unsteady'];
 
 export const errorsIn = ({ causes }: StatusReport) => causes.filter(({ severity }) => severity === 'error');
 
-/** Returns the last report: one without errors, or one that leaves a decision to the person. */
-export async function followAdvice(cluster: MemoryCluster, afterStep: (step: Step) => void = () => {}) {
+interface Habits {
+  /** Chooses the findings that the person wants to be rid of. By default, these are the errors. */
+  readonly isOpen?: (cause: StatusReport['causes'][number]) => boolean;
+  readonly onReport?: (report: StatusReport) => void;
+}
+
+/** Returns the last report: one without open findings, or one that leaves a decision to the person. */
+export async function followAdvice(
+  cluster: MemoryCluster,
+  afterStep: (step: Step) => void = () => {},
+  { isOpen = ({ severity }) => severity === 'error', onReport }: Habits = {},
+) {
   const typed: string[] = [];
   for (;;) {
     const report = await statusOn(cluster);
-    const step = typed.length < MOST_STEPS && errorsIn(report).length > 0 && (await takeStep(cluster, report));
+    onReport?.(report);
+    const step = typed.length < MOST_STEPS && report.causes.some(isOpen) && (await takeStep(cluster, report));
     if (!step) return { report, typed, isCircle: typed.length === MOST_STEPS };
     typed.push(step.run ? `${step.typed} → ${step.run.outcome} ${step.run.error?.message ?? ''}`.trim() : step.typed);
-    afterStep(step);
     await cluster.pass(SETTLE_S);
+    afterStep(step);
   }
 }
 
@@ -44,6 +55,9 @@ async function takeStep(cluster: MemoryCluster, report: StatusReport): Promise<S
   if (cause && WAITS.includes(cause.kind)) return { typed: `wait: ${cause.text}` };
   const absent = cluster.nodes.filter(({ name }) => cause?.text.includes(name));
   if (!cause || !ABSENCES.includes(cause.kind) || absent.length === 0) return undefined;
+  // Provisioning would delete the data of a node that has lost its role, unless the hint is followed.
+  for (const { hint = '' } of report.causes.filter(({ kind }) => ABSENCES.includes(kind)))
+    for (const [line] of hint.matchAll(/cmsh -c '[^']*'/g)) await typeInShell(cluster, line);
   bringBack(cluster, ...absent.map(({ name }) => name));
   return { typed: `bring back: ${cause.text}` };
 }

@@ -1,0 +1,185 @@
+// Pasts that once led to harm, each with the outcome that its administrator expects.
+import { describe, expect, test } from 'vitest';
+import { renderStatus } from '../../../src/cli/status/status-report.ts';
+import { addLearner, addVoter, leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
+import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { takeAway } from '../../../src/memory-cluster/events.ts';
+import { addMember } from '../../../src/memory-cluster/membership.ts';
+import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { destroyedWrites } from '../../../src/memory-cluster/whereabouts.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+import { said } from '../maintenance/watch.ts';
+import { SINGLE_SLIPS, stageSlips } from './trials.ts';
+import { SETTLE_S } from './witness.ts';
+
+const THREE = ['node001', 'node002', 'node003'];
+const OVERLAY = 'configurationoverlay; use kube-default-etcd';
+
+const votersOf = ({ healthyVoters }: MemoryCluster) => healthyVoters.map(({ host }) => host.name);
+const screenOf = async (cluster: MemoryCluster, details = false) =>
+  renderStatus(await statusOn(cluster), undefined, details);
+
+async function afterSlip(title: string): Promise<MemoryCluster> {
+  const trial = SINGLE_SLIPS.find(one => one.title === title) ?? expect.unreachable(title);
+  return (await stageSlips(trial)).cluster;
+}
+
+describe('two nodes that are appended to the overlay of a single member', () => {
+  async function twoClusters(ownKeys: number, strayKeys: number): Promise<MemoryCluster> {
+    const cluster = await memoryCluster({ voters: 1 });
+    for (let i = 0; i < ownKeys; i += 1) cluster.write();
+    await cluster.pass(SETTLE_S);
+    await cluster.cmsh(`${OVERLAY}; append nodes node002 node003; commit`);
+    await cluster.pass(SETTLE_S);
+    for (let i = 0; i < strayKeys; i += 1) cluster.write('node002');
+    return cluster;
+  }
+
+  test('are the ones that status stops', async () => {
+    const screen = await screenOf(await twoClusters(20, 1));
+    expect(screen).toContain('node002 was started without `member add`');
+    expect(screen).toMatch(/type next: .*removefrom nodes node002/);
+    expect(screen).not.toContain('removefrom nodes node001');
+  });
+
+  test('become members in one run, which needs --allow for their keys', async () => {
+    const cluster = await twoClusters(20, 1);
+    const refused = await runOn(cluster, 'extend-to-three', { nodes: THREE });
+    expect(said(refused)).toContain('etcd on node002, node003 runs as another cluster, which has keys of its own');
+    const run = await runOn(cluster, 'extend-to-three', { nodes: THREE }, { allow: ['other-cluster'] });
+    expect(said(run)).toBe('');
+    expect(cluster.healthyVoters.map(({ data }) => data.database.keys.has('/registry/19'))).toEqual([true, true, true]);
+    expect(destroyedWrites(cluster)).toEqual([]);
+  });
+
+  test('leave the choice to the user once they have more data', async () => {
+    const { advice } = await statusOn(await twoClusters(2, 9));
+    expect(advice.command).toBeNull();
+    expect(advice.reason).toMatch(
+      /node001 .* it has 2 keys, and its oldest data .* it has 9 keys, and its oldest data/,
+    );
+  });
+});
+
+test('status names the state of a learner that has founded its own cluster', async () => {
+  const screen = await screenOf(await afterSlip('bcm, add to 2: forget existing in 6.3 for node003'));
+  expect(screen).toContain('node003 was started with the state `new`; section 6.3 sets `existing`');
+});
+
+test('a node that was never added is not called removed', async () => {
+  const screen = await screenOf(await afterSlip('systemd, add to 2: skip member add for node003'));
+  expect(screen).toContain('node003 is set up to run etcd, but has not been added as a member');
+});
+
+test.each(['3.4.23', '3.5.16'])('under etcd %s, a second voter that started as new joins in one run', async version => {
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 1, version });
+  cluster.write();
+  const machine = cluster.machine('node002');
+  addMember(cluster.etcd, leadingServer(cluster), [peerUrlOf(cluster, 'node002')], false);
+  cluster.platform.installMember?.(machine, cluster.nodes.slice(0, 2));
+  await cluster.platform.enlist(cluster, machine);
+  await cluster.pass(SETTLE_S);
+
+  const screen = await screenOf(cluster);
+  expect(screen).toContain('node002 was started with the state `new`');
+  expect(screen).not.toMatch(/founds-alone|backup-missing|restore/);
+  expect(await screenOf(cluster, true)).toContain('founds-alone');
+
+  expect(said(await runOn(cluster, 'start-member', { node: 'node002' }))).toBe('');
+  expect(votersOf(cluster)).toEqual(['node001', 'node002']);
+});
+
+test("a learner gets the members' options, and keeps those that only the learners have", async () => {
+  const cluster = await memoryCluster({ voters: 2 });
+  await cluster.platform.configure(cluster, { 'quota-backend-bytes': '33554432', 'max-txn-ops': '200' });
+  await cluster.pass(SETTLE_S);
+  await addVoter(cluster, 'node003');
+  await cluster.cmsh(`${OVERLAY}-learners; roles; use etcd::host; append options "--log-level=debug"; commit`);
+  await cluster.cmsh(`${OVERLAY}; roles; use etcd::host; set options "--quota-backend-bytes=1073741824"; commit`);
+  await cluster.pass(SETTLE_S);
+
+  let flags: ReadonlyMap<string, string> | undefined;
+  const at: AtMoment = () => {
+    if (cluster.machine('node004').server) flags ??= cluster.machine('node004').runningFlags;
+    return undefined;
+  };
+  const run = await runOn(cluster, 'migrate-member', { from: 'node003', to: 'node004' }, { at });
+  expect(said(run)).toBe('');
+  expect(['quota-backend-bytes', 'log-level', 'max-txn-ops'].map(flag => flags?.get(flag))).toEqual([
+    '1073741824',
+    'debug',
+    undefined,
+  ]);
+  expect(JSON.stringify(run.events)).toContain("node004 starts with the members' options");
+});
+
+test('start-member gives a node its role back, so that the member survives a boot', async () => {
+  const cluster = await memoryCluster({ voters: 5 });
+  await runOn(cluster, 'backup-member', { node: 'node003' });
+  expect(said(await runOn(cluster, 'start-member', { node: 'node003' }))).toBe('');
+  cluster.machine('node003').powerOff();
+  await cluster.pass(5);
+  cluster.machine('node003').powerOn();
+  await cluster.pass(SETTLE_S);
+  expect(votersOf(cluster)).toHaveLength(5);
+});
+
+test('a stale copy is refused with the command that replaces the member', async () => {
+  const cluster = await afterSlip('bcm, back up one of 3: stop after the reinstallation for node003');
+  const { events } = await runOn(cluster, 'restore-member', { node: 'node003' }, { allow: ['voters-down'] });
+  expect(events.at(-1)).toMatchObject({ next: ['quorate run replace-failed-member -e node=node003'] });
+});
+
+describe('a node that dies in the trial overlay', () => {
+  async function setOptions(then: 'kill' | undefined) {
+    const cluster = await memoryCluster({ voters: 3 });
+    let dead = '';
+    const at: AtMoment = () => {
+      const trial = cluster.bcm.state.objects.configurationoverlay.find(({ name }) => name.endsWith('-new-options'));
+      if (dead !== '' || !trial) return undefined;
+      dead = String(trial.values.nodes);
+      takeAway(cluster, dead);
+      return then;
+    };
+    await runOn(cluster, 'set-options', { options: { 'max-wals': 9 } }, { at });
+    await cluster.pass(130);
+    return { cluster, dead };
+  }
+
+  test('is taken out of it by the undo', async () => {
+    const { cluster } = await setOptions(undefined);
+    expect(cluster.bcm.state.objects.configurationoverlay.map(({ name }) => name)).toEqual(['kube-default-etcd']);
+  });
+
+  test('can be replaced without an undo', async () => {
+    const { cluster, dead } = await setOptions('kill');
+    expect(said(await runOn(cluster, 'replace-failed-member', { node: dead, replacement: 'node004' }))).toBe('');
+    expect(votersOf(cluster)).toEqual([...THREE.filter(node => node !== dead), 'node004']);
+  });
+});
+
+test('a learner that is in sync replaces a voter that never comes back', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  await addLearner(cluster, 'node004');
+  takeAway(cluster, 'node001');
+  await cluster.pass(SETTLE_S);
+  const commands = (await statusOn(cluster)).fallback?.plan.map(({ command }) => command);
+  expect(commands?.[0]).toBe('quorate run replace-failed-member -e node=node001 -e replacement=node004');
+  expect(commands?.join()).not.toContain('cancel-add');
+  expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node001', replacement: 'node004' }))).toBe('');
+});
+
+test('under kubeadm, a learner that has founded its own cluster is added again', async () => {
+  const cluster = await memoryCluster({ platform: 'kubeadm', voters: 3 });
+  await runOn(cluster, 'remove-member', { node: 'node003' });
+  await addLearner(cluster, 'node003');
+  const machine = cluster.machine('node003');
+  machine.stop();
+  machine.disk.remove(`${machine.dataPaths.directory}/member`);
+  const manifest = '/etc/kubernetes/manifests/etcd.yaml';
+  machine.disk.writeText(manifest, machine.disk.text(manifest)?.replace('state=existing', 'state=new') ?? '');
+  await cluster.pass(SETTLE_S);
+  expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node003' }))).toBe('');
+  expect(votersOf(cluster)).toEqual(THREE);
+});

@@ -1,0 +1,11 @@
+// Draws histories of a cluster, and judges them by the in-memory cluster's own state. QUORATE_SEED draws others.
+import fc from 'fast-check';
+import { test } from 'vitest';
+import { sweepSize } from '../../support/full.ts';
+import { histories, judgeHistory } from './histories.ts';
+
+test('exit code 0 is true after any history, and the advice leads to health', { timeout: 3_600_000 }, async () => {
+  const seed = Number(process.env.QUORATE_SEED ?? 1);
+  const numRuns = sweepSize({ ci: 25, full: 100, exhaustive: 600 });
+  await fc.assert(fc.asyncProperty(histories, judgeHistory), { seed, numRuns, unbiased: true });
+});

@@ -1,0 +1,42 @@
+// From the state that each slip leaves, the advice of `status` and the intended playbook must both lead to health.
+import { expect, test } from 'vitest';
+import { sweepSize } from '../../support/full.ts';
+import { judgeAdvice, judgePlaybook, pairsOfSlips, SINGLE_SLIPS, stageSlips, stateOf } from './trials.ts';
+
+/** One slip for each kind of fault that this test has found. */
+const FOUND = [
+  'bcm, extend 1: name node001 in 6.3 for node003',
+  'bcm, extend 1: forget existing in 6.3 for node002',
+  'bcm, add to 2: forget the clearing in 6.3 for node003',
+  'bcm, replace a failed one of 3: stop after 6.2 for node003',
+  'bcm, migrate one of 1: skip 6.3 for node002',
+  'bcm, migrate one of 2: name node001 in 6.1 for node003',
+  'bcm, back up one of 1: stop after the reinstallation for node001',
+  'bcm, back up one of 2: swap the reinstallation for node002 with the next',
+  'bcm, back up one of 3: stop after the copy of 7.2 for node003',
+  'systemd, add to 2: skip enable for node003',
+  'systemd, replace a failed one of 3: stop after member add for node003',
+];
+
+const all = [...SINGLE_SLIPS, ...pairsOfSlips(200, Number(process.env.QUORATE_SEED ?? 86))];
+const every = sweepSize({ ci: 20, full: 5, exhaustive: 1 });
+const trials = all.filter(({ title }, at) => FOUND.includes(title) || at % every === 0);
+
+test('the slips that have found faults are still tried', () => {
+  expect(trials.map(({ title }) => title)).toEqual(expect.arrayContaining(FOUND));
+});
+
+/** The states that were judged already, alone and with each intention. */
+const judged = new Set<string>();
+
+test.for(trials.map(trial => [trial.title, trial] as const))('%s', async ([, trial], { skip }) => {
+  const staged = await stageSlips(trial);
+  const state = stateOf(staged.cluster);
+  const withIntention = `${state} ${JSON.stringify(trial.procedure.intention)}`;
+  skip(judged.has(withIntention), 'an earlier slip has left the same state');
+  skip(staged.witness.isRefoundedUnseen, 'the limit in docs/operate/by-hand.md: a single member was started empty');
+  const isNew = !judged.has(state);
+  judged.add(state).add(withIntention);
+  await judgePlaybook(staged, trial);
+  if (isNew) await judgeAdvice(await stageSlips(trial));
+});
