@@ -34,6 +34,8 @@ export function presumedCluster(
     const { id: peerId, url: peerUrl } = peerOn(node) ?? {};
     if (!(isVanished ? lastHosts.includes(name) : hasTrace(node)) || wasRemoved(owner?.memberId ?? '', nodes))
       return [];
+    // A node may be set up to run etcd without having been added.
+    if (isForeign && report && peerId === undefined && peers.every(({ node }) => node !== undefined)) return [];
     const urls = report?.settings.get('initial-advertise-peer-urls')?.split(',');
     // Up to 3.5.19, etcd does not store that a member which joined later has started, and a blank host cannot show it.
     const wasReinstalled = report?.host?.conditions?.isBlank && lastHosts.includes(name);

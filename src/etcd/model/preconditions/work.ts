@@ -84,7 +84,7 @@ export function workOf(procedure: Procedure, inputs: Inputs, situation: Starting
       return { ...NO_WORK, toFill, toSettle, hasStoppedVoter: isStoppedVoter(node, situation) };
     }
     case 'start-member':
-      return { ...NO_WORK, toJoin: nodes.filter(one => isAwaitedVoter(one, situation)) };
+      return { ...NO_WORK, toJoin: nodes.length === 1 ? nodes.filter(one => isAwaitedVoter(one, situation)) : [] };
     default:
       return NO_WORK;
   }
@@ -108,11 +108,10 @@ function replacing(failed: string, replacement: string, situation: StartingState
 }
 
 /**
- * True for the second of two voters, if it has no data of its own. The first one runs and has every write, so the second
+ * True for the second of two voters, if it has no data of its own. The first one has every write, so the second
  * can join without data. Among more voters, an empty one could elect a leader that lacks writes.
  */
 function isAwaitedVoter(node: string, situation: StartingState): boolean {
-  const [first, ...others] = votersOf(othersThan(node, situation));
-  const isSecond = first?.health === 'healthy' && others.length === 0 && isVoter(node, situation);
+  const isSecond = votersOf(situation.members).length === 2 && isVoter(node, situation);
   return isSecond && !hasQuorum(situation) && stateOf(node, situation).withoutQuorum !== undefined;
 }
