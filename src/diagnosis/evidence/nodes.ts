@@ -60,6 +60,12 @@ export class Nodes {
     this.add(this.listed.length > 0 ? this.listed : [...this.free.slice(0, MANY_NODES), ...this.heads]);
   }
 
+  /** Examines the other nodes too if all listed ones are empty, because the members may have lost their role. */
+  addFreeIfAllAreEmpty(site: PlatformNodes): void {
+    const areEmpty = this.states(site).every(({ report }) => report !== undefined && !report.data.owner);
+    if (areEmpty) this.add(this.free.slice(0, MANY_NODES));
+  }
+
   add(names: readonly string[]): void {
     const added = [...new Set(names)].filter(name => !this.#names.includes(name));
     this.#names.push(...added);

@@ -115,6 +115,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const records = await surroundings.records;
   const memberNodes = nodesOf(cluster?.members ?? lastKnownMembers(nodes.states(site), records.memory, probe));
   nodes.add(memberNodes);
+  if (!cluster && memberNodes.length === 0) nodes.addFreeIfAllAreEmpty(site);
   const { memory } = records;
   const isInDoubt = memory.dispute !== undefined || memory.loss !== undefined;
   const nodesRead = nodes
