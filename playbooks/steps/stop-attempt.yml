@@ -4,6 +4,7 @@
 
 - include_tasks: platforms/{{ site.steps }}/stop-member.yml
 
+# An etcd that keeps failing looks stopped before its platform has noticed the change.
 - name: Wait until etcd has stopped on {{ node }}
-  wait_for_etcd: { state: inactive, timeout: "{{ stop_timeout }}" }
+  wait_for_etcd: { state: inactive, stable_for: 5, timeout: "{{ stop_timeout }}" }
   delegate_to: "{{ node }}"

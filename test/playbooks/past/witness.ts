@@ -1,7 +1,7 @@
 // Watches an in-memory cluster while a person types commands, and judges by the model's own state.
-import { deepStrictEqual, ok } from 'node:assert';
+import { ok } from 'node:assert';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
-import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
+import { effectiveRoles } from '../../../src/lab/standin/cmdaemon/effective-roles.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { Data } from '../../../src/memory-cluster/database.ts';
 import { majorityOf, type Server, votersOf } from '../../../src/memory-cluster/etcd.ts';
@@ -79,10 +79,13 @@ export class Witness {
     return able.length >= majorityOf(votersOf(newest).length);
   }
 
-  /** True if no node has the old data, and an empty cluster serves in their place. */
+  /** True if a younger cluster serves, and no node that has a role has the old data. */
   get isRefoundedUnseen(): boolean {
     const { nodes, healthyVoters } = this.#cluster;
-    return healthyVoters.length > 0 && !nodes.some(({ data }) => data && this.#isOwn(data));
+    return (
+      healthyVoters.length === 1 &&
+      !nodes.some(({ name, data }) => data && this.#isOwn(data) && this.#roles().has(name))
+    );
   }
 
   #beginStep(): void {
@@ -128,14 +131,14 @@ export class Witness {
   /** Describes how the cluster differs from an intention. Returns an empty list if it is fulfilled. */
   shortfalls({ voters = [], gone = [] }: Pick<Intention, 'voters' | 'gone'>): readonly string[] {
     const cluster = this.#cluster;
-    const { members, learners } = cluster.platform.configured(cluster);
+    const roles = this.#roles();
     const urls = this.#voters[0]?.data.log.members.flatMap(({ peerUrls }) => peerUrls);
     const isFinished = (node: string): boolean =>
-      this.#voters.some(({ host }) => host.name === node) && members.includes(node) && !learners.includes(node);
+      this.#voters.some(({ host }) => host.name === node) && roles.get(node) === 'members';
     const isGone = (node: string): boolean => {
       const { address, server } = cluster.machine(node);
       const isListed = urls?.some(url => url.includes(`//${address}:`)) ?? true;
-      return !isListed && !server && ![...members, ...learners].includes(node);
+      return !isListed && !server && !roles.has(node);
     };
     return [
       ...voters.filter(node => !isFinished(node)).map(node => `${node} is not a finished voter`),
@@ -150,13 +153,23 @@ export class Witness {
     this.expect(nodes.length === this.#voters[0]?.data.log.members.length, 'not all members are voters that serve');
     const others = cluster.nodes.filter(({ name, server }) => server && !nodes.includes(name));
     this.expect(others.length === 0, `etcd also runs on ${others.map(({ name }) => name)}`);
-    const story = this.story.join('\n  ');
-    deepStrictEqual(cluster.platform.configured(cluster), { members: nodes, learners: [] }, `wrong roles\n  ${story}`);
+    const roles = this.#roles();
+    const hasLastingRoles = roles.size === nodes.length && nodes.every(node => roles.get(node) === 'members');
+    this.expect(hasLastingRoles, `the roles do not match the voters: ${[...roles].join(' ')}`);
     this.expectWrites();
-    if (cluster.platform.name !== 'bcm') return;
-    const transient = cluster.bcm.state.objects.configurationoverlay.filter(({ name }) => name !== 'kube-default-etcd');
-    const isLeft = transient.some(({ values }) => nodes.some(node => String(values.nodes).includes(node)));
-    this.expect(!isLeft && desiredUnits(cluster.bcm.state).size === nodes.length, 'a node is left in another overlay');
+  }
+
+  /** Returns the nodes on which the platform runs etcd, each with `members` or the overlay that gives it another role. */
+  #roles(): ReadonlyMap<string, string> {
+    const { platform, bcm } = this.#cluster;
+    if (platform.name !== 'bcm')
+      return new Map(platform.configured(this.#cluster).members.map(node => [node, 'members']));
+    const sources = bcm.state.objects.device.flatMap(device =>
+      effectiveRoles(bcm.state, device)
+        .filter(({ role }) => role.name === 'Etcd::Host')
+        .map(({ name }) => [device.name, name === 'kube-default-etcd' ? 'members' : name] as const),
+    );
+    return new Map(sources);
   }
 
   expectWrites(): void {

@@ -9,6 +9,7 @@ import type { NodeState, PlacedMember } from '../../situation.ts';
 import {
   about,
   type ClusterEvidence,
+  type ExaminedNode,
   examinedMembers,
   isExamined,
   isJoining,
@@ -121,12 +122,20 @@ function aboutToJoin(
   return hasFailed ? { kind: 'voter-not-joined', text, command: restartCommand(node, evidence.site) } : undefined;
 }
 
+/** True if the failures in the node's log are those of an earlier member or attempt, so that adding it anew ends them. */
+function endsWithCleanUp(node: ExaminedNode, evidence: ClusterEvidence): boolean {
+  const { role, report } = node;
+  const fault = report.data.owner ? undefined : dataFaultIn(currentSigns(report));
+  return role === null || fault === 'removed' || fault === 'data-gone' || needsCleanUp(node, evidence);
+}
+
 /** Explains why a new member fails, if its etcd was started at all. It would fail again if it were only added again. */
 export function failedJoin(
   member: PlacedMember,
   node: NodeState | undefined,
   evidence: ClusterEvidence,
 ): readonly Finding[] {
+  if (isExamined(node) && endsWithCleanUp(node, evidence)) return [];
   const ofSettings = wrongInitialCluster(member, node, evidence);
   // Without a quorum, a new member may fail only because the others do not answer.
   if (ofSettings.length > 0 || !isExamined(node) || !evidence.cluster.linearizable) return ofSettings;
@@ -134,8 +143,5 @@ export function failedJoin(
   // BCM starts a new member a few times before it has issued its certificate.
   const mayPass = isJoining(node) && report.recentFailures <= MANY_FAILURES;
   if (report.lastFailure === undefined || mayPass || isRepairedSince(report)) return [];
-  // These failures are those of an earlier member on that node.
-  const isOfEarlier = node.role === null || (!report.data.owner && dataFaultIn(currentSigns(report)) === 'removed');
-  if (isOfEarlier || needsCleanUp(node, evidence)) return [];
   return [{ ...crashes(node, evidence), kind: 'cannot-start', ...about(member) }];
 }
