@@ -6,7 +6,15 @@ import { inHostArgv } from '../../src/lab/in-host.ts';
 test('a command gets root’s environment and nothing of the caller’s', () => {
   expect(inHostArgv(42, ['ls', '-l', 'a b'])).toEqual([
     ...['nsenter', '--target=42', '--mount', '--uts', '--ipc', '--net', '--pid', '--'],
-    ...['env', '--ignore-environment', '--chdir=/root', 'HOME=/root', 'USER=root', 'LOGNAME=root', 'SHELL=/bin/bash'],
+    ...[
+      '/usr/bin/env',
+      '--ignore-environment',
+      '--chdir=/root',
+      'HOME=/root',
+      'USER=root',
+      'LOGNAME=root',
+      'SHELL=/bin/bash',
+    ],
     ...['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'LANG=C.UTF-8'],
     ...['setpriv', '--pdeathsig', 'TERM', '--', 'ls', '-l', 'a b'],
   ]);
