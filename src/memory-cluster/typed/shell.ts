@@ -47,7 +47,7 @@ const STRICT =
 
 /** A custom module can use helpers that send quorate's own scripts, which have a name and arguments. */
 const ownScript: TypedProgram = (words, terminal, program) =>
-  words.length > 2 && /^-l?c$/.test(words[0] ?? '') ? inModel(terminal, [program, ...words]) : undefined;
+  words.length > 2 && words[0] === '-c' ? inModel(terminal, [program, ...words]) : undefined;
 
 const withAssignments: TypedProgram = (words, terminal) => {
   const start = words.findIndex(word => !isAssignment(word));
@@ -99,7 +99,6 @@ const date: TypedProgram = (words, terminal, program) => {
 const programs: Readonly<Record<string, TypedProgram>> = {
   ...Object.fromEntries(STRICT.map(name => [name, onlyAs(/^/)])),
   ...typedFilePrograms,
-  bash: ownScript,
   date,
   df: onlyAs(/^--output=avail --block-size=1M \S+$/),
   echo: words => (words[0]?.startsWith('-') ? undefined : printed(`${words.join(' ')}\n`)),

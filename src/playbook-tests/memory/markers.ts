@@ -1,6 +1,7 @@
 // The modules of a tested playbook talk to `hosts.ts` through marked commands. That way one plan can serve many trials,
 // and an unreachable host does not answer.
 import type { Host, Probe, RunOptions } from '../../core/host.ts';
+import type { TestedProbe } from '../../etcd/client/tested-probe.ts';
 import type { Answer } from '../schema.ts';
 
 /** Precedes a command that the playbook's author has written. */
@@ -28,9 +29,10 @@ function marked(marking: Marking, argv: readonly string[], options: RunOptions, 
   return { argv: isTyped ? [TYPED, ...argv] : argv, options: { ...options, ...variables } };
 }
 
-export function markedProbe(probe: Probe, marking: Marking): Probe {
+export function markedProbe(probe: Probe, marking: Marking): TestedProbe {
   return {
     ...probe,
+    unmarked: probe,
     read(command) {
       const { argv, options } = marked(marking, command.argv, command, true);
       return probe.read({ ...command, ...options, argv });
@@ -39,9 +41,10 @@ export function markedProbe(probe: Probe, marking: Marking): Probe {
   };
 }
 
-export function markedHost(host: Host, marking: Marking): Host {
+export function markedHost(host: Host, marking: Marking): Host & TestedProbe {
   return {
     ...host,
+    unmarked: host,
     read: markedProbe(host, marking).read,
     run(words, given = {}) {
       const { argv, options } = marked(marking, words, given, false);

@@ -49,7 +49,7 @@ export interface ModuleCase {
     readonly lint?: readonly Partial<ModuleFinding>[];
     /** The effects that a control module returns to the runner. */
     readonly effects?: readonly RunEffect[];
-    /** The first result of `observe`: a list of changes, `same` (with `result`) or `unknown`. */
+    /** The first result of `observe`: a list of changes, `same` or `[]` (with `result`), or `unknown`. */
     readonly changes?: readonly Change[] | 'same' | 'unknown';
     readonly risks?: readonly Risk[];
     /** The equivalent manual commands, which are not checked if omitted. */

@@ -101,7 +101,8 @@ async function converge(
   const wanted = scene.expect;
   const first = await module.observe(host, params);
   if (first.kind !== 'differs') {
-    if (wanted.changes !== undefined) same(first.kind, wanted.changes, 'what is found');
+    const expectsNone = Array.isArray(wanted.changes) && wanted.changes.length === 0;
+    if (wanted.changes !== undefined) same(first.kind, expectsNone ? 'same' : wanted.changes, 'what is found');
     return first.kind === 'same' ? asResult(first.result) : undefined;
   }
   same(first.changes, wanted.changes ?? 'changes are to be given', 'what differs');

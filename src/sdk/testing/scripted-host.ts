@@ -1,6 +1,7 @@
 import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
 import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE, newClusterCache } from '../../core/host.ts';
+import type { TestedProbe } from '../../etcd/client/tested-probe.ts';
 import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
@@ -19,7 +20,7 @@ export interface Recording {
 /** Creates the first host of a case, which gives the scripted answers and records its commands. */
 export function scriptedHost(scene: ModuleCase): { host: Host; recording: Recording } {
   const recording: Recording = { runs: [], writes: {}, progress: [], sleptMs: 0 };
-  const hosts = scene.hosts ?? { headnode: {} };
+  const hosts: NonNullable<ModuleCase['hosts']> = scene.hosts ?? { headnode: {} };
   const asked = new Map<string, number>();
   const memos = new Map<string, Promise<unknown>>();
   const cluster = bcmCluster(USUAL_NAME);
@@ -55,8 +56,13 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     return typeof text === 'string' ? new TextEncoder().encode(text) : text;
   };
 
-  const make = (name: string): Host => ({
+  // A case that answers for the environment module scripts the whole discovery of the cluster.
+  const commands = Object.values(hosts).flatMap(({ answers = {} }) => Object.keys(answers));
+  const hasPlainEtcdctl = !commands.some(loadsEnvironmentModule);
+
+  const make = (name: string): Host & TestedProbe => ({
     name,
+    hasPlainEtcdctl,
     signal,
     clock,
     check: scene.check ?? scene.assumed !== undefined,
@@ -118,6 +124,8 @@ function filesOf({ localFiles = {} }: ModuleCase): LocalFiles {
 
 const moment = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
 
+const loadsEnvironmentModule = (command: string): boolean => command.startsWith(`bash -lc ${MODULE_ENVIRONMENT} `);
+
 const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTINGS, READ_MEMBER_DATA];
 
 /**
@@ -125,7 +133,7 @@ const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTIN
  * nothing so that a full read follows, and a survey finds the host unreadable.
  */
 function notOfEtcd(text: string): Answer | undefined {
-  if (text.startsWith(`bash -lc ${MODULE_ENVIRONMENT} `)) return { code: 1, stderr: 'no such module' };
+  if (loadsEnvironmentModule(text)) return { code: 1, stderr: 'no such module' };
   if (text.startsWith('getent ahosts ')) return { code: 2 };
   return SILENT_SCRIPTS.some(script => text.startsWith(`sh -c ${script} `)) ? { stdout: '' } : undefined;
 }
