@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { playCase } from '../../src/sdk/testing/play-case.ts';
-import timezone from '../support/example/timezone.ts';
-import { cases } from '../support/example/timezone-cases.ts';
+import etcdKey from '../support/example/etcd_key.ts';
+import { cases } from '../support/example/etcd_key-cases.ts';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
@@ -11,11 +11,11 @@ describe('the module of the guide', () => {
   const [module, itsCases] = [...read('../../docs/write/writing-a-module.md').matchAll(/```ts\n\/\/ \S+\n(.*?)```/gs)];
 
   it('is the one that is printed there', () => {
-    expect(module?.[1]?.replace("'quorate'", "'../../../src/api.ts'")).toBe(read('../support/example/timezone.ts'));
+    expect(module?.[1]?.replace("'quorate'", "'../../../src/api.ts'")).toBe(read('../support/example/etcd_key.ts'));
     expect(itsCases?.[1]?.replace("'quorate/testing'", "'../../../src/testing.ts'")).toBe(
-      read('../support/example/timezone-cases.ts'),
+      read('../support/example/etcd_key-cases.ts'),
     );
   });
 
-  it.each(cases.map(scene => [scene.name, scene] as const))('%s', (_name, scene) => playCase(timezone, scene));
+  it.each(cases.map(scene => [scene.name, scene] as const))('%s', (_name, scene) => playCase(etcdKey, scene));
 });

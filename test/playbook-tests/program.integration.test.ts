@@ -16,7 +16,7 @@ test('a custom module runs, and its commands reach only the in-memory hosts', as
     cwd: here.folder,
     reject: false,
   });
-  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/1 passed[\s\S]*pass 3/)]);
+  expect([exitCode, stdout]).toEqual([0, expect.stringContaining('4 tests: 4 passed')]);
   await expect(readFile(path)).rejects.toThrow('ENOENT');
 });
 

@@ -3,7 +3,7 @@ import { modules } from '../../modules/index.ts';
 import type { Io } from '../io.ts';
 import { refuse, writeNew } from '../reference/new-files.ts';
 
-/** Implements `quorate new module`: creates a working module, its cases and their test. Never overwrites a file. */
+/** Implements `quorate new module`: creates a working module and its cases. Never overwrites a file. */
 export async function newModule(io: Io, name: string, folder: string): Promise<number> {
   if (!/^[a-z][a-z0-9_]*$/.test(name)) {
     return refuse(
@@ -17,7 +17,6 @@ export async function newModule(io: Io, name: string, folder: string): Promise<n
   const files = new Map([
     [join(folder, `${name}.ts`), moduleText(name)],
     [join(folder, `${name}.cases.ts`), casesText(name)],
-    [join(folder, `${name}.test.ts`), testText(name)],
   ]);
   const next = `quorate test ${folder}    runs its cases\nquorate doc ${name}    shows its reference (from the folder that contains ${folder})\n`;
   const taken = ['mts', 'js', 'mjs'].map(ending => join(folder, `${name}.${ending}`));
@@ -103,12 +102,4 @@ export const cases: readonly ModuleCase[] = [
     },
   },
 ];
-`;
-
-const testText = (name: string): string => `import { test } from 'node:test';
-import { playCase } from 'quorate/testing';
-import { cases } from './${name}.cases.ts';
-import ${name} from './${name}.ts';
-
-for (const scene of cases) test(scene.name, () => playCase(${name}, scene));
 `;

@@ -81,19 +81,23 @@ async function runAll(
   const { stop } = io.catchInterrupts();
   const out = format === 'human' || output !== undefined ? io.out : io.err;
   const results: TestResult[] = [];
-  for (const { file, testCase } of cases) {
-    if (file !== results.at(-1)?.file) out.write(`${visibleLine(file)}\n`);
-    const result = await runCase(io, file, testCase, options, stop);
+  const isSelective = (options.name ?? options.trial ?? options.lab) !== undefined;
+  const show = (result: TestResult): void => {
+    if (result.file !== results.at(-1)?.file) out.write(`${visibleLine(result.file)}\n`);
     results.push(result);
     out.write(resultText(result));
+  };
+  for (const { file, testCase } of cases) show(await runCase(io, file, testCase, options, stop));
+  if (!isSelective && found.cases.size + found.modules.size > 0) {
+    const { runModuleCases } = await import('../test/module-cases.ts');
+    for await (const result of runModuleCases(io, found, stop)) show(result);
   }
   if (results.length > 0) out.write(summaryText(results));
   if (options.lab && cases.some(({ testCase }) => testCase.test.repeat))
     io.err.write('note: `repeat` counts only in memory, so each test ran once\n');
-  const isSelective = (options.name ?? options.trial ?? options.lab) !== undefined;
   if (found.ofModules.length > 0 && !isSelective) {
     const { runModuleTests } = await import('../test/module-tests.ts');
-    results.push(await runModuleTests(io, found, out, stop));
+    results.push(await runModuleTests(io, found.ofModules, out, stop));
     if (stop.aborted) throw new Cancelled('the tests were interrupted');
   }
   if (format === 'junit') await writeJunit(io, results, output);

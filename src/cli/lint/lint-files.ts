@@ -35,7 +35,7 @@ export async function filesToLint(
       files.set(whole, { name: files.get(whole)?.name ?? path, isNamed: true });
       continue;
     }
-    const found = there ? await below(io, path, ignoredByGit(io, whole), noteUnreadable) : await matching(io, path);
+    const found = there ? (await filesBelow(io, path, noteUnreadable)).filter(isYaml) : await matching(io, path);
     for (const name of found) {
       if (!excluded(name) && !files.has(resolve(io.cwd, name)))
         files.set(resolve(io.cwd, name), { name, isNamed: false });
@@ -62,6 +62,7 @@ function unreadable(folder: string): Diagnostic {
   };
 }
 
+const isYaml = (path: string): boolean => /\.ya?ml$/.test(path);
 const isGlob = (path: string): boolean => /[*?[{]/.test(path);
 
 /** Hidden folders such as .git belong to other programs. */
@@ -73,7 +74,15 @@ function isFromGalaxy(folder: string): boolean {
   return isCollection || existsSync(join(folder, 'meta/.galaxy_install_info'));
 }
 
-/** Lists the files below a folder, without following links to folders. */
+/** Lists a project's own files below a folder, without following links to folders. */
+export function filesBelow(
+  io: Io,
+  folder: string,
+  noteUnreadable: (folder: string) => void = () => {},
+): Promise<readonly string[]> {
+  return below(io, folder, ignoredByGit(io, resolve(io.cwd, folder)), noteUnreadable);
+}
+
 async function below(
   io: Io,
   folder: string,
@@ -87,8 +96,7 @@ async function below(
     const path = join(folder, entry.name);
     if (ignored.has(resolve(io.cwd, path))) return [];
     if (entry.isDirectory() && isFromGalaxy(resolve(io.cwd, path))) return [];
-    if (entry.isDirectory()) return below(io, path, ignored, noteUnreadable);
-    return /\.ya?ml$/.test(entry.name) ? [path] : [];
+    return entry.isDirectory() ? below(io, path, ignored, noteUnreadable) : [path];
   });
   return (await Promise.all(found)).flat();
 }

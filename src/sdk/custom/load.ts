@@ -23,18 +23,27 @@ export interface ModuleFile {
 }
 
 /**
- * Imports a custom module by running its file. Its imports of `quorate` resolve to `dist`, the folder of the running
- * program. Node itself strips the types of a .ts file.
+ * Imports a user's file by running it. Its imports of `quorate` resolve to `dist`, the folder of the running program.
+ * Node itself strips the types of a .ts file.
  */
-export async function loadModule({ name, path, shown }: ModuleFile, dist: string): Promise<Module | NoModule> {
-  let exported: { readonly default?: unknown };
+export async function importUserFile(
+  path: string,
+  shown: string,
+  dist: string,
+): Promise<{ readonly exported: Readonly<Record<string, unknown>> } | NoModule> {
   try {
     resolveQuorate(dist);
-    exported = await importFile(pathToFileURL(path).href);
+    return { exported: await importFile(pathToFileURL(path).href) };
   } catch (error) {
     return { why: `${shown} cannot be loaded: ${inOneLine(error)}${placeIn(error, path)}`, hint: hintFor(error) };
   }
-  const found = currentDefinition(exported.default);
+}
+
+/** Imports and checks a custom module. */
+export async function loadModule({ name, path, shown }: ModuleFile, dist: string): Promise<Module | NoModule> {
+  const imported = await importUserFile(path, shown, dist);
+  if ('why' in imported) return imported;
+  const found = currentDefinition(imported.exported.default);
   if (!isModule(found, name)) {
     return {
       why: `${shown} ${whyNoModule(found, name)}`,
@@ -55,15 +64,11 @@ export async function loadModule({ name, path, shown }: ModuleFile, dist: string
  * True if a file appears to be a module rather than a helper, because it exports something shaped like a module. A file
  * that cannot be imported also counts as one.
  */
-export async function definesModule({ path }: ModuleFile, dist: string): Promise<boolean> {
+export async function definesModule({ path, shown }: ModuleFile, dist: string): Promise<boolean> {
   const looksLikeOne = (value: unknown): boolean =>
     typeof value === 'object' && value !== null && 'kind' in value && ('name' in value || 'params' in value);
-  try {
-    resolveQuorate(dist);
-    return Object.values(await importFile(pathToFileURL(path).href)).some(looksLikeOne);
-  } catch {
-    return true;
-  }
+  const imported = await importUserFile(path, shown, dist);
+  return 'why' in imported || Object.values(imported.exported).some(looksLikeOne);
 }
 
 const inOneLine = (error: unknown): string =>

@@ -39,10 +39,9 @@ describe('a new module', () => {
   });
 
   test('passes its own test, which fails where it does another thing', async () => {
-    expect(await quorate('test')).toMatchObject({ exitCode: 0, said: expect.stringMatching(/pass 3\n.*fail 0/) });
+    expect(await quorate('test')).toMatchObject({ exitCode: 0, said: expect.stringContaining('3 tests: 3 passed') });
     const cases = await readFile(join(site, 'modules/greeting.cases.ts'), 'utf8');
     await write('other/greeting.cases.ts', cases.replace("text: 'welcome'", "text: 'farewell'"));
-    await write('other/greeting.test.ts', await readFile(join(site, 'modules/greeting.test.ts'), 'utf8'));
     await write('other/greeting.ts', await readFile(join(site, 'modules/greeting.ts'), 'utf8'));
     const failed = await quorate('test', 'other');
     expect(failed).toMatchObject({ exitCode: 4, said: expect.stringContaining('farewell') });
