@@ -197,18 +197,16 @@ function statusOf(findings: readonly Diagnostic[]): number {
   return errors.length > 0 && errors.every(({ code }) => code === 'unknown-node') ? exit.failed : exit.invalid;
 }
 
-/**
- * Returns notices about differences from Ansible, unless the user has chosen the semantics. A playbook that declares
- * params was not written for Ansible and gets none.
- */
+/** Returns notices about differences from Ansible. A playbook that declares params was not written for it and gets none. */
 function notices(
   { conventions }: Io,
   plan: Plan | undefined,
   files: ReadonlyMap<string, string>,
 ): readonly Diagnostic[] {
-  if (!conventions || conventions.semantics !== undefined || !plan?.plays.some(play => play.extraVars)) return [];
+  if (!conventions || !plan?.plays.some(play => play.extraVars)) return [];
   const sources = [...files].map(([name, text]) => ({ name, text }));
-  return noticesOf(plan.plays, sources, conventions.settings.ansible_managed === undefined ? [] : ['managed']);
+  const { semantics, settings } = conventions;
+  return noticesOf(plan.plays, sources, semantics, settings.ansible_managed === undefined ? [] : ['managed']);
 }
 
 /** True if the playbook is given as a path. Shipped playbooks have plain names, and need no implicit localhost. */

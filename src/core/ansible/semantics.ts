@@ -45,6 +45,12 @@ export const meanings = {
     quorate: 'begins an escape such as `\\n`, `\\b` or `\\\\`',
     ansible: 'stays a backslash, except in template files',
   },
+  'line-breaks': {
+    subject: 'a line break at the end of a value',
+    quorate:
+      'is added even if the expression before it gives one, is dropped after `-}}` or a lone number, and can be `\\r\\n`',
+    ansible: 'is added whenever the text would lack it, and only then; `\\r\\n` becomes `\\n` throughout',
+  },
   'extra-vars': {
     subject: '`{{ … }}` in a value of `-e`',
     quorate: 'is text',

@@ -1,22 +1,40 @@
-import { type MeaningName, type MeaningUses, meanings, noticeOf } from '../../core/ansible/semantics.ts';
+import {
+  type MeaningName,
+  type MeaningUses,
+  meanings,
+  noticeOf,
+  type Semantics,
+} from '../../core/ansible/semantics.ts';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { type Play, type Step, stepsOf } from '../../core/plan.ts';
 import type { Source } from '../../core/source.ts';
-import { firstAmbiguousBackslash } from './backslashes.ts';
+import { ambiguousBackslashes } from './backslashes.ts';
+import { jsonStringNotices } from './json-strings.ts';
+import { ambiguousLineBreaks } from './line-breaks.ts';
+import { writtenStrings } from './written-strings.ts';
 
-/** Returns one notice per semantic difference from Ansible that can affect the plays, at its first occurrence. */
+/**
+ * Returns one notice per difference from Ansible that can affect the plays, at its first occurrence. A user who has
+ * `chosen` Ansible's semantics is told only about what still differs.
+ */
 export function noticesOf(
   plays: readonly Play[],
   sources: readonly Source[],
+  chosen: Semantics | undefined,
   settled: readonly MeaningName[],
 ): readonly Diagnostic[] {
-  const uses = [
+  if (chosen === 'quorate') return [];
+  const strings = writtenStrings(sources);
+  const remaining = jsonStringNotices(strings);
+  if (chosen === 'ansible') return remaining;
+  const uses: MeaningUses = [
     ...plays.flatMap(play => usesInPlay(play, sources)),
     ...sources.flatMap(usesInText),
-    ...sources.flatMap(usesOfBackslashes),
+    ...ambiguousBackslashes(strings).map(span => ['backslashes', span] as const),
+    ...ambiguousLineBreaks(strings).map(span => ['line-breaks', span] as const),
   ];
   const first = new Map(uses.toReversed());
-  return [...first].flatMap(([name, span]) => (settled.includes(name) ? [] : noticeOf(name, span)));
+  return [...[...first].flatMap(([name, span]) => (settled.includes(name) ? [] : noticeOf(name, span))), ...remaining];
 }
 
 function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
@@ -67,9 +85,4 @@ function usesInText(source: Source): MeaningUses {
     const found = meaning.signs.flatMap(sign => [sign.exec(source.text)].filter(match => match !== null));
     return found.map(({ index, 0: text }) => [name, { source, start: index, end: index + text.length }] as const);
   });
-}
-
-function usesOfBackslashes(source: Source): MeaningUses {
-  const span = firstAmbiguousBackslash(source);
-  return span ? [['backslashes', span]] : [];
 }
