@@ -28,16 +28,17 @@ const quorate = (playbook: string, semantics = '') =>
     XDG_STATE_HOME: folder,
   });
 
-const alike = ['values.yml', 'role/site.yml', 'parameters.yml', 'handlers.yml'];
+const alike = ['values.yml', 'role/site.yml', 'parameters.yml', 'handlers.yml', 'versions.yml', 'durations.yml'];
 const differing = [
   ['backslashes.yml', 'a backslash in a string'],
+  ['line-breaks.yml', 'a line break at the end'],
   ['order.yml', 'the list of the hosts'],
   ['keys.yml', 'a number'],
   ['attempts.yml', '`attempts` of a task'],
 ] as const;
 const all = [...alike, ...differing.map(([playbook]) => playbook)];
 
-test.skipIf(lacksAnsible).each(all)('Ansible runs %s', async playbook => {
+test.skipIf(lacksAnsible).each([...all, 'json-string.yml'])('Ansible runs %s', async playbook => {
   const { exitCode, all: printed } = await inFolder(ANSIBLE, [playbook, '-i', 'hosts.ini']);
   expect(exitCode, printed).toBe(0);
 });
@@ -57,6 +58,20 @@ test.each(differing)('%s keeps its released meaning by default, with a notice', 
   const { exitCode, all: printed } = await quorate(playbook);
   expect(printed).toMatch(new RegExp(`here ${subject}.*\\[other-meaning\\]`));
   expect(exitCode).toBe(4);
+});
+
+test.each(['', 'ansible'])(
+  'JSON in a variable stays a string, with a notice, under the semantics "%s"',
+  async semantics => {
+    const { exitCode, all: printed } = await quorate('json-string.yml', semantics);
+    expect(printed).toMatch(/here `nodes` stays a string.*\[other-meaning\].*from_json/s);
+    expect(exitCode).toBe(4);
+  },
+);
+
+test('a duration keeps its parts in a variable', async () => {
+  const { exitCode, all: printed } = await quorate('stored-duration.yml');
+  expect(exitCode, printed).toBe(0);
 });
 
 test.each(['.', 'tasks'])('a repository that is a role passes `lint %s`', async path => {

@@ -3,6 +3,7 @@ import { didYouMean } from '../hints/did-you-mean.ts';
 import { Fault } from './fault.ts';
 import { Missing, type Slot } from './missing.ts';
 import { readDateText } from './python/date-format.ts';
+import { readDurationText } from './python/duration.ts';
 import { readLiteral } from './python/literal.ts';
 import { charactersOf, kindOf } from './text.ts';
 
@@ -21,7 +22,7 @@ export function lookUp(value: Value, key: Value): Value | undefined {
   const index = typeof key === 'string' && /^\d+$/.test(key) ? Number(key) : key;
   if (typeof value === 'string' && typeof index === 'string') {
     // Ansible converts a string such as a command's JSON output to a map when it is assigned to a variable.
-    const held = readLiteral(value.trim());
+    const held = readLiteral(value.trim()) ?? readDurationText(value);
     return held !== undefined && isMap(held) ? lookUp(held, index) : partOfDate(value, index);
   }
   if (typeof index !== 'number' || !Number.isInteger(index)) return undefined;

@@ -1,5 +1,6 @@
 import { ExactNumber, entriesOf, isList, isMap, Unknown, type Value } from '../../core/value.ts';
 import { Fault } from './fault.ts';
+import { durationNotation, durationText, isDuration } from './python/duration.ts';
 
 /** The maximum length of a printed list or map. A shared value is printed once per reference. */
 const longestNotation = 20_000_000;
@@ -10,6 +11,7 @@ const longestNotation = 20_000_000;
  */
 export function textOf(value: Value): string {
   if (typeof value === 'string') return value;
+  if (isDuration(value)) return durationText(value);
   return value === null ? '' : notation(value, { left: longestNotation });
 }
 
@@ -30,6 +32,7 @@ function notation(value: Value, room: { left: number }): string {
   if (typeof value === 'string') return quotedText(value);
   if (isList(value)) return `[${value.map(item => notation(item, room)).join(', ')}]`;
   if (!isMap(value)) return '?';
+  if (isDuration(value)) return durationNotation(value);
   return `{${entriesOf(value)
     .map(([key, v]) => `${notation(key, room)}: ${notation(v, room)}`)
     .join(', ')}}`;
@@ -62,6 +65,7 @@ function quotedText(text: string): string {
 /** Python truthiness: zero, empty and none are false. The caller must check for Unknown first. */
 export function truthy(value: Value): boolean {
   if (isList(value)) return value.length > 0;
+  if (isDuration(value)) return Object.values(value).some(part => part !== 0);
   if (isMap(value)) return Object.keys(value).length > 0;
   return Boolean(value instanceof ExactNumber ? Number(value) : value);
 }

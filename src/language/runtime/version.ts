@@ -18,11 +18,14 @@ function asSemantic(version: string): string {
   return stage === undefined ? release : `${release}-${stage === 'dev' ? 0 : stage}.${number}`;
 }
 
-/** Compares non-loose versions, in which a pre-release precedes its release (semver.org, rule 11). */
-function compareReleases(left: string, right: string): number {
+/**
+ * Compares non-loose versions, in which a pre-release precedes its release (semver.org, rule 11). Returns undefined if
+ * one has another form.
+ */
+function compareReleases(left: string, right: string): number | undefined {
   const a = semantic.exec(asSemantic(left.trim()));
   const b = semantic.exec(asSemantic(right.trim()));
-  if (!a || !b) return compareVersions(left, right);
+  if (!a || !b) return undefined;
   const numbers = compareParts(a.slice(1, 4), b.slice(1, 4));
   if (numbers !== 0) return numbers;
   if (a[4] === b[4]) return 0;
@@ -31,14 +34,8 @@ function compareReleases(left: string, right: string): number {
   return compareParts(a[4].split('.'), b[4].split('.'));
 }
 
-function looseParts(version: string): readonly string[] {
-  return (
-    version
-      .trim()
-      .replace(/^v(?=\d)/, '')
-      .match(/\d+|[a-zA-Z]+/g) ?? []
-  );
-}
+const withoutPrefix = (version: string): string => version.trim().replace(/^v(?=\d)/, '');
+const looseParts = (version: string): readonly string[] => withoutPrefix(version).match(/\d+|[a-zA-Z]+/g) ?? [];
 
 /** Compares version parts. Numbers sort by value and before words, and a prefix sorts before the longer version. */
 function compareParts(left: readonly string[], right: readonly string[]): number {
@@ -55,6 +52,47 @@ function compareParts(left: readonly string[], right: readonly string[]): number
   return left.length - right.length;
 }
 
+/** Splits a version as Python's `LooseVersion` does, which keeps all separators except the dot. */
+const pythonParts = (version: string): readonly string[] =>
+  withoutPrefix(version)
+    .split(/(\d+|[a-z]+|\.)/)
+    .filter(part => part !== '' && part !== '.');
+
+const isNumber = (part: string): boolean => /^\d/.test(part);
+
+/** Returns the parts that decide a comparison. It is empty if one version is the beginning of the other. */
+function firstDifference(left: readonly string[], right: readonly string[]): readonly string[] {
+  const pairs = left.slice(0, right.length).map((part, at): [string, string] => [part, right[at] ?? '']);
+  return pairs.find(([a, b]) => compareParts([a], [b]) !== 0) ?? [];
+}
+
+/**
+ * True if a word would be compared with a number, as in `n/a` and `3.4`. Ansible fails then. It also fails if only the
+ * separators of two numbers differ, but those have an order.
+ */
+function lacksOrder(left: string, right: string): boolean {
+  const inPython = firstDifference(pythonParts(left), pythonParts(right));
+  if (inPython.filter(isNumber).length !== 1) return false;
+  const deciding = firstDifference(looseParts(left), looseParts(right));
+  return !beginsWithNumber(left) || !beginsWithNumber(right) || !deciding.every(isNumber);
+}
+
+const beginsWithNumber = (version: string): boolean => isNumber(withoutPrefix(version));
+
+/** Compares two versions for the test `version`. Throws `Fault` if they have no order. */
+function compareGiven(left: string, right: string, isLoose: boolean): number {
+  if (left.trim() === '' || right.trim() === '')
+    throw new Fault('an empty string is not a version', 'give one with `| default(…, true)`');
+  const sign = isLoose ? undefined : compareReleases(left, right);
+  if (sign !== undefined) return sign;
+  if (!lacksOrder(left, right) && (isLoose || [left, right].every(beginsWithNumber)))
+    return compareVersions(left, right);
+  throw new Fault(
+    'the strings cannot be compared as versions, because one has a word where a number is needed',
+    "take the version out of a longer text with `| regex_search('[0-9][0-9.]*')`; for a pre-release, add `version_type='pep440'`",
+  );
+}
+
 export const versionOperators = ['==', '=', 'eq', '!=', '<>', 'ne', '<', 'lt', '<=', 'le', '>', 'gt', '>=', 'ge'];
 
 /**
@@ -64,9 +102,7 @@ export const versionOperators = ['==', '=', 'eq', '!=', '<>', 'ne', '<', 'lt', '
 export function matchesVersion(call: Call): boolean {
   const [left, operator, right] = [call.text(), call.textArgument('operator'), call.textArgument('version')];
   const isLoose = !call.flag('strict') && (call.optionalText('version_type') ?? 'loose') === 'loose';
-  if (left === '' || right === '')
-    throw new Fault('an empty string is not a version', 'give one with `| default(…, true)`');
-  const sign = (isLoose ? compareVersions : compareReleases)(left, right);
+  const sign = compareGiven(left, right, isLoose);
   switch (operator) {
     case '==':
     case '=':

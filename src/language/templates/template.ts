@@ -2,13 +2,14 @@ import type { Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
-import { mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
+import { ExactNumber, mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
 import { checkedAs } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
 import { Evaluator } from '../runtime/evaluate.ts';
 import { type Evaluate, needInText } from '../runtime/missing.ts';
 import { keepsTypes } from '../runtime/numbers.ts';
+import { durationText, isDuration } from '../runtime/python/duration.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { textOf } from '../runtime/text.ts';
 import { filterNamed } from '../runtime/vocabulary.ts';
@@ -18,7 +19,7 @@ import { hasExpressions, splitText } from '../syntax/expressions/pieces.ts';
 import { definedWhere, identityOf, type Node, partsWhere } from '../syntax/expressions/syntax.ts';
 import { tokenize, withVerbatimStrings } from '../syntax/expressions/tokens.ts';
 import { alternatives, anything, type Conjunct, listOf, oneOf, stringType, type Type, union } from '../types/types.ts';
-import { compileStatements, compileTemplate } from './template-text.ts';
+import { compileStatements, compileTemplate, withBreaksOf } from './template-text.ts';
 import { createTemplate, literalTemplate, render, syntaxErrors, type TypedTemplate } from './typed-template.ts';
 
 export { literalTemplate, type TypedTemplate } from './typed-template.ts';
@@ -54,6 +55,7 @@ function evaluatorOf(node: Node, locate: Locate, as: Use, readsAsText: boolean):
   if (as === 'expression') return slot;
   return scope => {
     const value = needInText(slot(scope));
+    if (isDuration(value)) return durationText(value);
     return value === null && readsAsText ? '' : value;
   };
 }
@@ -101,6 +103,11 @@ function omittedInText(span: Span): Failure {
   });
 }
 
+const isAsInAnsible = ({ machine }: Scope): boolean => machine?.semantics === 'ansible';
+
+/** Jinja writes every line break of a template as `\n`. */
+const plainText = (text: string, scope: Scope): string => (isAsInAnsible(scope) ? text.replace(/\r\n?/g, '\n') : text);
+
 /**
  * Joins text and expressions into one string, which is unknown if any part is. As in Ansible, output that parses as a
  * list or map becomes one.
@@ -110,7 +117,7 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
   const evaluate: Evaluate = scope => {
     let text = '';
     for (const part of parts) {
-      const value = typeof part === 'string' ? part : part.render(scope);
+      const value = typeof part === 'string' ? plainText(part, scope) : part.render(scope);
       const unknown = unknownIn(value);
       if (unknown) return unknown;
       if (value === OMIT) throw omittedInText(typeof part === 'string' ? span : part.span);
@@ -154,6 +161,32 @@ function lineTemplate(expression: TypedTemplate, span: Span): TypedTemplate {
       const kinds = alternatives(checked.type);
       const texts = kinds.map(one => (one.kind === 'string' ? joinedType([one.values, ['\n']]) : one));
       return { ...checked, type: union(...texts) };
+    },
+  };
+}
+
+function loneTemplate(expression: TypedTemplate, parts: readonly unknown[], span: Span): TypedTemplate {
+  return parts.length === 1 ? { ...expression, span } : lineTemplate(expression, span);
+}
+
+/**
+ * Wraps a value whose `source` ends with a line break. Ansible renders it without that one, and then adds only as many
+ * as the output has fewer than the source.
+ */
+function withAnsiblesBreaks(template: TypedTemplate, source: string, parts: readonly unknown[]): TypedTemplate {
+  const last = parts.at(-1);
+  // `-}}` has removed the line break already.
+  const isWritten = typeof last === 'string' && last.endsWith('\n');
+  // Ansible passes on the number in a variable as it is, and writes any other as text.
+  const isVariable = /^\{\{\s*\w+\s*\}\}\n$/.test(source);
+  return {
+    ...template,
+    render: scope => {
+      const value = template.render(scope);
+      if (!isAsInAnsible(scope)) return value;
+      if (typeof value === 'string') return withBreaksOf(source, isWritten ? value.slice(0, -1) : value);
+      const isNumber = typeof value === 'number' || value instanceof ExactNumber;
+      return isNumber && !isVariable ? withBreaksOf(source, textOf(value)) : value;
     },
   };
 }
@@ -202,10 +235,8 @@ export function compileText(text: string, locate: Locate): Outcome<TypedTemplate
     if (parts.every(part => typeof part === 'string')) {
       return { value: literalTemplate(parts.join(''), span), diagnostics: [] };
     }
-    if (alone && typeof first === 'object') {
-      return { value: pieces.length === 1 ? { ...first, span } : lineTemplate(first, span), diagnostics: [] };
-    }
-    return { value: mixedTemplate(parts, span), diagnostics: [] };
+    const template = alone && typeof first === 'object' ? loneTemplate(first, parts, span) : mixedTemplate(parts, span);
+    return { value: text.endsWith('\n') ? withAnsiblesBreaks(template, text, parts) : template, diagnostics: [] };
   } catch (error) {
     return syntaxErrors(error, locate);
   }

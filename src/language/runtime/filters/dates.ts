@@ -64,7 +64,7 @@ export const dateFilters: readonly FilterSpec[] = [
   {
     name: 'to_datetime',
     summary:
-      'A time parsed from a string. It prints as `2026-12-22 10:30:00`. The difference of two times has `days`, `seconds` and `total_seconds()`.',
+      'A time parsed from a string. It prints as `2026-12-22 10:30:00`. The difference of two times prints as `2 days, 0:30:00`, and has `days`, `seconds` and `total_seconds()`.',
     examples: [
       { expression: "'20261222103000Z' | to_datetime('%Y%m%d%H%M%SZ')", value: '2026-12-22 10:30:00' },
       {

@@ -3,6 +3,7 @@ import { anyList, anyMap, anything, booleanType, integerType, nullType, type Typ
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
 import { equal, order } from '../operators.ts';
+import { isDuration } from '../python/duration.ts';
 import type { MethodSpec, ParameterSpec } from '../signature.ts';
 
 /** Returns the list to mutate. The evaluator ensures that it is not shared. */
@@ -182,7 +183,7 @@ export const changingMethods: readonly MethodSpec[] = changes.map(({ example, re
 /** Makes a deep copy. Lazily evaluated maps such as `hostvars` are not copied. */
 export function privateCopy(value: Value): Value {
   if (Array.isArray(value)) return value.map(privateCopy);
-  if (!isMap(value)) return value;
+  if (!isMap(value) || isDuration(value)) return value;
   const properties = Object.entries(Object.getOwnPropertyDescriptors(value));
   if (properties.some(([, property]) => property.get)) return value;
   return mapFrom(entriesOf(value).map(([key, inner]) => [key, privateCopy(inner)]));

@@ -1,8 +1,9 @@
-import type { Value } from '../../../core/value.ts';
-import { numberType, recordOf, stringType } from '../../types/types.ts';
+import type { Value, ValueMap } from '../../../core/value.ts';
+import { numberType, recordOf, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
 import { type DateParts, msOf, readDateText, strftime } from '../python/date-format.ts';
+import { durationOf, readDurationText } from '../python/duration.ts';
 import type { MethodSpec } from '../signature.ts';
 
 function dateOf(call: Call): DateParts {
@@ -11,14 +12,18 @@ function dateOf(call: Call): DateParts {
   return date;
 }
 
+/** A duration is a string once it has been stored in a variable. */
+function readDuration(call: Call): ValueMap {
+  if (typeof call.input !== 'string') return call.map();
+  const duration = readDurationText(call.input);
+  if (!duration) throw new Fault(`\`${call.name}\` wants the difference of two times`);
+  return duration;
+}
+
 /** Returns the difference between two dates as a Python `timedelta`, or undefined if either string is not a date. */
 export function timeBetween(later: string, earlier: string): Value | undefined {
   const [to, from] = [readDateText(later), readDateText(earlier)];
-  if (!to || !from) return undefined;
-  const ms = msOf(to) - msOf(from);
-  const days = Math.floor(ms / 86_400_000);
-  const seconds = Math.floor((ms - days * 86_400_000) / 1000);
-  return { days, seconds, microseconds: Math.round((ms - (days * 86_400 + seconds) * 1000) * 1000) };
+  return to && from && durationOf(msOf(to) - msOf(from));
 }
 
 const example = "('2026-12-22 10:30:00' | to_datetime)";
@@ -56,11 +61,11 @@ export const dateMethods: readonly MethodSpec[] = [
     name: 'total_seconds',
     summary: 'The number of seconds in the difference of two times.',
     examples: [{ expression: `(${example} - ('2026-12-22 10:00:00' | to_datetime)).total_seconds()`, value: 1800 }],
-    input: recordOf({ days: numberType, seconds: numberType, microseconds: numberType }),
+    input: union(recordOf({ days: numberType, seconds: numberType, microseconds: numberType }), stringType),
     parameters: [],
     returns: () => numberType,
     apply: call => {
-      const { days, seconds, microseconds } = call.map();
+      const { days, seconds, microseconds } = readDuration(call);
       return Number(days) * 86_400 + Number(seconds) + Number(microseconds) / 1_000_000;
     },
   },

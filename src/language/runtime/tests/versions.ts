@@ -18,7 +18,7 @@ export const versionTests: readonly TestSpec[] = [
     name: 'version',
     aliases: ['version_compare'],
     summary:
-      'True if a version compares with another one as asked. Part by part; only with `strict` or another `version_type` does a pre-release come before its release.',
+      'True if a version compares with another one as asked. Part by part; only with `strict` or another `version_type` does a pre-release come before its release. It fails for a string that is not a version.',
     examples: [
       { expression: "'3.4.13' is version('3.4.4', '>=')", value: true },
       { expression: "'5.14.0-362' is version('5.14.0', '>=')", value: true },

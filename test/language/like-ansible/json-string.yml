@@ -1,0 +1,8 @@
+# Ends with 0 under ansible-playbook. quorate keeps the string, and says so before the run.
+- hosts: web1
+  gather_facts: false
+  tasks:
+    - command: echo '["node001", "node002"]'
+      register: listed
+    - set_fact: { nodes: "{{ listed.stdout }}" }
+    - assert: { that: nodes | length == 2 }
