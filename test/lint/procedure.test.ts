@@ -183,3 +183,15 @@ describe('what a finding says', () => {
     });
   });
 });
+
+describe('a learner that BCM starts without the option for joining', () => {
+  test('is reported after a task whose effect on the overlays is not known', async () => {
+    expect(await summaries(`script ${marked(ADD, 'join')}`, [`, ${JOIN}`, ''])).toEqual([
+      'warning unprepared-start *join',
+    ]);
+  });
+
+  test('is not reported if such a task may have started it', async () => {
+    expect(await summaries('health snapshot add script snapshot enter active wait promote final')).toEqual([]);
+  });
+});

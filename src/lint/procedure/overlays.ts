@@ -39,6 +39,7 @@ export function* commit(state: ClusterState, step: Commit): Findings {
   }
   for (const { node, hadRole, wasLearning } of before) {
     const hasRole = state.hasRole(node, step);
+    if (hasRole === true && hadRole !== true) yield* checkJoins(state, step, node);
     if (hasRole === false) yield* loseRole(state, step, node, wasLearning === true);
     else if (hasRole === true && hadRole === false) yield* gainRole(state, step, node);
     else if (hasRole === undefined || hadRole === undefined) state.set(node, 'service', undefined, step);
@@ -54,7 +55,6 @@ const isListed = ({ entry }: OverlayEdit): boolean => typeof entry.nodes !== 'st
 
 function* gainRole(state: ClusterState, step: Commit, node: Node): Findings {
   const restarts = `BCM restarts all other members when ${node.label} gets the etcd role`;
-  if (state.get(node, 'membership', step) === 'learner') yield* checkJoins(state, step, node);
   yield* checkWithGuard(state, step, node, restarts, (_, ids) => ({
     kind: 'restart',
     ids,
@@ -66,8 +66,8 @@ function* gainRole(state: ClusterState, step: Commit, node: Node): Findings {
 function* checkJoins(state: ClusterState, step: Commit, node: Node): Findings {
   const edits = step.edits.filter(({ present }) => present.includes(node));
   const [edit] = edits;
-  const hasJoined = state.get(node, 'data', step) === 'own';
-  if (!edit || hasJoined || edits.some(({ joins, purpose }) => joins ?? purpose === 'learners')) return;
+  if (!edit || !awaitsFirstStart(state, step, node)) return;
+  if (edits.some(({ joins, purpose }) => joins ?? purpose === 'learners')) return;
   const remedy =
     edit.purpose === 'voters'
       ? `start it through a clone of that overlay whose role has \`options_present: [${JOIN_OPTION}]\`, and move it when it is in sync`
@@ -79,6 +79,18 @@ function* checkJoins(state: ClusterState, step: Commit, node: Node): Findings {
     message: `${edit.label} starts the new member ${node.label} without ${JOIN_OPTION}, so it does not join the cluster`,
     hint: advice(remedy, 'add-member', node),
   };
+}
+
+/** True if the playbook has added the node as a learner, and no step since then can have started it. */
+function awaitsFirstStart(state: ClusterState, step: Commit, node: Node): boolean {
+  if (state.get(node, 'membership', step) !== 'learner') return false;
+  const mayStart = (other: ProcedureStep): boolean =>
+    other.kind === 'unknown'
+      ? other.aboutEtcd
+      : /^(?:commit|start|restart)$/.test(other.kind) && nodesOf(other).includes(node);
+  const isAddition = (other: ProcedureStep): boolean => isChange(other, 'add-learner') && nodesOf(other).includes(node);
+  const last = state.before(step).findLast(other => isAddition(other) || mayStart(other));
+  return last !== undefined && isAddition(last);
 }
 
 function* loseRole(state: ClusterState, step: Commit, node: Node, wasLearning: boolean): Findings {
