@@ -174,7 +174,7 @@ export function createProgram(argv: readonly string[], io: Io) {
 
   withOptions(top.command('lint'), { inventory, modules })
     .description('check playbooks without contacting any host')
-    .argument('<path...>', 'files, folders or globs to check, or - for stdin')
+    .argument('[path...]', 'files, folders or globs to check, or - for stdin (default: this folder)')
     .option('--config <file>', 'configuration file (default: quorate.yml in this folder or the nearest one above)')
     .addOption(
       new Option('--format <format>', 'output format of the findings').choices(lintFormats).default('human' as const),
@@ -195,7 +195,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .option('--stdin-filename <name>', 'file name to use for the text from stdin', 'stdin.yml')
     .action(async (paths, options) => {
       const { lintCommand } = await import('./commands/lint.ts');
-      code = await lintCommand(io, paths, options);
+      code = await lintCommand(io, paths.length > 0 ? paths : ['.'], options);
     });
 
   withOptions(top.command('doc'), { modules })
@@ -248,7 +248,7 @@ export function createProgram(argv: readonly string[], io: Io) {
 
   withOptions(top.command('test'), { modules, vaultPasswordFile: playbookOptions.vaultPasswordFile })
     .description('run the tests of playbooks on an in-memory cluster, and those of custom modules')
-    .argument('[path...]', 'test files, or folders with tests (default: all *.test.yml below this folder, and modules)')
+    .argument('[path...]', 'test files, or folders with tests (default: this folder)')
     .addHelpText('after', '\nThe format of tests: quorate doc test-file')
     .option('--name <name>', 'run only the test with this name')
     .option('--trial <trial>', 'run only these trials: systemd, systemd/3, or systemd/3/kill-4 as a failure prints it')

@@ -11,7 +11,8 @@ export const codes = {
   'not-checked': 'Lint could not find or follow something, so it was not checked; a run decides whether it is there.',
   'lint-limit': 'Checking a file needs more time or memory than lint allows, so the check was stopped.',
   'yaml-syntax': 'The text is not valid YAML; only the first error is shown, because it often causes the later ones.',
-  'encrypted-value': 'A value or a file is encrypted with Ansible Vault, and no given password opens it.',
+  'encrypted-value':
+    'A value or a file is encrypted: with Ansible Vault and a password that was not given, or with a program such as age.',
   'unquoted-expression': 'A value begins with {{ and is not quoted, so YAML reads it as a map.',
   'empty-playbook': 'The playbook has no plays, or a play has no tasks.',
   'unknown-keyword': 'A play, block or task has a keyword that does not exist.',
@@ -118,8 +119,7 @@ export const codes = {
   // Configuring a run
   'invalid-setting':
     'A setting in ansible.cfg, the environment or an option is not valid, or asks for what quorate does not do.',
-  'other-meaning':
-    'A notice: with `semantics: ansible`, the playbook could do something else. It changes no exit code.',
+  'other-meaning': 'A notice: under Ansible, the playbook could do something else. It changes no exit code.',
   // Configuring lint
   'invalid-config': 'The lint configuration `quorate.yml` or a baseline is not valid.',
   'invalid-test': 'A file of tests, `NAME.test.yml`, is not valid.',

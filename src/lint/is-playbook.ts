@@ -4,7 +4,7 @@ import { surelyMeant } from '../language/hints/did-you-mean.ts';
 import { entry, type MapNode, type Node } from '../language/syntax/document.ts';
 import { playKeywords, taskKeywords } from '../language/syntax/keywords.ts';
 import { withoutPrefix } from '../language/syntax/prefix.ts';
-import { isEncrypted } from '../language/syntax/vault.ts';
+import { isEncrypted, otherEncryptionOf } from '../language/syntax/vault.ts';
 
 /** A YAML file found in a folder. */
 export interface FoundFile {
@@ -48,7 +48,7 @@ const steps = [
 export function isPlaybookFile(file: FoundFile, modules: Iterable<string>): boolean {
   const { path, text, node } = file;
   if (isOfMolecule(path)) return false;
-  if (isEncrypted(text)) return false;
+  if (isEncrypted(text) || otherEncryptionOf(text) !== undefined) return false;
   const names = new Set(modules);
   const content = text.replaceAll(/^(?:[ \t]*#|---).*$/gm, '').trimStart();
   if (startsWithPlay(content)) return true;

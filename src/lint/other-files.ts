@@ -1,6 +1,7 @@
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import { positionOf, type Span } from '../core/source.ts';
+import { hidesNames } from '../language/syntax/vault.ts';
 
 /** Matches the usual paths of playbooks, inventories and the files that they include. */
 const EXPECTED_NAMES =
@@ -20,7 +21,11 @@ export function withoutForeignLines(
 ): readonly Diagnostic[] {
   return findings.map(finding => {
     const { span } = finding;
-    return span && !mayQuote(span.source.name) ? withoutLine(finding, span, mayQuote) : finding;
+    if (!span || mayQuote(span.source.name)) return finding;
+    // That a file is encrypted says nothing of its content, so only its line is left out.
+    if (hidesNames(finding))
+      return { ...finding, span: { source: { name: span.source.name, text: '' }, start: 0, end: 0 } };
+    return withoutLine(finding, span, mayQuote);
   });
 }
 

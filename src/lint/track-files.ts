@@ -26,6 +26,7 @@ export function trackFiles(loader: FileLoader, path: string, onFile?: () => void
     };
     return {
       rolesPath: loader.rolesPath,
+      galaxyFiles: loader.galaxyFiles,
       shipped: loader.shipped,
       knowsPlugin: loader.knowsPlugin,
       namesIn: folder => loader.namesIn(folder),

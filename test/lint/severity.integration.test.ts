@@ -75,7 +75,6 @@ const notChecked: readonly [string, Files][] = [
 
 const unproven: readonly [string, Files][] = [
   ['invalid-value', playbook('', 'file: { path: [/a, /b], state: absent }')],
-  ['invalid-value', playbook('', 'nmcli: { conn_name: a, state: up }')],
   [
     'unknown-keyword',
     {

@@ -1,5 +1,5 @@
 import { type Dirent, readdirSync } from 'node:fs';
-import { basename, dirname, join, parse, resolve } from 'node:path';
+import { basename, dirname, join, parse, relative, resolve } from 'node:path';
 import { surelyMeant } from '../../language/hints/did-you-mean.ts';
 import type { Project } from '../../lint/severity/project.ts';
 import type { Io } from '../io.ts';
@@ -93,6 +93,14 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
     repeats: word => repeated().has(word),
     registers: variable => registered().has(variable),
   };
+}
+
+/** Returns a function that lists the project's files galaxy.yml. It searches only when it is first called. */
+export function galaxyFilesIn(io: Io, tree: LintTree): () => readonly string[] {
+  return once(() => {
+    const found = tree.roots.flatMap(pathsBelow).filter(path => basename(path) === 'galaxy.yml');
+    return found.map(path => relative(io.cwd, path)).toSorted();
+  });
 }
 
 /** Lists files and folders, without following links or entering hidden folders. */

@@ -9,6 +9,7 @@ import { findModules } from '../load/own-modules.ts';
 import { readOptions, unlessShipped } from '../load/playbook.ts';
 import { configIn, rolesPathIn } from '../load/roles-path.ts';
 import { varsFolders } from '../load/vars-folders.ts';
+import { galaxyFilesIn } from './lint-project.ts';
 import { isInside, type LintTree } from './lint-tree.ts';
 
 /** The folders whose modules lint may run, and those whose modules it only knows by name. */
@@ -52,6 +53,7 @@ export function lintReading(
     varsFolders: folders,
     knowsPlugin: projectPlugins(folders, pluginFolders),
     rolesPath: rolesPathIn(config),
+    galaxyFiles: galaxyFilesIn(io, tree),
     isOutside: path => !tree.has(path),
     kindOf: path => (tree.has(path) ? reading.kindOf(path) : 'file'),
     findModule: withAnsibleModules(io, findCustom),

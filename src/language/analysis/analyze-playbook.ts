@@ -62,6 +62,8 @@ export interface ReadOptions {
   readonly knowsPlugin?: KnowsPlugin;
   /** Additional folders to search for roles, besides the ones near the playbook. */
   readonly rolesPath?: readonly string[];
+  /** Lists the files galaxy.yml of the project's own collections. Only lint searches for them. */
+  readonly galaxyFiles?: Files['galaxyFiles'];
   /** The folder of the shipped playbooks, for `include_procedure` and `common_params`. By default, there are none. */
   readonly shipped?: string;
   /** Limits the time of synchronous work that could take forever. By default, there is no limit. */

@@ -241,8 +241,11 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, is
     // Only lint can continue when a required role is not installed.
     if (!analysis.machine && isRequired(analysis, path, use.name)) {
       const message = `the role ${use.name} is not installed, so its tasks are not checked`;
+      const [, collection] = /^(\w+\.\w+)\.\w+$/.exec(use.name) ?? [];
       analysis.warning('file-not-found', span, message, {
-        hint: 'install what requirements.yml lists: ansible-galaxy install -r',
+        hint: collection
+          ? `install its collection: ansible-galaxy collection install ${collection}`
+          : 'install what requirements.yml lists: ansible-galaxy install -r',
         doubt: 'not-checked',
         absent,
       });

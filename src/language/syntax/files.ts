@@ -26,6 +26,8 @@ export interface Files {
   readonly knowsPlugin?: KnowsPlugin | undefined;
   /** Additional folders to search for roles, besides the ones near the playbook. */
   readonly rolesPath?: readonly string[] | undefined;
+  /** Lists the files galaxy.yml of the project, each of which marks the sources of a collection. */
+  readonly galaxyFiles?: (() => readonly string[]) | undefined;
   /** The folder of the shipped playbooks, if there are any. */
   readonly shipped?: string | undefined;
   /**
@@ -52,6 +54,8 @@ export interface FileSource {
   readonly knowsPlugin?: KnowsPlugin | undefined;
   /** Additional folders to search for roles, such as the `roles_path` of an ansible.cfg. */
   readonly rolesPath?: readonly string[] | undefined;
+  /** Lists the project's files galaxy.yml. By default, only the one above a folder of roles is found. */
+  readonly galaxyFiles?: Files['galaxyFiles'];
   /** The folder of the shipped playbooks. By default, there are none. */
   readonly shipped?: string | undefined;
   /** Lists the entries of folders. If omitted, folders cannot be listed. */
@@ -65,6 +69,7 @@ export class FileLoader implements Files {
   readonly machine: Machine | undefined;
   readonly knowsPlugin: KnowsPlugin | undefined;
   readonly rolesPath: readonly string[] | undefined;
+  readonly galaxyFiles: Files['galaxyFiles'];
   readonly shipped: string | undefined;
   readonly #source: FileSource;
   readonly #parsed = new Map<string, ParsedFile | undefined>();
@@ -76,6 +81,7 @@ export class FileLoader implements Files {
     this.machine = source.machine;
     this.knowsPlugin = source.knowsPlugin;
     this.rolesPath = source.rolesPath;
+    this.galaxyFiles = source.galaxyFiles;
     this.shipped = source.shipped;
   }
 

@@ -21,10 +21,13 @@ export function rootsBeside(path: string, { rolesPath = [] }: Pick<Files, 'roles
 export function rootsOfPlay(
   path: string,
   collections: readonly Located<string>[] | undefined,
-  files: Pick<Files, 'rolesPath'>,
+  files: Files,
 ): readonly string[] {
   const roots = rootsBeside(path, files);
-  const named = (collections ?? []).flatMap(({ value }) => collectionPaths(value, roots));
+  const named = (collections ?? []).flatMap(({ value }) => [
+    ...collectionPaths(value, roots),
+    ...sourcesOf(value, files, roots),
+  ]);
   return [...roots, ...named.map(collection => posix.join(collection, 'roles'))];
 }
 
@@ -133,24 +136,23 @@ export function findRole(files: Files, use: RoleUse, roots: readonly string[]): 
   return dir === undefined ? undefined : new Role(files, use, dir, roots);
 }
 
-/**
- * Resolves a fully qualified role name inside the source tree of its own collection, which is identified by its
- * galaxy.yml.
- */
+/** Returns the candidate folders of a fully qualified role in the sources of its collection. */
 function inOwnCollection(files: Files, name: string, roots: readonly string[]): readonly string[] {
-  const [namespace, collection, role, more] = name.split('.');
-  if (role === undefined || more !== undefined) return [];
-  const isOfCollection = (root: string): boolean => {
-    const galaxy = files.get(posix.join(root, '../galaxy.yml'))?.node;
+  const [, collection, role = ''] = /^([^.]+\.[^.]+)\.([^.]+)$/.exec(name) ?? [];
+  if (collection === undefined) return [];
+  return sourcesOf(collection, files, roots).map(folder => posix.join(folder, 'roles', role));
+}
+
+/** Finds the folders whose galaxy.yml has the name `NAMESPACE.NAME`: above the roots, and anywhere in the project. */
+function sourcesOf(collection: string, files: Files, roots: readonly string[]): readonly string[] {
+  const near = roots.filter(root => posix.basename(root) === 'roles').map(root => posix.join(root, '../galaxy.yml'));
+  const declares = (path: string): boolean => {
+    const galaxy = (files.skimmed ?? files).get(path)?.node;
     if (galaxy?.kind !== 'map') return false;
-    const [first, second] = ['namespace', 'name'].map(key => entry(galaxy, key)?.value);
-    return (
-      first?.kind === 'scalar' && first.value === namespace && second?.kind === 'scalar' && second.value === collection
-    );
+    const parts = ['namespace', 'name'].map(key => entry(galaxy, key)?.value);
+    return parts.map(part => (part?.kind === 'scalar' ? part.value : '')).join('.') === collection;
   };
-  return roots
-    .filter(root => posix.basename(root) === 'roles' && isOfCollection(root))
-    .map(root => posix.join(root, role));
+  return [...new Set([...near, ...(files.galaxyFiles?.() ?? [])])].filter(declares).map(path => posix.dirname(path));
 }
 
 /** Folders that a role can consist of. */

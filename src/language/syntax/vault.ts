@@ -6,10 +6,34 @@ export function isEncrypted(text: string): boolean {
   return text.startsWith('$ANSIBLE_VAULT;');
 }
 
-const MESSAGE = 'this is encrypted with Ansible Vault, and no given password opens it';
+const OF_FILE = 'this is encrypted with';
 
 /** True if the diagnostic reports a file that could not be decrypted, which may define any variable. */
-export const hidesNames = ({ code, message }: Diagnostic): boolean => code === 'encrypted-value' && message === MESSAGE;
+export const hidesNames = ({ code, message }: Diagnostic): boolean =>
+  code === 'encrypted-value' && message.startsWith(OF_FILE);
+
+/** The first bytes of a file that another program has encrypted, usually as a filter of git. */
+const OTHER_ENCRYPTIONS: Readonly<Record<string, readonly string[]>> = {
+  age: ['-----BEGIN AGE ENCRYPTED FILE-----', 'age-encryption.org/v1'],
+  'git-crypt': ['\0GITCRYPT'],
+  OpenPGP: ['-----BEGIN PGP MESSAGE-----'],
+  OpenSSL: ['U2FsdGVkX1', 'Salted__'],
+  Strongbox: ['# STRONGBOX ENCRYPTED RESOURCE'],
+};
+
+/** Returns the name of the program that has encrypted a file, unless that is Ansible Vault. */
+export function otherEncryptionOf(text: string): string | undefined {
+  return Object.entries(OTHER_ENCRYPTIONS).find(([, starts]) => starts.some(start => text.startsWith(start)))?.[0];
+}
+
+/** Reports a whole file that is encrypted in any known way. */
+export function encryptedFileDiagnostic(span: Span): Diagnostic | undefined {
+  if (isEncrypted(span.source.text)) return vaultDiagnostic(span);
+  const program = otherEncryptionOf(span.source.text);
+  if (program === undefined) return undefined;
+  const message = `${OF_FILE} ${program}, which quorate cannot open`;
+  return { ...vaultDiagnostic(span), message, hint: 'decrypt the file before a run' };
+}
 
 /**
  * Reports content that cannot be decrypted. It is a warning in lint, which needs no password, and an error before a
@@ -20,7 +44,7 @@ export function vaultDiagnostic(span: Span): Diagnostic {
     code: 'encrypted-value',
     severity: 'warning',
     doubt: 'not-checked',
-    message: MESSAGE,
+    message: `${OF_FILE} Ansible Vault, and no given password opens it`,
     span,
     hint: 'for a run, give the password: --vault-password-file FILE',
   };

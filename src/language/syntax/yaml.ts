@@ -19,7 +19,7 @@ import { type Entry, type MapNode, type Node, shortened, startOf } from './docum
 import { locator, type ScalarStyle } from './locate.ts';
 import { parseWithLooseBrackets } from './loose-brackets.ts';
 import { parseWithLooseQuotes } from './loose-quotes.ts';
-import { isEncrypted, vaultDiagnostic } from './vault.ts';
+import { encryptedFileDiagnostic, isEncrypted } from './vault.ts';
 import { DEEPEST, duplicateKey, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
 
 /** The maximum number of nodes after expanding aliases and merges. It guards against expansion bombs. */
@@ -32,10 +32,9 @@ const MOST_NODES = 100_000;
  */
 export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Node> {
   // An encrypted file's content is unknown, so treat it as empty.
-  if (isEncrypted(source.text)) {
-    const place = startOf(source);
-    return { value: { kind: 'map', span: place, entries: [] }, diagnostics: [vaultDiagnostic(place)] };
-  }
+  const place = startOf(source);
+  const encrypted = encryptedFileDiagnostic(place);
+  if (encrypted) return { value: { kind: 'map', span: place, entries: [] }, diagnostics: [encrypted] };
   const nothing = whyUnreadable(source);
   if (nothing) return { diagnostics: [nothing] };
   const lineEnds = carriageReturns(source);

@@ -41,7 +41,8 @@ function* findings({ occurrences, isComplete }: TaskSequence): Generator<RuleFin
  */
 function* markerFindings(occurrence: TaskOccurrence): Generator<RuleFinding> {
   const { src, dest, delete: deletes, marker } = occurrence.params;
-  if (deletes !== true || typeof marker !== 'string') return;
+  // A missing parameter is reported as such.
+  if (deletes !== true || typeof marker !== 'string' || src === undefined || dest === undefined) return;
   const [from, to] = [src, dest].map(path => touchesDataDirectory(textIfKnown(path) ?? ''));
   const wanted = to ? 'check' : 'write';
   if (!(from || to) || marker === wanted || textIfKnown(marker) === undefined) return;

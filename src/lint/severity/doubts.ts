@@ -2,6 +2,7 @@
 // also allows for the playbook running in a different environment than the one that lint sees.
 import { posix } from 'node:path';
 import { type Diagnostic, type Doubt, withDoubt } from '../../core/diagnostic.ts';
+import { otherEncryptionOf } from '../../language/syntax/vault.ts';
 import type { Project } from './project.ts';
 import { isNearMiss } from './slips.ts';
 
@@ -53,9 +54,6 @@ const OF_MACHINE = /^[/~$]/;
 /** Matches the file names of private keys, which are usually kept out of repositories. */
 const PRIVATE_KEY = /(?:^|\/)id_(?:rsa|ecdsa|ed25519)$|\.key$/;
 
-/** The first bytes of a file that git-crypt has not unlocked. */
-const GIT_CRYPT = '\0GITCRYPT';
-
 function withOwnDoubt(finding: Diagnostic, surroundings: Surroundings): Diagnostic {
   const { absent, span, severity } = finding;
   const { project, isStrict, isLintedRole } = surroundings;
@@ -67,7 +65,8 @@ function withOwnDoubt(finding: Diagnostic, surroundings: Surroundings): Diagnost
   }
   if (absent?.kind === 'role' && (isLintedRole?.(absent.name) || isOwnRole(finding, project)))
     return { ...withDoubt(finding, 'not-checked'), isMinor: true };
-  if (!isStrict && span?.source.text.startsWith(GIT_CRYPT)) return { ...finding, doubt: 'not-checked', isMinor: true };
+  if (!isStrict && otherEncryptionOf(span?.source.text ?? '') === 'git-crypt')
+    return { ...finding, doubt: 'not-checked', isMinor: true };
   if (severity === 'warning' || finding.doubt) return finding;
   const doubt = doubtOf(finding, surroundings);
   if (doubt) return withDoubt(finding, doubt);

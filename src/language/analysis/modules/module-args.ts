@@ -17,7 +17,13 @@ import type { Names } from '../names/names.ts';
 import { analyzeRendered, withPreservedMode } from '../rendered-template.ts';
 import { BARE, type CompiledArgs, compileArgs, type Hole } from './compile-args.ts';
 import { withDefaults } from './module-defaults.ts';
-import { doubtOfCall, doubtOfParameter, isFineInAnsible, mayBeNewerParameter } from './parameter-doubts.ts';
+import {
+  doubtOfCall,
+  doubtOfParameter,
+  mayBeNewerChoice,
+  mayBeNewerParameter,
+  parametersFineInAnsible,
+} from './parameter-doubts.ts';
 
 /** A module's parameters, both as one template and individually by name. */
 export interface ModuleArgs {
@@ -268,14 +274,15 @@ function reportLiterals(analysis: Analysis, { module, violations, ownFindings }:
   for (const violation of violations) {
     const { kind, span, message, hint, fix } = violation;
     const doubt = doubtOfParameter(analysis, module, violation);
-    analysis.error(CODES[kind], span, message, { hint, fix, module: module.name, doubt });
+    const isMinor = mayBeNewerChoice(module, violation);
+    analysis.error(CODES[kind], span, message, { hint, fix, module: module.name, doubt, isMinor });
   }
   for (const finding of ownFindings) {
     const { severity, span, message, hint, at } = finding;
     analysis[severity]('invalid-value', span, message, {
       hint,
       module: module.name,
-      isMinor: isFineInAnsible(module, String(at[0])) || mayBeNewerParameter(module, finding),
+      isMinor: parametersFineInAnsible(module.name).includes(String(at[0])) || mayBeNewerParameter(module, finding),
       doubt: severity === 'error' ? doubtOfCall(analysis, module) : undefined,
     });
   }

@@ -34,9 +34,8 @@ const FINE_IN_ANSIBLE: ReadonlyMap<string, readonly string[]> = new Map([
   ['user', ['password_expire_warn', 'uid_max', 'uid_min']],
 ]);
 
-export function isFineInAnsible(module: Module, parameter: string): boolean {
-  return FINE_IN_ANSIBLE.get(withoutPrefix(module.name))?.includes(parameter) === true;
-}
+export const parametersFineInAnsible = (module: string): readonly string[] =>
+  FINE_IN_ANSIBLE.get(withoutPrefix(module)) ?? [];
 
 /**
  * True if a rejected parameter may exist in a newer version of its collection. Collections gain parameters with every
@@ -59,18 +58,22 @@ export function doubtOfCall(analysis: Analysis, module: Module): Doubt | undefin
 
 /** Returns the reason why a parameter that violates its module's schema may still be correct, if there is one. */
 export function doubtOfParameter(analysis: Analysis, module: Module, finding: SchemaViolation): Doubt | undefined {
-  const { kind, key, span, hint } = finding;
+  const { kind, key, span } = finding;
   const value = span.source.text.slice(span.start, span.end).replaceAll(/['"]/g, '');
   const written = kind === 'invalid' ? `${key}=${value}` : key;
   if (Object.hasOwn(ONLY_IN_ANSIBLE, module.name) && ONLY_IN_ANSIBLE[module.name]?.includes(written ?? ''))
     return 'unsupported';
-  const isNearMiss = hint?.startsWith('did you mean') === true;
-  if (kind === 'unknown' && !isNearMiss && IGNORE_UNKNOWN.includes(module.name)) return 'unsupported';
+  if (kind === 'unknown' && !isNearMiss(finding) && IGNORE_UNKNOWN.includes(module.name)) return 'unsupported';
   if (isAnsibleModule(module.name) && finding.message.includes('must not contain a line break')) return 'unsupported';
   // Ansible turns a list or a map into a string. That is hardly ever meant, but need not fail.
   if (isAnsibleModule(module.name) && /must be a string, not a (?:list|map)/.test(finding.message)) return 'unproven';
-  // Lint knows one version of Ansible's modules, and later ones add choices.
-  const isSettled = key === 'state' && HAVE_SETTLED_STATES.test(module.name);
-  const mayBeNewer = isOfAnsible(module) && finding.keyword === 'enum' && !isSettled && !isNearMiss;
-  return mayBeNewer ? 'unproven' : doubtOfCall(analysis, module);
+  return mayBeNewerChoice(module, finding) ? 'unproven' : doubtOfCall(analysis, module);
 }
+
+/** True if a rejected value may be right, because lint knows one version of Ansible's modules and later ones add choices. */
+export function mayBeNewerChoice(module: Module, finding: SchemaViolation): boolean {
+  const isSettled = finding.key === 'state' && HAVE_SETTLED_STATES.test(module.name);
+  return isOfAnsible(module) && finding.keyword === 'enum' && !isSettled && !isNearMiss(finding);
+}
+
+const isNearMiss = ({ hint }: SchemaViolation): boolean => hint?.startsWith('did you mean') === true;
