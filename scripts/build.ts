@@ -130,7 +130,7 @@ await mkdir(`${made}/schemas`);
 for (const name of Object.keys(schemas).filter(isSchemaName))
   await writeFile(
     `${made}/schemas/${name}.schema.json`,
-    schemaText(publishedSchema(name, modules, { playbooks: 'playbooks' })),
+    schemaText(publishedSchema(name, modules, { playbooks: 'playbooks', isForEditors: true })),
   );
 // The types of what modules of the user's own import, for editors.
 await execa('tsc', ['-p', 'scripts/tsconfig.types.json'], { preferLocal: true, stdio: 'inherit' });

@@ -43,7 +43,13 @@ export function committedFiles(
   return new Map([
     ...Object.keys(schemas)
       .filter(isSchemaName)
-      .map(name => [`schemas/${name}.schema.json`, schemaText(publishedSchema(name, modules))] as const),
+      .map(
+        name =>
+          [
+            `schemas/${name}.schema.json`,
+            schemaText(publishedSchema(name, modules, { playbooks: 'playbooks' })),
+          ] as const,
+      ),
     ...modules.map(m => {
       const schema = schemaWithId(`module:${m.name}:1`, moduleSchema(m));
       return [`schemas/modules/${m.name}.schema.json`, schemaText(schema)] as const;

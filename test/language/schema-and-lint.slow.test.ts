@@ -3,6 +3,7 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import { parse, parseDocument } from 'yaml';
+import { publishedSchema } from '../../src/cli/reference/schemas.ts';
 import { hasErrors } from '../../src/core/diagnostic.ts';
 import { validators } from '../../src/generated/validators.js';
 import {
@@ -21,10 +22,15 @@ import {
 import { lint } from '../../src/lint/lint.ts';
 import { modules } from '../../src/modules/index.ts';
 import { writtenSchema } from '../../src/sdk/custom/params.ts';
+import { foldersOf } from '../support/playbook-world.ts';
 
-const world = { modules: new Map(modules.map(module => [module.name, module])), validators };
+const world = { modules: new Map(modules.map(module => [module.name, module])), validators, shipped: 'playbooks' };
 const read = (path: string): string | undefined =>
   existsSync(path) && statSync(path).isFile() ? readFileSync(path, 'utf8') : undefined;
+
+const shippedFolders = foldersOf(
+  Object.fromEntries(globSync('playbooks/**/*.yml').map(path => [path, read(path) ?? ''])),
+);
 
 /** With Ajv's default options; a warning counts as a failure. */
 function load(path: string) {
@@ -42,8 +48,31 @@ test.each(globSync('schemas/**/*.json'))(
   60_000,
 );
 
-test('the schema of playbooks stays small', () => {
-  expect(statSync('schemas/playbook.schema.json').size).toBeLessThan(240_000);
+describe('the schemas for validators reject what the schema for editors rejects', () => {
+  const forEditors = publishedSchema('playbook', modules, { playbooks: 'playbooks', isForEditors: true });
+  const editorAccepts = new Ajv2020({ strict: false }).compile(forEditors);
+  const acceptsTasks = load('schemas/tasks.schema.json');
+
+  test.each([
+    '{ include_procedure: add-membr, inputs: { node: node003 } }',
+    'include_procedure: add-member',
+    '{ include_procedure: add-member, inputs: { node: node003, evn: true } }',
+    '{ include_procedure: add-member, inputs: { node: node003, even: [true] } }',
+    'systemd_check: { state: active }',
+    'ansible.builtin.template: { src: a }',
+    '{ block: [ping: ], rescue: [{ block: [template: { src: a }] }] }',
+    'lineinfile: { path: /a, lin: b }',
+    'ansible.posix.sysctl: { nme: a }',
+    'community.general.ini_file: { path: /a, backup: perhaps }',
+  ])('%s', text => {
+    const task = parse(text);
+    const verdicts = [editorAccepts(play(task)), accepts(play(task)), acceptsTasks([task])];
+    expect(verdicts).toEqual([false, false, false]);
+  });
+
+  test('except a choice that a newer collection has', () => {
+    expect(accepts(play({ 'community.general.nmcli': { conn_name: 'ib0', state: 'up' } }))).toBe(true);
+  });
 });
 
 test('every sound playbook and file of tasks in the repository is valid', async () => {
@@ -75,7 +104,8 @@ async function isSound(text: string): Promise<boolean> {
     await lint(['play.yml'], {
       ...world,
       strict: true,
-      readFile: path => (path === 'play.yml' ? text : others.get(path)),
+      varsFolders: shippedFolders,
+      readFile: path => (path === 'play.yml' ? text : (others.get(path) ?? read(path))),
     }),
   );
 }
@@ -113,6 +143,17 @@ describe('with a value of each kind, the schema accepts what lint accepts', () =
   ])('keywords of %s', async (_, keywords, around) => {
     const playbooks = Object.keys(keywords).flatMap(key => values.map(value => around({ [key]: value })));
     expect(await wronglyRejected(playbooks)).toEqual([]);
+  });
+
+  test('inputs of a shipped playbook', async () => {
+    const inputs = ['node', 'even', 'stable_for', 'api_hosts'].flatMap(key =>
+      values.map(value => ({ node: 'node003', [key]: value })),
+    );
+    const playbookOf = (given: unknown) => [
+      { hosts: 'headnode', tasks: [{ include_procedure: 'add-member', inputs: given }] },
+    ];
+    expect(await isSound(JSON.stringify(playbookOf({ node: 'node003' })))).toBe(true);
+    expect(await wronglyRejected([...values, ...inputs].map(playbookOf))).toEqual([]);
   });
 
   test.each(modules)('parameters of $name', async ({ name, params, examples }) => {

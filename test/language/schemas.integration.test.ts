@@ -10,10 +10,11 @@ import { lint } from '../../src/lint/lint.ts';
 import { modules } from '../../src/modules/index.ts';
 import { validatorsOf } from '../support/playbook-world.ts';
 
+const SHIPPED = { playbooks: 'playbooks' };
 const ajv = new Ajv2020({ allErrors: true });
-const accepts = ajv.compile(publishedSchema('playbook', modules));
-const acceptsTasks = ajv.compile(publishedSchema('tasks', modules));
-const acceptsSpecs = ajv.compile(publishedSchema('argument-specs', modules));
+const accepts = ajv.compile(publishedSchema('playbook', modules, SHIPPED));
+const acceptsTasks = ajv.compile(publishedSchema('tasks', modules, SHIPPED));
+const acceptsSpecs = ajv.compile(publishedSchema('argument-specs', modules, SHIPPED));
 const byName = new Map(modules.map(m => [m.name, m]));
 const validators = validatorsOf(modules);
 
@@ -98,7 +99,7 @@ describe('the schemas that others rely on', () => {
   test('keep their names and versions', () => {
     const ids = Object.keys(schemas)
       .filter(isSchemaName)
-      .map(name => publishedSchema(name, []).$id);
+      .map(name => publishedSchema(name, [], SHIPPED).$id);
     expect(ids).toEqual([
       'urn:quorate:schema:playbook:1',
       'urn:quorate:schema:tasks:1',

@@ -30,8 +30,8 @@ export async function schemaCommand(
   }
   const own = await ownModules(io, options.modules ?? []);
   if (!own) return exit.invalid;
-  const editor = options.editor && { playbooks: resolve(io.packageRoot, 'playbooks') };
-  io.out.write(schemaText(publishedSchema(name, [...modules, ...own], editor)));
+  const variant = { playbooks: resolve(io.packageRoot, 'playbooks'), isForEditors: options.editor };
+  io.out.write(schemaText(publishedSchema(name, [...modules, ...own], variant)));
   return exit.done;
 }
 

@@ -1,6 +1,7 @@
 // Describes Ansible's modules for the reference and the editor schemas, from the table that lint uses.
 
 import type { Module } from '../../core/module.ts';
+import { parametersFineInAnsible } from '../../language/analysis/modules/parameter-doubts.ts';
 import type { Schema } from '../../language/schemas/schema-walk.ts';
 import { actions } from '../../modules/ansible/actions.ts';
 import type { ModuleTraits, Parameter } from '../../modules/ansible/bridge.ts';
@@ -27,24 +28,25 @@ export function ansibleModules(native: readonly Module[]): readonly AnsibleModul
 }
 
 /** Returns the schema of a parameter. Like Ansible, it accepts booleans and numbers written as strings. */
-function parameterSchema({ type = 'str', choices }: Parameter): Schema {
+function parameterSchema({ type = 'str', choices }: Parameter, checksChoices: boolean): Schema {
   if (type === 'bool') return ref('boolean');
   if (type !== 'str' || !choices) return {};
-  return { anyOf: [{ enum: choices }, ref('convertible')] };
+  return checksChoices ? { anyOf: [{ enum: choices }, ref('convertible')] } : ref('scalar');
 }
 
 /**
- * Returns the schema for an Ansible module's arguments in a task. Another version of the module can have more
- * parameters, so undocumented ones are rejected only with `marksUnknown`. That lets an editor flag them, just as lint
- * warns about them.
+ * Returns the schema for an Ansible module's arguments in a task. The choices of a collection's module depend on the
+ * version that a project installs, so only an editor gets them.
  */
-export function ansibleArgs({ name, parameters }: ModuleTraits, marksUnknown = false): Schema {
-  const properties = Object.entries(parameters).flatMap(([main, parameter]) =>
-    [main, ...(parameter.aliases ?? [])].map(key => [key, parameterSchema(parameter)] as const),
+export function ansibleArgs({ name, parameters }: ModuleTraits, isForEditors: boolean): Schema {
+  const checksChoices = isForEditors || name.startsWith('ansible.builtin.');
+  const documented = Object.entries(parameters).flatMap(([main, parameter]) =>
+    [main, ...(parameter.aliases ?? [])].map(key => [key, parameterSchema(parameter, checksChoices)] as const),
   );
-  const open = { type: 'object', properties: Object.fromEntries(properties) };
+  const newer = parametersFineInAnsible(name).map(key => [key, {}] as const);
+  const open = { type: 'object', properties: Object.fromEntries([...newer, ...documented]) };
   // `package` passes other parameters on to the package manager.
-  const isClosed = marksUnknown && properties.length > 0 && name !== 'ansible.builtin.package';
+  const isClosed = documented.length > 0 && name !== 'ansible.builtin.package';
   return {
     description: `Runs Ansible's module ${name}.`,
     anyOf: [isClosed ? { ...open, additionalProperties: false } : open, ref('scalar')],

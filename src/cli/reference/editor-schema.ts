@@ -70,27 +70,35 @@ const OLDER_FORMS = `^(action|local_action|(${PREFIX})?include)$`;
 /** The modules and procedures that a schema describes. */
 export interface Vocabulary {
   readonly modules: readonly Module[];
-  /**
-   * If true, the schema includes the parameters of Ansible's collections, and does not require exactly one module in a
-   * task, which may be half typed.
-   */
+  /** If true, a task need not have exactly one module, because it may be half typed. */
   readonly isForEditors: boolean;
-  /** The procedures whose names and inputs are known. Without any, all names and inputs are accepted. */
-  readonly procedures: readonly ProcedureInputs[];
+  readProcedures(): readonly ProcedureInputs[];
 }
 
-/** Returns a schema under which a task without `args` must set its module's required parameters, by name or alias. */
+/** Returns a schema under which a task sets its module's required parameters, by name or alias. */
 function requiredParameters(modules: readonly Module[]): Schema {
-  const properties = modules.flatMap(module => {
-    const required = requiredNamesOf(module).map(names => ({ anyOf: names.map(name => ({ required: [name] })) }));
-    return required.length === 0 ? [] : [[module.name, { allOf: required }] as const];
+  const required = modules.flatMap(module => {
+    const allOf = requiredNamesOf(module).map(names => ({ anyOf: names.map(having) }));
+    const parameters = choose({ type: 'object' }, { type: 'object', allOf }, {});
+    return allOf.length === 0 ? [] : [[`^(${PREFIX})?${module.name}$`, parameters] as const];
   });
-  return choose(having('args'), {}, { properties: Object.fromEntries(properties) });
+  return { patternProperties: Object.fromEntries(required) };
+}
+
+/**
+ * Returns a schema under which the tasks of a play or a step are complete. It passes over those that can get parameters
+ * from `args` or `module_defaults`.
+ */
+function completeTasks(modules: readonly Module[]): Schema {
+  const keywords = Object.entries({ ...playKeywords, ...blockKeywords });
+  const lists = keywords.flatMap(([name, { shape }]) => (shape === 'steps' || shape === 'handlers' ? [name] : []));
+  const inner = { type: ['array', 'null'], items: ref('completeTasks') };
+  const complete = { properties: Object.fromEntries(lists.map(name => [name, inner])), ...requiredParameters(modules) };
+  return { type: 'object', ...choose({ anyOf: ['args', 'module_defaults'].map(having) }, {}, complete) };
 }
 
 /** Adds the names of the procedures, and the inputs of each, to the schema of a call. */
 function withProcedures(call: ReturnType<typeof ofKeywords>, procedures: readonly ProcedureInputs[]): Schema {
-  if (procedures.length === 0) return call;
   const name = {
     description: procedureKeywords.include_procedure.about,
     enum: procedures.map(procedure => procedure.name),
@@ -104,7 +112,7 @@ function withProcedures(call: ReturnType<typeof ofKeywords>, procedures: readonl
 }
 
 function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
-  const others = ansibleModules(modules).filter(({ name }) => isForEditors || !name.includes('.'));
+  const others = ansibleModules(modules);
   const names = [...modules, ...others].map(({ name }) => name);
   const short = names.filter(name => !name.includes('.'));
   const refs = (all: readonly string[]) => Object.fromEntries(all.map(name => [name, ref(`module.${name}`)]));
@@ -119,20 +127,20 @@ function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
   const properties = { ...task.properties, block, ...Object.fromEntries(starters), ...refs(short) };
   // Ajv refuses a pattern that matches one of the properties.
   const otherModules = `^(?!(${Object.keys(properties).join('|')})$)((${PREFIX})?(${ansibleModulePattern()})|(?!${PREFIX})\\w+(\\.\\w+){2,})$`;
+  const ofCollections = { properties: refs(names.filter(name => name.includes('.'))) };
   const alone = (name: string): Schema => ({ propertyNames: { anyOf: [ref('taskKeyword'), { const: name }] } });
   return {
     task: {
       ...task,
       properties,
       patternProperties: { ...task.patternProperties, [otherModules]: {} },
-      allOf: isForEditors
-        ? [{ properties: refs(names.filter(name => name.includes('.'))) }, requiredParameters(modules)]
-        : [ref('oneModule')],
+      allOf: [ofCollections, ...(isForEditors ? [] : [ref('oneModule')])],
     },
     taskKeyword: {
       type: 'string',
       pattern: `^(${Object.keys({ ...handlerKeywords, ...withoutEffect }).join('|')}|with_.*)$`,
     },
+    completeTasks: completeTasks(modules),
     oneModule: {
       description: 'A task has exactly one module.',
       type: 'object',
@@ -153,7 +161,7 @@ function stepDefs(vocabulary: Vocabulary): Schema {
   const ofKinds = Object.entries(kinds).map(([key, [keywords, others]]) => {
     const schema = ofKeywords(keywords);
     const step = ofKeywords(keywords, { ...others, [prefixed(key)]: schema.properties[key] });
-    return [key, key === 'include_procedure' ? withProcedures(step, vocabulary.procedures) : step];
+    return [key, key === 'include_procedure' ? withProcedures(step, vocabulary.readProcedures()) : step];
   });
   return {
     ...valueDefs,
@@ -190,6 +198,7 @@ export function playbookSchema(vocabulary: Vocabulary): Schema {
       { items: choose(isImport, ref('importPlaybook'), ref('play')) },
       { items: { type: 'object', ...ref('step'), properties: starters } },
     ),
+    items: ref('completeTasks'),
     $defs: {
       play: { ...ofKeywords(playKeywords, { '^user$': ref('scalar') }), required: ['hosts'] },
       importPlaybook: ofKeywords(importPlaybookKeywords, { [prefixed('import_playbook')]: text }),
@@ -207,7 +216,7 @@ export function tasksSchema(vocabulary: Vocabulary): Schema {
     title: 'Tasks of quorate',
     description: 'A list of tasks, as a playbook or a role enters it.',
     type: ['array', 'null'],
-    items: ref('step'),
+    items: { allOf: [ref('step'), ref('completeTasks')] },
     $defs: stepDefs(vocabulary),
   });
 }

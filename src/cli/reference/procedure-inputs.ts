@@ -24,7 +24,12 @@ export function readProcedureInputs(folder: string): readonly ProcedureInputs[] 
     const inputs = params.filter(([name]) => name !== CLUSTER_PARAM);
     const required = inputs.flatMap(([name, param]) => (Object.hasOwn(param, 'default') ? [] : [name]));
     const properties = Object.fromEntries(inputs.map(([name, param]) => [name, inputSchema(param)]));
-    const schema = { properties, required, additionalProperties: false };
+    const schema = {
+      type: required.length > 0 ? 'object' : ['object', 'null'],
+      properties,
+      required,
+      additionalProperties: false,
+    };
     return { name: basename(file, '.yml'), schema, isAnyRequired: required.length > 0 };
   });
 }
@@ -37,6 +42,6 @@ function declarationsIn(params: unknown): readonly (readonly [string, Schema])[]
 /** Returns the schema of a procedure's input. As with `-e`, a string is accepted for any type. */
 function inputSchema({ description, type, enum: choices }: Schema): Schema {
   if (choices) return { description, ...orExpression({ enum: choices }) };
-  const types: Readonly<Record<string, readonly string[]>> = { string: [], node: [], nodes: ['array'] };
+  const types: Readonly<Record<string, readonly string[]>> = { string: [], node: ['array'], nodes: ['array'] };
   return { description, type: [...(types[String(type)] ?? [type]), 'string', 'null'] };
 }

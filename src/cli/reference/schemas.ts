@@ -58,21 +58,22 @@ function groupsInGroups(): Schema {
   return JSON.parse(JSON.stringify(plainSchema(inventorySchema)), within);
 }
 
-/** Options that select the editor variant of a schema. */
-interface EditorOptions {
+interface SchemaOptions {
   /** The folder of the shipped playbooks. */
   readonly playbooks: string;
+  /** Selects the variant for editors, which has keywords that strict validators refuse. */
+  readonly isForEditors?: boolean | undefined;
 }
 
 /** Returns a published schema with these modules. Its `$id` is a name, not an address that could be fetched. */
-export function publishedSchema(name: SchemaName, modules: readonly Module[], editor?: EditorOptions): Schema {
+export function publishedSchema(
+  name: SchemaName,
+  modules: readonly Module[],
+  { playbooks, isForEditors = false }: SchemaOptions,
+): Schema {
   const { version, make }: Published = schemas[name];
-  const schema = make({
-    modules,
-    isForEditors: editor !== undefined,
-    procedures: editor ? readProcedureInputs(editor.playbooks) : [],
-  });
-  if (!editor) return schemaWithId(`${name}:${version}`, schema);
+  const schema = make({ modules, isForEditors, readProcedures: () => readProcedureInputs(playbooks) });
+  if (!isForEditors) return schemaWithId(`${name}:${version}`, schema);
   return { $schema: DRAFT, $id: `urn:quorate:schema:editor:${name}:${version}`, ...forEditors(schema) };
 }
 

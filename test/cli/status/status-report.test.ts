@@ -111,7 +111,7 @@ test('a member that is behind the leader, and one that is ahead of what the lead
 });
 
 test('the published schema describes every report', () => {
-  const validate = new Ajv2020({ strict: false }).compile(publishedSchema('status', []));
+  const validate = new Ajv2020({ strict: false }).compile(publishedSchema('status', [], { playbooks: 'playbooks' }));
   for (const { situation, site, atMs } of allSituations()) {
     validate(JSON.parse(JSON.stringify(withFormerStatusFields(statusReport(situation, site, atMs)))));
     expect(validate.errors).toBeNull();
