@@ -1,4 +1,4 @@
-# include: it, with quorate on the PATH of the runner or of its image; docs/lint/ci.md shows it at work.
+# Include this job, and install quorate in its `before_script` or its image, as docs/lint/ci.md shows.
 quorate-lint:
   stage: test
   script:

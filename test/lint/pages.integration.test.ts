@@ -99,6 +99,21 @@ async function run(said: string, cwd: string): Promise<Printed> {
   return { printed: `${changes}${stderr}${count}`.trimEnd(), exitCode };
 }
 
+/** Wrong tasks, each with the line and the message that the recipe for a plain validator prints. */
+const WRONG_TASKS = [
+  ['ping:\n      registr: answer', '4: registr is not allowed here'],
+  ['name: Nothing', '3: A task has exactly one module.'],
+  ['ping:\n      debug:', '3: ping is not allowed here'],
+  ['include_procedure: add-membr', '3: include_procedure: add-membr must be equal to one of the allowed values'],
+  ['include_procedure: add-member\n      inputs: { node: a, evn: true }', '4: evn is not allowed here'],
+  ['lineinfile:\n        path: /a\n        lin: b', '5: lin is not allowed here'],
+  ['systemd_check: { state: active }', "3: systemd_check must have required property 'unit'"],
+  [
+    'block:\n        - file: { path: /a, state: directry }',
+    '4: state: directry must be equal to one of the allowed values',
+  ],
+] as const;
+
 const runners = { action, run };
 const isRunner = (kind: string): kind is keyof typeof runners => Object.hasOwn(runners, kind);
 
@@ -123,14 +138,13 @@ describe.each(['docs/lint/linting.md', 'docs/lint/ci.md'])('%s', async page => {
       } else if (kind === 'validate') {
         await copyFile('schemas/playbook.schema.json', join(folder, 'playbook.schema.json'));
         const validate = () => step(['sh', '-c'], text, folder, { NODE_PATH: join(packageRoot, 'node_modules') });
-        expect(await validate()).toEqual({ exitCode: 1, printed: expect.stringContaining('plays/site.yml /0') });
+        expect(await validate()).toEqual({ exitCode: 1, printed: 'plays/site.yml:3: debgu is not allowed here' });
         await writeFile(join(folder, 'plays/site.yml'), '- hosts: all\n  tasks:\n    - ping:\n');
         expect(await validate()).toEqual({ exitCode: 0, printed: '' });
-        await writeFile(join(folder, 'plays/wrong.yml'), '- hosts: all\n  taks: []\n');
-        expect(await validate()).toEqual({
-          exitCode: 1,
-          printed: 'plays/wrong.yml /0 must NOT have additional properties',
-        });
+        for (const [index, [task]] of WRONG_TASKS.entries())
+          await writeFile(join(folder, `plays/wrong-${index}.yml`), `- hosts: all\n  tasks:\n    - ${task}\n`);
+        const lines = WRONG_TASKS.map(([, message], index) => `plays/wrong-${index}.yml:${message}`);
+        expect(await validate()).toEqual({ exitCode: 1, printed: lines.join('\n') });
       } else {
         expect(kind).toBe('config');
         const validate = checker(schemaCompiler().compile(plainSchema(configSchema)));
@@ -154,6 +168,35 @@ test('the action writes SARIF where it is told to, without ignored findings', as
   expect(JSON.parse(await readFile(join(folder, 'out.sarif'), 'utf8')).runs[0].results).toEqual([]);
   const unwritable = await action('sarif=out.sarif/below', folder);
   expect(unwritable).toEqual({ exitCode: 2, printed: expect.stringContaining('cannot be written') });
+});
+
+test('the action runs the tests only if it is asked to', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
+  folders.push(folder);
+  await writeFile(join(folder, 'site.yml'), '- hosts: node001\n  tasks:\n    - ping:\n');
+  await writeFile(
+    join(folder, 'site.test.yml'),
+    '- { name: a, run: { playbook: site.yml }, answers: [command: date] }\n',
+  );
+  expect(await action('paths=.', folder)).toEqual({ exitCode: 0, printed: '2 files checked: 0 errors, 0 warnings' });
+  expect(await action('test=true', folder)).toEqual({
+    exitCode: 4,
+    printed: expect.stringContaining('never asked for'),
+  });
+  expect(await action('test=yes', folder)).toEqual({ exitCode: 2, printed: expect.stringContaining('true or false') });
+});
+
+test('each GitLab job of the manual installs quorate as the page on installing says, and no example follows a branch', async () => {
+  const page = await readFile('docs/lint/ci.md', 'utf8');
+  const examples = [...page.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, yaml = '']) => parse(yaml));
+  const jobs = examples.flatMap(example => example['quorate-lint'] ?? example.playbooks ?? []);
+  const installing = await readFile('docs/installing.md', 'utf8');
+  expect(jobs).toHaveLength(2);
+  for (const {
+    before_script: [line],
+  } of jobs)
+    expect(installing).toContain(line.replace(/^\(cd \/tmp && (.*)git\+https[^)]+(.*)\)$/, '$1git+URL$2'));
+  expect(page).not.toMatch(/(?:rev: |ref: |@)main/);
 });
 
 test('the GitLab job lints the paths that the project names, and by default everything', async () => {

@@ -11,6 +11,9 @@ inputs:
   sarif:
     description: A file to write the findings to for code scanning; nothing for none.
     default: ''
+  test:
+    description: If true, `quorate test --strict` runs too. Tests run the code of the repository, which lint never does.
+    default: 'false'
 runs:
   using: composite
   steps:
@@ -37,3 +40,13 @@ runs:
           said=$("$quorate" lint --format sarif --no-suppressed --output "$SARIF" -- "${paths[@]}" 2>&1) || [ $? = 3 ] || { echo "$said"; exit 2; }
         fi
         "$quorate" lint --format github ${MAX_WARNINGS:+--max-warnings "$MAX_WARNINGS"} -- "${paths[@]}"
+    - name: Test
+      shell: bash
+      env:
+        TEST: ${{ inputs.test }}
+      run: |
+        case $TEST in
+          true) "$GITHUB_ACTION_PATH/../../../bin/quorate" test --strict ;;
+          false | '') ;;
+          *) echo 'quorate: the input test must be true or false' >&2; exit 2 ;;
+        esac
