@@ -74,9 +74,7 @@ export class Sources {
     const parent = resolve(this.#io.cwd, this.#options.scratchDir);
     const { onThisMachine } = await import('../snapshots/this-machine.ts');
     return await onThisMachine(this.#io, this.#watcher, here =>
-      withUnpacked(here, { path, parent }, unpacked =>
-        readLocalFile(unpacked, `the first file in ${name}`, this.#watcher, read),
-      ),
+      withUnpacked(here, { path, parent }, unpacked => readLocalFile(unpacked, name, this.#watcher, read)),
     );
   }
 

@@ -13,4 +13,6 @@ umask 077
 size=$(stat -c %s -- "$2")
 [ "$size" -lt "$limit" ] || { echo "it unpacks to more than $((limit / 1048576)) MiB, the limit in $directory" >&2; exit 1; }
 # gzip misreads the length of a file above 4 GiB in a zip archive. A snapshot has its own checksum, which decides.
-[ ! -e "$2.broken" ] || [ $((size % 512)) = 32 ]
+[ ! -e "$2.broken" ] || [ $((size % 512)) = 32 ] || exit
+[ "$(od -An -j16 -N4 -tx1 -- "$2" 2> /dev/null | tr -d ' ')" = edda0ced ] ||
+  { echo 'it does not begin with a snapshot, but perhaps with a folder or a tar archive' >&2; exit 1; }

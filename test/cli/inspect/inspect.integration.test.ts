@@ -129,6 +129,13 @@ describeOnLab('inspect', () => {
     expect((await place.quorate('inspect', 'packed', '--scratch-dir', '.')).stderr).toMatch(/cannot be unpacked/);
   });
 
+  test('a tar archive is not called damaged', async () => {
+    await execa('tar', ['-czf', 'after.tgz', 'after'], { cwd: place.folder });
+    expect((await place.quorate('inspect', 'after.tgz', '--scratch-dir', '.')).stderr).toMatch(
+      /tar archive.*unpack it yourself/s,
+    );
+  });
+
   test('unpacking stops at its limit', async () => {
     await execa('sh', ['-ec', 'gzip -c after > large.gz'], { cwd: place.folder });
     const unpacking = execa('sh', ['-c', UNPACK_SNAPSHOT, 'sh', at('large.gz'), at('unpacked'), String(2 ** 20)]);
