@@ -232,6 +232,10 @@ export const namesCause = (finding: Finding): boolean => isError(finding) && !la
 export const isMalfunction = (finding: Finding): boolean =>
   isError(finding) || lacksCause(finding) || KINDS[finding.kind].isMalfunction === true;
 
+/** True for a warning that has no bearing on a lost quorum. */
+export const canWaitForQuorum = ({ kind }: Finding): boolean =>
+  KINDS[kind].severity === 'warning' && !KINDS[kind].costsQuorum && kind !== 'run-active';
+
 export const actionFor = (kind: FindingKind, nodes: readonly string[]): string =>
   KINDS[kind].action.replace('NODES', () => nodes.join(', ') || 'its node');
 

@@ -8,8 +8,8 @@ import { storedMembers } from './checks/presumed.ts';
 import { commandText, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { withoutRepeatedAdvice } from './failed-advice.ts';
-import { effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';
-import { impactWithQuorum } from './impact.ts';
+import { canWaitForQuorum, effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';
+import { impactWithQuorum, NO_QUORUM } from './impact.ts';
 import type { RepairStep } from './plan/planner.ts';
 import type { StatusReport } from './report-schema.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from './situation.ts';
@@ -30,7 +30,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
     action: step.action,
     ...instructions(step, site),
     ...(step.run && { run: runAsJson(step.run) }),
-    ...markIfWaiting(step, diagnosis),
+    ...markIfWaiting(step.finding, diagnosis),
   });
   const report: StatusReport = {
     cluster: site.cluster?.name ?? '',
@@ -77,8 +77,8 @@ function instructions({ command, hint }: Pick<Finding, 'command' | 'hint'>, site
 }
 
 /** If it is unknown whether there is a quorum, a warning may be all that there is to say. */
-function markIfWaiting(step: RepairStep | undefined, { impact, steps }: Diagnosis): { canWait?: true } {
-  return step?.canWait && step !== steps[0] && impact.service === 'down' ? { canWait: true } : {};
+function markIfWaiting(finding: Finding, { impact, steps }: Diagnosis): { canWait?: true } {
+  return impact === NO_QUORUM && canWaitForQuorum(finding) && finding !== steps[0]?.finding ? { canWait: true } : {};
 }
 
 function listed({ findings }: Diagnosis): ReadonlyMap<Finding, readonly Finding[]> {
@@ -102,7 +102,7 @@ function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'
       ...withoutUndefined({ sinceMs: finding.sinceMs }),
       ...(finding.evidence && { evidence: [...finding.evidence] }),
       ...instructions(step ?? finding, site),
-      ...markIfWaiting(step, diagnosis),
+      ...markIfWaiting(finding, diagnosis),
     }));
 }
 

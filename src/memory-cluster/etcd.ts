@@ -298,7 +298,7 @@ export class Etcd {
       const { flaw } = own.log.index === 0 ? database : own.database;
       const replicated: Data = {
         log: { ...log, index, members, memberId: idOf(server) },
-        database: { ...database, fileBytes, flaw, members },
+        database: { ...database, fileBytes, flaw, members: asStored(members, before, server.settings) },
       };
       const isOfOtherHistory = own.log.history !== undefined && own.log.history !== log.history;
       server.data = isOfOtherHistory ? inOtherHistory(server, replicated, before) : replicated;
@@ -308,6 +308,18 @@ export class Etcd {
       leader.matches.set(idOf(server), index);
     }
   }
+}
+
+/**
+ * Returns the members as a database has them. etcd 3.5.1 to 3.5.19 never store the name and the URLs that a member
+ * publishes at its start. They do store who is a voter, from which a promoted member is known to have started.
+ */
+function asStored(members: readonly Member[], before: Database, { version }: Settings): readonly Member[] {
+  if (!/^3\.5\.(?:[1-9]|1\d)$/.test(version)) return members;
+  return members.map(member => {
+    const stored = before.members?.find(({ id }) => id === member.id) ?? member;
+    return { ...member, name: stored.isLearner === member.isLearner ? stored.name : member.name, clientUrls: [] };
+  });
 }
 
 /**

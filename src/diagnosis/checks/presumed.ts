@@ -97,8 +97,12 @@ export function storedMembers(
   return { ...storedCluster, members: storedCluster.members.filter(isPresent) };
 }
 
-/** True if the database shows that every member but this one has published its client URLs, as each does at its start. */
+/**
+ * True if the database shows that every member but this one has published its client URLs, as each does at its start.
+ * Some versions store these for no member. The second of two can then count as new, because it may join empty either way.
+ */
 function isStoredAsNew(memberId: string | undefined, stored: PlacedCluster | undefined): boolean {
+  if (stored?.members.length === 2) return stored.members.some(member => member.id === memberId && !isStarted(member));
   const [only, ...others] = stored?.members.filter(({ clientUrls }) => clientUrls.length === 0) ?? [];
   return only !== undefined && others.length === 0 && only.id === memberId && !isStarted(only);
 }

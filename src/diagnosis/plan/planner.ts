@@ -5,7 +5,7 @@ import type { NextRun } from '../../core/commands/next-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
 import { commandText } from '../commands.ts';
-import { actionFor, effectOf, type Finding, inOrder, KINDS, merged, subjectsOf } from '../finding.ts';
+import { actionFor, canWaitForQuorum, effectOf, type Finding, inOrder, merged, subjectsOf } from '../finding.ts';
 import { sentence } from '../words.ts';
 import { isLastOpenCopy, MEMBERSHIP_CHANGES } from './membership.ts';
 import { whyRefused } from './needs.ts';
@@ -26,8 +26,6 @@ export interface RepairStep {
   readonly cures: readonly Finding[];
   /** True if the plan ends here because a person has to decide how to continue. */
   readonly isLast?: true | undefined;
-  /** True if the cluster has no quorum, and this step does nothing to bring it back. */
-  readonly canWait: boolean;
 }
 
 const REMEDIES: readonly Remedy[] = [...REPAIRS, ...MEMBERSHIP_CHANGES, ...RESTORES];
@@ -41,30 +39,16 @@ export function plan(start: PlanState, evidence: ClusterEvidence): readonly Repa
     const { action, hint = aboutRestart(proposal, evidence), run, command, cures, effect, isLast } = proposal;
     const typed = run ?? command;
     const asData = typeof typed === 'object' ? typed : undefined;
-    const canWait = canWaitForQuorum(finding, evidence);
-    steps.push({
-      action,
-      command: commandText(typed, evidence.site),
-      run: asData,
-      hint,
-      finding,
-      cures,
-      isLast,
-      canWait,
-    });
+    steps.push({ action, command: commandText(typed, evidence.site), run: asData, hint, finding, cures, isLast });
     if (isLast) return steps;
     const cured = without(state, cures);
     state = settled(effect?.(cured) ?? cured);
   }
   const left = inOrder(state.open).filter(({ isImplied }) => !isImplied);
   const all = [...steps, ...left.map(finding => unresolved(finding, state, evidence))];
-  return state.cluster.linearizable ? all : all.toSorted((a, b) => Number(a.canWait) - Number(b.canWait));
-}
-
-/** True if the cluster has no quorum, and the finding is only a warning that has no bearing on that. */
-function canWaitForQuorum({ kind }: Finding, { cluster }: ClusterEvidence): boolean {
-  const { severity, costsQuorum } = KINDS[kind];
-  return !cluster.linearizable && severity === 'warning' && !costsQuorum && kind !== 'run-active';
+  return state.cluster.linearizable
+    ? all
+    : all.toSorted((a, b) => Number(canWaitForQuorum(a.finding)) - Number(canWaitForQuorum(b.finding)));
 }
 
 /** Announces that the step interrupts a cluster that serves. */
@@ -78,10 +62,7 @@ function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Findi
   // A single control plane is often a deliberate choice, so everything else comes before adding to it.
   const isSingle = platformOf(evidence.site.cluster).traits.local_api_servers && evidence.cluster.members.length === 1;
   const waits = (finding: Finding): number =>
-    Number(
-      (isSingle && finding.kind === 'voters-few') ||
-        (!state.cluster.linearizable && canWaitForQuorum(finding, evidence)),
-    );
+    Number((isSingle && finding.kind === 'voters-few') || (!state.cluster.linearizable && canWaitForQuorum(finding)));
   const urgent = state.open.filter(finding => isLastOpenCopy(finding, state, evidence));
   for (const finding of [...urgent, ...inOrder(state.open).toSorted((a, b) => waits(a) - waits(b))]) {
     const proposal = proposalsFor(finding, state, evidence).find(one => whyRefused(one, state, evidence) === undefined);
@@ -112,11 +93,5 @@ function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   const unmet =
     why ?? (down ? 'all members must serve first' : 'it needs a free node, and all members in the inventory');
   const hint = (why === undefined && finding.hint) || sentence(`no playbook can fix this now: ${unmet}`);
-  return {
-    action: actionFor(finding.kind, subjectsOf([finding])),
-    hint,
-    finding,
-    cures: [finding],
-    canWait: canWaitForQuorum(finding, evidence),
-  };
+  return { action: actionFor(finding.kind, subjectsOf([finding])), hint, finding, cures: [finding] };
 }

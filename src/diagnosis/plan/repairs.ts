@@ -24,7 +24,11 @@ function takeOutEmptyNodes(state: PlanState, { nodes, site, overlay }: ClusterEv
   // An earlier step may have brought the data back, such as by mounting their file system.
   const isStillEmpty = ({ name, report }: ExaminedNode): boolean =>
     report.data.owner === undefined && state.open.some(finding => finding.node === name && !isStop(finding));
-  const empty = nodes.filter(isExamined).filter(node => isInOverlay(node) && isStillEmpty(node));
+  const isNeverAdded = ({ name, role, report }: ExaminedNode): boolean =>
+    role?.from === 'overlay' && !report.data.owner && !state.cluster.members.some(({ node }) => node === name);
+  const empty = nodes
+    .filter(isExamined)
+    .filter(node => (isInOverlay(node) && isStillEmpty(node)) || isNeverAdded(node));
   if (empty.length === 0 || state.areEmptyNodesOut) return undefined;
   const names = empty.map(({ name }) => name).join(', ');
   return {

@@ -2,7 +2,7 @@ import { isStarted } from '../../../etcd/model/cluster.ts';
 import { dataFaultIn } from '../../../facts/host/log/node-log.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
+import { type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined } from '../check.ts';
 import { differencesOf } from '../clues/differences.ts';
 import { currentSigns } from '../obstacles.ts';
 
@@ -46,7 +46,8 @@ function lossIn(
       kind: 'data-gone',
       text: `${directory} on ${name} has data of another member, or of an earlier membership, so the member can't start`,
     };
-  if (fault !== 'removed') return undefined;
+  // A member that was removed is no loss, and only a node that is away may know of the removal.
+  if (fault !== 'removed' || (evidence.isPresumed && !evidence.nodes.every(isExamined))) return undefined;
   return {
     kind: 'data-gone',
     text: `etcd on ${name} exits, because it is marked as removed; its data are still there`,
