@@ -1,5 +1,7 @@
 // A person at the in-memory cluster who types whatever `status` advises, and brings back the hosts that it asks for.
+
 import type { StatusReport } from '../../src/diagnosis/report.ts';
+import { LOCK_TTL_S } from '../../src/etcd/client/lock/key.ts';
 import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { execute } from '../../src/memory-cluster/connection.ts';
 import { bringBack, mountDisk } from '../../src/memory-cluster/events.ts';
@@ -48,7 +50,7 @@ async function takeStep(cluster: MemoryCluster, report: StatusReport): Promise<S
   // The lost nodes are really off, so the step that makes sure of that needs no action.
   const { command, run } = report.plan[0]?.action.startsWith('make sure that') ? report.plan[1] : report.advice;
   if (command) {
-    if (run) return { typed: command, run: await runOn(cluster, run.playbook, run.inputs, run) };
+    if (run) return { typed: command, run: await runAfterLock(cluster, run) };
     for (const line of command.split(' && ')) await typeInShell(cluster, line);
     return { typed: command };
   }
@@ -60,6 +62,14 @@ async function takeStep(cluster: MemoryCluster, report: StatusReport): Promise<S
     for (const [line] of hint.matchAll(/cmsh -c '[^']*'/g)) await typeInShell(cluster, line);
   bringBack(cluster, ...absent.map(({ name }) => name));
   return { typed: `bring back: ${cause.text}` };
+}
+
+/** In memory, a run cannot see that the process of an earlier one has ended, so it waits until that one's lock expires. */
+async function runAfterLock(cluster: MemoryCluster, run: NonNullable<StatusReport['advice']['run']>) {
+  const first = await runOn(cluster, run.playbook, run.inputs, run);
+  if (first.outcome !== 'locked') return first;
+  await cluster.pass(LOCK_TTL_S);
+  return await runOn(cluster, run.playbook, run.inputs, run);
 }
 
 /** The model has no shell, so this takes the program and its plain words from the line. */

@@ -10,6 +10,7 @@ const FOUND = [
   'bcm, add to 2: forget the clearing in 6.3 for node003',
   'bcm, replace a failed one of 3: stop after 6.2 for node003',
   'bcm, migrate one of 1: skip 6.3 for node002',
+  'bcm, migrate one of 1: name node005 in 6.3 for node002',
   'bcm, migrate one of 2: name node001 in 6.1 for node003',
   'bcm, back up one of 1: stop after the reinstallation for node001',
   'bcm, back up one of 2: swap the reinstallation for node002 with the next',
@@ -34,7 +35,10 @@ test.for(trials.map(trial => [trial.title, trial] as const))('%s', async ([, tri
   const state = stateOf(staged.cluster);
   const withIntention = `${state} ${JSON.stringify(trial.procedure.intention)}`;
   skip(judged.has(withIntention), 'an earlier slip has left the same state');
-  skip(staged.witness.isRefoundedUnseen, 'the limit in docs/operate/by-hand.md: a single member was started empty');
+  skip(
+    staged.witness.isRefoundedUnseen,
+    'the limit in docs/operate/by-hand.md: an empty cluster serves, and nothing records the old one',
+  );
   const isNew = !judged.has(state);
   judged.add(state).add(withIntention);
   await judgePlaybook(staged, trial);

@@ -83,8 +83,7 @@ export class Witness {
   get isRefoundedUnseen(): boolean {
     const { nodes, healthyVoters } = this.#cluster;
     return (
-      healthyVoters.length === 1 &&
-      !nodes.some(({ name, data }) => data && this.#isOwn(data) && this.#roles().has(name))
+      healthyVoters.length > 0 && !nodes.some(({ name, data }) => data && this.#isOwn(data) && this.#roles().has(name))
     );
   }
 
@@ -122,7 +121,9 @@ export class Witness {
     const destroyed = this.#precious.filter(key => copiesOfKey(this.#cluster, key).length === 0);
     this.expect(destroyed.length === 0, `acknowledged writes are destroyed: ${destroyed}`);
     const planned = run?.events.flatMap(event => (event.type === 'planned-changes' ? event.steps : [])) ?? [];
-    const isAnnounced = planned.some(({ verdict }) => (verdict.after?.spareVoters ?? 0) < 0);
+    // An undo has no plan of its own. It repeats the restarts that the plan of its run has announced.
+    const repeated = typed === 'undo' ? (run?.events.filter(event => event.type === 'judged') ?? []) : [];
+    const isAnnounced = [...planned, ...repeated].some(({ verdict }) => (verdict.after?.spareVoters ?? 0) < 0);
     this.expect(!this.#hasLostQuorum || isAnnounced, 'the quorum was lost, and no plan said so');
     this.write();
     this.#beginStep();
