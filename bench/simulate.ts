@@ -1,9 +1,9 @@
 // How long the walk of `quorate plan --simulate` takes, without looking at hosts: `node bench/simulate.ts`. It should take less than
 // a second. The cluster is one of the tests; the processor's time tells how much of a slow walk is the machine's being busy.
 
+import { CachingConnections } from '../src/runner/recovery/simulation/caching-connections.ts';
+import { simulate } from '../src/runner/recovery/simulation/simulate.ts';
 import { run } from '../src/runner/run.ts';
-import { CachingConnections } from '../src/runner/simulation/caching-connections.ts';
-import { simulate } from '../src/runner/simulation/simulate.ts';
 import { checkOn } from '../test/support/memory-cluster/runs.ts';
 import { clusterOf } from '../test/support/memory-cluster/states.ts';
 

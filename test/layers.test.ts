@@ -34,7 +34,6 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   lint: ['core', 'compatibility', 'host', 'etcd/model', 'language'],
   'runner/journal': ['core', 'compatibility'],
   runner: ['core', 'host', 'runner/journal'],
-  'runner/simulation': ['core', 'runner'],
   sdk: ['core', 'compatibility', 'host', 'etcd/client', 'platforms'],
   lab: ['core', 'host', 'platforms'],
   'memory-cluster': [

@@ -1,5 +1,5 @@
 import type { Clock } from '../core/host.ts';
-import { VirtualClock } from '../runner/simulation/virtual-clock.ts';
+import { VirtualClock } from '../runner/recovery/simulation/virtual-clock.ts';
 
 export const BEGIN_MS = Date.UTC(2030, 0, 1);
 

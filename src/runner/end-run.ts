@@ -1,10 +1,10 @@
 import type { ManualTask, RunResult, UndoSummary } from '../core/event.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
-import { measureLeftFiles } from './left-files.ts';
+import type { RunState } from './interpreter/state/pass.ts';
+import { canBeCausedByMachine, type RunSummary, withoutQuorum, withTrouble } from './interpreter/summarize-result.ts';
+import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
+import { summarizeUndo } from './recovery/undo/take-back.ts';
 import type { RunOutcome } from './run-deps.ts';
-import type { RunState } from './run-state.ts';
-import { canBeCausedByMachine, type RunSummary, withoutQuorum, withTrouble } from './summarize-result.ts';
-import { summarizeUndo } from './undo/take-back.ts';
 
 /**
  * Emits the last event, with the result, what remains to be done, and the next commands. `pass` determines the result:

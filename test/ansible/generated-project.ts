@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { randomFrom } from '../../src/runner/simulation/random.ts';
+import { randomFrom } from '../../src/runner/recovery/simulation/random.ts';
 
 const HOSTS = ['ash', 'birch', 'cedar', 'elm', 'fir', 'oak', 'pine'];
 const GROUPS = ['north', 'south', 'west', 'inner'];

@@ -1,4 +1,4 @@
-export { randomFrom } from '../../src/runner/simulation/random.ts';
+export { randomFrom } from '../../src/runner/recovery/simulation/random.ts';
 
 /** The items in another order. */
 export function shuffled<T>(items: readonly T[], random: () => number): readonly T[] {

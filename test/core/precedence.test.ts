@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { insertLayer, levels } from '../../src/core/precedence.ts';
-import { Names, valuesLayer, varsLayer } from '../../src/runner/scope.ts';
+import { Names, valuesLayer, varsLayer } from '../../src/runner/interpreter/variables/scope.ts';
 import { lit } from '../support/world.ts';
 
 const pairs = levels.slice(1).map(({ level }, i) => ({ level, below: levels[i]?.level ?? level }));

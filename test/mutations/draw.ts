@@ -14,7 +14,7 @@ const AREAS = {
   preconditions: { count: 7, files: ['src/etcd/model/preconditions/*.ts'] },
   retention: { count: 4, files: ['src/modules/retention.ts', 'src/etcd/model/database/compare.ts'] },
   restore: { count: 7, files: ['src/modules/etcd/restore/*.ts'] },
-  resume: { count: 6, files: ['src/runner/resume/*.ts'] },
+  resume: { count: 6, files: ['src/runner/recovery/resume/*.ts'] },
   planner: { count: 6, files: ['src/diagnosis/plan/*.ts'] },
 };
 

@@ -13,7 +13,7 @@ import { openConnection } from '../../src/host/transports/open.ts';
 import { readInventory } from '../../src/language/inventory/inventory.ts';
 import { varsBeside } from '../../src/language/inventory/vars-beside.ts';
 import { Findings } from '../../src/language/syntax/findings.ts';
-import { createEventSink } from '../../src/runner/event-sink.ts';
+import { createEventSink } from '../../src/runner/journal/event-sink.ts';
 import { recordedRunOf } from '../../src/runner/journal/recorded-run.ts';
 import { run } from '../../src/runner/run.ts';
 import { realClock } from './real-clock.ts';

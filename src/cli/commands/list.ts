@@ -9,7 +9,7 @@ import { inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../../langu
 import { nothingToRun } from '../../language/plan/resolve.ts';
 import { selectSteps, unknownTags } from '../../language/plan/tags.ts';
 import { Findings } from '../../language/syntax/findings.ts';
-import { stepName } from '../../runner/steps/step-name.ts';
+import { stepName } from '../../runner/interpreter/variables/step-name.ts';
 import { readInputsFor } from '../former-inputs.ts';
 import { exit, type Io } from '../io.ts';
 import { loadInventory } from '../load/hosts.ts';

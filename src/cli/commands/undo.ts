@@ -1,8 +1,8 @@
 import { Cancelled } from '../../core/failure.ts';
 import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
-import { findCompletingRun } from '../../runner/history/repeated-run.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { undoableBlocks } from '../../runner/journal/undo-state.ts';
+import { findCompletingRun } from '../../runner/recovery/earlier-runs/repeated-run.ts';
 import { askYesNo } from '../ask-yes-no.ts';
 import { commandLine } from '../command-line.ts';
 import { earlierRuns } from '../history/recorded-runs.ts';

@@ -1,6 +1,6 @@
 import { basename, join, resolve } from 'node:path';
 import type { About } from '../../runner/journal/format.ts';
-import { MASK } from '../../runner/masking/mask.ts';
+import { MASK } from '../../runner/journal/masking/mask.ts';
 import type { Io } from '../io.ts';
 
 /** The beginning of the path under which a journal records a shipped file. */

@@ -14,7 +14,7 @@ import { withScratch } from '../../etcd/client/snapshot/scratch.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
 import { readBytes } from '../../host/read-bytes.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { hostOf } from '../../runner/host.ts';
+import { hostOf } from '../../runner/interpreter/hosts/host.ts';
 import type { Io } from '../io.ts';
 import { runsAboutSnapshots, usualFolders } from '../snapshots/folders.ts';
 import { type StatusSite, withProbe } from '../status/site.ts';

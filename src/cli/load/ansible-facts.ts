@@ -5,7 +5,7 @@ import type { Module } from '../../core/module.ts';
 import type { ValueMap } from '../../core/value.ts';
 import type { FindModule } from '../../language/analysis/modules/own-modules.ts';
 import { factsOfAnsible } from '../../modules/hosts/facts/facts-schema.ts';
-import { resultMap } from '../../runner/values.ts';
+import { resultMap } from '../../runner/interpreter/variables/values.ts';
 
 const MENTION = new RegExp(`\\bansible_(?:facts(?:\\.|\\[["']|\\.get\\(["']))?(${factsOfAnsible.join('|')})\\b`, 'g');
 

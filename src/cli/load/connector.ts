@@ -10,7 +10,7 @@ import type { OpenOptions } from '../../host/transports/local.ts';
 import { OffHosts } from '../../host/transports/off-hosts.ts';
 import { openConnection } from '../../host/transports/open.ts';
 import { isSshPortSilent } from '../../host/transports/ssh-port.ts';
-import { inTurn, Semaphore } from '../../runner/parallel.ts';
+import { inTurn, Semaphore } from '../../runner/interpreter/parallel.ts';
 import { isDead, isOfEarlierBoot, processName } from '../history/lock-owner.ts';
 import type { Io } from '../io.ts';
 

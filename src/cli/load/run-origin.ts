@@ -8,9 +8,9 @@ import type { Json } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
+import { secretsOfPlan } from '../../runner/interpreter/variables/role-secrets.ts';
 import type { About } from '../../runner/journal/format.ts';
-import { Mask } from '../../runner/masking/mask.ts';
-import { secretsOfPlan } from '../../runner/masking/role-secrets.ts';
+import { Mask } from '../../runner/journal/masking/mask.ts';
 import type { Io } from '../io.ts';
 import { packageVersion } from '../package.ts';
 

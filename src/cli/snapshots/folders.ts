@@ -1,7 +1,7 @@
 import type { Probe } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readSchedule } from '../../facts/snapshots/schedule.ts';
-import type { EarlierRun } from '../../runner/history/earlier-run.ts';
+import type { EarlierRun } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import { stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
 import { recentRuns, snapshotFolders } from '../status/records.ts';

@@ -1,6 +1,6 @@
 import type { FailedRun } from '../../diagnosis/situation.ts';
-import { changedMembers } from '../../runner/history/unfinished-run.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
+import { changedMembers } from '../../runner/recovery/earlier-runs/unfinished-run.ts';
 
 /** For this long after a command has failed, quorate assumes that it would fail again. */
 const RECENT_MS = 10 * 60_000;

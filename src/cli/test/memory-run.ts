@@ -8,7 +8,7 @@ import { withoutUndefined } from '../../core/without-undefined.ts';
 import type { MemoryCluster } from '../../memory-cluster/cluster.ts';
 import { type AtMoment, RunProcess } from '../../memory-cluster/process.ts';
 import { clusterMemoryOf } from '../../memory-cluster/status.ts';
-import { createEventSink } from '../../runner/event-sink.ts';
+import { createEventSink } from '../../runner/journal/event-sink.ts';
 import { recordedRunOf } from '../../runner/journal/recorded-run.ts';
 import { run } from '../../runner/run.ts';
 import type { Prompts, RunDeps } from '../../runner/run-deps.ts';

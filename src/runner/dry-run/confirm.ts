@@ -1,7 +1,7 @@
 // A confirmation and an `--allow` cover the state of the cluster for which they were given, and no other.
 import { Cancelled, Failure, Refused } from '../../core/failure.ts';
 import type { PlannedChange, Verdict } from '../../core/guard.ts';
-import type { RunState } from '../run-state.ts';
+import type { RunState } from '../interpreter/state/pass.ts';
 import { describeChange } from './planned-changes.ts';
 
 /** The `--allow` name for continuing a run although somebody else has changed the cluster. */

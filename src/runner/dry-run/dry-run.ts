@@ -4,10 +4,10 @@ import type { ActModule } from '../../core/module.ts';
 import { hostsOf, type Plan, type Step, sectionsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
-import type { Fault } from '../fault.ts';
-import { RunState } from '../run-state.ts';
-import { runPlays } from '../steps/run-plays.ts';
-import { needsGuard } from '../tasks/check-guards.ts';
+import type { Fault } from '../interpreter/fault.ts';
+import { RunState } from '../interpreter/state/pass.ts';
+import { runPlays } from '../interpreter/steps/run-plays.ts';
+import { needsGuard } from '../safety/guards/check-guards.ts';
 import { refusalIfUnfinishable } from './unfinishable.ts';
 
 /** True if a task can change a membership or stop a member, so that the planned changes must be shown first. */

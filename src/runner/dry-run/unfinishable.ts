@@ -1,8 +1,8 @@
 // Tells a dry run that shows that a shipped procedure cannot be finished from one that merely cannot predict a step.
 import { executionKey, type RunEvent, type Where } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
-import type { Fault } from '../fault.ts';
-import type { RunState } from '../run-state.ts';
+import type { Fault } from '../interpreter/fault.ts';
+import type { RunState } from '../interpreter/state/pass.ts';
 
 /** The `--allow` name for beginning a procedure although its dry run fails. */
 export const UNFINISHABLE = 'unfinishable';

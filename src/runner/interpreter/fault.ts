@@ -1,0 +1,81 @@
+import type { ErrorReport } from '../../core/event.ts';
+import { Failure } from '../../core/failure.ts';
+import { positionOf, type Span } from '../../core/source.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
+
+/** The reason why a host stopped running tasks. */
+export interface Fault {
+  readonly kind: 'failed' | 'unreachable' | 'refused' | 'locked' | 'interrupted' | 'defect';
+  readonly failure: Failure;
+  /** The name of the task in which the fault occurred. */
+  readonly task?: string;
+  /** The module of the task in which the fault occurred. */
+  readonly module?: string;
+}
+
+/** Maps each host to the fault that stopped it. */
+export type Faults = Map<string, Fault>;
+
+/** Classifies a thrown error. Anything but a `Failure` is a bug in quorate. */
+export function faultOf(error: unknown): Fault {
+  if (!(error instanceof Failure)) {
+    const message = error instanceof Error ? error.message : String(error);
+    return { kind: 'defect', failure: new Failure('defect', message, { cause: error }) };
+  }
+  switch (error.code) {
+    case 'unreachable':
+      return { kind: 'unreachable', failure: error };
+    case 'guard-refused':
+    case 'not-confirmed':
+    case 'outcome-unknown':
+      return { kind: 'refused', failure: error };
+    case 'locked':
+      return { kind: 'locked', failure: error };
+    case 'interrupted':
+      return { kind: 'interrupted', failure: error };
+    case 'defect':
+      return { kind: 'defect', failure: error };
+    default:
+      return { kind: 'failed', failure: error };
+  }
+}
+
+const order: readonly Fault['kind'][] = ['defect', 'refused', 'locked', 'interrupted', 'failed', 'unreachable'];
+
+/** Returns the most serious fault, which determines the result of the run. `unreachable` ranks lowest. */
+export function worstOf(faults: readonly Fault[]): Fault | undefined {
+  const kind = order.find(wanted => faults.some(fault => fault.kind === wanted));
+  return faults.find(fault => fault.kind === kind);
+}
+
+/**
+ * True if `rescue`, `ignore_errors` and `failed_when` may handle the fault. They never handle refusals, unreachable
+ * hosts or lost answers: the state is then unknown, and a playbook cannot know it either.
+ */
+export function isCatchable(fault: Fault): boolean {
+  return fault.kind === 'failed' && fault.failure.code !== 'answer-lost' && fault.failure.code !== 'journal-failed';
+}
+
+/** True if no new task may start on any host. Other faults affect only their own host. */
+export function haltsRun(fault: Fault): boolean {
+  if (['refused', 'locked', 'interrupted', 'defect'].includes(fault.kind)) return true;
+  return fault.failure.code === 'journal-failed' || fault.failure.code === 'too-many-failed';
+}
+
+/**
+ * Converts a failure to the error report that events contain. `span` is used if the failure has no location of its own.
+ */
+export function reportOf(failure: Failure, span?: Span): ErrorReport {
+  const at = failure.span ?? span;
+  return withoutUndefined({
+    code: failure.code,
+    message: failure.message,
+    hint: failure.hint,
+    place: at && formatSpan(at),
+  });
+}
+
+export function formatSpan(span: Span): string {
+  const { line, column } = positionOf(span.source, span.start);
+  return `${span.source.name}:${line}:${column}`;
+}

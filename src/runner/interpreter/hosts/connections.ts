@@ -1,0 +1,180 @@
+import type { Clusters } from '../../../core/cluster.ts';
+import { Failure } from '../../../core/failure.ts';
+import { type ClusterCache, newClusterCache } from '../../../core/host.ts';
+import type { Inventory, InventoryHost, Login } from '../../../core/inventory.ts';
+import type { Connection } from '../../../core/transport.ts';
+import type { RunDeps } from '../../run-deps.ts';
+import { SilentHosts } from './silent-hosts.ts';
+
+/** The hosts of a run: one connection for each host and user, opened at first use, and cached facts about each host. */
+export class Connections {
+  readonly inventory: Inventory;
+  /** The etcd clusters. Before the first task, the platform detected on the hosts may replace the inventory's guess. */
+  clusters: Clusters;
+  platform: RunDeps['platform'];
+  readonly learnAddresses: RunDeps['learnAddresses'];
+  readonly caller: RunDeps['caller'];
+  readonly readDataPaths: RunDeps['readDataPaths'];
+  readonly clusterCache: ClusterCache;
+  /** If true, cached facts remain valid for the whole run. */
+  readonly frozen: boolean;
+  /** The login with which the run reads a cluster outside of any task. If undefined, the inventory's login is used. */
+  defaultLogin: Login | undefined;
+  /** The sudo password for each host, as set by play variables. */
+  readonly becomePasswords = new Map<string, string>();
+  readonly silentHosts = new SilentHosts();
+  readonly #connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>;
+  readonly #process: string;
+  readonly #open = new Map<string, Promise<Connection>>();
+  readonly #established = new Map<Connection, string>();
+  readonly #memos = new Map<string, Promise<unknown>>();
+  /** Hosts that tasks have added. */
+  readonly #added = new Map<string, InventoryHost>();
+  readonly #closing = new AbortController();
+  /** The number of jobs of each host. */
+  readonly #jobs = new Map<string, number>();
+  #usesGateways: boolean;
+
+  /**
+   * `connect` must stop connecting when its signal fires. `process` distinguishes the jobs of this process from those
+   * of other processes of the run; it must be safe as a part of a file name.
+   */
+  constructor(
+    site: Pick<
+      RunDeps,
+      'inventory' | 'clusters' | 'platform' | 'learnAddresses' | 'readDataPaths' | 'caller' | 'memory'
+    >,
+    process: string,
+    connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
+    still = false,
+  ) {
+    this.frozen = still;
+    this.#process = process;
+    this.inventory = site.inventory;
+    this.clusters = site.clusters;
+    this.platform = site.platform;
+    this.learnAddresses = site.learnAddresses;
+    this.caller = site.caller;
+    this.readDataPaths = site.readDataPaths;
+    this.clusterCache = newClusterCache(site.memory);
+    this.#connect = connect;
+    this.#usesGateways = site.inventory.hosts.values().some(({ via }) => via !== undefined);
+  }
+
+  /** True if some hosts are reached through gateways. */
+  get usesGateways(): boolean {
+    return this.#usesGateways;
+  }
+
+  addHost(host: InventoryHost): void {
+    this.#added.set(host.name, host);
+    this.#usesGateways ||= host.via !== undefined;
+  }
+
+  /** Looks up a host by name. Throws Failure `no-hosts` if it is not in the inventory. */
+  inventoryHost(name: string): InventoryHost {
+    const host = this.#added.get(name) ?? this.inventory.hosts.get(name);
+    if (host) return host;
+    throw new Failure('no-hosts', `${name} is not in the inventory (${this.inventory.origin})`, {
+      hint: '`quorate inventory` lists its hosts',
+    });
+  }
+
+  hostAt(nameOrAddress: string): string | undefined {
+    const { hosts } = this.inventory;
+    if (hosts.has(nameOrAddress)) return nameOrAddress;
+    const listed = [...hosts.values()].find(host => host.address === nameOrAddress)?.name;
+    return listed ?? this.clusterCache.addresses.get(nameOrAddress);
+  }
+
+  /**
+   * Returns the connection to a host, and opens it at first use. Failures are not cached, so an unreachable host is
+   * tried again.
+   */
+  to(name: string, login?: Login): Promise<Connection> {
+    const { isDirect, settingsOf = name, ...as } = login ?? {};
+    const becomePassword = this.becomePasswords.get(name);
+    const known = {
+      ...this.inventoryHost(settingsOf),
+      name,
+      ...(becomePassword === undefined ? {} : { becomePassword }),
+    };
+    const { unsupportedConnection } = known;
+    if (unsupportedConnection !== undefined && login?.connection === undefined) {
+      const message = `${name} cannot be reached: quorate has no connection \`${unsupportedConnection}\``;
+      return Promise.reject(new Failure('unreachable', message));
+    }
+    const { via, ...direct } = { ...known, ...as };
+    const host = via && !isDirect ? { ...direct, via } : direct;
+    return cacheUnlessFailed(this.#open, connectionKey(host), async () => {
+      const connection = await this.#connect(host, this.#closing.signal);
+      this.#established.set(connection, name);
+      return connection;
+    });
+  }
+
+  async memo<T>(host: string, key: string, compute: () => Promise<T>): Promise<T> {
+    // Each key is always used with the same type.
+    return (await cacheUnlessFailed(this.#memos, `${host}\0${key}`, compute)) as T;
+  }
+
+  /**
+   * Returns a job ID that is unique per host and run, and safe as a file name. Hosts with the same history get the same
+   * ID, so one request can serve them all. Mutating jobs are marked, as in `p0.t3.do-…`.
+   */
+  nextJob(host: string, task: string, changes = false): string {
+    const count = (this.#jobs.get(host) ?? 0) + 1;
+    this.#jobs.set(host, count);
+    return `${task}${changes ? '.do' : ''}-${this.#process}-${count}`;
+  }
+
+  /**
+   * Closes the established connections first, and cancels pending connection attempts last, because killing a running
+   * job may need a new connection. The hosts in `unsettled` keep their job records for the next resume.
+   */
+  async close(unsettled: ReadonlySet<string> = new Set()): Promise<void> {
+    const closeEstablished = async () => {
+      const all = [...this.#established];
+      this.#established.clear();
+      await Promise.allSettled(all.map(async ([one, host]) => await one.close({ keepsRecords: unsettled.has(host) })));
+    };
+    await closeEstablished();
+    this.#closing.abort();
+    await Promise.allSettled(this.#open.values());
+    await closeEstablished();
+  }
+}
+
+/** Returns a key that is equal for connections to the same host with the same user and method. */
+export function connectionKey(host: InventoryHost): string {
+  const {
+    name,
+    connection,
+    address,
+    user,
+    port,
+    identityFile,
+    become,
+    via,
+    sshArgs,
+    sshCommonArgs,
+    sshExtraArgs,
+    checksHostKey,
+  } = host;
+  const ofSsh =
+    connection === 'ssh'
+      ? [address, user, port, identityFile, via, sshArgs, sshCommonArgs, sshExtraArgs, checksHostKey]
+      : [];
+  return JSON.stringify([name, connection, become, ...ofSsh]);
+}
+
+function cacheUnlessFailed<T>(cache: Map<string, Promise<T>>, key: string, create: () => Promise<T>): Promise<T> {
+  const cached = cache.get(key);
+  if (cached) return cached;
+  const created = create();
+  cache.set(key, created);
+  created.catch(() => {
+    if (cache.get(key) === created) cache.delete(key);
+  });
+  return created;
+}

@@ -1,0 +1,248 @@
+import type { Form } from '../../../core/ansible/forms.ts';
+import { Cancelled } from '../../../core/failure.ts';
+import type { Evidence, Risk } from '../../../core/guard.ts';
+import {
+  type Clock,
+  type Host,
+  type LocalFiles,
+  type Out,
+  type PeerOptions,
+  PRIVATE_KEY,
+  type Probe,
+  type Progress,
+  type RunOptions,
+  type TaskHost,
+} from '../../../core/host.ts';
+import type { Login } from '../../../core/inventory.ts';
+import type { Connection, Job } from '../../../core/transport.ts';
+import type { Value } from '../../../core/value.ts';
+import { withoutUndefined } from '../../../core/without-undefined.ts';
+import { forgetLiveReads, forgetSharedReads } from '../../../host/shared-reads.ts';
+import type { Variables } from '../tasks/environment.ts';
+import type { Connections } from './connections.ts';
+import { loginOfGuards, loginOfPeers } from './login.ts';
+
+/** The information about a task that is available to its module. */
+export interface TaskContext {
+  readonly host: TaskHost;
+  localPath(path: string): string;
+  /** Returns a variable's value on the task's host. */
+  variable(name: string): Value | undefined;
+}
+
+/** The settings that all probes and hosts of one attempt share. */
+export interface ConnectionOptions {
+  readonly connections: Connections;
+  /** The task's ID, for the names of its jobs. */
+  readonly task: string;
+  /** The ID for the only job that changes something, if the journal has recorded it in advance. */
+  readonly jobId?: string;
+  readonly signal: AbortSignal;
+  readonly clock: Clock;
+  /** True in check mode and in a dry run. */
+  readonly check: boolean;
+  /** If true, cached facts remain valid for the whole run. */
+  readonly frozen?: true | undefined;
+  readonly diff?: true | undefined;
+  readonly takesRecentReadings?: true | undefined;
+  /** Set for the lock and the identity, whose commands leave the files and the settings of hosts as they are. */
+  readonly writesOnlyOwnKeys?: true;
+  /** Sets `Job.isPipelined` on read-only jobs. */
+  readonly isPipelined?: true;
+  readonly assumed: readonly Risk[];
+  readonly evidence?: readonly Evidence[];
+  /** The user and connection settings. If absent, the inventory's are used. */
+  readonly login?: Login | undefined;
+  /**
+   * Environment variables for all of the task's commands. Guards and locks ignore these variables, so that a playbook
+   * cannot mislead their checks.
+   */
+  readonly environment?: Variables | undefined;
+  /** The working directory of the task's commands on one host. */
+  readonly folder?: { readonly host: string; readonly path: string };
+  /** The local files that the task refers to, if any. */
+  readonly files?: LocalFiles;
+  readonly paramsForm?: Form | undefined;
+  /** True if a module connects to a host other than its task's. That host's own `ansible_become` then applies. */
+  readonly isPeer?: true;
+  /** The context of the current task. It is absent for commands that run outside of any task. */
+  readonly ofTask?: TaskContext;
+  /** Called before each command or write that may change a host. */
+  beforeChange?(host: string): Promise<void>;
+  progress(progress: Progress): void;
+  holdsSecret?(text: string): boolean;
+}
+
+/** Read-only access to a host. There is no method that changes anything. */
+export function probeOf(name: string, connectionOptions: ConnectionOptions): Probe {
+  const { connections, signal, ofTask } = connectionOptions;
+  const { vars, etcdVars } = connections.inventoryHost(name);
+  return {
+    name,
+    signal,
+    clock: connectionOptions.clock,
+    check: connectionOptions.check,
+    ...withoutUndefined({
+      frozen: connectionOptions.frozen,
+      diff: connectionOptions.diff,
+      takesRecentReadings: connectionOptions.takesRecentReadings,
+      paramsForm: connectionOptions.paramsForm,
+    }),
+    assumed: connectionOptions.assumed,
+    evidence: connectionOptions.evidence ?? [],
+    read: async command =>
+      await execute(name, connectionOptions, {
+        ...folderOn(name, connectionOptions),
+        ...withVariables(command, connectionOptions),
+        isPipelined: connectionOptions.isPipelined,
+        id: connections.nextJob(name, connectionOptions.task),
+        signal,
+      }),
+    readFile: async path =>
+      await (await connectionTo(name, routeFor([path], connectionOptions))).readFile(path, signal),
+    peer: (peer, options) => probeOf(peer, forPeers(connectionOptions, options)),
+    group: group => connections.inventory.groups.get(group) ?? [],
+    hostAt: nameOrAddress => connections.hostAt(nameOrAddress),
+    learnAddresses: async () => await connections.learnAddresses?.(probeOf(name, connectionOptions)),
+    dataPathsOn: async host => await connections.readDataPaths?.(probeOf(name, connectionOptions), host),
+    progress: progress => connectionOptions.progress(progress),
+    ...(connectionOptions.holdsSecret ? { holdsSecret: connectionOptions.holdsSecret } : {}),
+    memo: async (key, compute) => await connections.memo(name, `${key}${nearKey(connectionOptions)}`, compute),
+    cluster: connections.clusters[0],
+    clusters: connections.clusters,
+    platform: connections.platform,
+    caller: connections.caller,
+    clusterCache: connections.clusterCache,
+    files: connectionOptions.files ?? new Map(),
+    ...(ofTask ? { taskHost: ofTask.host } : {}),
+    localPath: path => ofTask?.localPath(path) ?? path,
+    setting: variable => {
+      const value = etcdVars?.[variable] ?? (name === ofTask?.host.name ? ofTask.variable(variable) : vars[variable]);
+      return typeof value === 'string' ? value : undefined;
+    },
+  };
+}
+
+/** Access that can change a host; only `apply` in a real run gets one. */
+export function hostOf(name: string, connectionOptions: ConnectionOptions): Host {
+  const { connections, signal } = connectionOptions;
+  const forget = connectionOptions.writesOnlyOwnKeys ? forgetLiveReads : forgetSharedReads;
+  const changed = (): void => {
+    const { clusterCache } = connections;
+    clusterCache.writeCounts.set(name, (clusterCache.writeCounts.get(name) ?? 0) + 1);
+    forget(clusterCache);
+  };
+  return {
+    ...probeOf(name, connectionOptions),
+    run: async (argv: readonly string[], { stop, cleansUp, ...options }: RunOptions = {}) => {
+      await connectionOptions.beforeChange?.(name);
+      changed();
+      const signals = [cleansUp ? [] : signal, stop ?? []].flat();
+      return await execute(name, connectionOptions, {
+        ...folderOn(name, connectionOptions),
+        ...withVariables(options, connectionOptions),
+        argv,
+        id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
+        signal: stop || cleansUp ? AbortSignal.any(signals) : signal,
+        onOutput: options.showsOutput ? (text: string) => connectionOptions.progress({ text }) : undefined,
+      }).finally(changed);
+    },
+    writeFile: async (path, bytes, mode) => {
+      await connectionOptions.beforeChange?.(name);
+      changed();
+      const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
+      await connection.writeFile(path, bytes, mode, signal).finally(changed);
+    },
+    peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
+  };
+}
+
+async function execute(name: string, connectionOptions: ConnectionOptions, job: Job): Promise<Out> {
+  const { argv, input = '', cwd = '', environment = {} } = job;
+  const route = routeFor([argv.join(' '), input, cwd, ...Object.values(environment)], connectionOptions);
+  return await (await connectionTo(name, route)).execute(job);
+}
+
+/**
+ * Returns the connection to a host. The signal also cancels the wait for it, so that a task's `timeout` applies even if
+ * the host does not answer.
+ */
+export async function connectionTo(
+  name: string,
+  { connections, login: given, signal, isPeer, ofTask, check, clock }: ConnectionOptions,
+): Promise<Connection> {
+  // A task's login includes `ansible_become` only for its own host, so apply it here for others.
+  const asRoot = (isPeer || !ofTask) && connections.inventoryHost(name).becomesRoot;
+  const login = asRoot ? { become: { user: 'root', flags: ['-H'] }, ...given } : given;
+  let stop = (): void => {};
+  const stopped = new Promise<never>((_, reject) => {
+    stop = () => reject(new Cancelled(`cancelled while connecting to ${name}`));
+  });
+  signal.addEventListener('abort', stop, { once: true });
+  const connect = () => connections.to(name, login);
+  try {
+    const connecting = check
+      ? connections.silentHosts.connect(JSON.stringify([name, login]), clock, connect)
+      : connect();
+    return await Promise.race([connecting, stopped]);
+  } finally {
+    signal.removeEventListener('abort', stop);
+  }
+}
+
+/** The maximum size of a request through a gateway, which keeps a copy for each of its hosts. */
+const MOST_BROADCAST_BYTES = 2 ** 20;
+
+/**
+ * All hosts behind a gateway receive what is sent to one of them, so secrets and large files take a direct connection.
+ */
+function routeFor(payload: readonly (string | Uint8Array)[], connectionOptions: ConnectionOptions): ConnectionOptions {
+  const { connections, holdsSecret } = connectionOptions;
+  if (!connections.usesGateways) return connectionOptions;
+  const isSecret = (text: string) => PRIVATE_KEY.test(text) || holdsSecret?.(text) === true;
+  const isDirect = payload.some(part => part.length > MOST_BROADCAST_BYTES || isSecret(Buffer.from(part).toString()));
+  return isDirect ? withoutGateways(connectionOptions) : connectionOptions;
+}
+
+/**
+ * Returns the options with a direct connection, for traffic that must not depend on ClusterShell's gateways or be
+ * visible to them.
+ */
+export function withoutGateways(connectionOptions: ConnectionOptions): ConnectionOptions {
+  if (!connectionOptions.connections.usesGateways) return connectionOptions;
+  return { ...connectionOptions, login: { ...connectionOptions.login, isDirect: true } };
+}
+
+/**
+ * Returns the connection options for guards and locks, which connect directly, ignore the task's environment, never
+ * switch to a less privileged user, and make their own readings.
+ */
+export function withoutTaskOptions({
+  environment: _environment,
+  folder: _folder,
+  takesRecentReadings: _takesRecentReadings,
+  login,
+  ...connectionOptions
+}: ConnectionOptions): ConnectionOptions {
+  return withoutGateways(login ? { ...connectionOptions, login: loginOfGuards(login) } : connectionOptions);
+}
+
+function forPeers(connectionOptions: ConnectionOptions, options?: PeerOptions): ConnectionOptions {
+  const ofPeers: ConnectionOptions = options ? connectionOptions : { ...connectionOptions, isPeer: true };
+  if (!connectionOptions.login) return ofPeers;
+  const { become, ...login } = loginOfPeers(connectionOptions.login);
+  return { ...ofPeers, login: { ...login, ...(become && !options ? { become } : {}) } };
+}
+
+const folderOn = (name: string, { folder }: ConnectionOptions): Pick<RunOptions, 'cwd'> =>
+  folder?.host === name ? { cwd: folder.path } : {};
+
+/** Variables that a module sets for a command override the task's. */
+function withVariables<T extends RunOptions>(options: T, { environment }: ConnectionOptions): T {
+  return environment ? { ...options, environment: { ...environment, ...options.environment } } : options;
+}
+
+/** Returns a cache key suffix, so that values are shared only between equal environments, logins and folders. */
+function nearKey({ environment, login, folder }: ConnectionOptions): string {
+  return environment || login || folder ? `\0${JSON.stringify([environment, login, folder])}` : '';
+}

@@ -1,0 +1,60 @@
+import { after } from '../../core/timer.ts';
+
+/** A semaphore permit, held until it is released. */
+export interface Turn {
+  /** True if the caller had to wait for the permit, so that its earlier observations may be outdated. */
+  readonly waited: boolean;
+  release(): void;
+}
+
+/** Grants permits in order of arrival, at most `width` at a time. */
+export class Semaphore {
+  #free: number;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(width: number) {
+    this.#free = Math.max(width, 1);
+  }
+
+  /** Waits for a permit. The caller must release it in a `finally`. */
+  async acquire(): Promise<Turn> {
+    const waited = this.#free === 0;
+    if (waited) await new Promise<void>(resolve => this.#waiting.push(resolve));
+    else this.#free -= 1;
+    return { waited, release: () => this.#release() };
+  }
+
+  #release(): void {
+    const next = this.#waiting.shift();
+    if (next) next();
+    else this.#free += 1;
+  }
+}
+
+/**
+ * Returns the values of settled promises, or throws the first error. Unlike with `Promise.all`, no work is still
+ * running when it throws.
+ */
+export function valuesOf<T>(ends: readonly PromiseSettledResult<T>[]): readonly T[] {
+  return ends.map(end => {
+    if (end.status === 'rejected') throw end.reason;
+    return end.value;
+  });
+}
+
+/** Runs `work` under a semaphore permit. The permit is released after `longestMs` even if the work has not finished. */
+export async function inTurn<T>(turns: Semaphore, longestMs: number, work: () => Promise<T>): Promise<T> {
+  const { release } = await turns.acquire();
+  let isReleased = false;
+  const end = () => {
+    if (!isReleased) release();
+    isReleased = true;
+  };
+  const cancel = after(longestMs, end);
+  try {
+    return await work();
+  } finally {
+    cancel();
+    end();
+  }
+}

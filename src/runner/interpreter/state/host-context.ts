@@ -1,0 +1,259 @@
+import { Failure } from '../../../core/failure.ts';
+import { groupsVariable, type Inventory, type InventoryHost } from '../../../core/inventory.ts';
+import { CURRENT_FACTS, type LateVarsFile, type Play, type Step } from '../../../core/plan.ts';
+import type { Template } from '../../../core/template.ts';
+import { OMIT, type Value } from '../../../core/value.ts';
+import type { Faults } from '../fault.ts';
+import { loginNamesOfHost, loginNamesOfKeywords } from '../hosts/login.ts';
+import type { RunInventory } from '../variables/run-inventory.ts';
+import { type Layer, Names, valuesLayer, varsLayer } from '../variables/scope.ts';
+import type { Batch } from './batch.ts';
+import type { RunState } from './pass.ts';
+
+/** A host that is running the steps, with the variables in scope at this point. */
+export interface HostContext {
+  readonly host: string;
+  readonly names: Names;
+}
+
+/** The settings that a step inherits from its blocks, includes and play, and the state of the pass. */
+export interface StepContext {
+  readonly runState: RunState;
+  /** The current loop items of the enclosing includes, outermost first. */
+  readonly within: readonly string[];
+  /** Conditions of the enclosing blocks and imports, evaluated for each task. */
+  readonly conditions: readonly Template[];
+  /** True if a `rescue` will handle failures. */
+  readonly rescued: boolean;
+  /** True in an `always` section, which runs even when the run is being stopped. */
+  readonly cleaning: boolean;
+  /** Inside a role: the hosts for which `end_role` has ended it. */
+  readonly endedRole?: Set<string>;
+  /** The name of the outermost enclosing named block that belongs to a shipped procedure. */
+  readonly phase?: string;
+  /** The list of steps that is being run. */
+  readonly siblings?: readonly Step[];
+  readonly play: Play;
+  readonly batch: Batch;
+  /**
+   * The hosts on which a resume may use this step's recorded result even though other steps have already run for real.
+   * If absent, recorded results are used strictly in order.
+   */
+  readonly done?: ReadonlySet<string>;
+  /** The maximum number of hosts to work on at the same time. */
+  readonly forks: number;
+}
+
+/** Runs one step. Code that `run-steps.ts` calls receives this as an argument, because steps contain steps. */
+export type RunStep = (
+  step: Step,
+  contexts: readonly HostContext[],
+  stepContext: StepContext,
+) => Faults | Promise<Faults>;
+
+/** Like `RunStep`, for a list of steps. */
+export type RunSteps = (
+  steps: readonly Step[],
+  contexts: readonly HostContext[],
+  stepContext: StepContext,
+) => Promise<Faults>;
+
+/** The state from which a host's variables are built. There is no batch before the play begins. */
+type PlayState = Pick<StepContext, 'play' | 'runState'> & Partial<Pick<StepContext, 'batch'>>;
+
+/** The contexts of a play's hosts. `hosts` are those that have not failed. */
+export function hostContexts(state: PlayState, hosts: readonly string[]): readonly HostContext[] {
+  const hostvars = {};
+  return hosts.map(host => ({ host, names: namesOf(state, host, hostvars) }));
+}
+
+/** Returns the variables of a delegate host. As in Ansible, its host-specific `vars_files` may be missing. */
+export function namesOfDelegate({ play, ...state }: PlayState, host: string): Names {
+  return namesOf({ ...state, play: { ...play, lateFiles: (play.lateFiles ?? []).map(ifPresent) } }, host, {});
+}
+
+function ifPresent(read: LateVarsFile): LateVarsFile {
+  return scope => {
+    try {
+      return read(scope);
+    } catch (error) {
+      if (error instanceof Failure && error.code === 'file-not-found') return noTemplates;
+      throw error;
+    }
+  };
+}
+
+/** The value of `hostvars`. */
+export function hostvarsOf(state: PlayState, hostvars: Record<string, Value> = {}): Value {
+  addHostvars(hostvars, name => namesOf(state, name, hostvars), state);
+  return hostvars;
+}
+
+/** Adds any missing hosts to `hostvars`, because tasks can add hosts to the inventory. */
+function addHostvars(hostvars: Record<string, Value>, names: (host: string) => Names, state: PlayState): void {
+  const { hosts } = state.runState.inventory;
+  if (Object.getOwnPropertyNames(hostvars).length === hosts.size) return;
+  for (const [name, { isImplicit = false }] of hosts) {
+    if (Object.hasOwn(hostvars, name)) continue;
+    // As in Ansible, a loop over all hosts does not include this machine if the inventory does not list it.
+    Object.defineProperty(hostvars, name, { enumerable: !isImplicit, get: () => variablesOf(name, names, state) });
+  }
+}
+
+function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>): Names {
+  const { play, runState, batch } = state;
+  const isActive = (name: string) => !runState.failedHosts.has(name) && batch?.hasLeft(name) !== true;
+  const activeInBatch = () => (batch?.hosts ?? play.hosts).filter(isActive);
+  const changing = (value: () => Value): Template => ({
+    span: play.span,
+    literal: false,
+    uses: () => [],
+    render: value,
+  });
+  const hostLists = new Map([
+    ['ansible_play_hosts', changing(() => (play.unordered ?? play.hosts).filter(isActive))],
+    ['ansible_play_batch', changing(activeInBatch)],
+  ]);
+  const { inventory } = runState;
+  const known = inventory.hosts.get(host);
+  const fixed = new Map<string, () => Value>([
+    ['inventory_hostname', () => host],
+    ['groups', () => groupsVariable(inventory)],
+    ['group_names', () => groupsOf(host, inventory)],
+    ['play_hosts', () => (play.semantics === 'ansible' ? activeInBatch() : play.hosts)],
+    ['hostvars', () => hostvarsOf(state, hostvars)],
+    [
+      'check_mode',
+      () => {
+        runState.readCheckMode = true;
+        return runState.check;
+      },
+    ],
+    ['allowed_risks', () => runState.allowed],
+    ['repeated_run', () => runState.deps.repeated === true || runState.deps.recordedRun !== undefined],
+    ['omit', () => OMIT],
+    ['quorate_semantics', () => play.semantics ?? 'quorate'],
+    [CURRENT_FACTS, () => runState.hasCurrentFacts(host)],
+  ]);
+  const { diff = false, verbose = 0, limit } = runState.deps.options;
+  const layers: readonly Layer[] = [
+    ...(known ? [loginNamesOfHost(known)] : []),
+    ...loginNamesOfKeywords(play.login),
+    valuesLayer('role-defaults', {
+      ansible_diff_mode: diff,
+      ansible_forks: runState.forks,
+      ansible_verbosity: verbose,
+      ...(limit === undefined ? {} : { ansible_limit: limit }),
+    }),
+    ...varsLayer('role-defaults', hostLists),
+    // `ansible_facts` exists even before any facts are gathered.
+    valuesLayer('role-defaults', { ansible_facts: {} }),
+    valuesLayer(
+      'role-defaults',
+      known?.isImplicit && hasPython(runState) ? { ansible_python_interpreter: PYTHON } : {},
+    ),
+    ...varsLayer('role-defaults', play.roleDefaults ?? new Map()),
+    ...inventoryLayers(host, inventory),
+    { level: 'facts', kind: 'values', values: runState.factsOf(host) },
+    ...varsLayer('play', play.vars),
+    ...varsLayer('vars-files', play.fileVars ?? new Map()),
+    ...varsLayer('role-vars', play.roleVars ?? new Map()),
+    ...runState.roleExportsOf(play.id).layers,
+    { level: 'included-vars', kind: 'vars', vars: runState.includedVarsOf(host) },
+    { level: 'found', kind: 'values', values: runState.hostVarsOf(host) },
+    valuesLayer('params', play.params),
+    ...varsLayer('params', play.extraTemplates ?? noTemplates),
+  ];
+  const { derived, machine } = runState.deps;
+  const { extraVars, mergesMaps, lateFiles = [] } = play;
+  const names = new Names(fixed, layers, {
+    derived,
+    machine: machine && runState.readAhead.watch(machine),
+    extraVars,
+    mergesMaps,
+  });
+  return lateFiles.reduce((before, read) => before.with(lateFileLayer(read, before)), names);
+}
+
+/**
+ * Creates the variable layer for a `vars_files` entry. The file is resolved at each use, because facts can change its
+ * name.
+ */
+function lateFileLayer(read: LateVarsFile, names: Names): Layer {
+  return {
+    level: 'vars-files',
+    kind: 'vars',
+    get vars() {
+      return read(names);
+    },
+  };
+}
+
+/** Returns the layers with a host's inventory variables, which tasks such as `group_by` and `add_host` can extend. */
+function inventoryLayers(host: string, inventory: RunInventory): readonly Layer[] {
+  const { hosts } = inventory;
+  let known: InventoryHost | undefined;
+  let values = new Map<string, Value>();
+  const level = 'hosts-beside-playbook';
+  return [
+    {
+      level,
+      kind: 'values',
+      get values() {
+        const current = hosts.get(host);
+        if (current !== known) values = new Map(Object.entries(current ? inventory.valuesOf(current) : {}));
+        known = current;
+        return values;
+      },
+    },
+    {
+      level,
+      kind: 'vars',
+      get vars() {
+        return hosts.get(host)?.templates ?? noTemplates;
+      },
+    },
+  ];
+}
+
+const noTemplates: ReadonlyMap<string, Template> = new Map();
+
+const PYTHON = '/usr/bin/python3';
+
+const hasPython = ({ deps }: RunState): boolean => deps.machine?.look(PYTHON) !== undefined;
+
+/** The host's groups except `all`, sorted by name. */
+function groupsOf(host: string, { groups }: Inventory): readonly string[] {
+  const names = [...groups].filter(([name, hosts]) => name !== 'all' && hosts.includes(host)).map(([name]) => name);
+  return names.toSorted();
+}
+
+/** A host's address, variables, registers and facts, rendered when they are read. */
+function variablesOf(name: string, names: (host: string) => Names, { play, runState }: PlayState): Value {
+  const host = runState.inventory.hosts.get(name);
+  if (!host) return {};
+  const { inventory } = runState;
+  const all: Record<string, Value> = {
+    inventory_hostname: name,
+    inventory_hostname_short: name.replace(/\..*/, ''),
+    group_names: groupsOf(name, inventory),
+    groups: groupsVariable(inventory),
+    ...(play.semantics === 'ansible' ? {} : { address: host.address }),
+    ...inventory.valuesOf(host),
+  };
+  for (const [name, template] of [...(host.templates ?? []), ...runState.includedVarsOf(host.name)]) {
+    Object.defineProperty(all, name, {
+      enumerable: true,
+      configurable: true,
+      get: () => template.render(names(host.name)),
+    });
+  }
+  for (const [name, value] of runState.factsOf(host.name)) all[name] ??= value;
+  // Playbooks with params put the address into certificates and URLs, so no variable may replace it there.
+  const highest = Object.entries(play.extraVars ?? { address: host.address });
+  for (const [name, value] of [...runState.hostVarsOf(host.name), ...highest])
+    Object.defineProperty(all, name, { enumerable: true, configurable: true, value });
+  for (const [name, template] of play.extraTemplates ?? [])
+    Object.defineProperty(all, name, { get: () => template.render(names(host.name)) });
+  return all;
+}

@@ -1,0 +1,57 @@
+import type { Handler } from '../../../core/plan.ts';
+import { type RoleInclude, RoleIncludes } from '../variables/role-includes.ts';
+
+/** A handler that was notified and has not run yet. */
+export interface PendingHandler {
+  readonly handler: string;
+  readonly hosts: readonly string[];
+}
+
+/** The notified handlers, by host. */
+export class NotifiedHandlers {
+  readonly includes = new RoleIncludes();
+  /** For each host, the includes for which the handler is to run. Undefined stands for a use without an include. */
+  readonly #hosts = new Map<Handler, Map<string, readonly (RoleInclude | undefined)[]>>();
+  readonly #names = new Map<Handler, string>();
+  /** Hosts where the notification came from this process, not from an earlier one. */
+  readonly #anew = new Map<Handler, Set<string>>();
+
+  /**
+   * Marks a handler as notified on a host. `name` is its rendered name, and `live` is true if the notifying task ran in
+   * this process.
+   */
+  notify(handler: Handler, host: string, name: string, live: boolean): void {
+    if (live) this.#anew.set(handler, (this.#anew.get(handler) ?? new Set()).add(host));
+    const earlier = this.runsOf(handler, host);
+    const include = this.includes.of(handler, host);
+    const isAnother = earlier.length === 0 || (include?.passesVars === true && !earlier.includes(include));
+    const hosts = this.#hosts.get(handler) ?? new Map();
+    this.#hosts.set(handler, hosts.set(host, isAnother ? [...earlier, include] : earlier));
+    this.#names.set(handler, name);
+  }
+
+  /** A handler runs once, and once more for each further `include_role` with `vars` that has notified it. */
+  runsOf(handler: Handler, host: string): readonly (RoleInclude | undefined)[] {
+    return this.#hosts.get(handler)?.get(host) ?? [];
+  }
+
+  has(handler: Handler, host: string): boolean {
+    return this.#hosts.get(handler)?.has(host) === true;
+  }
+
+  /** True if the notification is from an earlier process, which may also have run the handler. */
+  isRecalled(handler: Handler, host: string): boolean {
+    return this.#anew.get(handler)?.has(host) !== true;
+  }
+
+  done(handler: Handler, host: string): void {
+    this.#anew.get(handler)?.delete(host);
+    this.#hosts.get(handler)?.delete(host);
+  }
+
+  get left(): readonly PendingHandler[] {
+    return [...this.#hosts]
+      .filter(([, hosts]) => hosts.size > 0)
+      .map(([handler, hosts]) => ({ handler: this.#names.get(handler) ?? '', hosts: [...hosts.keys()] }));
+  }
+}

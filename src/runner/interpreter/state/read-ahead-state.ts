@@ -1,0 +1,39 @@
+import type { Task } from '../../../core/plan.ts';
+import type { Machine } from '../../../core/template.ts';
+
+/** The calls with which an expression can change something. */
+const EFFECTS: readonly PropertyKey[] = ['run', 'fetch', 'save', 'plugin'] satisfies (keyof Machine)[];
+
+/** The reads that were prefetched for one host. */
+export interface Window {
+  /** The tasks that have not started yet. */
+  readonly tasks: Set<Task>;
+  readonly answers: Map<string, Promise<unknown>>;
+  readonly requestedAtMs: number;
+}
+
+/** The observations that were started before their tasks. */
+export class ReadAhead {
+  /** The prefetched reads of each host. */
+  readonly windows = new Map<string, Window>();
+  /** The checks that a dry run has started early, by task, host and parameters. */
+  readonly checks = new Set<string>();
+
+  /**
+   * Drops the prefetched answers of all hosts, since hosts can share files. Call it before anything that may change a
+   * host.
+   */
+  discard(): void {
+    for (const { answers } of this.windows.values()) answers.clear();
+  }
+
+  /** Wraps the machine so that lookups with side effects discard the prefetched answers. */
+  watch(machine: Machine): Machine {
+    return new Proxy(machine, {
+      get: (target, name) => {
+        if (EFFECTS.includes(name)) this.discard();
+        return Reflect.get(target, name);
+      },
+    });
+  }
+}

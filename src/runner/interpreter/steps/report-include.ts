@@ -1,0 +1,78 @@
+// Reports an include that was skipped or that failed before its steps could run.
+import type { Where } from '../../../core/event.ts';
+import { type Include, keywordOf, tasksOf } from '../../../core/plan.ts';
+import type { Unknown } from '../../../core/value.ts';
+import { type Fault, faultOf, isCatchable, reportOf } from '../fault.ts';
+import type { HostContext, StepContext } from '../state/host-context.ts';
+import { phaseOf } from '../tasks/phase.ts';
+import { skippedRegister, statusOf } from '../tasks/result.ts';
+import { stepName } from '../variables/step-name.ts';
+import { isSurelyTrue } from '../variables/values.ts';
+
+/**
+ * Reports a skipped include. As in Ansible, its registers keep any earlier result, and are otherwise marked skipped. If
+ * the skip itself is unknown, they become unknown.
+ */
+export function reportSkipped(
+  include: Include,
+  context: HostContext,
+  stepContext: StepContext,
+  reason: false | Unknown,
+  label?: string,
+): void {
+  const { runState } = stepContext;
+  const hostVars = runState.hostVarsOf(context.host);
+  for (const task of tasksOf(include.procedure ? [] : include.body)) {
+    if (task.register === undefined) continue;
+    if (reason !== false) hostVars.set(task.register, reason);
+    else if (!hostVars.has(task.register)) hostVars.set(task.register, skippedRegister());
+  }
+  const where = whereOf(include, context, stepContext, label);
+  const record = runState.resumeState.takeResult(where);
+  if (record) {
+    runState.taskRecalled(record, where, false);
+    return;
+  }
+  runState.taskEnded({
+    where,
+    status: reason === false ? 'skipped' : 'unknown',
+    durationMs: 0,
+    result: {},
+    ...(reason === false ? {} : { text: `depends on ${reason.dependsOn}` }),
+  });
+}
+
+export function reportFailure(
+  include: Include,
+  context: HostContext,
+  stepContext: StepContext,
+  error: unknown,
+): { readonly fault: Fault; readonly isIgnored: boolean } {
+  const { runState } = stepContext;
+  const fault = faultOf(error);
+  const where = whereOf(include, context, stepContext);
+  const isIgnored = isCatchable(fault) && isSurelyTrue(include.ignoreErrors, context.names);
+  runState.halt(fault);
+  runState.resumeState.takeResult(where);
+  runState.taskEnded({
+    where,
+    status: statusOf(fault, { ignored: isIgnored, rescued: stepContext.rescued }),
+    durationMs: 0,
+    result: {},
+    error: reportOf(fault.failure, include.span),
+  });
+  return { fault, isIgnored };
+}
+
+function whereOf(include: Include, context: HostContext, stepContext: StepContext, label?: string): Where {
+  const name = stepName(include, include.file, context.names);
+  return {
+    task: include.id,
+    name,
+    ...phaseOf(include, name, stepContext),
+    module: keywordOf(include),
+    host: context.host,
+    on: context.host,
+    within: label === undefined ? stepContext.within : [...stepContext.within, label],
+  };
+}

@@ -1,0 +1,297 @@
+import { Failure } from '../../../core/failure.ts';
+import type { Include, LateSteps, Loop, Step } from '../../../core/plan.ts';
+import type { Template } from '../../../core/template.ts';
+import { Unknown, unknownIn, type Value } from '../../../core/value.ts';
+import type { Faults } from '../fault.ts';
+import type { HostContext, RunSteps, StepContext } from '../state/host-context.ts';
+import type { RunState } from '../state/pass.ts';
+import { enteringHosts } from '../tasks/once.ts';
+import { phaseOf } from '../tasks/phase.ts';
+import { commonFields, failedRegister, loopResult, skippedRegister, withItem } from '../tasks/result.ts';
+import { type Iteration, iterationsOf } from '../variables/loop.ts';
+import { type Names, valuesLayer, varsLayer } from '../variables/scope.ts';
+import { stepName } from '../variables/step-name.ts';
+import { allHold, jsonOf, numberIfKnown } from '../variables/values.ts';
+import { reportFailure, reportSkipped } from './report-include.ts';
+import { runNestedPlay } from './run-nested-play.ts';
+import { namesInProcedure, runApart } from './run-procedure.ts';
+
+/** The steps of an include whose file or role is resolved at run time. */
+interface Late {
+  /** Identifies the file or role, including its options. */
+  readonly name: string;
+  readonly steps: readonly Step[];
+}
+
+/** A host that enters an include, with its iteration. */
+interface Entry {
+  readonly context: HostContext;
+  readonly iteration: Iteration;
+  readonly late?: Late | undefined;
+}
+
+/** Runs an import like a block. A role that runs only once is skipped on hosts where it is completed. */
+export async function runImport(
+  include: Include,
+  contexts: readonly HostContext[],
+  stepContext: StepContext,
+  enter: RunSteps,
+): Promise<Faults> {
+  const { runState } = stepContext;
+  if (contexts.length > 0) exportRole(include, stepContext);
+  const inner = contexts
+    .filter(context => !isRoleDone(include, context, stepContext))
+    .map(context => {
+      const names = context.names.with(...varsLayer(include.passesVars ? 'handed' : 'block', include.vars));
+      return { ...context, names: inRole(include, names, runState) };
+    });
+  const conditions = [...stepContext.conditions, ...include.when];
+  const inside = { ...stepContext, conditions, ...endOfRole(include) };
+  const faults = await enter(include.body, inner, inside);
+  noteRoleDone(include, inner, faults, stepContext);
+  return faults;
+}
+
+const endOfRole = ({ role }: Include): Pick<StepContext, 'endedRole'> => (role ? { endedRole: new Set() } : {});
+
+const roleKey = ({ once }: Include, { host }: HostContext, { play }: StepContext) =>
+  JSON.stringify([play.id, once, host]);
+
+function isRoleDone(include: Include, context: HostContext, stepContext: StepContext): boolean {
+  return include.once !== undefined && stepContext.runState.rolesDone.has(roleKey(include, context, stepContext));
+}
+
+function noteRoleDone(
+  include: Include,
+  contexts: readonly HostContext[],
+  faults: Faults,
+  stepContext: StepContext,
+): void {
+  for (const context of include.once === undefined ? [] : contexts)
+    if (!faults.has(context.host)) stepContext.runState.rolesDone.add(roleKey(include, context, stepContext));
+}
+
+/** Runs an include once for each iteration of its loop. */
+export async function runInclude(
+  include: Include,
+  hosts: readonly HostContext[],
+  stepContext: StepContext,
+  enter: RunSteps,
+): Promise<Faults> {
+  const faults: Faults = new Map();
+  const contexts = enteringHosts(include, hosts, stepContext);
+  const iterationsByHost = new Map<string, readonly Iteration[]>();
+  const registers = new Map<string, Value[]>();
+  const fail = (context: HostContext, error: unknown) => {
+    const { fault, isIgnored } = reportFailure(include, context, stepContext, error);
+    if (!isIgnored) faults.set(context.host, fault);
+    registers.set(context.host, [...(registers.get(context.host) ?? []), failedRegister(fault)]);
+  };
+  for (const context of contexts) {
+    try {
+      const iterations = include.loop
+        ? iterationsOfInclude(include, include.loop, context, stepContext)
+        : [{ names: context.names }];
+      if (iterations instanceof Unknown) reportSkipped(include, context, stepContext, iterations);
+      else iterationsByHost.set(context.host, iterations);
+    } catch (error) {
+      fail(context, error);
+    }
+  }
+
+  const longest = Math.max(0, ...[...iterationsByHost.values()].map(iterations => iterations.length));
+  for (let index = 0; index < longest; index += 1) {
+    if (index > 0) await pause(include, contexts[0], stepContext);
+    const entries: Entry[] = [];
+    const known = new Map<string, Late>();
+    for (const context of contexts) {
+      const iteration = faults.has(context.host) ? undefined : iterationsByHost.get(context.host)?.[index];
+      if (!iteration) continue;
+      try {
+        const inner = enteredContext(include, context, iteration, stepContext);
+        const ofHost = registers.get(context.host) ?? [];
+        registers.set(context.host, [
+          ...ofHost,
+          withItem(
+            include.register === undefined ? {} : registerOf(include, inner),
+            iteration.item,
+            iteration.variable,
+          ),
+        ]);
+        if (!inner) continue;
+        const late = include.late ? lateSteps(include.late, inner.names, known) : chosenSteps(include, inner.names);
+        if (late instanceof Unknown) reportSkipped(include, inner, stepContext, late, iteration.label);
+        else entries.push({ context: inner, iteration, late });
+      } catch (error) {
+        fail(context, error);
+      }
+    }
+    // Hosts whose iterations have the same label, and enter the same file or role, run together.
+    for (const group of Map.groupBy(entries, entryKey).values()) {
+      const [first] = group;
+      const inner = group.map(entry => entry.context);
+      const entered = first?.late ? { ...include, body: first.late.steps } : include;
+      for (const [host, fault] of await runIteration(entered, first?.iteration.label, inner, stepContext, enter))
+        faults.set(host, fault);
+    }
+  }
+  if (include.register !== undefined) {
+    for (const [host, results] of registers) {
+      const [only = loopResult([])] = results;
+      stepContext.runState.hostVarsOf(host).set(include.register, include.loop ? loopResult(results) : only);
+    }
+  }
+  return faults;
+}
+
+/**
+ * Returns the iterations of an include's loop. As in Ansible, the loop can use the include's `vars`, and its list need
+ * not be valid if the conditions are false regardless of the item.
+ */
+function iterationsOfInclude(
+  { vars, when }: Include,
+  loop: Loop,
+  { names }: HostContext,
+  { conditions }: StepContext,
+): readonly Iteration[] | Unknown {
+  const withVars = names.with(...varsLayer('task', vars));
+  try {
+    return iterationsOf(loop, withVars);
+  } catch (error) {
+    if (isSurelyFalse([...conditions, ...when], withVars)) return [];
+    throw error;
+  }
+}
+
+function isSurelyFalse(conditions: readonly Template[], names: Names): boolean {
+  try {
+    return allHold(conditions, names) === false;
+  } catch (error) {
+    if (error instanceof Failure) return false;
+    throw error;
+  }
+}
+
+/**
+ * Builds the registered result of an include itself. As in Ansible, it holds the included file and the variables passed
+ * to it.
+ */
+function registerOf({ file, vars }: Include, inner: HostContext | undefined): Value {
+  if (!inner) return skippedRegister();
+  const include_args = Object.fromEntries([...vars.keys()].map(name => [name, inner.names.get(name) ?? null]));
+  return commonFields({ changed: false }, { include: file, include_args });
+}
+
+/** Returns a key that is equal for hosts that run an iteration together. */
+function entryKey({ iteration, late }: Entry): string {
+  return JSON.stringify([iteration.label, late?.name]);
+}
+
+/** Resolves a computed include and loads its steps, once for all hosts that resolve the same name. */
+function lateSteps(late: LateSteps, names: Names, known: Map<string, Late>): Late | Unknown {
+  const value = late.name.render(names);
+  const unknown = unknownIn(value);
+  if (unknown) return unknown;
+  const name = JSON.stringify(jsonOf(value));
+  const read = known.get(name) ?? { name, steps: late.read(value) };
+  known.set(name, read);
+  return read;
+}
+
+/** For a per-platform include, returns the steps for the cluster's platform. */
+function chosenSteps({ choice, body }: Include, names: Names): Late | Unknown | undefined {
+  if (!choice) return undefined;
+  const value = choice.render(names);
+  const unknown = unknownIn(value);
+  if (unknown) return unknown;
+  const name = String(value);
+  const steps = body.filter(step => step.kind === 'include' && step.file === name);
+  if (steps.length > 0) return { name, steps };
+  const [step = '', platform] = name.split('/').toReversed();
+  throw new Failure('file-not-found', `the platform ${platform} has no step ${step.replace(/\.yml$/, '')}`, {
+    hint: 'this procedure cannot be run on it',
+  });
+}
+
+async function runIteration(
+  include: Include,
+  label: string | undefined,
+  contexts: readonly HostContext[],
+  stepContext: StepContext,
+  enter: RunSteps,
+): Promise<Faults> {
+  const { runState, cleaning } = stepContext;
+  const halted = runState.halted(cleaning);
+  if (halted) return new Map(contexts.map(({ host }) => [host, halted]));
+  exportRole(include, stepContext);
+  const within = label === undefined ? stepContext.within : [...stepContext.within, label];
+  const name = stepName(include, include.file, contexts[0]?.names);
+  runState.emit({
+    type: 'include-entered',
+    step: include.id,
+    name,
+    ...phaseOf(include, name, stepContext),
+    within,
+    hosts: contexts.map(({ host }) => host),
+  });
+  const inside = { ...stepContext, within, ...endOfRole(include) };
+  const [first] = include.body;
+  const nested = first?.kind === 'block' && first.play ? { ...first.play, tasks: first.body } : undefined;
+  const run = (context: StepContext): Promise<Faults> =>
+    nested ? runNestedPlay(nested, contexts, context, enter) : enter(include.body, contexts, context);
+  const faults = await (include.procedure ? runApart(contexts, inside, run) : run(inside));
+  noteRoleDone(include, contexts, faults, stepContext);
+  return faults;
+}
+
+/**
+ * The host context inside the include, or `undefined` if the conditions skip it. Conditions are evaluated once, and so
+ * are vars in a playbook that declares params.
+ */
+function enteredContext(
+  include: Include,
+  context: HostContext,
+  iteration: Iteration,
+  stepContext: StepContext,
+): HostContext | undefined {
+  const names = iteration.names.with(...varsLayer('handed', include.vars));
+  const holds = allHold([...stepContext.conditions, ...include.when], names);
+  if (holds === true && isRoleDone(include, context, stepContext)) return undefined;
+  if (holds !== true) {
+    reportSkipped(include, { ...context, names }, stepContext, holds, iteration.label);
+    return undefined;
+  }
+  if (include.procedure) {
+    const inside = namesInProcedure(include.procedure, names, stepContext);
+    if (!(inside instanceof Unknown)) return { ...context, names: inside };
+    reportSkipped(include, { ...context, names }, stepContext, inside, iteration.label);
+    return undefined;
+  }
+  if (stepContext.play.extraVars) return { ...context, names: inRole(include, names, stepContext.runState) };
+  const vars: Record<string, Value> = {};
+  for (const name of include.vars.keys()) vars[name] = names.get(name) ?? null;
+  return {
+    ...context,
+    names: inRole(include, iteration.names.with(valuesLayer('handed', vars)), stepContext.runState),
+  };
+}
+
+/** Makes the variables of a public role visible to the rest of the play. */
+function exportRole({ exposes, role }: Include, { play, runState }: StepContext): void {
+  if (exposes && role) runState.roleExportsOf(play.id).take(role);
+}
+
+function inRole({ role }: Include, names: Names, runState: RunState): Names {
+  return role ? runState.enterRole(role, names) : names;
+}
+
+/** Waits between two iterations. A stop ends the wait; the next step then detects it. */
+async function pause(
+  include: Include,
+  context: HostContext | undefined,
+  { runState, cleaning }: StepContext,
+): Promise<void> {
+  const pauseS = context && numberIfKnown(include.loop?.pause, context.names, 'pause');
+  if (!pauseS || !runState.resumeState.isLive(context.host)) return;
+  await runState.deps.clock.sleep(pauseS * 1000, runState.waitSignal(cleaning)).catch(() => {});
+}

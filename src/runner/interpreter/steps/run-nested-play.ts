@@ -1,0 +1,92 @@
+// Runs the tasks of `include_tasks` with `play_on` as a play of their own, in the middle of another play.
+import { Failure } from '../../../core/failure.ts';
+import type { Flush, NestedPlay, Play } from '../../../core/plan.ts';
+import type { Template } from '../../../core/template.ts';
+import { Unknown, type Value } from '../../../core/value.ts';
+import { type Fault, type Faults, faultOf } from '../fault.ts';
+import { Batch } from '../state/batch.ts';
+import { type HostContext, hostContexts, type RunSteps, type StepContext } from '../state/host-context.ts';
+import type { Names } from '../variables/scope.ts';
+import { textOf } from '../variables/values.ts';
+
+type Nested = NestedPlay & Pick<Play, 'tasks'>;
+
+/** The variable that tells the including host how the play has ended. */
+const END_VARIABLE = 'nested_play_end';
+
+/** Runs the play once for each including host. A failure in the play is a failure of the host that included it. */
+export async function runNestedPlay(
+  nested: Nested,
+  callers: readonly HostContext[],
+  stepContext: StepContext,
+  runSteps: RunSteps,
+): Promise<Faults> {
+  const faults: Faults = new Map();
+  for (const caller of callers) {
+    const fault = await runFor(caller, nested, stepContext, runSteps).catch(faultOf);
+    if (fault) faults.set(caller.host, fault);
+  }
+  return faults;
+}
+
+async function runFor(
+  caller: HostContext,
+  nested: Nested,
+  outer: StepContext,
+  runSteps: RunSteps,
+): Promise<Fault | undefined> {
+  const { runState } = outer;
+  const noteEnd = (end: Value) => runState.hostVarsOf(caller.host).set(END_VARIABLE, end);
+  const host = nested.host.render(caller.names);
+  if (host instanceof Unknown) return void noteEnd(host);
+  if (typeof host !== 'string' || !runState.inventory.hosts.has(host))
+    throw new Failure('no-hosts', `\`play_on\` needs a host of the inventory, not ${textOf(host)}`, {
+      span: nested.host.span,
+    });
+
+  const play = playOn(host, nested, outer.play, caller.names);
+  const batch = new Batch(play, [host], true);
+  const { endedRole: _, ...inherited } = outer;
+  const inside = { ...inherited, play, batch, conditions: [] };
+  const contexts = hostContexts(inside, [host]);
+  const fault = (await runSteps(play.tasks, contexts, inside)).get(host);
+  noteEnd(endOf(batch, host));
+  if (fault) return fault;
+  // As at the end of any play, a second round runs the handlers that a later handler has notified.
+  const flush: Flush = { kind: 'flush', id: play.id, span: play.span, when: [], vars: new Map(), tags: [] };
+  return (await runSteps([flush, flush], contexts, { ...inside, batch: new Batch(play, [host], true) })).get(host);
+}
+
+function endOf(batch: Batch, host: string): string {
+  if (batch.isPlayOver) return 'end_play';
+  return batch.isOver(host) ? 'end_host' : '';
+}
+
+/** True for facts, and for the variables that say how quorate reaches a host or its member. */
+const describesHost = (variable: string): boolean => /^(?:ansible|quorate|etcd)_/.test(variable);
+
+/**
+ * Builds the play. The variables of the including playbook are its `vars`. The results and variables of the including
+ * host have the lowest precedence, and those that describe that host are left out.
+ */
+function playOn(host: string, nested: Nested, outer: Play, caller: Names): Play {
+  const { id, name, span, semantics = 'quorate', extraVars } = outer;
+  const template = (render: () => Value): Template => ({ span, literal: false, uses: () => [], render });
+  const fromCaller = (names: Iterable<string>) =>
+    [...names].map(variable => [variable, template(() => caller.get(variable) ?? null)] as const);
+  const ofCaller = [...caller.names()].filter(variable => !describesHost(variable));
+  return {
+    ...{ id, name, span, semantics, extraVars, params: extraVars ?? {}, secretParams: [] },
+    hosts: [host],
+    tasks: nested.tasks,
+    handlers: nested.handlers,
+    vars: new Map(fromCaller(caller.namesOfPlaybook())),
+    roleVars: nested.roleVars,
+    roleDefaults: new Map([
+      ...fromCaller(ofCaller),
+      ...(outer.roleDefaults ?? []),
+      ['ansible_play_hosts_all', template(() => [host])],
+      ...nested.roleDefaults,
+    ]),
+  };
+}

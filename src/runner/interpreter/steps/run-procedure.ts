@@ -1,0 +1,59 @@
+import type { Procedure } from '../../../core/plan.ts';
+import { type Json, OMIT, Unknown, unknownIn } from '../../../core/value.ts';
+import { takeBackAfter } from '../../recovery/undo/take-back.ts';
+import { type Faults, worstOf } from '../fault.ts';
+import type { HostContext, StepContext } from '../state/host-context.ts';
+import { type Names, valuesLayer, varsLayer } from '../variables/scope.ts';
+import { jsonOf } from '../variables/values.ts';
+
+/**
+ * Returns the variable scope inside a procedure, with its own params and vars instead of the caller's. Throws Failure
+ * if an input is invalid.
+ */
+export function namesInProcedure(
+  { params, vars }: Procedure,
+  caller: Names,
+  stepContext: StepContext,
+): Names | Unknown {
+  const given: Record<string, Json> = {};
+  for (const [name, template] of params.given) {
+    const value = template.render(caller);
+    const unknown = unknownIn(value);
+    if (unknown instanceof Unknown) return unknown;
+    if (value !== OMIT) given[name] = jsonOf(value);
+  }
+  const values = params.complete(given, stepContext.play.params, stepContext.runState.inventory);
+  return caller.withoutPlaybook().with(...varsLayer('play', vars), valuesLayer('params', values));
+}
+
+/**
+ * Runs a procedure in isolation: it shares no results with its caller, and the caller's conditions are not evaluated
+ * again.
+ */
+export async function runApart(
+  contexts: readonly HostContext[],
+  stepContext: StepContext,
+  run: (inside: StepContext) => Promise<Faults>,
+): Promise<Faults> {
+  const { extraVars: _values, extraTemplates: _templates, ...play } = stepContext.play;
+  const results = contexts.map(({ host }) => stepContext.runState.hostVarsOf(host));
+  const ofCaller = results.map(live => ({ live, saved: new Map(live) }));
+  for (const live of results) live.clear();
+  const { runState } = stepContext;
+  const enteredBefore = runState.undo.entered.length;
+  try {
+    const faults = await run({ ...stepContext, play, conditions: [] });
+    const undoables = runState.undo.entered.slice(enteredBefore);
+    const fault = worstOf([...faults.values()]);
+    if (runState.undo.isReplaying) return faults;
+    // A procedure is all or nothing by itself, whatever its caller does about the failure.
+    if (fault) await takeBackAfter(fault.kind, undoables, runState);
+    else runState.undo.clear(undoables);
+    return faults;
+  } finally {
+    for (const { live, saved } of ofCaller) {
+      live.clear();
+      for (const [name, value] of saved) live.set(name, value);
+    }
+  }
+}

@@ -1,0 +1,121 @@
+import type { Form } from '../../../core/ansible/forms.ts';
+import type { Where } from '../../../core/event.ts';
+import type { LocalFiles, Probe, TaskHost } from '../../../core/host.ts';
+import type { Json } from '../../../core/value.ts';
+import { withAbsolutePaths } from '../../../host/host-path.ts';
+import { reusingReads } from '../../../host/shared-reads.ts';
+import { type ConnectionOptions, probeOf, withoutGateways } from '../hosts/host.ts';
+import { isSurelyTrue } from '../variables/values.ts';
+import { moduleVariables, type Variables } from './environment.ts';
+import type { Execution } from './execution.ts';
+import type { Mode } from './mode.ts';
+
+type Params = Readonly<Record<string, Json>>;
+
+/**
+ * Whether `retries` and `until` may repeat a started action. `unless-lost` forbids it while it is unknown whether the
+ * action has ended.
+ */
+export type Retry = 'never' | 'unless-lost';
+
+/** One attempt of a task on one host: the input of the four module kinds. */
+export interface AttemptContext extends Execution {
+  readonly params: Params;
+  readonly probe: Probe;
+  readonly connectionOptions: ConnectionOptions;
+  readonly mode: Mode;
+  /** Call this before starting something that must not simply be started again. */
+  onceOnly(retry: Retry): void;
+}
+
+interface AttemptInputs {
+  readonly params: Params;
+  readonly form?: Form | null;
+  readonly variables: Variables;
+  readonly mode: Mode;
+}
+
+/** Prepares an attempt with valid parameters. Throws Failure `file-not-found`. */
+export async function attemptContext(
+  execution: Execution,
+  { params, form, variables, mode }: AttemptInputs,
+  signal: AbortSignal,
+  onceOnly: AttemptContext['onceOnly'],
+): Promise<AttemptContext> {
+  const { task, where, runState } = execution;
+  const { deps, connections } = runState;
+  const environment = moduleVariables(task, variables);
+  const showsDiff = task.diff ? isSurelyTrue(task.diff, execution.names) : deps.options.diff;
+  const options: ConnectionOptions = {
+    connections,
+    task: where.task,
+    signal,
+    clock: deps.clock,
+    check: mode !== 'real',
+    frozen: connections.frozen ? true : undefined,
+    diff: showsDiff ? true : undefined,
+    takesRecentReadings: true,
+    assumed: runState.assumed,
+    evidence: runState.evidence,
+    ofTask: {
+      host: taskHostOf(execution),
+      localPath: path => deps.localPath(path, task.folders),
+      variable: name => execution.names.get(name),
+    },
+    login: where.as,
+    environment: Object.keys(environment).length > 0 ? environment : undefined,
+    ...localFolder(execution),
+    paramsForm: form || undefined,
+    files: await readLocalFiles(execution, params),
+    progress: progress => runState.emit({ type: 'progress', where, progress }),
+    holdsSecret: text => deps.mask(text) !== text,
+  };
+  const connectionOptions = task.noLog ? withoutGateways(options) : options;
+  const probe = probeOf(where.on, connectionOptions);
+  const withPaths = await withAbsolutePaths(task.module, params, probe);
+  return { ...execution, params: withPaths, probe, connectionOptions, mode, onceOnly };
+}
+
+/**
+ * Returns the probe for one call of the module's `observe`. Only a task that changes nothing takes answers from the dry
+ * run, so a change always starts from the present state.
+ */
+export function probeForObservation({ task, params, probe }: AttemptContext): Probe {
+  const { module } = task;
+  return module.checksSetup?.(params) ? reusingReads(probe, { takesDryRun: module.kind === 'observe' }) : probe;
+}
+
+/**
+ * As in Ansible, local commands run in the playbook's folder, unless the playbook declares params or they become a user
+ * who may lack access.
+ */
+function localFolder({ play, names, where, runState }: Execution): Pick<ConnectionOptions, 'folder'> {
+  const { connection = runState.inventory.hosts.get(where.on)?.connection, become } = where.as ?? {};
+  const applies = play.extraVars !== undefined && connection === 'local' && (become?.user ?? 'root') === 'root';
+  const path = applies ? names.get('playbook_dir') : undefined;
+  return typeof path === 'string' && runState.deps.machine?.look(path) ? { folder: { host: where.on, path } } : {};
+}
+
+/**
+ * Returns the task's own host with the task's login applied. With `delegate_to`, that login belongs to the delegate, so
+ * only `become` is applied.
+ */
+function taskHostOf({ task, where, runState }: Execution): TaskHost {
+  const host = runState.connections.inventoryHost(where.host);
+  const { as = {} } = where;
+  return { ...host, ...(task.delegateTo ? { become: as.become, isDelegated: true } : as) };
+}
+
+async function readLocalFiles({ task, runState }: Execution, params: Params): Promise<LocalFiles> {
+  const paths = Object.entries(task.module.localFiles?.(params) ?? {});
+  const files = paths.map(
+    async ([parameter, name]) =>
+      [parameter, await runState.deps.localFile(name, task.folders, params.decrypt !== false)] as const,
+  );
+  return new Map(await Promise.all(files));
+}
+
+/** Names a result that is unknown in check mode, as in "the result of Add node002 as a learner". */
+export function describeResult(where: Where): string {
+  return `the result of ${[where.name, ...(where.item === undefined ? [] : [where.item])].join(', ')}`;
+}

@@ -1,0 +1,124 @@
+// Builds the result of an execution that is skipped or fails, and reports the end of every execution.
+import { formOf } from '../../../core/ansible/forms.ts';
+import type { Task } from '../../../core/plan.ts';
+import type { Template } from '../../../core/template.ts';
+import { isMap, Unknown, type ValueMap } from '../../../core/value.ts';
+import { withoutUndefined } from '../../../core/without-undefined.ts';
+import { hasLongOutput } from '../../journal/long-output.ts';
+import { faultOf, isCatchable, reportOf } from '../fault.ts';
+import { hiddenFault } from '../state/no-log.ts';
+import { handlerName, notifiedBy } from '../steps/run-handlers.ts';
+import type { Names } from '../variables/scope.ts';
+import { allHold, isSurelyTrue, jsonOf, withRegister } from '../variables/values.ts';
+import { describeCondition } from './condition.ts';
+import type { Execution } from './execution.ts';
+import { assumeFacts } from './facts.ts';
+import { forgetIncludedVars } from './included-vars.ts';
+import { recordLeftFiles } from './left-files.ts';
+import { type ExecutionResult, failedRegister, skippedRegister, statusOf, withReachability } from './result.ts';
+
+/** Emits the `ended` event for an execution that began at `startMs`, and adds it to the host's totals. */
+export function reportEnd(execution: Execution, result: ExecutionResult, startMs: number): void {
+  const { task, runState, where } = execution;
+  recordLeftFiles(execution, result);
+  const { on = where.on, as, status, fault, changes, register, facts, answer, text, notMade, condition } = result;
+  const isPartial = failedPartway(execution, result);
+  // A change whose outcome is unknown remains in progress.
+  if (fault?.kind !== 'interrupted' && fault?.failure.code !== 'answer-lost') runState.endChange(where);
+  if (!fault) runState.resumeState.settled(where);
+  const mayNotify = text !== undefined && status === 'unknown';
+  const endedDetails = withoutUndefined({
+    where: { ...where, on, ...(as ? { as } : {}) },
+    status,
+    durationMs: runState.deps.clock.now() - startMs,
+    changes,
+    result: register instanceof Unknown ? {} : jsonOf(register),
+    ...(facts === undefined ? {} : recordedFacts(facts)),
+    answer,
+    text: mayNotify ? text + describeNotified(execution, result) : text,
+    notMade,
+    condition,
+    halfWay: isPartial ? true : undefined,
+    error: fault && reportOf(fault.failure, task.span),
+    ...(status === 'changed' ? notifiedNames(execution, result) : {}),
+  });
+  const isCut = task.register === undefined && hasLongOutput(endedDetails.result);
+  runState.taskEnded(isCut ? { ...endedDetails, cutInJournal: true } : endedDetails, register);
+}
+
+function recordedFacts(facts: ValueMap) {
+  const form = formOf(facts);
+  const json = Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, jsonOf(value)]));
+  return { facts: json, ...(form ? { factsForm: form } : {}) };
+}
+
+/**
+ * True if the task failed after it had started to change something. A command reports in `changed` whether it may have.
+ */
+function failedPartway({ task, runState, where }: Execution, { fault, register }: ExecutionResult): boolean {
+  if (fault?.kind !== 'failed' || fault.failure.code === 'answer-lost' || !runState.isChanging(where)) return false;
+  return task.module.kind !== 'act' || (!(register instanceof Unknown) && isMap(register) && register.changed === true);
+}
+
+function notifiedNames(execution: Execution, result: ExecutionResult): { readonly notified?: readonly string[] } {
+  const { task, names } = execution;
+  try {
+    const notified = notifiedBy(task, result, execution, names).map(handler => handlerName(handler, names));
+    return notified.length === 0 ? {} : { notified };
+  } catch {
+    // The same error fails the task later, when its handlers are notified.
+    return {};
+  }
+}
+
+/** Lists the handlers that a task with an unknown outcome may notify. */
+function describeNotified(execution: Execution, result: ExecutionResult): string {
+  const { notified = [] } = notifiedNames(execution, result);
+  return notified.length === 0 ? '' : `; it may notify ${notified.join(', ')}`;
+}
+
+/** The result of a task that this condition skips. */
+export function skippedResult({ task, names }: Execution, condition: Template): ExecutionResult {
+  const register = withReachability(task, skippedRegister(), false);
+  return { status: 'skipped', changes: [], register, condition: describeCondition(condition, names) };
+}
+
+/** Check mode: the result if the condition, the list or the host is unknown. */
+export function unknownResult(execution: Execution, unknown: Unknown): ExecutionResult {
+  const { task, names, where, runState } = execution;
+  if (task.module.kind === 'control' && task.module.namesFacts) {
+    assumeFacts(execution, task.args.render(names), unknown);
+  }
+  forgetIncludedVars(task, where.host, unknown, runState);
+  return { status: 'unknown', changes: [], register: unknown, text: `depends on ${unknown.dependsOn}` };
+}
+
+/**
+ * Builds the result of a failed task. `ignore_errors` and `rescue` apply only if the fault is one that playbooks may
+ * handle.
+ */
+export function failedResult({ task, names, where, rescued, runState }: Execution, error: unknown): ExecutionResult {
+  const thrown = faultOf(error);
+  const fault = { ...(task.noLog ? hiddenFault(thrown) : thrown), task: where.name, module: where.module };
+  runState.halt(fault);
+  const ignoresError = isCatchable(fault) ? task.ignoreErrors : undefined;
+  const ignoring = fault.kind === 'unreachable' ? task.ignoreUnreachable : ignoresError;
+  const ignored = isSurelyTrue(ignoring, names);
+  const status = statusOf(fault, { ignored, rescued });
+  const { result: knownResult } = thrown.failure;
+  const hasStarted = knownResult.changed === undefined && (runState.isChanging(where) || 'rc' in knownResult);
+  const result = hasStarted ? countAsChange(task, names, failedRegister(thrown)) : failedRegister(thrown);
+  return { status, fault, changes: [], register: withReachability(task, result, fault.kind === 'unreachable') };
+}
+
+/** A failed command has run, so it counts as a change, as in Ansible, unless `changed_when` is false. */
+function countAsChange(task: Task, names: Names, result: ValueMap): ValueMap {
+  if (task.module.kind !== 'act') return result;
+  const changed = { ...result, changed: true };
+  try {
+    const declared = task.changedWhen && allHold(task.changedWhen, withRegister(task, names, changed));
+    return declared === false ? result : changed;
+  } catch {
+    return changed;
+  }
+}

@@ -1,0 +1,22 @@
+import type { Where } from '../../../core/event.ts';
+import type { Task } from '../../../core/plan.ts';
+import type { Template } from '../../../core/template.ts';
+import type { StepContext } from '../state/host-context.ts';
+import type { Names } from '../variables/scope.ts';
+
+/** One execution of a task on one host: for one item of a loop, or for the loop as a whole. */
+export interface Execution extends StepContext {
+  readonly task: Task;
+  readonly names: Names;
+  readonly where: Where;
+}
+
+/** The task's own conditions and the inherited ones. */
+export function conditionsOf({ task, conditions }: Execution): readonly Template[] {
+  return [...conditions, ...task.when];
+}
+
+/** True if recorded results no longer apply to this execution. */
+export function isLive({ runState, where, done }: Execution): boolean {
+  return done?.has(where.host) !== true && runState.resumeState.isLive(where.host);
+}

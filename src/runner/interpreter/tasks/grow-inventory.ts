@@ -1,0 +1,59 @@
+import { formOf, isForm, mapWithForm } from '../../../core/ansible/forms.ts';
+import type { RunEffect } from '../../../core/module.ts';
+import { isMap, type Value, type ValueMap } from '../../../core/value.ts';
+import type { RunState } from '../state/pass.ts';
+import type { RunInventory } from '../variables/run-inventory.ts';
+
+type Growth =
+  | Extract<RunEffect, { kind: 'join-group' }>
+  | (Omit<Extract<RunEffect, { kind: 'add-host' }>, 'vars'> & { readonly vars: ValueMap });
+
+interface Grown {
+  readonly changed: boolean;
+  /** The result in the format of Ansible's `add_host` and `group_by`. */
+  readonly result: ValueMap;
+}
+
+/** Adds a host or a group to the inventory of the run. */
+export function growInventory(effect: Growth, host: string, { inventory, connections }: RunState): Grown {
+  const name = effect.kind === 'join-group' ? host : effect.name;
+  const grown = effect.kind === 'join-group' ? joinGroup(effect, host, inventory) : addHost(effect, inventory);
+  const added = grown.changed ? inventory.hosts.get(name) : undefined;
+  if (added) connections.addHost(added);
+  return grown;
+}
+
+function joinGroup({ group, parents }: Extract<Growth, { kind: 'join-group' }>, host: string, inventory: RunInventory) {
+  const joined = [
+    inventory.joinGroup(host, group),
+    ...parents.filter(parent => parent !== 'all').map(parent => inventory.putInto(parent, group)),
+  ];
+  return { changed: joined.includes(true), result: { add_group: group, parent_groups: parents } };
+}
+
+function addHost({ name, groups, vars }: Extract<Growth, { kind: 'add-host' }>, inventory: RunInventory): Grown {
+  const changes = [inventory.addHost(name, vars), ...groups.map(group => inventory.joinGroup(name, group))];
+  // The journal keeps a result as JSON, from which a resume adds the host again.
+  const form = formOf(vars);
+  const added = { host_name: name, groups, host_vars: vars, ...(form ? { host_vars_form: form } : {}) };
+  return { changed: changes.includes(true), result: { add_host: added } };
+}
+
+/** On resume, replays an `add_host` or `group_by` from its recorded result. */
+export function restoreGrowth(host: string, result: Value, runState: RunState): void {
+  if (!isMap(result)) return;
+  const { add_host: added, add_group: group, parent_groups: parents } = result;
+  if (typeof group === 'string') {
+    growInventory({ kind: 'join-group', group, parents: textsIn(parents) }, host, runState);
+  }
+  if (added === undefined || !isMap(added)) return;
+  const { host_vars: json = {}, host_vars_form: form } = added;
+  const vars = isMap(json) ? mapWithForm(json, isForm(form) ? form : null) : {};
+  growInventory(
+    { kind: 'add-host', name: String(added.host_name), groups: textsIn(added.groups), vars },
+    host,
+    runState,
+  );
+}
+
+const textsIn = (value: Value | undefined): readonly string[] => (Array.isArray(value) ? value.map(String) : []);

@@ -1,0 +1,166 @@
+import { mapWithForm } from '../../../../core/ansible/forms.ts';
+import { commandFor, type NextCommand, SITE_INPUTS } from '../../../../core/commands/next-command.ts';
+import { unreachable } from '../../../../core/event.ts';
+import { Cancelled, Failure } from '../../../../core/failure.ts';
+import type { ControlModule, RunEffect } from '../../../../core/module.ts';
+import { type Json, mergedMaps, type ValueMap } from '../../../../core/value.ts';
+import { pause } from '../../../../host/retry.ts';
+import { jsonOf } from '../../variables/values.ts';
+import type { AttemptContext } from '../attempt-context.ts';
+import { factsHost } from '../facts.ts';
+import { growInventory } from '../grow-inventory.ts';
+import { includeVars } from '../included-vars.ts';
+import type { ModuleOutcome } from '../result.ts';
+
+/** Carries out the effects that a module requests from the runner. */
+export async function applyControl(module: ControlModule, attempt: AttemptContext): Promise<ModuleOutcome> {
+  const texts: string[] = [];
+  let result: ValueMap = {};
+  let facts: ValueMap | undefined;
+  let changed = false;
+  for (const effect of module.control(attempt.params)) {
+    switch (effect.kind) {
+      case 'set-facts':
+        result = { ...result, ...effect.facts, ansible_facts: effect.facts };
+        facts = { ...facts, ...setFacts(effect.facts, attempt) };
+        break;
+      case 'include-vars':
+        includeVars(attempt, factsHost(attempt.task, attempt.where), effect.file);
+        result = { ...result, ansible_included_var_files: [effect.file] };
+        break;
+      case 'add-host':
+      case 'join-group': {
+        const growth =
+          effect.kind === 'add-host' ? { ...effect, vars: mapWithForm(effect.vars, attempt.probe.paramsForm) } : effect;
+        const grown = growInventory(growth, attempt.where.host, attempt.runState);
+        changed ||= grown.changed;
+        result = { ...result, ...grown.result };
+        break;
+      }
+      case 'show':
+        texts.push(...show(effect, attempt));
+        break;
+      case 'result':
+        result = { ...result, ...effect.fields };
+        break;
+      case 'wait':
+        await wait(effect.ms, attempt);
+        break;
+      case 'job':
+        result = { ...result, ...jobResult(effect, attempt) };
+        changed ||= result.changed === true;
+        break;
+      case 'ask':
+        if (effect.unattended !== undefined && isUnattended(attempt))
+          result = { ...result, user_input: effect.unattended };
+        else if (!attempt.probe.check) result = { ...result, user_input: await ask(effect.text, attempt) };
+        break;
+      case 'confirm':
+        await confirm(effect.question, attempt);
+        break;
+      case 'check':
+        if (!effect.that) {
+          const { message, hint, againWith, fields = {} } = effect;
+          const next = forSite(effect.next, attempt);
+          const more = { result: fields, againWith, next: next && [next], hint: hint || undefined };
+          throw new Failure('condition-not-met', withCommand(message, next, attempt), more);
+        }
+        break;
+      default:
+        return unreachable(effect);
+    }
+  }
+  const text = texts.join('\n');
+  return {
+    kind: 'done',
+    changed,
+    changes: [],
+    result,
+    facts,
+    text: text === '' ? undefined : text,
+  };
+}
+
+/** Returns the text that the task shows, if any. */
+function show(effect: Extract<RunEffect, { kind: 'show' }>, attempt: AttemptContext): readonly string[] {
+  const { deps, check } = attempt.runState;
+  if ((effect.verbosity ?? 0) > (deps.options.verbose ?? 0)) return [];
+  const message = withCommand(effect.text, forSite(effect.next, attempt), attempt);
+  if (!effect.inPlan || attempt.task.noLog) return [message];
+  // The events of a dry run are discarded, so the warning goes past them.
+  if (check) deps.emit({ type: 'warning', message });
+  return [];
+}
+
+const isUnattended = ({ probe, runState: { deps } }: AttemptContext): boolean =>
+  probe.check || deps.options.yes === true || deps.prompts.prompt === undefined;
+
+/** Adds the play's cluster and site inputs to a command that a task suggests. */
+function forSite(next: NextCommand | undefined, { probe }: AttemptContext): NextCommand | undefined {
+  if (!next) return undefined;
+  const given = ['etcd_cluster', ...Object.keys(SITE_INPUTS)].map(name => [name, probe.setting(name) ?? ''] as const);
+  return { ...next, site: Object.fromEntries(given.filter(([, value]) => value !== '')) };
+}
+
+function withCommand(text: string, next: NextCommand | undefined, { probe }: AttemptContext): string {
+  return next ? `${text}: ${commandFor(probe, next)}` : text;
+}
+
+/** Sets facts on the host and returns their values after any merge. */
+function setFacts(
+  facts: Readonly<Record<string, Json>>,
+  { runState, task, where, play, probe }: AttemptContext,
+): ValueMap {
+  const host = factsHost(task, where);
+  const earlier = runState.hostVarsOf(host);
+  const set = Object.entries(mapWithForm(facts, probe.paramsForm)).map(
+    ([name, value]) => [name, play.mergesMaps ? mergedMaps(earlier.get(name), value) : value] as const,
+  );
+  for (const [name, value] of set) runState.setFact(host, name, value);
+  return Object.fromEntries(set);
+}
+
+/**
+ * Returns the status of a background job, or removes the job if `forget` is set. Throws Failure `task-failed` if the
+ * job has failed.
+ */
+function jobResult({ id, forget }: Extract<RunEffect, { kind: 'job' }>, { runState }: AttemptContext): ValueMap {
+  if (forget) return { ansible_job_id: id, erased: runState.jobs.forget(id) ? id : '' };
+  const status = runState.jobs.statusOf(id);
+  if (status.failed !== true) return status;
+  const fields = Object.entries(status).map(([name, value]) => [name, jsonOf(value)] as const);
+  throw new Failure('task-failed', String(status.msg ?? status.message), { result: Object.fromEntries(fields) });
+}
+
+/** Sleeps for the given time, except in check mode. */
+async function wait(ms: number, { probe }: AttemptContext): Promise<void> {
+  if (probe.check) return;
+  probe.progress({ text: `waiting ${ms / 1000} s` });
+  await pause(probe, ms);
+}
+
+/** Prompts the user once, for the first host. The other hosts reuse the answer. */
+/** Throws Failure `not-confirmed` if there is no terminal, and `Cancelled` if the answer is no. */
+async function confirm(question: string, attempt: AttemptContext): Promise<void> {
+  const { options, prompts } = attempt.runState.deps;
+  if (attempt.probe.check || options.yes) return;
+  if (!prompts.prompt)
+    throw new Failure('not-confirmed', `there is no terminal to ask: ${question}`, {
+      hint: 'run it at a terminal, or add --yes to answer yes',
+    });
+  if (!/^y(es)?$/i.test((await ask(`${question} [y/N]`, attempt)).trim()))
+    throw new Cancelled(`the answer was no: ${question}`);
+}
+
+async function ask(text: string, { runState, where, play, batch }: AttemptContext): Promise<string> {
+  const { prompts } = runState.deps;
+  if (!prompts.prompt) {
+    throw new Failure('task-failed', `a prompt needs a terminal, and there is none: ${text}`, {
+      hint: 'run it at a terminal, or set `seconds` or `minutes` of `pause`',
+    });
+  }
+  const key = JSON.stringify([where.task, where.within, where.item, play.semantics === 'ansible' && batch.hosts]);
+  const typed = runState.promptAnswers.get(key) ?? prompts.prompt(runState.deps.mask(text));
+  runState.promptAnswers.set(key, typed);
+  return await typed;
+}

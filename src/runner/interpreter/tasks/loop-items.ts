@@ -1,0 +1,148 @@
+import type { Loop } from '../../../core/plan.ts';
+import { isMap, Unknown } from '../../../core/value.ts';
+import { type Fault, isCatchable, worstOf } from '../fault.ts';
+import { Semaphore, valuesOf } from '../parallel.ts';
+import { hiddenLabel } from '../state/no-log.ts';
+import { type Iteration, iterationsOf } from '../variables/loop.ts';
+import { stepName } from '../variables/step-name.ts';
+import { allHold, firstFailing, numberIfKnown, withRegister } from '../variables/values.ts';
+import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
+import { conditionsOf, type Execution, isLive } from './execution.ts';
+import { type ExecutionResult, loopResult, loopStatus, withItem } from './result.ts';
+import { runTaskOnHost } from './run-task-on-host.ts';
+
+/**
+ * Runs a task for all items of its loop. Never throws. Only the items are restored from an earlier process,
+ * because the result of the loop follows from theirs.
+ */
+export async function runLoopItems(execution: Execution, loop: Loop): Promise<ExecutionResult> {
+  const { names, runState, where } = execution;
+  const startMs = runState.deps.clock.now();
+  let result: ExecutionResult;
+  try {
+    const iterations = iterationsOf(loop, names);
+    result =
+      iterations instanceof Unknown
+        ? (skippedByCondition(execution) ?? unknownResult(execution, iterations))
+        : await runIterations(execution, iterations, 1000 * (numberIfKnown(loop.pause, names, 'pause') ?? 0));
+  } catch (error) {
+    // An invalid list does not matter if the condition skips the task anyway.
+    result = skippedByCondition(execution) ?? failedResult(execution, error);
+  }
+  const record = runState.resumeState.takeResult(where);
+  if (record) runState.taskRecalled(record, where, false);
+  else reportEnd(execution, result, startMs);
+  return result;
+}
+
+/** The results of the items that were started, in their order, and the reason why the others were not. */
+interface ItemResults {
+  readonly results: readonly ExecutionResult[];
+  readonly halted: Fault | undefined;
+}
+
+async function runIterations(
+  execution: Execution,
+  iterations: readonly Iteration[],
+  pauseMs: number,
+): Promise<ExecutionResult> {
+  const { results, halted } = runsInParallel(execution)
+    ? await runAtOnce(execution, iterations)
+    : await runInOrder(execution, iterations, pauseMs);
+  const faults = results.flatMap(({ fault, status }) => (fault && status !== 'ignored' ? [fault] : []));
+  const fault = halted ?? worstOf(faults.filter(one => !isCatchable(one))) ?? faults[0];
+  const haltedStatus = halted?.kind === 'interrupted' ? 'stopped' : 'failed';
+  return {
+    status: halted ? haltedStatus : loopStatus(results.map(result => result.status)),
+    changes: results.flatMap(result => result.changes),
+    register: loopResult(results.map(result => result.register)),
+    itemNames: iterations.filter((_, i) => results[i] && results[i].status !== 'skipped').map(({ names }) => names),
+    ...(fault === undefined ? {} : { fault }),
+  };
+}
+
+/**
+ * True if the loop's items run in parallel. Check mode always predicts changes in order, because each verdict depends
+ * on the earlier changes.
+ */
+function runsInParallel({ task, runState }: Execution): boolean {
+  return task.loop?.isParallel === true && (!runState.check || task.module.kind === 'observe');
+}
+
+/**
+ * True if an item's result ends the whole loop. As in Ansible, an ordinary failure does not, but a fault that is
+ * independent of the item does.
+ */
+const endsLoop = ({ fault, status }: ExecutionResult): boolean =>
+  fault !== undefined && status !== 'ignored' && !isCatchable(fault);
+
+async function runInOrder(
+  execution: Execution,
+  iterations: readonly Iteration[],
+  pauseMs: number,
+): Promise<ItemResults> {
+  const { cleaning, runState, where } = execution;
+  const live = isLive(execution);
+  const results: ExecutionResult[] = [];
+  for (const [index, iteration] of iterations.entries()) {
+    if (index > 0 && pauseMs > 0 && runState.resumeState.isLive(where.host))
+      await runState.deps.clock.sleep(pauseMs, runState.waitSignal(cleaning)).catch(() => {});
+    const halted = runState.halted(cleaning);
+    if (halted) return { results, halted };
+    const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
+    results.push(withItemOf(iteration, result));
+    if (breaksAfter(execution, iteration, result) || endsLoop(result)) break;
+  }
+  return { results, halted: undefined };
+}
+
+async function runAtOnce(execution: Execution, iterations: readonly Iteration[]): Promise<ItemResults> {
+  const { cleaning, runState, forks } = execution;
+  const live = isLive(execution);
+  const turns = new Semaphore(forks);
+  let halted: Fault | undefined;
+  let isEnded = false;
+  const runs = iterations.map(async (iteration, index): Promise<readonly ExecutionResult[]> => {
+    const turn = await turns.acquire();
+    try {
+      if (!isEnded) halted ??= runState.halted(cleaning);
+      if (isEnded || halted) return [];
+      const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
+      isEnded ||= endsLoop(result);
+      return [withItemOf(iteration, result)];
+    } finally {
+      turn.release();
+    }
+  });
+  const results = valuesOf(await Promise.allSettled(runs)).flat();
+  return { results, halted };
+}
+
+function withItemOf({ item = null, variable }: Iteration, result: ExecutionResult): ExecutionResult {
+  return { ...result, register: withItem(result.register, item, variable) };
+}
+
+/** Whether `break_when` ends the loop. An unknown condition does not. */
+function breaksAfter({ task }: Execution, { names }: Iteration, { register }: ExecutionResult): boolean {
+  const conditions = task.loop?.breakWhen;
+  if (!conditions || !isMap(register)) return false;
+  return allHold(conditions, withRegister(task, names, register)) === true;
+}
+
+function itemExecution(execution: Execution, { names, label = '' }: Iteration, index: number): Execution {
+  const { task, where } = execution;
+  const item = task.noLog ? hiddenLabel(index) : label;
+  return { ...execution, names, where: { ...where, name: stepName(task, task.module.name, names), item } };
+}
+
+/** The result if the conditions skip the task regardless of its items; otherwise undefined. */
+function skippedByCondition(execution: Execution): ExecutionResult | undefined {
+  try {
+    const falseCondition = firstFailing(conditionsOf(execution), execution.names);
+    return falseCondition && !(falseCondition instanceof Unknown)
+      ? skippedResult(execution, falseCondition)
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,30 @@
+import { saysNoChange, type Task } from '../../../core/plan.ts';
+import type { Json } from '../../../core/value.ts';
+import { allHold, valueIfKnown } from '../variables/values.ts';
+import type { Execution } from './execution.ts';
+
+/**
+ * How a task runs. `real`: it makes its changes. `check`: the whole pass is in check mode. `alone`: only this task is,
+ * because of its own `check_mode: true`, so later tasks must not assume its changes.
+ */
+export type Mode = 'real' | 'check' | 'alone';
+
+type Params = Readonly<Record<string, Json>>;
+
+/** The mode of a task in a pass. `check_mode: false` only counts if the task is known to change nothing. */
+export function modeOf({ task, names, runState }: Execution, params: Params): Mode {
+  const ownMode = task.checkMode && valueIfKnown(allHold([task.checkMode], names));
+  if (ownMode === true) return 'alone';
+  // When a resume repeats its checks, read-only commands really run too.
+  const mayRun = ownMode === false || (runState.completed !== undefined && runState.skippedChanges === 0);
+  return runState.check && !(mayRun && isReadOnly(task, params)) ? 'check' : 'real';
+}
+
+/**
+ * True if the task is read-only according to its module or, if the module cannot determine that, according to
+ * `changed_when: false`.
+ */
+export function isReadOnly(task: Task, params: Params): boolean {
+  const changes = (task.module.kind === 'act' && task.module.changes?.(params)) || 'yes';
+  return changes === 'no' || (changes === 'unknown' && saysNoChange(task));
+}

@@ -1,0 +1,94 @@
+// Prefetches reads. Consecutive read-only tasks, and the items of their loops, send their requests together instead of
+// waiting for a round trip each. The tasks still run in order, and each uses its prefetched answer only if its actual
+// request matches the predicted one exactly.
+
+import type { ObserveModule } from '../../../core/module.ts';
+import type { Step, Task } from '../../../core/plan.ts';
+import { Unknown } from '../../../core/value.ts';
+import { probeOf } from '../hosts/host.ts';
+import type { HostContext, StepContext } from '../state/host-context.ts';
+import type { Window } from '../state/read-ahead-state.ts';
+import { valuesLayer } from '../variables/scope.ts';
+import { type AttemptContext, probeForObservation } from './attempt-context.ts';
+import { foresee, MOST_AHEAD } from './foresee.ts';
+
+/** The maximum age of a read-ahead request whose answer may still be used. */
+const FRESH_MS = 5_000;
+
+/**
+ * Starts prefetching the reads of this task and the following ones, unless an earlier task has already done so. Never
+ * throws.
+ */
+export async function startReadAhead(
+  task: Task,
+  { host, names }: HostContext,
+  stepContext: StepContext,
+): Promise<void> {
+  if (task.module.kind !== 'observe' || !isInstant(task) || !isQuiet(host, stepContext)) return;
+  const { windows } = stepContext.runState.readAhead;
+  if (windows.get(host)?.tasks.delete(task)) return;
+  const attempts: AttemptContext[] = [];
+  const tasks = new Set<Task>();
+  // Lookups are not evaluated, and results that are still to come are unknown.
+  let known = names.withoutMachine();
+  for (const next of instantTasksFrom(task, stepContext.siblings)) {
+    if (attempts.length >= MOST_AHEAD || tasks.size >= 2 * MOST_AHEAD) break;
+    if (next !== task) tasks.add(next);
+    if (next.register) known = known.with(valuesLayer('found', { [next.register]: new Unknown('an earlier task') }));
+    if (next.module.kind !== 'observe') continue;
+    const foreseen = await foresee(next, { host, names: known }, stepContext).catch(() => undefined);
+    // The task reports the error when it runs.
+    if (!foreseen) break;
+    attempts.push(...foreseen);
+  }
+  const answers = new Map<string, Promise<unknown>>();
+  for (const attempt of attempts.length > 1 ? attempts.slice(0, MOST_AHEAD) : []) request(attempt, answers);
+  windows.set(host, { tasks, answers, requestedAtMs: stepContext.runState.deps.clock.now() });
+}
+
+/** Returns the module's prefetched result, or runs the module now. */
+export function observeOrTakeAnswer(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
+  const window = attempt.runState.readAhead.windows.get(attempt.where.host);
+  const isFresh = window && attempt.probe.clock.now() - window.requestedAtMs < FRESH_MS;
+  const answer = isFresh ? window.answers.get(keyOf(attempt)) : undefined;
+  window?.answers.delete(keyOf(attempt));
+  return answer ?? module.observe(probeForObservation(attempt), attempt.params);
+}
+
+/**
+ * True for a task that neither changes anything nor waits, and has no keyword that retries, limits, delegates or shares
+ * its execution.
+ */
+export function isInstant(task: Task): boolean {
+  const { module, until, retries, timeout, poll, throttle, runOnce, delegateTo, loop } = task;
+  const settings = [until[0], retries, timeout, poll, throttle, runOnce, delegateTo, loop?.pause, loop?.breakWhen];
+  return 'isInstant' in module && settings.every(setting => setting === undefined);
+}
+
+/**
+ * True if reading ahead is safe: the next tasks will really query the host, and nothing else in the run can change it
+ * meanwhile.
+ */
+function isQuiet(host: string, { runState, play }: StepContext): boolean {
+  return !play.free && !runState.jobs.isRunning && runState.skippedChanges === 0 && runState.resumeState.isLive(host);
+}
+
+function* instantTasksFrom(task: Task, siblings: readonly Step[] = []): Generator<Task> {
+  // A handler is not in `siblings`, so it is considered alone.
+  for (const step of siblings.includes(task) ? siblings.slice(siblings.indexOf(task)) : [task]) {
+    if (step.kind !== 'task' || !isInstant(step)) return;
+    yield step;
+  }
+}
+
+function request(attempt: AttemptContext, answers: Window['answers']): void {
+  const { task, where, connectionOptions, params } = attempt;
+  if (task.module.kind !== 'observe') return;
+  const answer = task.module.observe(probeOf(where.on, { ...connectionOptions, isPipelined: true }), params);
+  // A failed prefetch matters only if its task uses the answer.
+  answer.catch(() => {});
+  answers.set(keyOf(attempt), answer);
+}
+
+const keyOf = ({ where, params, mode, connectionOptions }: AttemptContext): string =>
+  JSON.stringify([where.task, where.on, where.as, params, mode, connectionOptions.environment]);

@@ -1,0 +1,189 @@
+import type { FalseCondition, Status } from '../../../core/event.ts';
+import { Undefined } from '../../../core/failure.ts';
+import type { Login } from '../../../core/inventory.ts';
+import type { Change, Module } from '../../../core/module.ts';
+import type { Task } from '../../../core/plan.ts';
+import type { Scope } from '../../../core/template.ts';
+import type { Value, ValueMap } from '../../../core/value.ts';
+import { isMap, Unknown } from '../../../core/value.ts';
+import { type Fault, isCatchable } from '../fault.ts';
+
+/** The result of a module that ran. */
+export interface Done {
+  readonly kind: 'done';
+  readonly changed: boolean;
+  readonly changes: readonly Change[];
+  /** The module's own return value. */
+  readonly result: ValueMap;
+  /** The facts that the module set. */
+  readonly facts?: ValueMap | undefined;
+  /** Passed on as the `answer` field of the `ended` event. */
+  readonly answer?: 'yes' | 'no';
+  /** A human-readable description of the result. */
+  readonly text?: string | undefined;
+  /**
+   * True if the user declared the interrupted task complete. Its result is unknown, so its conditions are not
+   * evaluated.
+   */
+  readonly assumed?: true;
+  /** The task's own `check_mode` prevented the change: only the difference was determined. */
+  readonly notMade?: true;
+  /** True if `until` never held but `failed_when` accepts that. As in Ansible, the result's `failed` is still true. */
+  readonly isExhausted?: true;
+  /** Check mode: conditions on the result that could not be evaluated. */
+  readonly open?: OpenConditions;
+}
+
+/** Conditions on the result that depend on tasks that were not run. */
+export interface OpenConditions {
+  /** The result fields that are unknown because these conditions could not be evaluated. */
+  readonly fields: { readonly changed?: Unknown; readonly failed?: Unknown };
+  readonly text: string;
+}
+
+/** Check mode: the task was not run, or depends on a task that was not run. */
+export interface NotRun {
+  readonly kind: 'unknown';
+  readonly because: Unknown;
+  readonly changes: readonly Change[];
+  /** Why the result could not be predicted, if there is more to say. */
+  readonly text?: string | undefined;
+}
+
+export type ModuleOutcome = Done | NotRun;
+
+/** The result of one execution of a task. */
+export interface ExecutionResult {
+  readonly status: Status;
+  readonly fault?: Fault;
+  /** The host on which the task ran. Absent if it ended before a host was determined. */
+  readonly on?: string;
+  /** The user and connection settings that override the inventory's. */
+  readonly as?: Login;
+  readonly changes: readonly Change[];
+  /** The registered value. */
+  readonly register: Value;
+  readonly facts?: ValueMap;
+  /** Passed on as the `answer` field of the `ended` event. */
+  readonly answer?: 'yes' | 'no';
+  readonly text?: string;
+  /** True if the task's own `check_mode` prevented the change. */
+  readonly notMade?: true;
+  /** The false condition that caused the task to be skipped. */
+  readonly condition?: FalseCondition;
+  /** For a loop, the variable scope of each item that was not skipped. */
+  readonly itemNames?: readonly Scope[];
+}
+
+/** Adds the fields that every result has to the module's own. */
+export function commonFields(
+  state: { changed: boolean; failed?: boolean; skipped?: boolean; message?: string },
+  moduleFields: ValueMap = {},
+): ValueMap {
+  const { changed, failed = false, skipped = false, message = '' } = state;
+  const ownMessage = typeof moduleFields.message === 'string' ? moduleFields.message : '';
+  return {
+    ...moduleFields,
+    changed,
+    failed,
+    // Omit `skipped` unless it is true, because Ansible playbooks test `result.skipped is defined`.
+    ...(skipped ? { skipped } : {}),
+    message: message === '' ? ownMessage : message,
+  };
+}
+
+/** Adds the field `unreachable` to the result if the task sets `ignore_unreachable`. */
+export function withReachability({ ignoreUnreachable }: Task, result: ValueMap, unreachable: boolean): ValueMap {
+  return ignoreUnreachable ? { ...result, unreachable } : result;
+}
+
+export function skippedRegister(): ValueMap {
+  return commonFields({ changed: false, skipped: true, message: 'its condition is false' });
+}
+
+/** The registered value after a failure: the message, and the part of the result that is known. */
+export function failedRegister(fault: Fault): ValueMap {
+  const { code, message, result } = fault.failure;
+  // In Ansible, `exception` holds the Python traceback.
+  const exception = code === 'evaluation-failed' && !(fault.failure instanceof Undefined) ? { exception: message } : {};
+  // As in Ansible, a result is either `failed` or `unreachable`.
+  const failed = fault.kind !== 'unreachable';
+  return commonFields({ changed: result.changed === true, failed, message }, { msg: message, ...exception, ...result });
+}
+
+/** The result of a change whose outcome is unknown: every field that the module declares is unknown. */
+export function unknownRegister(module: Module, dependsOn: string): ValueMap {
+  const fields = Object.keys(schemaProperties(module));
+  return Object.fromEntries(fields.map(field => [field, new Unknown(dependsOn)]));
+}
+
+/** The fields of a result that the module's schema marks with `secret: true`. */
+export function secretsOf(module: Module, result: ValueMap): readonly Value[] {
+  const properties = schemaProperties(module);
+  return Object.entries(result).flatMap(([field, value]) => (isSecret(properties[field]) ? [value] : []));
+}
+
+function schemaProperties(module: Module): Readonly<Record<string, unknown>> {
+  return 'properties' in module.returns ? { ...(module.returns.properties as object) } : {};
+}
+
+function isSecret(schema: unknown): boolean {
+  return typeof schema === 'object' && schema !== null && 'secret' in schema && schema.secret === true;
+}
+
+/** The status for a fault; handled faults are not failures. */
+export function statusOf(fault: Fault, caught: { ignored: boolean; rescued: boolean }): Status {
+  if (fault.kind === 'unreachable') return caught.ignored ? 'ignored' : 'unreachable';
+  if (fault.kind === 'interrupted') return 'stopped';
+  if (!isCatchable(fault)) return 'failed';
+  if (caught.ignored) return 'ignored';
+  return caught.rescued ? 'rescued' : 'failed';
+}
+
+/**
+ * The result of a loop: `results` in the order of the items, and common fields that combine them. Unknown ones stay
+ * unknown.
+ */
+export function loopResult(results: readonly Value[]): Value {
+  const failed = results.filter(result => isMap(result) && result.failed === true).length;
+  const failures = failed > 0 ? `${failed} of ${results.length} items failed` : '';
+  return {
+    changed: anyHas(results, 'changed', true),
+    failed: anyHas(results, 'failed', true),
+    skipped: negate(anyHas(results, 'skipped', false)),
+    msg: failed > 0 ? 'One or more items failed' : 'All items completed',
+    message: results.length === 0 ? 'no items' : failures,
+    results,
+  };
+}
+
+/** True if the field is `wanted` in any result; otherwise unknown if it is unknown in one of them. */
+function anyHas(results: readonly Value[], field: string, wanted: boolean): boolean | Unknown {
+  const fields = results.map(result => (isMap(result) ? (result[field] ?? false) : result));
+  return fields.includes(wanted) || (fields.find(value => value instanceof Unknown) ?? false);
+}
+
+function negate(value: boolean | Unknown): boolean | Unknown {
+  return value instanceof Unknown ? value : !value;
+}
+
+/** Adds the loop's item to a result, also under the name that it has in the loop. */
+export function withItem(result: Value, item: Value | undefined, variable = 'item'): Value {
+  if (!isMap(result) || item === undefined) return result;
+  return { ...result, item, [variable]: item, ansible_loop_var: variable };
+}
+
+/** The status of a loop: the worst of its items. */
+export function loopStatus(statuses: readonly Status[]): Status {
+  const order: readonly Status[] = [
+    'failed',
+    'unreachable',
+    'stopped',
+    'rescued',
+    'ignored',
+    'unknown',
+    'changed',
+    'ok',
+  ];
+  return order.find(status => statuses.includes(status)) ?? 'skipped';
+}

@@ -1,0 +1,210 @@
+import { formOf } from '../../../core/ansible/forms.ts';
+import { Failure } from '../../../core/failure.ts';
+import { withPathsBeside } from '../../../core/parameters/local-path.ts';
+import type { Template } from '../../../core/template.ts';
+import { type Json, Unknown, unknownIn, type Value } from '../../../core/value.ts';
+import { noteManualSteps } from '../../safety/manual-steps.ts';
+import { faultOf, isCatchable } from '../fault.ts';
+import { startTimeout, type Timeout } from '../timeout.ts';
+import { allHold, jsonOf, numberIfKnown, valueIfKnown, withoutOmitted, withRegister } from '../variables/values.ts';
+import { attemptContext, type Retry } from './attempt-context.ts';
+import { environmentOf } from './environment.ts';
+import type { Execution } from './execution.ts';
+import { assumeFacts } from './facts.ts';
+import { applyModule } from './kinds/apply-module.ts';
+import { modeOf } from './mode.ts';
+import {
+  commonFields,
+  type Done,
+  failedRegister,
+  type ModuleOutcome,
+  type OpenConditions,
+  secretsOf,
+} from './result.ts';
+
+/** Records whether an action that must run only once has started. */
+export interface OnceOnly {
+  begin(retry: Retry): void;
+  /** True if the action has started and must not be repeated. */
+  isFinal(): boolean;
+  /** True if this attempt is the last one. */
+  isLast(): boolean;
+}
+
+/**
+ * Runs a task once: renders its parameters, runs the module within the task's `timeout`, and evaluates `changed_when`,
+ * `failed_when` and `until`.
+ */
+export async function runAttempt(
+  execution: Execution,
+  once: OnceOnly,
+  attemptCount: { readonly attempts?: number },
+): Promise<ModuleOutcome> {
+  const { task, names, runState } = execution;
+  const args = withoutOmitted(task.args.render(names));
+  const unknown = unknownIn(args);
+  if (unknown) return unknownOutcome(execution, args, unknown);
+  const variables = environmentOf(task, names);
+  if (variables instanceof Unknown) return unknownOutcome(execution, args, variables);
+
+  const valid = runState.deps.validate(task.module, jsonOf(args));
+  const params = withPathsBeside(String(names.get('playbook_dir') ?? ''), task.module, valid);
+  for (const secret of task.module.secretsIn?.(params) ?? []) runState.deps.hide(secret);
+  const mode = modeOf(execution, params);
+  const timeout = startTaskTimeout(execution);
+  let outcome: ModuleOutcome;
+  let isAccepted = false;
+  try {
+    const attempt = await attemptContext(
+      execution,
+      { params, form: formOf(args), variables, mode },
+      timeout.signal,
+      once.begin,
+    );
+    outcome = await applyModule(attempt);
+  } catch (error) {
+    outcome = acceptedFailure(execution, timeout.explain(error));
+    isAccepted = true;
+  } finally {
+    await timeout.end();
+  }
+  if (outcome.kind === 'unknown' || outcome.assumed) return outcome;
+  const done = { ...outcome, result: { ...outcome.result, ...attemptCount } };
+  return evaluateConditions(execution, done, once, isAccepted);
+}
+
+/**
+ * Starts the task's `timeout`. A read-only task is also cancelled by a stop request, because it leaves nothing half
+ * done.
+ */
+function startTaskTimeout({ task, names, cleaning, runState }: Execution): Timeout {
+  const { clock, abort } = runState.deps;
+  const limitS = numberIfKnown(task.timeout, names, 'timeout');
+  const onlyReads = task.module.kind === 'observe' || task.module.kind === 'control';
+  const signal = onlyReads ? runState.waitSignal(cleaning) : abort;
+  // Use Ansible's wording, because playbooks match on this message.
+  const msg = `The ${task.module.name} action failed to execute in the expected time frame (${limitS}) and was terminated`;
+  return startTimeout(limitS === undefined ? undefined : limitS * 1000, clock, signal, { msg });
+}
+
+/** Converts a failure to a result if `failed_when` is false. Throws otherwise. */
+function acceptedFailure({ task, names, runState }: Execution, error: unknown): Done {
+  const fault = faultOf(error);
+  const { result } = fault.failure;
+  for (const secret of secretsOf(task.module, result)) runState.deps.hide(jsonOf(secret));
+  if (!task.failedWhen || !isCatchable(fault)) throw error;
+  const fails = valueIfKnown(allHold(task.failedWhen, withRegister(task, names, failedRegister(fault))));
+  if (fails !== false) {
+    const { code, message, hint, span } = fault.failure;
+    throw new Failure(code, message, {
+      result: { ...result, failed_when_result: true },
+      cause: error,
+      hint,
+      span,
+    });
+  }
+  const changed = result.changed !== false && task.module.kind === 'act';
+  return withVerdict({ kind: 'done', changed, changes: [], result, answer: 'no' }, false);
+}
+
+/**
+ * Evaluates the task's conditions on its result. `isAccepted` means that `failed_when` has already accepted the
+ * module's failure. Throws Failure `condition-not-met`.
+ */
+function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly, isAccepted: boolean): Done {
+  const { task, runState } = execution;
+  for (const secret of secretsOf(task.module, outcome.result)) runState.deps.hide(jsonOf(secret));
+  const changes = task.changedWhen && evaluateFor('changed_when_result', task.changedWhen, execution, outcome);
+  const done = { ...outcome, changed: valueIfKnown(changes ?? outcome.changed) ?? outcome.changed };
+  const hasFailed =
+    task.failedWhen && !isAccepted && evaluateFor('failed_when_result', task.failedWhen, execution, done);
+  const judged = typeof hasFailed === 'boolean' ? withVerdict(done, hasFailed) : done;
+  if (task.failedWhen && hasFailed === true) throw conditionFailure('its failed_when is true', task.failedWhen, judged);
+  const stops = evaluate(task.until, execution, judged);
+  // As in Ansible, `failed_when` alone decides after the last attempt.
+  if (stops === false && task.failedWhen && once.isLast()) return { ...judged, isExhausted: true };
+  if (stops === false) {
+    const why = once.isFinal() ? ', and the task is not repeated, because it must run only once' : '';
+    throw conditionFailure(`its \`until\` is false${why}`, task.until, judged);
+  }
+  const open = openConditions({ changes, hasFailed, stops });
+  return open ? { ...judged, open } : judged;
+}
+
+/** Adds `failed_when_result` to the result, as Ansible does. */
+const withVerdict = (done: Done, hasFailed: boolean): Done => ({
+  ...done,
+  result: { ...done.result, failed_when_result: hasFailed },
+});
+
+type ConditionResult = boolean | Unknown | undefined;
+
+/** Check mode: lists the conditions on the result that depend on tasks that were not run. */
+function openConditions({
+  changes,
+  hasFailed,
+  stops,
+}: {
+  changes: ConditionResult;
+  hasFailed: ConditionResult;
+  stops: ConditionResult;
+}): OpenConditions | undefined {
+  const conditions = [
+    ['it changes something', changes],
+    ['it fails', hasFailed],
+    ['it is repeated', stops],
+  ] as const;
+  const texts = conditions.flatMap(([text, value]) =>
+    value instanceof Unknown ? [`whether ${text} depends on ${value.dependsOn}`] : [],
+  );
+  if (texts.length === 0) return undefined;
+  const fields = {
+    ...(changes instanceof Unknown ? { changed: changes } : {}),
+    ...(hasFailed instanceof Unknown ? { failed: hasFailed } : {}),
+  };
+  return { fields, text: texts.join(', ') };
+}
+
+/** Check mode: the outcome if parameters are unknown. */
+function unknownOutcome(execution: Execution, args: Value, because: Unknown): ModuleOutcome {
+  assumeFacts(execution, args);
+  noteManualSteps(execution, args);
+  return { kind: 'unknown', because, changes: [], text: `depends on ${because.dependsOn}` };
+}
+
+/** Evaluates conditions on the result, which they access through the task's register. */
+function evaluate(conditions: readonly Template[], { task, names }: Execution, done: Done): boolean | Unknown {
+  const register = commonFields({ changed: done.changed }, done.result);
+  return allHold(conditions, withRegister(task, names, register));
+}
+
+/** Like `evaluate`, but stores an evaluation error in the result under `name`. */
+function evaluateFor(
+  name: 'changed_when_result' | 'failed_when_result',
+  conditions: readonly Template[],
+  execution: Execution,
+  done: Done,
+): boolean | Unknown {
+  try {
+    return evaluate(conditions, execution, done);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    const result = { ...fieldsOf(done), [name]: error.message };
+    throw new Failure(error.code, error.message, {
+      result,
+      cause: error,
+      hint: error.hint,
+      span: error.span,
+    });
+  }
+}
+
+const fieldsOf = ({ result, changed }: Done): Readonly<Record<string, Json>> =>
+  Object.fromEntries(Object.entries({ ...result, changed }).map(([key, value]) => [key, jsonOf(value)]));
+
+function conditionFailure(message: string, [first]: readonly Template[], done: Done): Failure {
+  return new Failure('condition-not-met', message, {
+    result: fieldsOf(done),
+    span: first?.span,
+  });
+}

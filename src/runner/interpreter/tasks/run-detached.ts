@@ -1,0 +1,58 @@
+import type { Where } from '../../../core/event.ts';
+import { isMap, type ValueMap } from '../../../core/value.ts';
+import { faultOf } from '../fault.ts';
+import { numberIfKnown } from '../variables/values.ts';
+import { failedResult, reportEnd } from './end-execution.ts';
+import type { Execution } from './execution.ts';
+import { commonFields, type ExecutionResult, failedRegister } from './result.ts';
+
+/** True for a task that runs in the background (`poll: 0`). That never happens in check mode. */
+export function isDetached({ task, names, runState }: Execution): boolean {
+  return !runState.check && task.poll !== undefined && numberIfKnown(task.poll, names, 'poll') === 0;
+}
+
+/**
+ * Starts a task in the background and returns its job ID at once. Its end is reported like that of a loop item, and
+ * `async_status` returns its result. The run waits for all jobs before it ends.
+ */
+export function startDetached(
+  execution: Execution,
+  where: Where,
+  run: (execution: Execution) => Promise<ExecutionResult>,
+): ExecutionResult {
+  const { runState, task } = execution;
+  const id = runState.jobs.newId(task.id, where.host);
+  const job = { ...execution, where: jobAt(where, id) };
+  const startMs = runState.deps.clock.now();
+  runState.jobs.start(id, async () => {
+    try {
+      const result = await run(job);
+      reportEnd(job, result, startMs);
+      return isMap(result.register) ? result.register : {};
+    } catch (error) {
+      return failed(job, error, startMs);
+    }
+  });
+  return {
+    status: 'changed',
+    changes: [],
+    register: commonFields({ changed: true }, { ansible_job_id: id, started: 1, finished: 0, results_file: '' }),
+  };
+}
+
+/** Returns the `Where` under which a background job's end is recorded, with the job ID as a loop item. */
+export function jobAt(where: Where, id: string): Where {
+  return { ...where, item: where.item === undefined ? id : `${where.item}, ${id}` };
+}
+
+/**
+ * Records a background job's failure, which counts only if `async_status` queries it. Losing the host, often to an
+ * intended reboot, does not stop the run.
+ */
+function failed(job: Execution, error: unknown, startMs: number): ValueMap {
+  const fault = faultOf(error);
+  const isGone = fault.kind === 'unreachable' || fault.failure.code === 'answer-lost';
+  const result = isGone ? { changes: [], register: failedRegister(fault) } : failedResult(job, error);
+  reportEnd(job, { ...result, status: 'ignored', fault }, startMs);
+  return failedRegister(fault);
+}

@@ -1,0 +1,143 @@
+import { Failure } from '../../../core/failure.ts';
+import type { Module } from '../../../core/module.ts';
+import type { Task } from '../../../core/plan.ts';
+import { isMap, Unknown } from '../../../core/value.ts';
+import { withoutUndefined } from '../../../core/without-undefined.ts';
+import { type Names, valuesLayer } from '../variables/scope.ts';
+import { firstFailing, textOf } from '../variables/values.ts';
+import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
+import { conditionsOf, type Execution, isLive } from './execution.ts';
+import { recordLeftFiles } from './left-files.ts';
+import { restoreResult } from './restore-result.ts';
+import {
+  commonFields,
+  type Done,
+  type ExecutionResult,
+  type ModuleOutcome,
+  skippedRegister,
+  withReachability,
+} from './result.ts';
+import { isDetached, startDetached } from './run-detached.ts';
+import { runWithRetries } from './run-with-retries.ts';
+import { type Target, targetOn } from './target.ts';
+
+/**
+ * Runs a task for one host and item, or restores the result that an earlier process recorded. It emits the end event
+ * and never throws. See `ResumeState.takeResult` for `live`.
+ */
+export async function runTaskOnHost(execution: Execution, live = isLive(execution)): Promise<ExecutionResult> {
+  const restored = restoreResult(execution, live);
+  if (restored) {
+    recordLeftFiles(execution, restored);
+    recordIntentions(execution, restored);
+    return restored;
+  }
+  if (execution.runState.undo.isReplaying) {
+    // The journal ends here for this host.
+    execution.batch.endHosts([execution.where.host]);
+    return { status: 'skipped', changes: [], register: skippedRegister() };
+  }
+  const startMs = execution.runState.deps.clock.now();
+  let result: ExecutionResult;
+  let on = execution.where.on;
+  try {
+    const target = targetOf(execution);
+    if ('status' in target) result = target;
+    else {
+      on = target.on;
+      const where = { ...execution.where, ...target };
+      const names = execution.task.delegateTo
+        ? withDelegatedVars(execution.names, where.host, String(delegateOf(execution)))
+        : execution.names;
+      const run = async (inside: Execution) => ({
+        ...resultOf(execution.task, await runWithRetries(inside)),
+        ...target,
+      });
+      result = isDetached(execution)
+        ? { ...startDetached(execution, where, run), ...target }
+        : await run({ ...execution, names, where });
+    }
+  } catch (error) {
+    result = { ...failedResult(execution, error), on };
+  }
+  recordIntentions(execution, result);
+  reportEnd(execution, result, startMs);
+  return result;
+}
+
+/** Records, for the guard, which members the run will remove and which cluster it has restored. */
+function recordIntentions({ task, runState }: Execution, { status, register }: ExecutionResult): void {
+  if (status !== 'ok' && status !== 'changed') return;
+  for (const host of task.module.leavingHosts?.(register) ?? []) runState.leavingHosts.add(host);
+  const id = task.module.restoredCluster?.(register);
+  if (id !== undefined) runState.restoredClusters.add(id);
+}
+
+/** Adds `ansible_delegated_vars`: the variables of the host that does the task for `host`. */
+function withDelegatedVars(names: Names, host: string, delegate: string): Names {
+  const vars = Object.defineProperty({}, delegate, {
+    enumerable: true,
+    get: () => {
+      const hostvars = names.get('hostvars') ?? null;
+      const all = (isMap(hostvars) ? hostvars[delegate] : null) ?? null;
+      const own = isMap(all) ? Object.getOwnPropertyDescriptors(all) : {};
+      return Object.defineProperties({}, { ...own, inventory_hostname: { enumerable: true, value: host } });
+    },
+  });
+  return names.with(valuesLayer('handed', { ansible_delegated_vars: vars }));
+}
+
+/**
+ * Returns the host and user for the task, or its final result if a condition or an unknown value keeps it from running.
+ */
+function targetOf(execution: Execution): Target | ExecutionResult {
+  const { names } = execution;
+  const failing = firstFailing(conditionsOf(execution), names);
+  if (failing instanceof Unknown) return unknownResult(execution, failing);
+  if (failing) return skippedResult(execution, failing);
+  const delegate = delegateOf(execution);
+  if (delegate instanceof Unknown) return unknownResult(execution, delegate);
+  const target = targetOn(execution, delegate);
+  return target instanceof Unknown ? unknownResult(execution, target) : target;
+}
+
+function resultOf(task: Task, outcome: ModuleOutcome): ExecutionResult {
+  const { changes, text } = outcome;
+  if (outcome.kind === 'unknown') {
+    return { status: 'unknown', changes, register: outcome.because, text: text ?? 'not run in check mode' };
+  }
+  const { changed, result, facts, notMade, open, isExhausted: failed = false } = outcome;
+  const register = withReachability(task, { ...commonFields({ changed, failed }, result), ...open?.fields }, false);
+  const isWithheld = notMade && changed && task.module.kind === 'converge';
+  const texts = [isWithheld ? 'not changed: the task is in check mode' : text, open?.text].filter(
+    line => line !== undefined,
+  );
+  // The effect of a converge module is predictable in any case, so its status is not unknown.
+  const isOpen = open !== undefined && task.module.kind !== 'converge';
+  const knownStatus = changed ? 'changed' : 'ok';
+  const status = isOpen ? 'unknown' : knownStatus;
+  return {
+    status,
+    changes,
+    register,
+    ...(facts ? { facts } : {}),
+    ...(status === 'ok' ? answerOf(task.module, outcome) : {}),
+    ...withoutUndefined({ text: texts.length > 0 ? texts.join('\n') : undefined, notMade }),
+  };
+}
+
+/** Returns the yes-or-no answer of a module that checks something. */
+function answerOf({ answer }: Module, { answer: knownAnswer, result }: Done): Pick<Done, 'answer'> {
+  if (knownAnswer) return { answer: knownAnswer };
+  return answer ? { answer: answer(result) ? 'yes' : 'no' } : {};
+}
+
+/** The host of `delegate_to`, or the task's own. */
+function delegateOf({ task, names, where }: Execution): string | Unknown {
+  if (!task.delegateTo) return where.host;
+  const value = task.delegateTo.render(names);
+  if (typeof value === 'string' || value instanceof Unknown) return value;
+  throw new Failure('invalid-value', `delegate_to needs the name of a host, not ${textOf(value)}`, {
+    span: task.delegateTo.span,
+  });
+}

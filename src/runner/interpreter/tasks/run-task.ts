@@ -1,0 +1,168 @@
+import type { Task } from '../../../core/plan.ts';
+import { restartOrder } from '../../safety/rolling-restart.ts';
+import type { Fault, Faults } from '../fault.ts';
+import { loginNamesOfKeywords } from '../hosts/login.ts';
+import { Semaphore, valuesOf } from '../parallel.ts';
+import type { HostContext, StepContext } from '../state/host-context.ts';
+import type { RunState } from '../state/pass.ts';
+import { handlerName, notifiedBy } from '../steps/run-handlers.ts';
+import { varsLayer } from '../variables/scope.ts';
+import { taskName } from '../variables/step-name.ts';
+import { isSurelyTrue, numberIfKnown } from '../variables/values.ts';
+import { startChecksAhead } from './check-ahead.ts';
+import { failedResult } from './end-execution.ts';
+import type { Execution } from './execution.ts';
+import { runLoopItems } from './loop-items.ts';
+import { isOnce } from './once.ts';
+import { phaseOf } from './phase.ts';
+import { isInstant, startReadAhead } from './read-ahead.ts';
+import type { ExecutionResult } from './result.ts';
+import { runTaskOnHost } from './run-task-on-host.ts';
+
+/** Runs a task on all hosts, `forks` at once. Returns the faults of the hosts on which it failed. */
+export async function runTask(
+  task: Task,
+  unordered: readonly HostContext[],
+  stepContext: StepContext,
+): Promise<Faults> {
+  const { runState, cleaning } = stepContext;
+  if (!isInstant(task)) {
+    runState.readAhead.discard();
+    if (task.module.kind !== 'act') await runState.commandWatch.compare();
+  }
+  const { atOnce, oneByOne } = await restartOrder(task, unordered, stepContext);
+  const contexts = [...atOnce, ...oneByOne];
+  announceTask(task, contexts, stepContext);
+  if (isRunOnce(task, contexts, stepContext)) return await runOnce(task, contexts, stepContext);
+
+  const turns = turnsOf(task, contexts, stepContext);
+  const ends = await Promise.allSettled(atOnce.map(context => runOnHost(task, context, stepContext, turns)));
+  const results = [...valuesOf(ends)];
+  for (const context of oneByOne) results.push(await runOnHost(task, context, stepContext, turns));
+
+  const faults: Faults = new Map();
+  for (const [i, { host }] of contexts.entries()) {
+    const result = results[i];
+    const fault = result ? unignoredFault(result) : runState.halted(cleaning);
+    if (fault) faults.set(host, fault);
+  }
+  return faults;
+}
+
+function announceTask(task: Task, contexts: readonly HostContext[], stepContext: StepContext): void {
+  const { runState, within, play } = stepContext;
+  const namesOf = ({ names }: HostContext) => names.with(...varsLayer('task', task.vars));
+  const name = taskName(task, contexts[0] && namesOf(contexts[0]));
+  if (task.noLog) runState.noLogTasks.add(task.id);
+  if (task.diff && !contexts.every(context => isSurelyTrue(task.diff, namesOf(context))))
+    runState.noDiffTasks.add(task.id);
+  runState.emit({
+    type: 'task-started',
+    task: task.id,
+    name,
+    ...phaseOf(task, name, stepContext),
+    module: task.module.name,
+    within,
+    hosts: contexts.map(context => context.host),
+    ...(play.handlers.some(({ id }) => id === task.id) ? { handler: true as const } : {}),
+  });
+}
+
+function isRunOnce({ module, runOnce, vars }: Task, hosts: readonly HostContext[], stepContext: StepContext): boolean {
+  if (module.kind === 'control' && module.oncePerPlay) return true;
+  const inTask = hosts
+    .slice(0, 1)
+    .map(context => ({ ...context, names: context.names.with(...varsLayer('task', vars)) }));
+  return isOnce(runOnce, inTask, stepContext);
+}
+
+/** Returns a semaphore that admits `forks` hosts at once, or `throttle` if that is lower. */
+function turnsOf(task: Task, [context]: readonly HostContext[], { forks, play, runState }: StepContext): Semaphore {
+  const limit = task.throttle && context ? numberIfKnown(task.throttle, context.names, 'throttle') : undefined;
+  const turns = new Semaphore(limit ? Math.min(forks, limit) : forks);
+  if (!limit || !play.free) return turns;
+  // With the `free` strategy, hosts reach the task separately, so they must share one semaphore.
+  const shared = runState.throttleTurns.get(task.id) ?? turns;
+  runState.throttleTurns.set(task.id, shared);
+  return shared;
+}
+
+/**
+ * Runs a task with `run_once`: on the first host whose conditions are true, and once for the whole play, so that later
+ * batches use the same result; with Ansible's semantics, on the first host of each batch. If it fails, it counts as
+ * failed on all hosts, because none has the result.
+ */
+async function runOnce(task: Task, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
+  const { runState, batch, within, cleaning } = stepContext;
+  const onAllHosts = (fault: Fault | undefined): Faults =>
+    new Map(fault ? contexts.map(({ host }) => [host, fault]) : []);
+  const key = JSON.stringify([task.id, within]);
+  const isAsInAnsible = stepContext.play.semantics === 'ansible';
+  const earlierBatch = isAsInAnsible ? undefined : runState.runOnceResults.get(key);
+  const recordedHost = runState.resumeState.hostOf(task.id, within);
+  const isRecorded = ({ host }: HostContext) => host === recordedHost;
+  let result = earlierBatch && earlierBatch.batch !== batch ? earlierBatch.result : undefined;
+  const turns = new Semaphore(1);
+  for (const context of contexts.toSorted((a, b) => Number(isRecorded(b)) - Number(isRecorded(a)))) {
+    if (result) break;
+    const hostResult = await runOnHost(task, context, stepContext, turns);
+    if (!hostResult) return onAllHosts(runState.halted(cleaning));
+    if (isAsInAnsible || hostResult.status !== 'skipped') result = hostResult;
+  }
+  if (!result) return new Map();
+  runState.runOnceResults.set(key, { result, batch });
+  for (const { host } of contexts) {
+    registerResult(task, host, result, runState);
+    if (task.delegateFacts) continue;
+    for (const [name, value] of Object.entries(result.facts ?? {})) runState.setFact(host, name, value);
+  }
+  return onAllHosts(unignoredFault(result));
+}
+
+/** Runs a task for one host when it is its turn. Returns undefined if the run was halted before that. */
+async function runOnHost(
+  task: Task,
+  { host, names: hostNames }: HostContext,
+  stepContext: StepContext,
+  turns: Semaphore,
+): Promise<ExecutionResult | undefined> {
+  const { runState, within, cleaning } = stepContext;
+  const turn = await turns.acquire();
+  try {
+    if (runState.halted(cleaning)) return undefined;
+    await startReadAhead(task, { host, names: hostNames }, stepContext);
+    await startChecksAhead(task, { host, names: hostNames }, stepContext);
+    const names = hostNames.with(...loginNamesOfKeywords(task.login), ...varsLayer('task', task.vars));
+    const name = taskName(task, names);
+    const phase = phaseOf(task, name, stepContext);
+    const where = { task: task.id, name, module: task.module.name, host, on: host, within, ...phase };
+    const execution: Execution = { ...stepContext, task, names, where };
+    const result = task.loop ? await runLoopItems(execution, task.loop) : await runTaskOnHost(execution);
+    registerResult(task, host, result, runState);
+    return notifyHandlers(execution, result);
+  } finally {
+    turn.release();
+  }
+}
+
+/** Notifies the task's handlers. Returns the result unchanged, or a failed result if a handler does not exist. */
+function notifyHandlers(execution: Execution, result: ExecutionResult): ExecutionResult {
+  const { task, names, runState, where } = execution;
+  try {
+    for (const handler of notifiedBy(task, result, execution, names)) {
+      const isLive = runState.resumeState.isLive(where.host);
+      runState.notifiedHandlers.notify(handler, where.host, handlerName(handler, names), isLive);
+    }
+    return result;
+  } catch (error) {
+    return { ...result, ...failedResult(execution, error) };
+  }
+}
+
+function registerResult({ register }: Task, host: string, result: ExecutionResult, runState: RunState): void {
+  if (register !== undefined) runState.hostVarsOf(host).set(register, result.register);
+}
+
+function unignoredFault({ status, fault }: ExecutionResult): Fault | undefined {
+  return status === 'ignored' ? undefined : fault;
+}

@@ -1,0 +1,104 @@
+import { Failure } from '../../../core/failure.ts';
+import type { Template } from '../../../core/template.ts';
+import { type RetryOptions, retry } from '../../../host/retry.ts';
+import { type Fault, faultOf, isCatchable } from '../fault.ts';
+import { allHold, numberIfKnown, withRegister } from '../variables/values.ts';
+import type { Retry } from './attempt-context.ts';
+import type { Execution } from './execution.ts';
+import { failedRegister, type ModuleOutcome } from './result.ts';
+import { type OnceOnly, runAttempt } from './run-attempt.ts';
+
+/** Ansible's defaults for a task with `until` but without `retries`. */
+const RETRIES_OF_UNTIL = 3;
+const DELAY_S = 5;
+
+/**
+ * Runs a task and repeats it as `retries` or `until` require. Never repeats a refusal, an unreachable host, or an
+ * action that must run only once and has started. Throws the last failure.
+ */
+export async function runWithRetries(execution: Execution): Promise<ModuleOutcome> {
+  const { task, names, where, cleaning, runState } = execution;
+  const attempts = attemptsOf(execution);
+  const delayMs = 1000 * (numberIfKnown(task.delay, names, 'delay') ?? DELAY_S);
+  const backoff = numberIfKnown(task.backoff, names, 'backoff') ?? 1;
+  let started: Retry | undefined;
+  let current = 0;
+  const once: OnceOnly = {
+    begin: repeat => {
+      started = repeat;
+    },
+    isFinal: () => started === 'never',
+    isLast: () => started === 'never' || current === attempts,
+  };
+  const mayRepeat = (error: Error): boolean => {
+    const fault = faultOf(error);
+    const isLost = started !== undefined && fault.failure.code === 'answer-lost';
+    return started !== 'never' && !isLost && isRepeatable(execution, fault);
+  };
+  const isCounted = task.until.length > 0 || task.retries !== undefined;
+
+  const waiter = {
+    clock: runState.deps.clock,
+    signal: runState.waitSignal(cleaning),
+    clusterCache: runState.connections.clusterCache,
+  };
+  const options: RetryOptions = {
+    retries: attempts - 1,
+    delayMs,
+    factor: backoff,
+    shouldRetry: mayRepeat,
+    onWait: (error, attempt, waitMs) =>
+      runState.emit({ type: 'retry', where, attempt, attempts, waitMs, because: error.message }),
+  };
+  let count: { readonly attempts?: number } = {};
+  // Once the retries have run out, Ansible reports their number instead of that of the attempts.
+  const exhausted = execution.play.semantics === 'ansible' && attempts > 1 ? { attempts: attempts - 1 } : undefined;
+  try {
+    const outcome = await retry(waiter, options, attempt => {
+      current = attempt;
+      if (isCounted) count = { attempts: attempt };
+      return runAttempt(execution, once, count);
+    });
+    if (outcome.kind !== 'done' || !outcome.isExhausted || current < attempts) return outcome;
+    return { ...outcome, result: { ...outcome.result, ...exhausted } };
+  } catch (error) {
+    const hasRunOut = current === attempts && error instanceof Error && mayRepeat(error);
+    throw withFields(error, (hasRunOut && exhausted) || count);
+  }
+}
+
+/**
+ * Adds the attempt count to a failure's result. Subclasses of Failure are left unchanged, because their result is
+ * unknown.
+ */
+function withFields(error: unknown, fields: { readonly attempts?: number }): unknown {
+  if (!(error instanceof Failure) || error.constructor !== Failure || fields.attempts === undefined) return error;
+  const { code, message, hint, span, cause, result } = error;
+  return new Failure(code, message, { hint, span, cause, result: { ...result, ...fields } });
+}
+
+/**
+ * Returns the maximum number of attempts. Once check mode has skipped a change, there is only one attempt, because that
+ * change will never take effect.
+ */
+function attemptsOf({ task, names, runState }: Execution): number {
+  const retries = numberIfKnown(task.retries, names, 'retries') ?? (task.until.length > 0 ? RETRIES_OF_UNTIL : 0);
+  return runState.skippedChanges > 0 ? 1 : 1 + Math.max(0, Math.floor(retries));
+}
+
+/**
+ * True if the task may be retried after this fault. A lost answer may be retried, because the next attempt checks the
+ * state first. As in Ansible, a failure that makes `until` true is not.
+ */
+function isRepeatable({ task, names }: Execution, fault: Fault): boolean {
+  if (!isCatchable(fault) && fault.failure.code !== 'answer-lost') return false;
+  return task.until.length === 0 || !allSurelyTrue(task.until, withRegister(task, names, failedRegister(fault)));
+}
+
+function allSurelyTrue(conditions: readonly Template[], names: Execution['names']): boolean {
+  try {
+    return allHold(conditions, names) === true;
+  } catch {
+    return false;
+  }
+}

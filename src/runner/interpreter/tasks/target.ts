@@ -1,0 +1,26 @@
+import { Unknown } from '../../../core/value.ts';
+import { executionHost, loginOf } from '../hosts/login.ts';
+import { namesOfDelegate } from '../state/host-context.ts';
+import type { Execution } from './execution.ts';
+
+export type Target = ReturnType<typeof executionHost>;
+
+/**
+ * Resolves the machine and login for a task aimed at `name`, which is its own host or its `delegate_to`. Throws
+ * Failure.
+ */
+export function targetOn(execution: Execution, name: string): Target | Unknown {
+  const { task, names, where, runState } = execution;
+  const host = runState.inventory.hosts.get(name);
+  // A control module needs no connection, and may be about to set the variables for one.
+  if (!host || task.module.kind === 'control') return { on: name };
+  const ofHost = name === where.host ? names : names.onHost(namesOfDelegate(execution, name));
+  const reached = loginOf(task, names, host, ofHost.withoutLogin());
+  if (reached instanceof Unknown) return reached;
+  const target = executionHost(host, reached.login, runState.inventory);
+  if (reached.becomePassword !== undefined) {
+    runState.deps.hide(reached.becomePassword);
+    runState.connections.becomePasswords.set(target.on, reached.becomePassword);
+  }
+  return target;
+}

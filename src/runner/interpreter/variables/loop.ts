@@ -1,0 +1,77 @@
+import { Failure } from '../../../core/failure.ts';
+import { VARIABLE_NAME } from '../../../core/host.ts';
+import type { Loop } from '../../../core/plan.ts';
+import { isList, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
+import { withoutUndefined } from '../../../core/without-undefined.ts';
+import { type Names, valuesLayer } from './scope.ts';
+import { textOf } from './values.ts';
+
+/**
+ * One iteration of a loop, with its variable scope and label. A step without a loop has a single iteration without a
+ * label.
+ */
+export interface Iteration {
+  readonly names: Names;
+  readonly label?: string;
+  readonly item?: Value;
+  /** The name of the variable that holds the item. */
+  readonly variable?: string;
+}
+
+/**
+ * Returns the iterations of a loop, or `Unknown` if its list is unknown. Throws Failure if the loop's value is not a
+ * list.
+ */
+export function iterationsOf(loop: Loop, names: Names): readonly Iteration[] | Unknown {
+  const list = loop.list.render(names);
+  if (list instanceof Unknown) return list;
+  if (!isList(list)) {
+    throw new Failure('type-mismatch', `a loop needs a list, not ${textOf(list)}`, {
+      span: loop.list.span,
+      hint:
+        typeof list === 'string'
+          ? "`| split(',')` turns a string of several items into a list"
+          : 'write `[…]` around it',
+    });
+  }
+  const variable = variableOf(loop, names);
+  if (variable instanceof Unknown) return variable;
+  return list.map((item, index) => {
+    const loopVars = {
+      [variable]: item,
+      ansible_loop_var: variable,
+      ...(loop.indexVariable === undefined
+        ? {}
+        : { [loop.indexVariable]: index, ansible_index_var: loop.indexVariable }),
+      ...(loop.extended ? { ansible_loop: positionIn(list, index, loop.extended === 'all') } : {}),
+    };
+    const itemNames = names.with(valuesLayer('handed', loopVars));
+    return { names: itemNames, item, variable, label: textOf(loop.label?.render(itemNames) ?? item) };
+  });
+}
+
+function variableOf({ variable, computedVariable }: Loop, names: Names): string | Unknown {
+  if (!computedVariable) return variable;
+  const name = computedVariable.render(names);
+  if (name instanceof Unknown || (typeof name === 'string' && VARIABLE_NAME.test(name))) return name;
+  throw new Failure('invalid-value', `\`loop_var\` must be the name of a variable, not ${textOf(name)}`, {
+    span: computedVariable.span,
+    hint: 'use letters, digits and _, no digit first',
+  });
+}
+
+/** Builds the value of `ansible_loop` for one iteration. */
+function positionIn(list: readonly Value[], index: number, withItems: boolean): ValueMap {
+  const { length } = list;
+  const [previtem, nextitem] = [list[index - 1], list[index + 1]];
+  return {
+    index: index + 1,
+    index0: index,
+    revindex: length - index,
+    revindex0: length - index - 1,
+    first: index === 0,
+    last: index === length - 1,
+    length,
+    ...withoutUndefined({ previtem, nextitem, allitems: withItems ? list : undefined }),
+  };
+}

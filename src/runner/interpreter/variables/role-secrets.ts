@@ -1,0 +1,146 @@
+import { connectionVarNames } from '../../../core/ansible/connection-vars.ts';
+import { secretArguments } from '../../../core/commands/secret-arguments.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { Inventory } from '../../../core/inventory.ts';
+import {
+  type Include,
+  type Plan,
+  type Play,
+  type RoleScope,
+  type Step,
+  sectionsOf,
+  stepsOf,
+  type Task,
+} from '../../../core/plan.ts';
+import { isMap, type Json, Unknown, unknownIn } from '../../../core/value.ts';
+import { iterationsOf } from './loop.ts';
+import { Names, valuesLayer, varsLayer } from './scope.ts';
+import { jsonOf } from './values.ts';
+
+/**
+ * Returns the known values of a role's secret arguments. Overridden values are included, because the journal stores the
+ * files that contain them.
+ */
+export function secretsOfRole(
+  { argumentSpecs, defaults, vars, params, blockVars }: RoleScope,
+  names: Names,
+): readonly Json[] {
+  if (!argumentSpecs) return [];
+  return [
+    ...secretArguments(argumentSpecs, name => whereKnown(() => names.get(name))),
+    ...[defaults, vars, params, blockVars].flatMap(layer =>
+      secretArguments(argumentSpecs, name => whereKnown(() => layer.get(name)?.render(names))),
+    ),
+  ];
+}
+
+/**
+ * The secrets of a plan that are known before the run: params declared secret, and secret arguments of roles. Those
+ * that depend on tasks are added when their role is entered.
+ */
+export function secretsOfPlan({ plays }: Plan, inventory: Inventory): readonly Json[] {
+  const ofPlays = plays.flatMap(play => [
+    ...play.secretParams.map(name => play.params[name] ?? null),
+    ...writtenPasswords(play),
+    ...(mayHaveSecrets(play) ? play.hosts.flatMap(host => secretsOnHost(play, host, inventory)) : []),
+  ]);
+  const passwords = [...inventory.hosts.values()].flatMap(host => [
+    host.becomePassword,
+    host.etcdVars?.etcdctl_password,
+  ]);
+  return [...ofPlays, ...new Set(passwords.filter(password => password !== undefined))];
+}
+
+const PASSWORD_NAMES = Object.keys(connectionVarNames).filter(name => connectionVarNames[name] === 'becomePassword');
+
+/** Returns the sudo passwords that are set in the variables of a play and its steps. */
+function writtenPasswords(play: Play): readonly Json[] {
+  const ofPlay = [play.roleDefaults, play.vars, play.fileVars, play.roleVars].flatMap(vars => vars ?? []);
+  const ofSteps = [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => step.vars);
+  const templates = [...ofPlay, ...ofSteps].flatMap(vars => PASSWORD_NAMES.flatMap(name => vars.get(name) ?? []));
+  const names = new Names(new Map(), [
+    ...ofPlay.flatMap(vars => varsLayer('play', vars)),
+    valuesLayer('params', play.params),
+  ]);
+  return templates.map(template => jsonOf(whereKnown(() => template.render(names)) ?? null));
+}
+
+function mayHaveSecrets({ tasks, handlers }: Play): boolean {
+  const inSteps = (steps: readonly Step[]): boolean =>
+    steps.some(step => {
+      if (step.kind === 'task')
+        return step.module.secretsIn !== undefined || step.roles?.some(role => role.argumentSpecs);
+      if (step.kind === 'include') return step.role?.argumentSpecs !== undefined || inSteps(step.body);
+      return step.kind === 'block' && inSteps(sectionsOf(step));
+    });
+  return inSteps([...tasks, ...handlers]);
+}
+
+function secretsOnHost(play: Play, name: string, { hosts }: Inventory): readonly Json[] {
+  const { vars = {}, templates = new Map() } = hosts.get(name) ?? {};
+  const names = new Names(new Map([['inventory_hostname', () => name]]), [
+    ...varsLayer('role-defaults', play.roleDefaults ?? new Map()),
+    valuesLayer('hosts-beside-playbook', vars),
+    ...varsLayer('hosts-beside-playbook', templates),
+    ...varsLayer('play', play.vars),
+    ...varsLayer('vars-files', play.fileVars ?? new Map()),
+    ...varsLayer('role-vars', play.roleVars ?? new Map()),
+    valuesLayer('params', play.params),
+  ]);
+  return secretsIn([...play.tasks, ...play.handlers], names);
+}
+
+function secretsIn(steps: readonly Step[], names: Names): readonly Json[] {
+  return steps.flatMap(step => {
+    switch (step.kind) {
+      case 'block': {
+        const inner = names.with(...varsLayer('block', step.vars));
+        return secretsIn(sectionsOf(step), inner);
+      }
+      case 'include':
+        return knownIterations(step, names).flatMap(iteration => {
+          const handed = iteration.with(...varsLayer(step.mode === 'import' ? 'block' : 'handed', step.vars));
+          const inner = step.role ? handed.inRole(step.role) : handed;
+          return [...(step.role ? secretsOfRole(step.role, inner) : []), ...secretsIn(step.body, inner)];
+        });
+      case 'task':
+        return knownIterations(step, names).flatMap(iteration => secretsOfTask(step, iteration));
+      default:
+        return [];
+    }
+  });
+}
+
+/**
+ * Returns the secrets in a task's parameters. For a handler, it includes the secrets of the roles that the handler
+ * belongs to.
+ */
+function secretsOfTask({ module, args, vars, roles = [] }: Task, names: Names): readonly Json[] {
+  const scopes = roles.map((_, i) => roles.slice(0, i + 1).reduce((inner, role) => inner.inRole(role), names));
+  const ofRoles = roles.flatMap((role, i) => secretsOfRole(role, scopes[i] ?? names));
+  const inner = (scopes.at(-1) ?? names).with(...varsLayer('task', vars));
+  const params = module.secretsIn && whereKnown(() => args.render(inner));
+  const known = params === undefined || unknownIn(params) ? null : jsonOf(params);
+  return [...ofRoles, ...(isMap(known) ? (module.secretsIn?.(known) ?? []) : [])];
+}
+
+/** Returns the variable scope of each loop iteration, or just the outer scope if the items are not known yet. */
+function knownIterations({ loop }: Include | Task, names: Names): readonly Names[] {
+  const iterations = loop && whereKnown(() => iterationsOf(loop, names));
+  return iterations === undefined || iterations instanceof Unknown
+    ? [names]
+    : iterations.map(iteration => iteration.names);
+}
+
+/**
+ * Evaluates a value, or returns undefined if it depends on a task that has not run. The task itself reports any missing
+ * value.
+ */
+function whereKnown<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    return undefined;
+  }
+}

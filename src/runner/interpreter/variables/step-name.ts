@@ -1,0 +1,30 @@
+import type { Task } from '../../../core/plan.ts';
+import type { Scope, Template } from '../../../core/template.ts';
+import { Unknown } from '../../../core/value.ts';
+import { type Names, valuesLayer } from './scope.ts';
+import { textOf } from './values.ts';
+
+/**
+ * The rendered name of a step. Names are only for people, so if one cannot be rendered here (it uses the loop's item or
+ * an unknown value), it is shown as written.
+ */
+export function stepName(step: { readonly name?: Template }, otherwise: string, names: Scope | undefined): string {
+  const { name } = step;
+  if (!name) return otherwise;
+  try {
+    const value = names ? name.render(names) : undefined;
+    if (value !== undefined && value !== null && !(value instanceof Unknown)) return textOf(value);
+  } catch {
+    // Show it as written.
+  }
+  const written = name.span.source.text.slice(name.span.start, name.span.end).trim();
+  return written.replace(/^(["'])(.*)\1$/s, '$2');
+}
+
+/** The name of a whole task. In the name of a loop, `…` replaces what differs between items. */
+export function taskName(task: Task, names: Names | undefined): string {
+  const { loop, module } = task;
+  if (!loop || !names) return stepName(task, module.name, names);
+  const allItems = names.with(valuesLayer('handed', { [loop.variable]: '…' }));
+  return stepName(task, module.name, allItems).replaceAll(/\{\{(?:(?!\{\{).)*?\}\}/gs, '…');
+}

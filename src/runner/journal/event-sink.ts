@@ -1,0 +1,129 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { RunEvent, StampedEvent, View } from '../../core/event.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Clock } from '../../core/host.ts';
+import type { Derived } from '../../core/template.ts';
+import type { Json } from '../../core/value.ts';
+import { withShortOutput } from './long-output.ts';
+import { Mask } from './masking/mask.ts';
+import { maskEvent } from './masking/mask-event.ts';
+
+/** The single channel through which a run emits events. */
+export interface EventSink {
+  /** Throws Failure `journal-failed` at the journal's first failure, and after that for each `changing` event. */
+  emit(event: RunEvent): void;
+  /** Resolves when the journal has all events so far on disk. Throws Failure `journal-failed`. */
+  persisted(): Promise<void>;
+  /** Masks this value in all events from now on. */
+  hide(secret: Json): void;
+  /** Masks `to` from now on if `from` is secret. */
+  readonly derived: Derived;
+  /** Returns the data with its secrets masked. */
+  mask<T>(value: T): T;
+  /** Call after the last event. Never throws. */
+  close(): Promise<void>;
+}
+
+/** A view that persists the events, such as the journal. */
+type Recorder = View & { readonly persisted?: () => Promise<void> };
+
+/**
+ * Numbers, times and masks events, and passes them to the journal and then to the views. A view that throws is removed.
+ * After a failure of the journal, no further changes are allowed. `last` is the number of the last event of earlier
+ * processes of the run.
+ */
+export function createEventSink(
+  clock: Clock,
+  journal: Recorder | undefined,
+  views: readonly View[],
+  last = 0,
+): EventSink {
+  const mask = new Mask();
+  const living = new Set(views);
+  let journalFailure: Failure | undefined;
+  let sequence = last;
+
+  const show = (event: StampedEvent) => {
+    const failed: string[] = [];
+    for (const view of [...living]) {
+      try {
+        view.event(event);
+      } catch (error) {
+        living.delete(view);
+        failed.push(messageOf(error));
+      }
+    }
+    for (const why of failed) warn(`an output of the run failed and is ignored from now on: ${why}`);
+  };
+
+  const warn = (message: string) => {
+    try {
+      send({ type: 'warning', message });
+    } catch {
+      // The journal has just failed: the views have got the warning, and `journalFailure` stops the next change.
+    }
+  };
+
+  const send = (event: RunEvent) => {
+    sequence += 1;
+    const stamped: StampedEvent = { ...withoutSecrets(event, mask), sequence, atMs: clock.now() };
+    let failure: Failure | undefined;
+    if (journal && !journalFailure) {
+      try {
+        journal.event(withoutTexts('cutInJournal' in stamped ? withShortOutput(stamped) : stamped));
+      } catch (error) {
+        failure = fail(error);
+      }
+    } else if (event.type === 'changing') failure = journalFailure;
+    // The change will not be made, so it must not be shown.
+    if (failure && event.type === 'changing') throw failure;
+    show(stamped);
+    if (failure) throw failure;
+  };
+
+  const fail = (cause: unknown): Failure => {
+    journalFailure ??= new Failure('journal-failed', `the journal could not be written: ${messageOf(cause)}`, {
+      hint: 'free space on its file system or set QUORATE_STATE_DIR to another one, then run the playbook again',
+      cause,
+    });
+    return journalFailure;
+  };
+
+  return {
+    emit: send,
+    persisted: async () => {
+      if (journalFailure) throw journalFailure;
+      await journal?.persisted?.().catch((error: unknown) => {
+        throw fail(error);
+      });
+    },
+    hide: secret => mask.add(secret),
+    derived: (from, to) => mask.derive(from, to),
+    mask: value => mask.apply(value),
+    close: async () => {
+      const closing = [...(journal ? [journal] : []), ...views].map(async view => await view.close?.());
+      await Promise.allSettled(closing);
+    },
+  };
+}
+
+/** Masks the event. An incomplete result is marked as `withheld`, because a resume cannot use it. */
+function withoutSecrets(event: RunEvent, mask: Mask): RunEvent {
+  const masked = maskEvent(event, mask);
+  if (event.type !== 'ended' || masked.type !== 'ended' || masked === event) return masked;
+  const whole = isDeepStrictEqual([event.result, event.facts], [masked.result, masked.facts]);
+  return whole ? masked : { ...masked, withheld: true };
+}
+
+/**
+ * Removes the file contents of `--diff` from an event. They are shown only on the terminal, because a file may contain
+ * undeclared secrets.
+ */
+function withoutTexts(event: StampedEvent): StampedEvent {
+  if (!('changes' in event)) return event;
+  return { ...event, changes: event.changes.map(({ texts: _, ...change }) => change) };
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,93 @@
+import { basename, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Risk } from '../../../core/guard.ts';
+import type { Plan } from '../../../core/plan.ts';
+import type { Json } from '../../../core/value.ts';
+import { needsConfirmation } from '../../dry-run/dry-run.ts';
+import type { Mask } from '../../journal/masking/mask.ts';
+import type { JournalContents } from '../../journal/read.ts';
+import { wasUndoneOnRequest } from '../../journal/undo-state.ts';
+import type { EarlierRun, EarlierRuns } from './earlier-run.ts';
+
+/** A run that is about to start. */
+interface NewRun {
+  readonly plan: Plan;
+  readonly cwd: string;
+  /** True for a playbook of quorate's own, which an update may have moved to another folder. */
+  readonly isShipped: boolean;
+  /** Masks the inputs so that they can be compared with the masked ones in journals. */
+  readonly mask: Mask;
+}
+
+/**
+ * Returns true if an earlier run of this playbook with these inputs changed a membership or stopped etcd, whether it
+ * succeeded or not, and no other run has changed a membership since. Its unfinished changes are then not mistaken for
+ * those of somebody else.
+ */
+export async function isRepeated({ plan, cwd, isShipped, mask }: NewRun, runs: EarlierRuns): Promise<boolean> {
+  if (!needsConfirmation(plan)) return false;
+  const name = basename(plan.source.name, '.yml');
+  for await (const { outcome, header, events } of runs) {
+    const risks = events.flatMap(riskTaken);
+    const begun = events.find(event => event.type === 'run-started');
+    if (outcome === 'running' || !begun || risks.length === 0) continue;
+    const { about } = header;
+    const wasShipped = about.playbook === name && begun.playbook.endsWith(`/playbooks/${name}.yml`);
+    const isSamePlaybook =
+      (isShipped && wasShipped) || resolve(about.cwd, begun.playbook) === resolve(cwd, plan.source.name);
+    const isSame =
+      isSamePlaybook && plan.plays.every(({ params }) => isSameJob(begun.inputs, about.inputs, mask.apply(params)));
+    if (isSame || risks.includes('membership')) return isSame;
+  }
+  return false;
+}
+
+/** Returns a later run that has successfully done the same work as `recorded`, which is then no longer unfinished. */
+export async function findCompletingRun(
+  recorded: JournalContents,
+  runs: EarlierRuns | readonly EarlierRun[],
+): Promise<string | undefined> {
+  const begun = recorded.events.find(event => event.type === 'run-started');
+  const lastAtMs = recorded.events.at(-1)?.atMs ?? 0;
+  const jobOf = ({ about: { playbook, cwd, options } }: JournalContents['header']) => [
+    /[/.]/.test(playbook) ? resolve(cwd, playbook) : playbook,
+    options.inventory === undefined ? undefined : resolve(cwd, String(options.inventory)),
+    options.limit,
+    options.tags,
+    options.skipTags,
+  ];
+  for await (const { run, header, events } of runs) {
+    const [start, end] = [events.find(event => event.type === 'run-started'), events.at(-1)];
+    if (!begun || !start || run === recorded.header.run) continue;
+    if (start.atMs < begun.atMs) break;
+    const hasSucceeded = end?.type === 'run-ended' && end.outcome === 'done' && !wasUndoneOnRequest(end);
+    const isSame =
+      isDeepStrictEqual(jobOf(header), jobOf(recorded.header)) &&
+      isSameJob(begun.inputs, recorded.header.about.inputs, start.inputs);
+    if (hasSucceeded && isSame && end.atMs > lastAtMs) return run;
+  }
+  return undefined;
+}
+
+/**
+ * Returns the kind of risk that an event shows was taken, since a change is judged just before it is made. Commands of
+ * unknown effect do not prove that work began.
+ */
+function riskTaken(event: JournalContents['events'][number]): readonly Risk['kind'][] {
+  if (event.type !== 'judged' || event.verdict.kind === 'refused' || event.verdict.risk.kind === 'opaque') return [];
+  return [event.verdict.risk.kind];
+}
+
+type Inputs = Readonly<Record<string, Json>>;
+
+/**
+ * True if an earlier run's inputs ask for the same work as the current ones. `given` holds the inputs that the user
+ * passed explicitly to the earlier run. Numbers are ignored, because they are only time limits. Earlier releases lacked
+ * some inputs, and had defaults for others that are now left empty and discovered.
+ */
+function isSameJob(before: Inputs, given: Inputs, now: Inputs): boolean {
+  return Object.entries(now).every(([name, value]) => {
+    if (typeof value === 'number' || !Object.hasOwn(before, name)) return true;
+    return (value === '' && !Object.hasOwn(given, name)) || isDeepStrictEqual(before[name], value);
+  });
+}

@@ -1,0 +1,156 @@
+// A recorded result shows what was done, but not that the next change is still right. If somebody else has changed the
+// cluster, a resumed run continues only with changes that a fresh run would make too.
+import { executionKey, type RunEvent, type Where } from '../../../core/event.ts';
+import { Refused } from '../../../core/failure.ts';
+import { hostsOf, type Plan } from '../../../core/plan.ts';
+import { isCompleted } from '../../../core/recorded-run.ts';
+import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
+import { needsConfirmation } from '../../dry-run/dry-run.ts';
+import { RunState } from '../../interpreter/state/pass.ts';
+import { runPlays } from '../../interpreter/steps/run-plays.ts';
+import { clusterAt, ownCluster, watchMembership } from '../../safety/membership.ts';
+import { compareData, isRestorePending } from './compare-data.ts';
+
+type Ended = Extract<RunEvent, { type: 'ended' }>;
+
+/** The result of running the playbook from the beginning, in check mode, against the current cluster. */
+interface NewRun {
+  readonly runState: RunState;
+  readonly ended: readonly Ended[];
+}
+
+/**
+ * Compares each cluster's current state with what earlier processes saw. The run's own cluster has just been read, and
+ * `wasSeen` is true if an earlier process read it too.
+ */
+export async function findDifferences(plan: Plan, runState: RunState, wasSeen: boolean): Promise<readonly string[]> {
+  const { deps, history } = runState;
+  if (!deps.recordedRun) return [];
+  const unread = history.clusters.filter(({ access }) => !history.lastReading(access));
+  for (const { access } of unread) await watchMembership(runState, clusterAt(access, runState));
+  const isUnfounded = !wasSeen && needsConfirmation(plan) && history.clusters.length > 0 && hasRecordedAllow(runState);
+  const differences = isUnfounded
+    ? ['it may have, because the run was interrupted before it had read the cluster']
+    : history.differences;
+  reportDifferences(differences, runState);
+  return differences;
+}
+
+const hasRecordedAllow = ({ deps }: RunState): boolean => (deps.recordedRun?.allowed?.length ?? 0) > 0;
+
+/** Reports outside changes and drops the run's original `--allow`, which was given for a different state. */
+function reportDifferences(differences: readonly string[], runState: RunState): void {
+  if (differences.length === 0) return;
+  runState.allowed = runState.deps.options.allow ?? [];
+  runState.emit({ type: 'cluster-changed', differences });
+}
+
+/**
+ * Makes the run's checks again if the cluster has changed, or if a restore is still to come and newer data may exist.
+ * `remaining` is the dry run of the remaining tasks. Throws `Refused` if the checks no longer hold.
+ */
+export async function recheck(
+  plan: Plan,
+  runState: RunState,
+  { remaining, differences: found }: { readonly remaining: RunState; readonly differences: readonly string[] },
+): Promise<void> {
+  if (!runState.deps.recordedRun) return;
+  const restores = isRestorePending(plan, remaining, runState);
+  if (found.length === 0 && !restores) return;
+  const liveRevision = restores ? await readLiveRevision(runState) : 0;
+  const newRun = await dryRunFromStart(plan, runState);
+  if (runState.halted(false)) return;
+  const data = restores ? compareData(plan, newRun.ended, liveRevision, runState) : undefined;
+  const further = [...(data?.differences ?? []), ...doubtsAboutCluster(newRun)];
+  reportDifferences(further, runState);
+  const differences = [...found, ...further];
+  if (differences.length === 0) return;
+  const objection = objectionOf(newRun, remaining, runState);
+  if (objection && !runState.allowed.includes(CLUSTER_CHANGED)) throw refusal(differences, objection, runState);
+  runState.proofs.forget();
+  runState.emit({ type: 'rechecked', holds: objection === undefined, ...(data && { revision: data.revision }) });
+}
+
+/**
+ * Reports competing clusters as a difference. If the right one cannot be determined, none is read, which must not look
+ * like "nothing has changed".
+ */
+function doubtsAboutCluster({ ended }: NewRun): readonly string[] {
+  return ended.some(({ error }) => error?.code === 'wrong-cluster') ? ['the hosts have more than one cluster'] : [];
+}
+
+/**
+ * Reads the cluster's current revision. It first releases the killed process's lock, because it would otherwise be
+ * unknown whether the revision includes that lock's expiry.
+ */
+async function readLiveRevision(runState: RunState): Promise<number> {
+  const cluster = ownCluster(runState);
+  const view = runState.history.at(cluster.access)?.latest;
+  if (!view || view.quorumStatus.spareVoters < 0) return view?.revision ?? 0;
+  await runState.locks.freeEarlier();
+  return (await watchMembership(runState, cluster))?.revision ?? 0;
+}
+
+async function dryRunFromStart(plan: Plan, { deps, connections, history }: RunState): Promise<NewRun> {
+  const { recordedRun, ...asNew } = deps;
+  const ended: Ended[] = [];
+  const emit = (event: RunEvent) => {
+    if (event.type === 'task-started') deps.emit({ type: 'dry-run', at: [event.name, ...event.within].join(', ') });
+    if (event.type === 'ended') ended.push(event);
+  };
+  const repeated = history.changes.some(({ risks }) => risks.length > 0);
+  const pass = { check: true, hosts: hostsOf(plan), connections, emit, completed: recordedRun?.ended ?? [] };
+  const runState = new RunState({ ...asNew, repeated }, pass);
+  await runPlays(plan, runState);
+  return { runState, ended };
+}
+
+interface Objection {
+  readonly reason: string;
+  /** True if a fresh run of the playbook would succeed. */
+  readonly canRunAgain: boolean;
+}
+
+/** Returns the reason why the remaining changes must not be made, or undefined if a fresh run would make them too. */
+function objectionOf(
+  { runState: newRun, ended }: NewRun,
+  remaining: RunState,
+  { deps }: RunState,
+): Objection | undefined {
+  const completed = deps.recordedRun?.ended.filter(isCompleted) ?? [];
+  const failed = ended.find(({ status }) => status === 'failed' || status === 'unreachable');
+  const failure = failed && {
+    reason: `“${failed.where.name}” fails now: ${failed.error?.message}`,
+    canRunAgain: false,
+  };
+  // Object only if the failing task had completed before. A pending task does its own check when reached.
+  if (failed && completed.some(({ where }) => where.task === failed.where.task)) return failure;
+  const wanted = new Set(newRun.assumedAt.map(executionKey));
+  const undecided = ended.filter(({ status }) => status === 'unknown').map(({ where }) => where);
+  const isUndecided = ({ task, host }: Where) =>
+    undecided.some(other => other.host === host && `${task}.`.startsWith(`${other.task}.`));
+  const unwanted = remaining.assumedAt.find(where => !wanted.has(executionKey(where)) && !isUndecided(where));
+  if (unwanted) return failure ?? { reason: `a new run would leave out “${unwanted.name}”`, canRunAgain: true };
+  const undone = newRun.plannedChanges.find(
+    ({ task, within, verdict }) =>
+      verdict.risk.kind === 'membership' &&
+      completed.some(({ where }) => where.task === task && itemsOf(where).join() === within.join()),
+  );
+  return undone && { reason: `“${undone.name}” would have to be done again`, canRunAgain: true };
+}
+
+const itemsOf = ({ within, item }: Where): readonly string[] => (item === undefined ? within : [...within, item]);
+
+function refusal(differences: readonly string[], { reason, canRunAgain }: Objection, runState: RunState): Refused {
+  const { deps, history } = runState;
+  const { again, status } = deps.suggestions;
+  const halfDone = deps.undo?.(history.changes, history.at(deps.clusters[0].access)?.latest) ?? [];
+  const advice = halfDone.map(({ what, command }) => `${what}; to undo that: ${command}`);
+  if (canRunAgain) advice.push(`to decide on the cluster as it is now: ${again}`);
+  return new Refused(
+    `the cluster has changed since the run was interrupted: ${differences.join('; ')}. The run is not resumed, because ${reason}`,
+    advice.length === 0 ? undefined : advice.join('. '),
+    [],
+    [...halfDone.map(({ command }) => command), status],
+  );
+}

@@ -1,0 +1,109 @@
+import { executionKey, type RunResult } from '../../../core/event.ts';
+import type { MembershipView, Risk } from '../../../core/guard.ts';
+import type { Plan } from '../../../core/plan.ts';
+import { withStartedLearners } from '../../dry-run/dry-run-recorder.ts';
+import { refusedChanges } from '../../dry-run/planned-changes.ts';
+import { refusalFailure } from '../../dry-run/refusal.ts';
+import { reportOf } from '../../interpreter/fault.ts';
+import type { Connections } from '../../interpreter/hosts/connections.ts';
+import { RunState } from '../../interpreter/state/pass.ts';
+import { runPlays } from '../../interpreter/steps/run-plays.ts';
+import { summarizeResult } from '../../interpreter/summarize-result.ts';
+import { maskWhere } from '../../journal/masking/mask-event.ts';
+import type { RunDeps } from '../../run-deps.ts';
+import { readMembership } from '../../safety/membership.ts';
+import type { CachingConnections } from './caching-connections.ts';
+import type { CrashState } from './crash-state.ts';
+import { type Entry, PassLog } from './pass-log.ts';
+import { VirtualClock } from './virtual-clock.ts';
+
+/** The input that all passes of a simulation share. */
+export interface Stage {
+  readonly plan: Plan;
+  readonly hosts: readonly string[];
+  readonly deps: RunDeps;
+  readonly connections: Connections;
+  readonly cache: CachingConnections;
+}
+
+/** The result of a simulated process of a run. */
+export interface SimulatedPass {
+  readonly log: readonly Entry[];
+  readonly outcome: RunResult;
+  /** The reason why the pass failed, or an empty string if it succeeded. */
+  readonly message: string;
+  readonly hint?: string | undefined;
+  /** The risks of all changes, including those of earlier passes. */
+  readonly made: readonly Risk[];
+  /** The members at the end; absent if no change affects them, or they can't be read. */
+  readonly members?: MembershipView | undefined;
+  /** True if the pass had to ask whether an interrupted task that must run only once was completed. */
+  readonly asked: boolean;
+}
+
+/**
+ * Runs the plan in check mode from a crash state: as a resume, or with `anew` as a new run of the playbook. Questions
+ * whether an interrupted task was completed are answered truthfully.
+ */
+export async function simulatedPass(
+  stage: Stage,
+  from: CrashState,
+  anew: boolean,
+  laterMs = 0,
+): Promise<SimulatedPass> {
+  const { plan, hosts, connections, cache } = stage;
+  const clock = new VirtualClock(from.atMs + laterMs, () => cache.settled());
+  const log = new PassLog({ clock, mask: stage.deps.mask });
+  let asked = false;
+  const { recordedRun: _recordedRun, ...common } = stage.deps;
+  const deps: RunDeps = {
+    ...common,
+    clock,
+    emit: log.emit,
+    localFile: (name, folders, decrypts) => cache.localFile(name, folders, decrypts),
+    options: { ...stage.deps.options, check: true },
+    prompts: {
+      decide: async (_what, where) => {
+        asked = true;
+        return from.reallyDone.has(executionKey(maskWhere(where, stage.deps.mask))) ? 'done' : 'again';
+      },
+    },
+    repeated: anew && from.made.some(({ kind }) => kind === 'membership'),
+    recordedRun: anew ? undefined : { begunAtMs: from.atMs, ended: from.ended, interrupted: from.interrupted },
+  };
+  const runState = new RunState(deps, { check: true, hosts, connections, emit: log.emit, recorder: log });
+  runState.assumed.push(...from.made);
+  runState.pendingEffects.push(...from.pendingEffects);
+  runState.skippedChanges = from.changes;
+  await runPlays(plan, runState);
+  const made = withStartedLearners([...runState.assumed, ...runState.pendingEffects]);
+  const members = made.some(touchesMembers) ? await readMembership(runState, made) : undefined;
+  return {
+    log: log.entries,
+    made,
+    asked,
+    ...endOf(runState),
+    members,
+  };
+}
+
+function touchesMembers({ kind }: Risk): boolean {
+  return kind === 'membership' || kind === 'service' || kind === 'leadership';
+}
+
+function endOf(runState: RunState): Pick<SimulatedPass, 'outcome' | 'message' | 'hint'> {
+  const { outcome, error } = summarizeResult(runState);
+  const [refused] = outcome === 'done' ? refusedChanges(runState.plannedChanges, runState.allowed) : [];
+  const report = refused ? reportOf(refusalFailure(refused.verdict, [], runState.allowed)) : error;
+  const where = refused ? `${refused.name}: ` : taskOf(runState);
+  return {
+    outcome: refused ? 'refused' : outcome,
+    message: report ? `${where}${report.message}` : '',
+    hint: report?.hint,
+  };
+}
+
+function taskOf(runState: RunState): string {
+  const task = [...runState.failedHosts.values()].find(fault => fault.task !== undefined)?.task;
+  return task === undefined ? '' : `${task}: `;
+}

@@ -1,0 +1,80 @@
+import { blockKey, type RunEvent, type UndoableBlock } from '../../../core/event.ts';
+import type { RecordedRun } from '../../../core/recorded-run.ts';
+import type { Fault } from '../../interpreter/fault.ts';
+
+/** One execution of a block that has an `undo` section. */
+export interface Undoable {
+  readonly block: UndoableBlock;
+  /** Runs the `undo` section, and returns its fault if it fails. */
+  takeBack(): Promise<Fault | undefined>;
+  progress: 'running' | 'completed' | 'failed';
+  /** True once this process has started the `undo` section, which it tries only once. */
+  wasTried: boolean;
+}
+
+type Stage = Extract<RunEvent, { type: 'undo' }>['stage'];
+
+interface Journal {
+  emit(event: RunEvent): void;
+  /** Masks the secrets in a block as the journal does. */
+  mask(block: UndoableBlock): UndoableBlock;
+}
+
+/**
+ * Tracks the blocks whose changes can be taken back. A block is armed just before its first change, and stays armed
+ * until it is taken back or its changes are final.
+ */
+export class UndoLog {
+  /** The blocks that this process has entered, in order. */
+  readonly entered: Undoable[] = [];
+  readonly takenBack: UndoableBlock[] = [];
+  /** The first fault of an `undo` section. */
+  fault: Fault | undefined;
+  /** True while `quorate undo` replays the journal to find the blocks and their variables. No task runs meanwhile. */
+  isReplaying = false;
+  /** True while an `undo` section runs. */
+  isTakingBack = false;
+  readonly #armed: Map<string, UndoableBlock>;
+  readonly #journal: Journal;
+
+  constructor(recordedRun: RecordedRun | undefined, journal: Journal) {
+    this.#armed = new Map(recordedRun?.undoable?.map(block => [blockKey(block), block]));
+    this.#journal = journal;
+  }
+
+  /** The blocks whose changes are in effect, including those of earlier processes. */
+  get armed(): readonly UndoableBlock[] {
+    return [...this.#armed.values()];
+  }
+
+  /** The block that has begun its changes and is still running. A request to stop waits for its end. */
+  get inProgress(): UndoableBlock | undefined {
+    return this.entered.find(({ progress, block }) => progress === 'running' && this.isArmed(block))?.block;
+  }
+
+  isArmed(block: UndoableBlock): boolean {
+    return this.#armed.has(this.#keyOf(block));
+  }
+
+  /** Arms the blocks that a host is in. Call this before each change. */
+  arm(host: string): void {
+    for (const { block, progress } of this.entered)
+      if (progress === 'running' && block.host === host && !this.isArmed(block)) this.record(block, 'armed');
+  }
+
+  /** Makes the changes of these blocks final. */
+  clear(undoables: readonly Undoable[]): void {
+    for (const { block } of undoables) if (this.isArmed(block)) this.record(block, 'cleared');
+  }
+
+  record(block: UndoableBlock, stage: Stage): void {
+    if (stage === 'armed') this.#armed.set(this.#keyOf(block), block);
+    if (stage === 'done' || stage === 'cleared') this.#armed.delete(this.#keyOf(block));
+    if (stage === 'done') this.takenBack.push(block);
+    this.#journal.emit({ type: 'undo', block, stage });
+  }
+
+  #keyOf(block: UndoableBlock): string {
+    return blockKey(this.#journal.mask(block));
+  }
+}

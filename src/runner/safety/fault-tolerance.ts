@@ -1,0 +1,44 @@
+import { Failure } from '../../core/failure.ts';
+import type { MembershipView } from '../../core/guard.ts';
+import type { Plan } from '../../core/plan.ts';
+import type { RunState } from '../interpreter/state/pass.ts';
+import { readMembership } from './membership.ts';
+
+/**
+ * Before the first change: throws Failure `fault-tolerance-lost` if the planned changes would lower the fault tolerance
+ * although no play declares this. `pass` is the dry run.
+ */
+export async function predictLoss(plan: Plan, pass: RunState, before?: MembershipView): Promise<void> {
+  if (!before || mayLower(plan) || pass.plannedChanges.length === 0 || pass.halted(false) || pass.failedHosts.size > 0)
+    return;
+  // The guard's refusal is more precise: it names the rule and how to accept the risk.
+  if (pass.plannedChanges.some(({ verdict }) => verdict.kind === 'refused')) return;
+  const after = await readMembership(pass, pass.assumed);
+  if (!after || !isLower(after, before)) return;
+  throw new Failure('fault-tolerance-lost', `the run would lower ${describeLoss(before, after)}; nothing was changed`, {
+    hint: 'to remove a member: quorate run remove-member; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',
+  });
+}
+
+export const mayLower = ({ plays }: Plan): boolean => plays.some(play => play.lowersFaultTolerance === true);
+
+export const isLower = (after: MembershipView, before: MembershipView): boolean =>
+  after.quorumStatus.spareVoters < before.quorumStatus.spareVoters;
+
+/**
+ * Describes the loss, for example "the fault tolerance from 1 to 0: node001 is no longer a voter, node002 does not
+ * answer".
+ */
+export function describeLoss(before: MembershipView, after: MembershipView): string {
+  const tolerance = ({ quorumStatus: { spareVoters } }: MembershipView) =>
+    spareVoters < 0 ? 'none (no quorum)' : `${spareVoters}`;
+  const missing = votersOf(before).flatMap(({ id, name }) => {
+    const now = votersOf(after).find(voter => voter.id === id || (name !== '' && voter.name === name));
+    if (now?.health === 'healthy') return [];
+    return [`${name || id} ${now ? 'does not answer' : 'is no longer a voter'}`];
+  });
+  const why = missing.length === 0 ? '' : `: ${missing.join(', ')}`;
+  return `the fault tolerance from ${tolerance(before)} to ${tolerance(after)}${why}`;
+}
+
+export const votersOf = ({ members }: MembershipView) => members.filter(({ role }) => role === 'voter');

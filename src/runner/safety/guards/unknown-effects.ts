@@ -1,0 +1,191 @@
+import type { ClusterHosts } from '../../../core/cluster.ts';
+import type { RunEvent } from '../../../core/event.ts';
+import { Cancelled, Refused } from '../../../core/failure.ts';
+import { type MembershipView, type Risk, refusedVerdict, type ServiceRisk, type Verdict } from '../../../core/guard.ts';
+import { saysNoChange } from '../../../core/plan.ts';
+import { CLUSTER_CHANGED, describeDifferences } from '../../dry-run/confirm.ts';
+import { describeChange, isAllowed, plannedChange } from '../../dry-run/planned-changes.ts';
+import { refusalFailure, UNKNOWN_EFFECT } from '../../dry-run/refusal.ts';
+import { faultOf } from '../../interpreter/fault.ts';
+import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
+import type { Turn } from '../../interpreter/parallel.ts';
+import type { AttemptContext } from '../../interpreter/tasks/attempt-context.ts';
+import { clusterOn, clusterToProve, memberOn, readMembership } from '../membership.ts';
+import { healthyVoters } from '../proof/command-watch.ts';
+import { examineBeforeChange } from '../proof/prove-members.ts';
+import { proveEarlierMembers, recordTouch, type Touch, touchesOf } from '../proof/touches.ts';
+import { waitForMembers } from '../rolling-restart.ts';
+import { checkGuards, needsGuard } from './check-guards.ts';
+
+/**
+ * Waits for exclusive access if the change could harm a cluster, so that such changes are made one at a time instead of
+ * in parallel. Throws `Cancelled` if the run was halted in the meantime.
+ */
+export async function turnIfRisky(risks: readonly Risk[], attempt: AttemptContext): Promise<Turn | undefined> {
+  const { runState, cleaning, where } = attempt;
+  if (!isRisky(risks, attempt)) return undefined;
+  const turn = await runState.changeTurns.acquire();
+  try {
+    await runState.commandWatch.compare(needsGuard(risks) ? undefined : where.on);
+    const halted = runState.halted(cleaning);
+    if (halted) throw new Cancelled(`not started, because the run is being stopped: ${halted.failure.message}`);
+    await awaitEarlierMembers(risks, attempt);
+    return turn;
+  } catch (error) {
+    runState.halt(faultOf(error));
+    turn.release();
+    throw error;
+  }
+}
+
+/** True if the change could harm a cluster. */
+export function isRisky(risks: readonly Risk[], attempt: AttemptContext): boolean {
+  return needsGuard(risks) || touchesIn(risks, attempt).length > 0;
+}
+
+const touchesIn = (risks: readonly Risk[], attempt: AttemptContext): readonly Touch[] =>
+  touchesOf(risks, endangeredCluster(risks, attempt), attempt);
+
+/** Holds a change back until the members that were touched before it are proven. Throws `Refused` if they are not. */
+async function awaitEarlierMembers(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
+  const isGuarded = needsGuard(risks);
+  const endangered = endangeredCluster(risks, attempt);
+  if (endangered) await guardCommand(risks, endangered, attempt);
+  for (const touch of touchesIn(risks, attempt)) {
+    if (!isGuarded && !endangered) await attempt.runState.commandWatch.recentView(touch.cluster);
+    await proveEarlierMembers(touch, isGuarded, attempt);
+  }
+}
+
+/** Checks a change with the guards, and records the members that it is about to touch. Throws like `checkGuards`. */
+export async function permitChange(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
+  const { runState } = attempt;
+  for (const risk of risks)
+    if (risk.kind === 'membership') await examineBeforeChange(clusterToProve(risk.access, runState), runState);
+  await checkGuards(risks, attempt);
+  for (const touch of touchesIn(risks, attempt)) await recordTouch(touch, attempt);
+}
+
+/**
+ * Returns the cluster that a command of unknown effect endangers. On an etcd host it may stop that member, or all
+ * members if it runs on all.
+ */
+function endangeredCluster(
+  risks: readonly Risk[],
+  { runState, task, where }: AttemptContext,
+): ClusterHosts | undefined {
+  return risks.some(({ kind }) => kind === 'opaque') && !saysNoChange(task) ? clusterOn(where.on, runState) : undefined;
+}
+
+/**
+ * Returns, for the journal, the effects that no guard verdict covers: the hosts on which a change may start etcd, and
+ * whether it may stop etcd unexpectedly.
+ */
+export function unjudgedEffects(risks: readonly Risk[], attempt: AttemptContext): Pick<Changing, 'starts' | 'mayStop'> {
+  const starts = risks.flatMap(risk => {
+    // A `start` risk lists no host if etcd's settings are not written yet, because the guard then has nothing to check.
+    if (risk.kind === 'start' && risk.hosts.length === 0 && !risk.anyHost) return [attempt.where.on];
+    if (risk.kind === 'start') return risk.hosts;
+    return risk.kind === 'configuration' ? (risk.starts ?? []) : [];
+  });
+  if (endangeredCluster(risks, attempt)) return { starts: [...starts, attempt.where.on], mayStop: true };
+  return starts.length === 0 ? {} : { starts };
+}
+
+type Changing = Extract<RunEvent, { type: 'changing' }>;
+
+/**
+ * Throws Failure `guard-refused` if a command of unknown effect would run on a member that the cluster cannot afford to
+ * lose.
+ */
+async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attempt: AttemptContext): Promise<void> {
+  const { runState, task, where } = attempt;
+  const stopped = await waitForStopped(cluster, attempt);
+  if (stopped) return await guardNextStop(stopped, cluster, attempt);
+  const verdict = verdictOnCommand(risks, await runState.commandWatch.recentView(cluster), attempt);
+  if (!verdict) return;
+  runState.emit({ type: 'judged', where, verdict });
+  if (!isAllowed(verdict, runState.allowed)) throw refusalFailure(verdict, task.allow, runState.allowed);
+  const differences = runState.history.at(cluster.access)?.differences ?? [];
+  if (differences.length > 0 && !runState.allowed.includes(CLUSTER_CHANGED))
+    throw new Refused(`${describeDifferences(differences)}. ${verdict.reason}`, verdict.next, []);
+  runState.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
+}
+
+/**
+ * In check mode, predicts the refusal of a command of unknown effect, unless an earlier one may have repaired the
+ * cluster.
+ */
+export async function predictCommand(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
+  const { runState, where } = attempt;
+  const cluster = endangeredCluster(risks, attempt);
+  if (!cluster || runState.assumed.some(({ kind }) => kind === 'opaque')) return;
+  const verdict = verdictOnCommand(risks, await readMembership(runState, runState.assumed, cluster), attempt);
+  if (!verdict) return;
+  runState.plannedChanges.push(plannedChange(where, verdict));
+  runState.emit({ type: 'judged', where, verdict });
+}
+
+/**
+ * Refuses a command of unknown effect on a healthy voter's host if another voter is down and no more may fail.
+ * Otherwise returns undefined.
+ */
+function verdictOnCommand(
+  risks: readonly Risk[],
+  view: MembershipView | undefined,
+  { runState, where }: AttemptContext,
+): Verdict | undefined {
+  const risk = risks.find(({ kind }) => kind === 'opaque');
+  if (!risk || !view || !healthyVoters(view).has(memberOn(where.on, view, runState)?.id ?? '')) return undefined;
+  const down = view.members.filter(({ role, health }) => role === 'voter' && health !== 'healthy');
+  const before = view.quorumStatus;
+  if (down.length === 0 || before.spareVoters > 0) return undefined;
+  const after = { ...before, healthy: before.healthy - 1, spareVoters: before.spareVoters - 1 };
+  const names = down.map(({ name, peerUrl }) => name || peerUrl).join(', ');
+  const reason = `the effect of this task is unknown, and with ${names} down the cluster cannot lose the voter on ${where.on}`;
+  const next = `bring ${names} back first: quorate status; a task that only reads can say so with \`changed_when: false\``;
+  return refusedVerdict({ risk, before, after }, [{ name: UNKNOWN_EFFECT, reason, next }]);
+}
+
+/** Waits for voters that earlier commands stopped on other hosts. If one stays down, returns the cause. */
+async function waitForStopped(cluster: ClusterHosts, attempt: AttemptContext): Promise<string | undefined> {
+  const { runState, where, connectionOptions } = attempt;
+  const { commandWatch } = runState;
+  const isOfCluster = (host: string) => (clusterOn(host, runState) ?? cluster).access === cluster.access;
+  // On the same host, this command may be the one that starts the member again.
+  const elsewhere = () =>
+    [...commandWatch.stoppedVoters.values()].filter(({ on }) => on !== where.on && isOfCluster(on));
+  if (elsewhere().length === 0) return undefined;
+  const isBack = (now: MembershipView) => elsewhere().every(({ id }) => healthyVoters(now).has(id));
+  const view = await waitForMembers(isBack, () => readMembership(runState, undefined, cluster), connectionOptions);
+  if (view) commandWatch.release(view, cluster);
+  return elsewhere()[0]?.cause;
+}
+
+/** Once a command has stopped a voter, the guard checks the next command as if it stopped the member on its host. */
+async function guardNextStop(cause: string, { access }: ClusterHosts, attempt: AttemptContext): Promise<void> {
+  const { runState, task, where, connectionOptions } = attempt;
+  const risk: ServiceRisk = { kind: 'service', effect: 'stop', hosts: [where.on], together: false, access };
+  const { verdict } = await runState.deps.guard.judge(risk, {
+    probe: probeOf(where.on, withoutTaskOptions(connectionOptions)),
+    evidence: runState.evidence,
+    nowMs: runState.deps.clock.now(),
+  });
+  if (verdict.kind !== 'refused' || isAllowed(verdict, runState.allowed)) return;
+  const { message, hint, acceptedBy } = refusalFailure(verdict, task.allow, runState.allowed);
+  throw new Refused(`${cause}, and may do the same here: ${message}`, hint, acceptedBy);
+}
+
+/** Call before a change. For a command of unknown effect, returns the function to call after it. */
+export async function watchCommand(
+  risks: readonly Risk[],
+  { runState: { commandWatch }, where }: AttemptContext,
+): Promise<(() => Promise<void>) | undefined> {
+  if (!risks.some(({ kind }) => kind === 'opaque')) return undefined;
+  const end = await commandWatch.begin(where);
+  return async () => {
+    await end();
+    // Compare now, or the read after a guarded change would attribute the command's effects to another user.
+    if (needsGuard(risks)) await commandWatch.compare();
+  };
+}

@@ -1,0 +1,30 @@
+// Decides whether the checks of the real run may rely on what its dry run has just read. Guards, changes and readings of
+// the members never do.
+import { isDeepStrictEqual } from 'node:util';
+import type { MembershipView } from '../../core/guard.ts';
+import { forgetSharedReads, handOverReads } from '../../host/shared-reads.ts';
+import type { RunState } from '../interpreter/state/pass.ts';
+import { readMembership } from './membership.ts';
+
+/**
+ * Call this before the dry run, with the members at that time. Returns the function to call once the changes are
+ * confirmed and the lock is taken. It hands the reads over only if the run has asked nobody, continues no earlier
+ * process, and finds no sign that another run or a person has changed the cluster meanwhile.
+ */
+export function prepareHandOver(runState: RunState, before: MembershipView | undefined): () => Promise<void> {
+  const { options, recordedRun } = runState.deps;
+  const { clusterCache } = runState.connections;
+  if (!options.yes || recordedRun) return async () => forgetSharedReads(clusterCache);
+  // Another run may end during the dry run, and leave the same members with other settings.
+  const wasLocked = before !== undefined && before.quorumStatus.spareVoters >= 0 && runState.locks.mayBeTaken();
+  return async () => {
+    const isUnchanged = !(await wasLocked) && isSameCluster(before, await readMembership(runState));
+    if (isUnchanged) handOverReads(clusterCache);
+    else forgetSharedReads(clusterCache);
+  };
+}
+
+/** Compares the identity, the members with their health, the leader and the versions. Writes do not count. */
+function isSameCluster(a: MembershipView | undefined, b: MembershipView | undefined): boolean {
+  return isDeepStrictEqual(a && { ...a, revision: 0 }, b && { ...b, revision: 0 });
+}

@@ -1,0 +1,178 @@
+import { type ClusterHosts, clusterKey, type EtcdCluster, isSameRoute } from '../../core/cluster.ts';
+import { Failure } from '../../core/failure.ts';
+import type { ClusterAccess, MembershipView, Risk } from '../../core/guard.ts';
+import type { Host, Probe } from '../../core/host.ts';
+import type { Inventory } from '../../core/inventory.ts';
+import { type Plan, tasksOfPlay } from '../../core/plan.ts';
+import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
+import { type ConnectionOptions, hostOf, probeOf, withoutGateways } from '../interpreter/hosts/host.ts';
+import type { RunContext } from '../interpreter/state/run-context.ts';
+import type { RunDeps } from '../run-deps.ts';
+
+interface ClusterSource {
+  readonly deps: RunDeps;
+  readonly inventory: Pick<Inventory, 'groups'>;
+}
+
+/** The run's target cluster, whose members are shown before and after the run. */
+export function ownCluster(site: ClusterSource): ClusterHosts {
+  return withHosts(site.deps.clusters[0], site);
+}
+
+/** All etcd clusters of the inventory, the run's own first. */
+export function clustersOf(site: ClusterSource): readonly ClusterHosts[] {
+  return site.deps.clusters.map(cluster => withHosts(cluster, site));
+}
+
+function withHosts({ access, group }: EtcdCluster, { inventory }: ClusterSource): ClusterHosts {
+  return { access, hosts: inventory.groups.get(group) ?? [] };
+}
+
+/** Returns the cluster to which the inventory assigns this host, or undefined if it is not an etcd host. */
+export function clusterOn(host: string, site: ClusterSource): ClusterHosts | undefined {
+  return clustersOf(site).findLast(({ hosts }) => hosts.includes(host));
+}
+
+/** Returns the cluster that the access settings identify, with the hosts from which it can be read. */
+export function clusterAt(access: ClusterAccess, site: ClusterSource): ClusterHosts {
+  const named = clustersOf(site).find(cluster => isSameRoute(cluster.access, access));
+  return { access, hosts: access.via ?? (named ?? ownCluster(site)).hosts };
+}
+
+/** Like `clusterAt`, but with the inventory's own access settings, which stay valid when members move. */
+export function clusterToProve(access: ClusterAccess, site: ClusterSource): ClusterHosts {
+  return clustersOf(site).find(cluster => clusterKey(cluster.access) === clusterKey(access)) ?? clusterAt(access, site);
+}
+
+/** A probe for reading a cluster outside of any task. With `assumed` risks, it is in check mode. */
+export function probeForRun(host: string, runState: RunContext, assumed?: readonly Risk[]): Probe {
+  return probeOf(host, optionsForRun(runState, assumed));
+}
+
+/** A host for examining a cluster outside of any task, which includes a request that raft must commit. */
+export function hostForRun(host: string, runState: RunContext): Host {
+  return hostOf(host, optionsForRun(runState));
+}
+
+/** Watches the members until `signal` fires, if a task of the plan counts the time in which they were seen healthy. */
+export function startWatch({ plays }: Plan, runState: RunContext, signal: AbortSignal): void {
+  const isNeeded = plays.some(play => tasksOfPlay(play).some(({ module }) => module.needsWatch));
+  const [host] = ownCluster(runState).hosts;
+  if (runState.check || !isNeeded || host === undefined) return;
+  const options = { ...optionsForRun(runState), task: 'watch', signal: AbortSignal.any([signal, runState.deps.abort]) };
+  runState.deps.guard.watch?.(probeOf(host, options));
+}
+
+function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Risk[]): ConnectionOptions {
+  const connectionOptions = {
+    connections,
+    login: connections.defaultLogin,
+    task: 'membership',
+    signal: deps.abort,
+    clock: deps.clock,
+    check: assumed !== undefined,
+    frozen: connections.frozen ? (true as const) : undefined,
+    takesRecentReadings: true as const,
+    assumed: assumed ?? [],
+    progress: () => {},
+  };
+  return withoutGateways(connectionOptions);
+}
+
+/**
+ * Reads the current members through the first host of the cluster that answers, or returns undefined if none does. With
+ * `assumed`, it returns the members as they would be after those changes.
+ */
+export async function readMembership(
+  runState: RunContext,
+  assumed?: readonly Risk[],
+  { access, hosts }: ClusterHosts = ownCluster(runState),
+): Promise<MembershipView | undefined> {
+  const { deps } = runState;
+  // With an environment module, one read already queries all hosts, so trying the first is enough.
+  for (const host of access.endpoints ? hosts : hosts.slice(0, 1)) {
+    try {
+      const view = await deps.guard.membership(probeForRun(host, runState, assumed), access);
+      if (view) return view;
+    } catch (error) {
+      // An unreachable host is not an error here, because the next one is tried.
+      if (!(error instanceof Failure)) throw error;
+    }
+  }
+  return undefined;
+}
+
+/** Reads the members and records the result in the run's history, even if the read failed. */
+export async function watchMembership(
+  runState: RunContext,
+  cluster: ClusterHosts,
+): Promise<MembershipView | undefined> {
+  if (cluster.hosts.length === 0) return undefined;
+  const view = await readMembership(runState, undefined, cluster);
+  reportView(runState, cluster.access, view);
+  return view;
+}
+
+/**
+ * Adds a reading to the run's history if it has new information. `isOwnDoing` attributes any difference to the run's
+ * own commands.
+ */
+export function reportView(
+  runState: RunContext,
+  access: ClusterAccess,
+  view: MembershipView | undefined,
+  isOwnDoing = false,
+): void {
+  const { history, deps } = runState;
+  const last = history.lastReading(access);
+  history.noteReading(access, { view, atMs: deps.clock.now() });
+  const hasChangedMembers = (history.known(access)?.since.length ?? 0) > 0;
+  const isNews = !last || stateOf(last.view) !== stateOf(view) || isOwnDoing || hasChangedMembers;
+  // Views in check mode include assumed changes, so they are not recorded.
+  if (runState.check || !isNews) return;
+  runState.emit({ type: 'seen', access, ...withoutUndefined({ view, isOwnDoing: isOwnDoing || undefined }) });
+}
+
+/** Records a membership view in the history, and shows it to the user if its members differ from those in `before`. */
+export function reportMembers(
+  runState: RunContext,
+  access: ClusterAccess,
+  { before, view }: { readonly before: MembershipView | undefined; readonly view: MembershipView },
+): void {
+  reportView(runState, access, view);
+  if (!before || membersText(before) !== membersText(view))
+    runState.emit({ type: 'membership', moment: 'between', view });
+}
+
+/** The parts of a view that the history compares. Neither an election nor a write is a change of the cluster. */
+function stateOf(view: MembershipView | undefined): string {
+  return JSON.stringify([view?.clusterId, view?.members.map(member => ({ ...member, leader: false }))]);
+}
+
+/**
+ * Formats the members, as in "node001 (voter), node002 (learner)". The text changes with every addition, removal or
+ * promotion.
+ */
+export function membersText({ members }: MembershipView): string {
+  return members
+    .map(member => `${member.name === '' ? member.id : member.name} (${member.role})`)
+    .sort()
+    .join(', ');
+}
+
+type ViewMember = MembershipView['members'][number];
+
+/** The inventory host on which a member runs. */
+export function hostOfViewMember(locator: HostLocator, { id, peerUrl }: ViewMember): string | undefined {
+  return hostOfMember(locator, id, [peerUrl]);
+}
+
+/** The member that runs on a host of the inventory. */
+export function memberOn(
+  host: string,
+  { members }: MembershipView,
+  { connections }: RunContext,
+): ViewMember | undefined {
+  return members.find(member => hostOfViewMember(connections, member) === host);
+}

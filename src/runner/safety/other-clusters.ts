@@ -1,0 +1,74 @@
+// A run must not continue or report success while clients may reach a cluster other than the user's.
+import type { ClusterHosts } from '../../core/cluster.ts';
+import { Failure } from '../../core/failure.ts';
+import type { MembershipView } from '../../core/guard.ts';
+import { faultOf } from '../interpreter/fault.ts';
+import type { RunContext } from '../interpreter/state/run-context.ts';
+import { memberOn, ownCluster, probeForRun } from './membership.ts';
+
+const NEW_CLUSTER = 'new-cluster';
+const HINT = 'to see which cluster has the data, and how to stop the other: quorate status';
+
+/** Commands of unknown effect that have just run. */
+interface Commands {
+  readonly name: string;
+  readonly hosts: readonly string[];
+  readonly sinceMs: number;
+}
+
+interface Views {
+  readonly before: MembershipView | undefined;
+  readonly after: MembershipView | undefined;
+}
+
+/**
+ * Halts the run if commands of unknown effect started an etcd that formed a new cluster, which no guard could predict.
+ */
+export async function haltIfClusterFounded(
+  runState: RunContext,
+  cluster: ClusterHosts,
+  { name, hosts: commandHosts, sinceMs }: Commands,
+  views: Views,
+): Promise<void> {
+  const hosts = suspectHosts(runState, cluster, commandHosts, views);
+  const [first] = hosts;
+  if (first === undefined || runState.allowed.includes(NEW_CLUSTER)) return;
+  const query = { hosts, sinceMs, wasSeen: views.before !== undefined };
+  const founded = await runState.deps.guard.clustersFoundedSince(probeForRun(first, runState), cluster.access, query);
+  if (founded.length === 0) return;
+  const message = `${name} started etcd without data, which has bootstrapped a new cluster: ${founded.join('; ')}`;
+  const hint = `${HINT}. Only to bootstrap a new cluster on purpose: --allow ${NEW_CLUSTER}`;
+  runState.halt(faultOf(new Failure('guard-refused', message, { hint })));
+}
+
+/**
+ * Returns the hosts to check for a new cluster: all if the cluster ID changed or the revision dropped, otherwise the
+ * commands' hosts that have no healthy member.
+ */
+function suspectHosts(
+  runState: RunContext,
+  { hosts }: ClusterHosts,
+  commandHosts: readonly string[],
+  { before, after }: Views,
+): readonly string[] {
+  if (before && after && (after.clusterId !== before.clusterId || (after.revision ?? 0) < (before.revision ?? 0)))
+    return hosts;
+  const runsMember = (host: string): boolean =>
+    after !== undefined && memberOn(host, after, runState)?.health === 'healthy';
+  return hosts.filter(host => commandHosts.includes(host) && !runsMember(host));
+}
+
+/**
+ * Throws Failure `wrong-cluster` if another cluster is serving on the etcd hosts at the end of an otherwise successful
+ * run. `pass` is the pass that did the work.
+ */
+export async function refuseRivalClusters(runState: RunContext, pass: RunContext): Promise<void> {
+  const { access, hosts } = ownCluster(runState);
+  const [first] = hosts;
+  const hasFailed = runState.halted(false) !== undefined || pass.failedHosts.size > 0;
+  if (first === undefined || runState.check || hasFailed || runState.allowed.includes(NEW_CLUSTER)) return;
+  const rivals = await runState.deps.guard.rivalClusters(probeForRun(first, runState), access);
+  if (rivals.length === 0) return;
+  const message = `all tasks were done on the right cluster, but clients may also reach ${rivals.join('; ')}`;
+  throw new Failure('wrong-cluster', message, { hint: HINT, next: [runState.deps.suggestions.status] });
+}

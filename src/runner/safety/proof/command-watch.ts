@@ -1,0 +1,212 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ClusterHosts } from '../../../core/cluster.ts';
+import type { WatchedVoter, Where } from '../../../core/event.ts';
+import type { ClusterAccess, MembershipView } from '../../../core/guard.ts';
+import { Semaphore } from '../../interpreter/parallel.ts';
+import type { RunContext } from '../../interpreter/state/run-context.ts';
+import {
+  clusterOn,
+  memberOn,
+  membersText,
+  ownCluster,
+  readMembership,
+  reportMembers,
+  reportView,
+  watchMembership,
+} from '../membership.ts';
+import { haltIfClusterFounded } from '../other-clusters.ts';
+
+/**
+ * How long consecutive commands may share one membership check. After this time, the check follows the current command,
+ * so that warnings are not delayed.
+ */
+const SERIES_MS = 5_000;
+
+/** Consecutive commands whose effect on the members has not been checked yet. */
+interface Series {
+  readonly names: Set<string>;
+  readonly hosts: Set<string>;
+  readonly startMs: number;
+}
+
+interface StoppedVoter extends WatchedVoter {
+  /** Describes the stop, for example `tidy up stopped a voter on node001`. */
+  readonly cause: string;
+}
+
+/**
+ * Detects how commands of unknown effect have changed the members. Reading the members takes much longer than a typical
+ * command, so consecutive commands share one comparison. Code that relies on the result must call `compare` first.
+ */
+export class CommandWatch {
+  /** Voters that commands have stopped, by member ID. */
+  readonly stoppedVoters = new Map<string, StoppedVoter>();
+  readonly #runState: RunContext;
+  readonly #turns = new Semaphore(1);
+  /** The membership reads in progress, which commands on several hosts share. */
+  readonly #readings = new Map<ClusterAccess, Promise<MembershipView | undefined>>();
+  /**
+   * The members of each cluster before the commands whose effect has not been checked yet. A value is undefined if they
+   * could not be read.
+   */
+  readonly #viewsBefore = new Map<ClusterAccess, MembershipView | undefined>();
+  #series: Series | undefined;
+  #firstCommandMs: number | undefined;
+  #runningCommands = 0;
+  /** The voters that were healthy before the commands whose effect has not been checked yet. */
+  #uncompared: readonly WatchedVoter[] = [];
+  /**
+   * The voters that an earlier process of the run was watching. They stay here until this process has read their
+   * health.
+   */
+  #inherited: readonly WatchedVoter[];
+  #recorded: readonly WatchedVoter[];
+
+  constructor(runState: RunContext, inherited: readonly WatchedVoter[] = []) {
+    this.#runState = runState;
+    this.#inherited = inherited;
+    this.#recorded = inherited;
+  }
+
+  /** Call before a command. Returns the function to call after it, whether it has succeeded or not. */
+  async begin({ name, on }: Where): Promise<() => Promise<void>> {
+    const { clock, persisted } = this.#runState.deps;
+    const cluster = this.#clusterOf(on);
+    const before = await this.#baseline(cluster);
+    this.#runningCommands += 1;
+    const elsewhere = this.#uncompared.filter(voter => !before?.members.some(({ id }) => id === voter.id));
+    if (before) this.#uncompared = [...elsewhere, ...this.#withHosts(before, cluster)];
+    if (this.#record()) await persisted?.();
+    const startMs = clock.now();
+    this.#firstCommandMs ??= startMs;
+    return async () => {
+      this.#runningCommands -= 1;
+      this.#series ??= { names: new Set(), hosts: new Set(), startMs };
+      this.#series.names.add(name);
+      this.#series.hosts.add(on);
+      if (clock.now() - this.#series.startMs >= SERIES_MS) await this.compare();
+    };
+  }
+
+  /**
+   * Warns if the commands so far have changed the membership, and records the voters that they stopped. If they all ran
+   * on the host `continuesOn`, the check is deferred instead.
+   */
+  async compare(continuesOn?: string): Promise<void> {
+    const turn = await this.#turns.acquire();
+    try {
+      await this.#checkInherited();
+      const series = this.#series;
+      if (!series || series.hosts.values().every(host => host === continuesOn)) return;
+      this.#series = undefined;
+      for (const cluster of this.#clustersOf(series.hosts)) {
+        const before = await this.#baseline(cluster);
+        const after = before && (await readMembership(this.#runState, undefined, cluster));
+        if (before) this.#report(series, cluster, before, after);
+        const commands = { name: anyOf(series.names), hosts: [...series.hosts], sinceMs: this.#firstCommandMs ?? 0 };
+        await haltIfClusterFounded(this.#runState, cluster, commands, { before, after });
+      }
+      this.#viewsBefore.clear();
+      if (this.#runningCommands === 0 && !this.#series) this.#uncompared = [];
+      this.#record();
+    } finally {
+      turn.release();
+    }
+  }
+
+  /** Forgets the stops of voters that are healthy again, so that their next stop is noticed. */
+  release(view: MembershipView, { access }: ClusterHosts): void {
+    const recovered = healthyVoters(view).intersection(this.stoppedVoters);
+    for (const id of recovered) this.stoppedVoters.delete(id);
+    reportView(this.#runState, access, view);
+    this.#record();
+  }
+
+  /** Returns the current or a very recent member list, or undefined if it cannot be read. */
+  async recentView(cluster: ClusterHosts): Promise<MembershipView | undefined> {
+    const { history, deps } = this.#runState;
+    const { access } = cluster;
+    const last = history.lastReading(access);
+    if (last && deps.clock.now() - last.atMs < SERIES_MS) return last.view;
+    const reading = this.#readings.get(access) ?? watchMembership(this.#runState, cluster);
+    this.#readings.set(access, reading);
+    return await reading.finally(() => this.#readings.delete(access));
+  }
+
+  /**
+   * Returns the host's cluster. For a host without etcd it returns the run's cluster, which a command there can still
+   * reach.
+   */
+  #clusterOf(host: string): ClusterHosts {
+    return clusterOn(host, this.#runState) ?? ownCluster(this.#runState);
+  }
+
+  #clustersOf(hosts: Iterable<string>): readonly ClusterHosts[] {
+    const clusters = [...hosts].map(host => this.#clusterOf(host));
+    return [...new Map(clusters.map(cluster => [cluster.access, cluster])).values()];
+  }
+
+  async #checkInherited(): Promise<void> {
+    if (this.#inherited.length === 0) return;
+    const clusters = this.#clustersOf(this.#inherited.map(({ on }) => on));
+    const views = await Promise.all(clusters.map(cluster => readMembership(this.#runState, undefined, cluster)));
+    for (const { id, on } of this.#inherited)
+      this.stoppedVoters.set(id, { id, on, cause: `a command of this run may have stopped a voter on ${on}` });
+    this.#inherited = [];
+    for (const [i, cluster] of clusters.entries()) {
+      const view = views[i];
+      if (view) this.release(view, cluster);
+    }
+  }
+
+  /** Journals the voters that are stopped or not yet checked. Returns false if the list is unchanged. */
+  #record(): boolean {
+    const all = [...this.#uncompared, ...this.#inherited, ...this.stoppedVoters.values()];
+    const voters = [...new Map(all.map(({ id, on }) => [id, { id, on }])).values()];
+    if (isDeepStrictEqual(voters, this.#recorded)) return false;
+    this.#recorded = voters;
+    this.#runState.emit({ type: 'watching', voters });
+    return true;
+  }
+
+  /** The healthy voters, each with its own host. */
+  #withHosts(view: MembershipView, { hosts }: ClusterHosts): readonly WatchedVoter[] {
+    const hostOf = new Map(hosts.map(host => [memberOn(host, view, this.#runState)?.id, host]));
+    return [...healthyVoters(view)].map(id => ({ id, on: hostOf.get(id) ?? 'another host' }));
+  }
+
+  async #baseline(cluster: ClusterHosts): Promise<MembershipView | undefined> {
+    const { access } = cluster;
+    const { history } = this.#runState;
+    const known = history.lastReading(access) && history.known(access)?.view;
+    if (!this.#viewsBefore.has(access)) this.#viewsBefore.set(access, known ?? (await this.recentView(cluster)));
+    return this.#viewsBefore.get(access);
+  }
+
+  #report({ names, hosts }: Series, { access }: ClusterHosts, before: MembershipView, after?: MembershipView): void {
+    const runState = this.#runState;
+    const [name, on] = [anyOf(names), anyOf(hosts)];
+    const hasChanged = after !== undefined && membersText(before) !== membersText(after);
+    reportView(runState, access, after, hasChanged);
+    if (after) reportMembers(runState, access, { before, view: after });
+    if (hasChanged) {
+      const message = `${name} on ${on} changed the membership: ${membersText(before)} → ${membersText(after)}`;
+      runState.emit({ type: 'warning', message });
+    }
+    for (const id of healthyVoters(before).difference(healthyVoters(after))) {
+      const place = hosts.values().find(host => memberOn(host, before, runState)?.id === id) ?? on;
+      this.stoppedVoters.set(id, { id, on: place, cause: `${name} stopped a voter on ${place}` });
+    }
+  }
+}
+
+/** The IDs of the healthy voters. */
+export function healthyVoters(view: MembershipView | undefined): ReadonlySet<string> {
+  const voters = view?.members.filter(({ role, health }) => role === 'voter' && health === 'healthy') ?? [];
+  return new Set(voters.map(({ id }) => id));
+}
+
+/** Formats names as `a`, `a or b` or `a, … or z`. */
+function anyOf([first = '', ...others]: Iterable<string>): string {
+  return others.length === 0 ? first : `${first}${others.length > 1 ? ', …' : ''} or ${others.at(-1)}`;
+}

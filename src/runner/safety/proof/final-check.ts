@@ -1,0 +1,138 @@
+// Compares each cluster that a run has changed with how the run found it. Exit code 0 rests on this.
+import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
+import { Failure, Refused } from '../../../core/failure.ts';
+import type { MembershipView, OwnChange } from '../../../core/guard.ts';
+import type { Plan } from '../../../core/plan.ts';
+import { AGAIN, poll } from '../../../host/retry.ts';
+import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
+import { needsConfirmation } from '../../dry-run/dry-run.ts';
+import type { RunState } from '../../interpreter/state/pass.ts';
+import { describeLoss, isLower, mayLower, votersOf } from '../fault-tolerance.ts';
+import { clusterAt, hostOfViewMember, ownCluster, watchMembership } from '../membership.ts';
+import { healthyVoters } from './command-watch.ts';
+import type { ClusterProof } from './proof-log.ts';
+import { allowsVotersDown, examine, MEMBER_HARMED } from './prove-members.ts';
+
+/** How long a cluster may take to recover after the last task, as from a restart by BCM. */
+const SETTLE_MS = 15_000;
+const POLL_MS = 1_000;
+const QUORUM_LOST = 'quorum-lost';
+const HINT = 'to see the cause and the next command: quorate status';
+
+/**
+ * Throws Failure `fault-tolerance-lost` if a cluster tolerates fewer failures or can no longer be read, and
+ * `cluster-harmed` if it has a new alarm, refuses writes, or has lost connections. Throws `Refused` if it is another
+ * cluster, or has membership changes that the run did not make.
+ */
+export async function checkFinalState(plan: Plan, runState: RunState): Promise<void> {
+  if (runState.halted(false) || runState.failedHosts.size > 0) return;
+  const { proofs, commandWatch } = runState;
+  const own = ownCluster(runState);
+  const isPlanned = needsConfirmation(plan);
+  const changed = proofs.clusters.map(({ access }) => clusterAt(access, runState));
+  const isOwnChanged = changed.some(({ access }) => clusterKey(access) === clusterKey(own.access));
+  const isOwnAffected = isPlanned || commandWatch.stoppedVoters.size > 0;
+  for (const cluster of isOwnAffected && !isOwnChanged ? [own, ...changed] : changed)
+    await compareVoters(plan, cluster, isPlanned && clusterKey(cluster.access) === clusterKey(own.access), runState);
+  for (const proof of proofs.clusters) await compareChecks(proof, runState);
+  if (isPlanned) refuseDrift(own, runState);
+}
+
+/** `isJustRead` is true if the run has read the members for its summary. */
+async function compareVoters(
+  plan: Plan,
+  cluster: ClusterHosts,
+  isJustRead: boolean,
+  runState: RunState,
+): Promise<void> {
+  const { clock, abort } = runState.deps;
+  const expected = runState.history.at(cluster.access);
+  const before = expected?.first;
+  if (!before && !isJustRead) {
+    const message = 'etcd could not be read before the changes on its hosts, so their effect on it was not checked';
+    runState.emit({ type: 'warning', message });
+  }
+  if (!before) return;
+  const isWorse = (view: MembershipView | undefined): boolean => {
+    if (hasQuorum(before) && !hasQuorum(view) && !isAcceptedOutage(before, runState)) return true;
+    const isLoss = view ? isLower(view, before) : hasQuorum(before);
+    return isLoss && !mayLower(plan) && !isAcceptedLoss(before, view, runState);
+  };
+  const deadlineMs = clock.now() + SETTLE_MS;
+  let after = isJustRead ? expected.latest : await watchMembership(runState, cluster);
+  while (isWorse(after) && clock.now() < deadlineMs) {
+    await clock.sleep(POLL_MS, abort);
+    after = await watchMembership(runState, cluster);
+  }
+  if (!isWorse(after)) return;
+  const loss = after
+    ? `the run has lowered ${describeLoss(before, after)}`
+    : 'the cluster has no quorum, or cannot be read';
+  const lacksAllow = hasQuorum(before) && !hasQuorum(after) && !isAcceptedOutage(before, runState);
+  const hint = lacksAllow ? `${HINT}. A run that is meant to stop the cluster needs --allow ${QUORUM_LOST}` : HINT;
+  throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss}`, { hint });
+}
+
+const hasQuorum = (view: MembershipView | undefined): boolean =>
+  view !== undefined && view.quorumStatus.spareVoters >= 0;
+
+/**
+ * True if the user has accepted that the cluster ends without a quorum. Only `--allow quorum-lost` does that, in this process or
+ * in the one whose guard let the majority be stopped.
+ */
+function isAcceptedOutage(before: MembershipView, { allowed, connections, history }: RunState): boolean {
+  if (allowed.includes(QUORUM_LOST)) return true;
+  const unstopped = votersOf(before).filter(
+    voter =>
+      voter.health === 'healthy' &&
+      !wasLeftStopped(hostOfViewMember(connections, voter) ?? voter.name, history.changes),
+  );
+  return unstopped.length < before.quorumStatus.quorum;
+}
+
+/** True if the user has confirmed or allowed the loss of each voter that is missing. */
+function isAcceptedLoss(before: MembershipView, after: MembershipView | undefined, runState: RunState): boolean {
+  const { history, connections, commandWatch, allowed } = runState;
+  if (allowed.includes(MEMBER_HARMED)) return true;
+  const healthy = votersOf(before).filter(({ health }) => health === 'healthy');
+  const accepted = healthy.filter(voter => {
+    if (commandWatch.stoppedVoters.has(voter.id)) return allowsVotersDown(runState);
+    return wasLeftStopped(hostOfViewMember(connections, voter) ?? voter.name, history.changes);
+  });
+  const others = healthy.filter(voter => !accepted.includes(voter));
+  if (!after) return others.length < before.quorumStatus.quorum;
+  return accepted.length > 0 && others.every(({ id }) => healthyVoters(after).has(id));
+}
+
+/** True if the run's last change of the member on `host` was a stop, which a guard has shown to the user. */
+function wasLeftStopped(host: string, changes: readonly OwnChange[]): boolean {
+  const effects = changes.flatMap(({ risks, starts }) => [
+    ...risks.flatMap(risk =>
+      risk.kind === 'service' && (risk.anyHost || risk.hosts.includes(host)) ? [risk.effect] : [],
+    ),
+    ...(starts.includes(host) ? ['start'] : []),
+  ]);
+  return effects.at(-1) === 'stop' || effects.at(-1) === 'wipe';
+}
+
+/** Compares the alarms and the writes, and the connections if a member is still unproven. */
+async function compareChecks(proof: ClusterProof, runState: RunState): Promise<void> {
+  if (proof.isEmpty || runState.allowed.includes(MEMBER_HARMED)) return;
+  const { clock, abort } = runState.deps;
+  const deadlineMs = clock.now() + SETTLE_MS;
+  const [worse] = await poll({ clock, signal: abort }, POLL_MS, async () => {
+    // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
+    const checks = (await examine(proof, { connections: proof.unproven.size > 0 }, runState)) ?? [];
+    const found = proof.worseAmong(checks).filter(({ kind }) => kind !== 'serves');
+    return found.some(({ kind }) => kind !== 'alarm') && clock.now() < deadlineMs ? AGAIN : found;
+  });
+  if (worse)
+    throw new Failure('cluster-harmed', `all tasks are done, but ${worse.why}, unlike before the run`, { hint: HINT });
+}
+
+function refuseDrift({ access }: ClusterHosts, { history, allowed, deps }: RunState): void {
+  const drift = history.at(access)?.first ? (history.at(access)?.memberDifferences ?? []) : [];
+  if (drift.length === 0 || allowed.includes(CLUSTER_CHANGED)) return;
+  const message = `all tasks are done, but the cluster has changed since the run's last change: ${drift.join('; ')}`;
+  throw new Refused(message, HINT, [], [deps.suggestions.status]);
+}

@@ -1,0 +1,29 @@
+import type { MembershipView } from '../../core/guard.ts';
+import { type Plan, tasksOfPlay } from '../../core/plan.ts';
+import { needsConfirmation } from '../dry-run/dry-run.ts';
+import type { RunState } from '../interpreter/state/pass.ts';
+import { ownCluster, watchMembership } from './membership.ts';
+
+/** Reads the members and emits them, unless the plan can't affect them. Returns undefined if no host can read them. */
+export async function showMembership(
+  plan: Plan,
+  runState: RunState,
+  moment: 'before' | 'after',
+): Promise<MembershipView | undefined> {
+  const cluster = ownCluster(runState);
+  if (!needsConfirmation(plan)) {
+    // Record the members without showing them, because a resume needs the state that the checks were based on.
+    if (moment === 'before' && !runState.check && checksAndChanges(plan)) await watchMembership(runState, cluster);
+    return undefined;
+  }
+  const view = await watchMembership(runState, cluster);
+  if (view) runState.emit({ type: 'membership', moment, view });
+  return view;
+}
+
+/** True if the plan both checks the members and makes changes, which may depend on that check. */
+function checksAndChanges({ plays }: Plan): boolean {
+  const modules = plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
+  const checks = modules.some(module => module.kind === 'observe' && module.members !== undefined);
+  return checks && modules.some(({ kind }) => kind === 'act' || kind === 'converge');
+}

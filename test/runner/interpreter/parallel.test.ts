@@ -1,0 +1,25 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { inTurn, Semaphore } from '../../../src/runner/interpreter/parallel.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+test('work that takes long no longer keeps others waiting', async () => {
+  const turns = new Semaphore(2);
+  const begun: number[] = [];
+  const never = new Promise<void>(() => {});
+  const begin = (i: number, work: Promise<void>) =>
+    void inTurn(turns, 5_000, () => {
+      begun.push(i);
+      return work;
+    });
+  for (const i of [1, 2, 3, 4]) begin(i, i === 2 ? Promise.resolve() : never);
+  await vi.advanceTimersByTimeAsync(4_999);
+  expect(begun).toEqual([1, 2, 3]);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(begun).toEqual([1, 2, 3, 4]);
+  begin(5, never);
+  await vi.advanceTimersByTimeAsync(4_999);
+  // The ends of 1 and 3 gave two turns: to 4, and to 5.
+  expect(begun).toEqual([1, 2, 3, 4, 5]);
+});

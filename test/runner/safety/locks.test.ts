@@ -1,0 +1,245 @@
+import { describe, expect, test } from 'vitest';
+import { Failure } from '../../../src/core/failure.ts';
+import type { KnownMembership, MembershipView, Risk } from '../../../src/core/guard.ts';
+import type { MembershipLock } from '../../../src/core/lock.ts';
+import { type Overlay, summarizeOverlay } from '../../../src/platforms/bcm/overlay.ts';
+import { run } from '../../../src/runner/run.ts';
+import {
+  acts,
+  brings,
+  eventsOf,
+  freeLock,
+  guardOf,
+  looks,
+  notes,
+  plan,
+  play,
+  promote,
+  remove,
+  runSteps,
+  task,
+  world,
+} from '../../support/world.ts';
+
+const state = () => ({ value: 'old' });
+const guarded = (risks: readonly Risk[] = [promote], more = {}) =>
+  task(brings(state(), 'new', { guarded: true, risks: () => risks, ...more }), { name: 'promote' });
+const lockOf = (take: () => Promise<never>): MembershipLock => ({ ...freeLock(), take });
+const yes = { options: { yes: true } };
+
+describe('the lock on the membership', () => {
+  test('is held from before the yes to the end, and confirmed before each change', async () => {
+    const log: string[] = [];
+    const { outcome } = await runSteps([guarded(), guarded([remove])], {
+      lock: freeLock(log),
+      answer: () => {
+        log.push('asked');
+        return true;
+      },
+    });
+    expect(outcome).toBe('done');
+    expect(log).toEqual(['take', 'asked', 'confirm', 'confirm', 'release']);
+  });
+
+  test('is not taken where nothing is to be changed, nor in check mode', async () => {
+    const log: string[] = [];
+    const there = task(brings({ value: 'new' }, 'new', { guarded: true, risks: () => [promote] }));
+    expect((await runSteps([there], { lock: freeLock(log), ...yes })).outcome).toBe('done');
+    await runSteps([guarded()], { lock: freeLock(log), options: { check: true } });
+    expect(log).toEqual([]);
+  });
+
+  test('of an earlier process of the run is freed where the resume needs none', async () => {
+    const recordedRun = { begunAtMs: 0, ended: [], interrupted: [] };
+    const groups = new Map([['etcd', ['node001']]]);
+    const there = task(brings({ value: 'new' }, 'new', { guarded: true, risks: () => [promote] }));
+    for (const [steps, more, wanted] of [
+      [[there], { recordedRun }, ['free']],
+      [[there], {}, []],
+      [[task(looks(async () => ({})))], { recordedRun }, []],
+      [[guarded()], { recordedRun }, ['take', 'confirm', 'release']],
+    ] as const) {
+      const log: string[] = [];
+      const outside = world({ lock: freeLock(log), ...yes });
+      const inventory = { ...outside.deps.inventory, groups };
+      await run(plan(play(steps)), { ...outside.deps, ...more, inventory });
+      expect(log).toEqual(wanted);
+    }
+  });
+
+  test('is freed after a failure, a refusal and a no', async () => {
+    const failing = guarded([promote], {
+      apply: async () => {
+        throw new Failure('task-failed', 'no');
+      },
+    });
+    for (const [step, more] of [
+      [failing, yes],
+      [guarded(), { guard: guardOf('refused'), ...yes }],
+      [guarded(), { answer: () => false }],
+    ] as const) {
+      const log: string[] = [];
+      expect((await runSteps([step], { lock: freeLock(log), ...more })).outcome).not.toBe('done');
+      expect([log[0], log.at(-1)]).toEqual(['take', 'release']);
+    }
+  });
+
+  test('of another run ends this one before anything is asked or done', async () => {
+    const held = lockOf(async () => {
+      throw new Failure('locked', 'another run is changing this cluster: r0');
+    });
+    const log: string[] = [];
+    const { outcome, asked, events } = await runSteps([guarded(), task(notes(log, 'after'))], {
+      lock: held,
+      answer: () => true,
+    });
+    expect([outcome, asked]).toEqual(['locked', []]);
+    expect(eventsOf(events, 'changing')).toEqual([]);
+    expect(eventsOf(events, 'run-ended')[0]).toMatchObject({ error: { code: 'locked' } });
+  });
+
+  test('that is lost under the run stops it before the next change', async () => {
+    const lost: MembershipLock = {
+      ...freeLock(),
+      take: async () => ({
+        confirm: async () => {
+          throw new Failure('locked', 'another run is changing this cluster: r0');
+        },
+        release: async () => {},
+      }),
+    };
+    const { outcome, events } = await runSteps([guarded(), guarded([remove])], { lock: lost, ...yes });
+    expect(outcome).toBe('locked');
+    expect(eventsOf(events, 'changing')).toHaveLength(0);
+  });
+
+  test('without a quorum etcd cannot store it: the run warns once and continues', async () => {
+    const blind = lockOf(async () => {
+      throw new Failure('no-quorum', 'etcd has no quorum');
+    });
+    const { outcome, events } = await runSteps([guarded(), guarded([remove])], { lock: blind, ...yes });
+    expect(outcome).toBe('done');
+    const warnings = eventsOf(events, 'warning').map(({ message }) => message);
+    expect(warnings).toEqual([expect.stringContaining('cannot be stored in etcd (etcd has no quorum)')]);
+  });
+
+  test('is not needed by changes that no guard can weigh', async () => {
+    const log: string[] = [];
+    const opaque = task(acts(async () => ({}), { risks: () => [{ kind: 'opaque', command: 'make' }] }));
+    expect((await runSteps([opaque], { lock: freeLock(log) })).outcome).toBe('done');
+    expect(log).toEqual([]);
+  });
+});
+
+describe('what was seen', () => {
+  const view = (...names: readonly string[]): MembershipView => ({
+    clusterId: 'c',
+    members: names.map(name => ({ id: name, name, role: 'voter', health: 'healthy', leader: false, peerUrl: '' })),
+    quorumStatus: { voters: names.length, healthy: names.length, learners: 0, quorum: 2, spareVoters: 1 },
+  });
+
+  /** A cluster whose members `promote` makes more, and a guard that sees them when it may. */
+  function scene(o: { readonly blindAfter?: true; readonly foreign?: string } = {}) {
+    let members = view('a', 'b');
+    let blind = false;
+    const inner = guardOf('safe', () => members);
+    const knownThen: (KnownMembership | undefined)[] = [];
+    const guard: typeof inner = {
+      ...inner,
+      judge: async (risk, context) => {
+        blind = false;
+        const known = context.known?.(members);
+        if (!context.probe.check) knownThen.push(known && { ...known, since: [...known.since] });
+        const judgement = await inner.judge(risk, context);
+        return context.probe.check ? judgement : { ...judgement, seen: members };
+      },
+      membership: async () => (blind ? undefined : members),
+      drift: (_, now) => (now.members.length === 3 && o.foreign ? [o.foreign] : []),
+    };
+    const old = state();
+    const one = task(
+      brings(old, 'new', {
+        guarded: true,
+        risks: () => [promote],
+        apply: async () => {
+          old.value = 'new';
+          members = view('a', 'b', 'c');
+          blind = o.blindAfter === true;
+          return undefined;
+        },
+      }),
+      { name: 'one' },
+    );
+    return { guard, one, known: () => knownThen };
+  }
+  const on = { groups: { etcd: ['node001'] }, ...yes };
+
+  test('after a change is what the next one is guarded on', async () => {
+    const { guard, one, known } = scene();
+    const { events } = await runSteps([one, guarded([remove])], { guard, ...on });
+    expect(known().map(k => [k?.view.members.length, k?.since])).toEqual([
+      [2, []],
+      [3, []],
+    ]);
+    expect(eventsOf(events, 'membership').map(event => [event.moment, event.view.members.length])).toEqual([
+      ['before', 2],
+      ['between', 3],
+      ['after', 3],
+    ]);
+  });
+
+  test('through one way to a cluster is known of another way to it', async () => {
+    const { guard, one, known } = scene();
+    const byHand = { endpoints: ['https://10.141.0.1:2379'] };
+    const other: Risk = { kind: 'membership', change: 'remove', member: { name: 'node003' }, access: byHand };
+    await runSteps([one, guarded([other]), guarded([remove])], { guard, ...on });
+    expect(known().map(k => [k?.view.members.length, k?.since])).toEqual([
+      [2, []],
+      [3, []],
+      [3, []],
+    ]);
+  });
+
+  test("where nothing could be seen after a change, the next look knows the run's own", async () => {
+    const { guard, one, known } = scene({ blindAfter: true });
+    await runSteps([one, guarded([remove])], { guard, ...on });
+    expect(known().map(k => [k?.view.members.length, k?.since])).toEqual([
+      [2, []],
+      [2, [promote]],
+    ]);
+  });
+
+  test('of somebody else after a change stops the run, and the change counts as made', async () => {
+    const { guard, one } = scene({ foreign: 'somebody else is changing this cluster' });
+    const { outcome, ends, events } = await runSteps([one, guarded([remove])], { guard, ...on });
+    expect([outcome, ends]).toEqual(['refused', ['one@node001 changed']]);
+    expect(eventsOf(events, 'changing')).toHaveLength(1);
+  });
+
+  test('of an overlay that would become something else than was shown stops the run', async () => {
+    const overlay: Overlay = {
+      name: 'kube-default-etcd',
+      priority: 500,
+      allHeadNodes: false,
+      nodes: ['node002', 'node001'],
+      categories: [],
+      roles: [],
+    };
+    let nodes: readonly string[] = ['node001', 'node002'];
+    const becomes = () =>
+      ({ kind: 'configuration', overlay: overlay.name, summary: summarizeOverlay({ ...overlay, nodes }) }) as const;
+    const same = await runSteps([guarded([], { risks: () => [promote, becomes()] })], yes);
+    expect(same.outcome).toBe('done');
+    const { outcome, events } = await runSteps([guarded([], { risks: () => [promote, becomes()] })], {
+      answer: () => {
+        nodes = [...nodes, 'node009'];
+        return true;
+      },
+    });
+    expect(outcome).toBe('refused');
+    expect(eventsOf(events, 'changing')).toEqual([]);
+    expect(eventsOf(events, 'run-ended')[0]?.error?.message).toContain(
+      'it would now become nodes node001,node002,node009; categories none',
+    );
+  });
+});
