@@ -2,8 +2,8 @@
 // a second. The cluster is one of the tests; the processor's time tells how much of a slow walk is the machine's being busy.
 
 import { CachingConnections } from '../src/runner/recovery/simulation/caching-connections.ts';
-import { simulate } from '../src/runner/recovery/simulation/simulate.ts';
 import { run } from '../src/runner/run.ts';
+import { simulate } from '../src/runner/simulate.ts';
 import { checkOn } from '../test/support/memory-cluster/runs.ts';
 import { clusterOf } from '../test/support/memory-cluster/states.ts';
 

@@ -11,6 +11,26 @@ const language = [
 ].map(part => `language/${part}`);
 const before = (part: string): readonly string[] => language.slice(0, language.indexOf(`language/${part}`));
 
+/** The five parts of the runner, each of which may import those before it. The interpreter's own parts are in order too. */
+const runner = [
+  ...['journal', 'run-deps.ts'],
+  ...[
+    'fault.ts',
+    'parallel.ts',
+    'timeout.ts',
+    'variables',
+    'hosts',
+    'result.ts',
+    'run-context.ts',
+    'parts.ts',
+    'state',
+    'tasks',
+    'steps',
+    'summarize-result.ts',
+  ].map(part => `interpreter/${part}`),
+  ...['dry-run', 'safety', 'recovery'],
+].map(part => `runner/${part}`);
+
 const etcd = ['etcd/model', 'etcd/client', 'etcd/guards'];
 
 /** Who may import whom, besides its own layer. A name stands for all layers in that folder. Layers that are not listed do not exist. */
@@ -32,8 +52,9 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   diagnosis: ['core', 'host', ...etcd, 'platforms', 'facts'],
   modules: ['core', 'host', 'etcd/model', 'etcd/client', 'platforms', 'facts', 'diagnosis'],
   lint: ['core', 'compatibility', 'host', 'etcd/model', 'language'],
+  ...Object.fromEntries(runner.map((part, i) => [part, ['core', 'host', ...runner.slice(0, i)]])),
   'runner/journal': ['core', 'compatibility'],
-  runner: ['core', 'host', 'runner/journal'],
+  runner: ['core', 'host', 'runner'],
   sdk: ['core', 'compatibility', 'host', 'etcd/client', 'platforms'],
   lab: ['core', 'host', 'platforms'],
   'memory-cluster': [

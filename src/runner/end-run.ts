@@ -1,33 +1,40 @@
 import type { ManualTask, RunResult, UndoSummary } from '../core/event.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
-import type { RunState } from './interpreter/state/pass.ts';
-import { canBeCausedByMachine, type RunSummary, withoutQuorum, withTrouble } from './interpreter/summarize-result.ts';
+import { canBeCausedByMachine, type RunSummary, withTrouble } from './interpreter/summarize-result.ts';
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
+import type { Assembly } from './recovery/assembly.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
-import type { RunOutcome } from './run-deps.ts';
+import type { RunDeps, RunOutcome } from './run-deps.ts';
+import type { SafetyState } from './safety/safety-state.ts';
+import { withoutQuorum } from './safety/without-quorum.ts';
 
 /**
- * Emits the last event, with the result, what remains to be done, and the next commands. `pass` determines the result:
- * the run itself, or its dry run if that left nothing to do.
+ * Emits the last event, with the result, what remains to be done, and the next commands. `decisive` is the pass that
+ * determines the result: the run itself, or its dry run if that left nothing to do.
  */
 export async function endRun(
-  runState: RunState,
-  { pass, summary, startMs }: { readonly pass: RunState; readonly summary: RunSummary; readonly startMs: number },
+  own: Assembly,
+  {
+    decisive,
+    summary,
+    startMs,
+  }: { readonly decisive: Assembly; readonly summary: RunSummary; readonly startMs: number },
 ): Promise<RunOutcome> {
-  const { deps } = runState;
-  const { outcome, error, next } = await addLikelyCause(summary, runState);
-  const undo = summarizeUndo(outcome, runState);
+  const { deps, emit } = own.pass;
+  const { pass } = decisive;
+  const { outcome, error, next } = await addLikelyCause(summary, own.safety);
+  const undo = summarizeUndo(outcome, own);
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
   const { left: waiting } = pass.notifiedHandlers;
-  runState.emit({
+  emit({
     type: 'run-ended',
     outcome,
     durationMs,
-    totals: pass.totals.get(),
-    next: undo ? nextAfterUndo(undo, { outcome, next }, runState) : next,
+    totals: pass.progress.totals.get(),
+    next: undo ? nextAfterUndo(undo, { outcome, next }, deps) : next,
     ...withoutUndefined({ details: deps.resume === undefined ? undefined : deps.suggestions.details, error, undo }),
-    ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, pass)),
+    ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, decisive)),
     ...withoutUndefined({
       left: leftFiles.length === 0 ? undefined : leftFiles,
       waiting: waiting.length === 0 || pass.check ? undefined : waiting,
@@ -40,7 +47,7 @@ export async function endRun(
 function nextAfterUndo(
   { done, command }: UndoSummary,
   { outcome, next }: RunSummary,
-  { deps }: RunState,
+  deps: RunDeps,
 ): readonly string[] {
   const namesUndo = command !== undefined && next.some(line => line.startsWith(command));
   if (outcome === 'done' || outcome === 'defect' || outcome === 'locked' || namesUndo) return next;
@@ -48,7 +55,7 @@ function nextAfterUndo(
   return command === undefined ? [deps.suggestions.status] : [deps.suggestions.status, command];
 }
 
-async function addLikelyCause(summary: RunSummary, { deps, history }: RunState): Promise<RunSummary> {
+async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyState): Promise<RunSummary> {
   if (!canBeCausedByMachine(summary.outcome)) return summary;
   const trouble = await deps.ownTrouble?.();
   return withoutQuorum(trouble ? withTrouble(summary, trouble) : summary, history.lastView(deps.clusters[0].access));
@@ -57,6 +64,9 @@ async function addLikelyCause(summary: RunSummary, { deps, history }: RunState):
 /**
  * The remaining tasks of a run that was started. Refused changes are left out, because nobody should make them by hand.
  */
-function remainingAfter(outcome: RunResult, { check, remaining }: RunState): { remaining?: readonly ManualTask[] } {
+function remainingAfter(
+  outcome: RunResult,
+  { pass: { check }, dryRun: { remaining } }: Assembly,
+): { remaining?: readonly ManualTask[] } {
   return check || ['done', 'refused', 'locked'].includes(outcome) || remaining.length === 0 ? {} : { remaining };
 }

@@ -1,17 +1,22 @@
+// The phases of a run. ARCHITECTURE.md describes the five parts that they use.
+
 import type { RunResult } from '../core/event.ts';
 import type { MembershipView } from '../core/guard.ts';
 import { hostsOf, type Plan, tasksOfPlay } from '../core/plan.ts';
 import type { Json } from '../core/value.ts';
+import { assemble } from './assemble.ts';
+import { showPlannedChanges } from './dry-run/confirm.ts';
 import { needsConfirmation } from './dry-run/dry-run.ts';
 import { endRun } from './end-run.ts';
 import { type Fault, faultOf } from './interpreter/fault.ts';
 import { Connections } from './interpreter/hosts/connections.ts';
 import { loginOfRun } from './interpreter/hosts/login.ts';
-import { RunState } from './interpreter/state/pass.ts';
+import type { Pass } from './interpreter/state/pass.ts';
 import { runPlays } from './interpreter/steps/run-plays.ts';
 import { summarizeResult } from './interpreter/summarize-result.ts';
 import { secretsOfPlan } from './interpreter/variables/role-secrets.ts';
-import { planChanges, showPlannedChanges } from './plan-changes.ts';
+import { planChanges } from './plan-changes.ts';
+import type { Assembly } from './recovery/assembly.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './recovery/resume/resume.ts';
 import { takeBackAfter, undoRecordedRun } from './recovery/undo/take-back.ts';
@@ -22,6 +27,7 @@ import { probeForRun, startWatch } from './safety/membership.ts';
 import { refuseRivalClusters } from './safety/other-clusters.ts';
 import { checkFinalState } from './safety/proof/final-check.ts';
 import { proveBeforeStopping } from './safety/proof/prove-members.ts';
+import type { SafetyState } from './safety/safety-state.ts';
 import { showMembership } from './safety/show-membership.ts';
 
 /**
@@ -30,95 +36,100 @@ import { showMembership } from './safety/show-membership.ts';
  */
 export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   const startMs = deps.clock.now();
-  const runState = startRun(plan, deps, startMs);
-  let pass = runState;
+  const own = startRun(plan, deps, startMs);
+  const { pass, safety } = own;
+  const isUndo = deps.recordedRun?.undoes === true;
+  // The pass that determines the result. It is the dry run if that leaves nothing to do.
+  let decisive = own;
   let fault: Fault | undefined;
   const ended = new AbortController();
   try {
-    Object.assign(runState.connections, await deps.detectPlatform?.(probeForRun('localhost', runState)));
-    startWatch(plan, runState, ended.signal);
-    if (deps.recordedRun?.undoes) await undoRun(plan, runState);
-    else pass = await runPasses(plan, runState);
+    Object.assign(pass.connections, await deps.detectPlatform?.(probeForRun('localhost', pass)));
+    startWatch(plan, safety, ended.signal);
+    if (isUndo) await undoRun(plan, own);
+    else decisive = await runPhases(plan, own);
   } catch (error) {
     fault = faultOf(error);
   }
   // Wait for background jobs before closing the connections, even after a failure.
-  await runState.jobs.finish();
+  await pass.jobs.finish();
   try {
     // The result is settled first, so that a fault of the undo does not hide the cause.
-    const summary = summarizeResult(pass, fault ?? runState.halted(false));
-    if (!deps.recordedRun?.undoes) await windDown(plan, summary.outcome, runState);
-    return await endRun(runState, { pass, summary, startMs });
+    const summary = summarizeResult(decisive.pass, fault ?? pass.halted(false));
+    if (!isUndo) await windDown(plan, summary.outcome, own);
+    return await endRun(own, { decisive, summary, startMs });
   } finally {
     ended.abort();
-    await runState.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));
-    await runState.connections.close(pass.resumeState.unsettledHosts);
+    await safety.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));
+    await pass.connections.close(decisive.resumption.results.unsettledHosts);
   }
 }
 
-/** Plans the changes, makes them and checks the result. Returns the pass that did the work, which may be the dry run. */
-async function runPasses(plan: Plan, runState: RunState): Promise<RunState> {
-  await settleInterruptedChanges(runState);
-  const wasSeen = runState.history.clusters.length > 0;
-  const before = await showMembership(plan, runState, 'before');
-  const differences = await findDifferences(plan, runState, wasSeen);
-  const unchanged = await planChanges(plan, runState, { before, differences });
+/** Plans the changes, makes them and checks the result. Returns the pass that did the work. */
+async function runPhases(plan: Plan, own: Assembly): Promise<Assembly> {
+  const { pass, safety } = own;
+  await settleInterruptedChanges(pass);
+  const wasSeen = safety.history.clusters.length > 0;
+  const before = await showMembership(plan, safety, 'before');
+  const differences = await findDifferences(plan, safety, wasSeen);
+  const unchanged = await planChanges(plan, own, { before, differences });
   if (!unchanged) {
-    await runPlays(plan, runState);
-    await finishJobs(runState);
-    await runState.commandWatch.compare();
-    await checkResult(plan, runState, before);
+    await runPlays(plan, pass);
+    await finishJobs(pass);
+    await checkResult(plan, safety, before);
   }
-  await refuseRivalClusters(runState, unchanged ?? runState);
-  return unchanged ?? runState;
+  const decisive = unchanged ?? own;
+  await refuseRivalClusters(safety, decisive.pass);
+  return decisive;
 }
 
 /** Takes back what a run with this outcome must not leave behind, and proves the member that a signal has interrupted. */
-async function windDown(plan: Plan, outcome: RunResult, runState: RunState): Promise<void> {
-  const { entered } = runState.undo;
-  await takeBackAfter(outcome, entered, runState);
-  if (outcome === 'interrupted') await proveBeforeStopping(runState);
-  if (entered.some(({ wasTried }) => wasTried) && !runState.halted(true)) await showMembership(plan, runState, 'after');
+async function windDown(plan: Plan, outcome: RunResult, own: Assembly): Promise<void> {
+  const { undo, safety } = own;
+  await takeBackAfter(outcome, undo.entered, own);
+  if (outcome === 'interrupted') await proveBeforeStopping(safety);
+  if (undo.entered.some(({ wasTried }) => wasTried) && !safety.halted(true))
+    await showMembership(plan, safety, 'after');
 }
 
 /** Takes back what the earlier processes of the run have changed. */
-async function undoRun(plan: Plan, runState: RunState): Promise<void> {
-  await showMembership(plan, runState, 'before');
-  await undoRecordedRun(plan, runState, runPlays);
-  await showMembership(plan, runState, 'after');
+async function undoRun(plan: Plan, own: Assembly): Promise<void> {
+  await showMembership(plan, own.safety, 'before');
+  await undoRecordedRun(own, () => runPlays(plan, own.pass));
+  await showMembership(plan, own.safety, 'after');
 }
 
 /** Masks the secrets of the plan from now on, and emits the first event. */
-function startRun(plan: Plan, deps: RunDeps, startMs: number): RunState {
+function startRun(plan: Plan, deps: RunDeps, startMs: number): Assembly {
   for (const secret of secretsOfPlan(plan, deps.inventory)) deps.hide(secret);
   const hosts = hostsOf(plan);
   const connections = new Connections(deps, startMs.toString(36), deps.connect);
   connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
   const check = deps.options.check === true;
-  const runState = new RunState(deps, { check, hosts, connections, emit: deps.emit });
+  const own = assemble(deps, { check, hosts, connections, emit: deps.emit });
   const inputs: Readonly<Record<string, Json>> = Object.assign({}, ...plan.plays.map(play => play.params));
   const about = { run: deps.run, playbook: plan.source.name, inputs, hosts };
-  runState.emit(deps.recordedRun ? resumedEvent(about, deps.recordedRun) : { type: 'run-started', check, ...about });
-  return runState;
+  own.pass.emit(deps.recordedRun ? resumedEvent(about, deps.recordedRun) : { type: 'run-started', check, ...about });
+  return own;
 }
 
 /** Waits for the tasks that were started with `poll: 0`. */
-async function finishJobs(runState: RunState): Promise<void> {
-  const { jobs } = runState;
-  if (jobs.isRunning)
-    runState.emit({ type: 'warning', message: 'the run waits for tasks that were started with `poll: 0`' });
+async function finishJobs({ jobs, emit }: Pass): Promise<void> {
+  if (jobs.isRunning) emit({ type: 'warning', message: 'the run waits for tasks that were started with `poll: 0`' });
   await jobs.finish();
 }
 
 /** Checks what the plays have done to the cluster, or in check mode what they would do. */
-async function checkResult(plan: Plan, runState: RunState, before: MembershipView | undefined): Promise<void> {
-  if (runState.check) {
-    for (const message of runState.keptFiles.warnings) runState.emit({ type: 'warning', message });
-    await announceIdentity(runState.plannedChanges, runState);
-    showPlannedChanges(plan, runState.plannedChanges, runState);
-    await predictLoss(plan, runState, before);
-  } else if (!runState.deps.abort.aborted) {
-    await showMembership(plan, runState, 'after');
-    await checkFinalState(plan, runState);
+async function checkResult(plan: Plan, safety: SafetyState, before: MembershipView | undefined): Promise<void> {
+  await safety.commandWatch.compare();
+  if (safety.check) {
+    const { keptFiles, plannedChanges } = safety.dryRun;
+    for (const message of keptFiles.warnings) safety.emit({ type: 'warning', message });
+    await announceIdentity(plannedChanges, safety);
+    showPlannedChanges(plan, plannedChanges, safety);
+    await predictLoss(plan, safety, before);
+  } else if (!safety.deps.abort.aborted) {
+    await showMembership(plan, safety, 'after');
+    await checkFinalState(plan, safety);
   }
 }

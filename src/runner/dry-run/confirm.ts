@@ -1,45 +1,59 @@
 // A confirmation and an `--allow` cover the state of the cluster for which they were given, and no other.
+
 import { Cancelled, Failure, Refused } from '../../core/failure.ts';
 import type { PlannedChange, Verdict } from '../../core/guard.ts';
-import type { RunState } from '../interpreter/state/pass.ts';
-import { describeChange } from './planned-changes.ts';
+import type { Plan } from '../../core/plan.ts';
+import { tasksOfPlay } from '../../core/plan.ts';
+import type { RunContext } from '../interpreter/run-context.ts';
+import type { Consent } from './consent.ts';
+import { describeChange, refusedChanges } from './planned-changes.ts';
+import { refusalFailure } from './refusal.ts';
 
 /** The `--allow` name for continuing a run although somebody else has changed the cluster. */
 export const CLUSTER_CHANGED = 'cluster-changed';
+
+/** The user's consent, with the means to ask for more. */
+export interface Confirming extends Pick<RunContext, 'deps' | 'emit'> {
+  readonly consent: Consent;
+}
 
 /**
  * Asks once for confirmation of all planned changes, unless `--yes` is set. Throws Failure `not-confirmed` if there is
  * no terminal, and `Cancelled` if the answer is no.
  */
-export async function confirmChanges(changes: readonly PlannedChange[], runState: RunState): Promise<void> {
-  const how = runState.deps.options.yes ? '--yes' : 'typed';
-  if (how === 'typed') await ask(changes, runState);
-  for (const change of changes) runState.confirmations.add(change);
-  runState.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
+export async function confirmChanges(changes: readonly PlannedChange[], confirming: Confirming): Promise<void> {
+  const how = confirming.deps.options.yes ? '--yes' : 'typed';
+  if (how === 'typed') await ask(changes, confirming);
+  for (const change of changes) confirming.consent.confirm(change);
+  confirming.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
 }
 
 /**
  * Ensures that the user has confirmed a change under the guard's latest verdict. Returns true if it had to prompt,
  * because the verdict may be outdated by then. Throws the same errors as `confirmChanges`, and `Refused` if the cluster
- * has changed since `--allow` or `--yes` was given.
+ * has changed since `--allow` or `--yes` was given. `outsideChanges` describes how it has.
  */
-export async function confirmVerdict(change: PlannedChange, runState: RunState): Promise<boolean> {
+export async function confirmVerdict(
+  change: PlannedChange,
+  outsideChanges: readonly string[],
+  confirming: Confirming,
+): Promise<boolean> {
   const { verdict } = change;
-  const { options, prompts } = runState.deps;
-  const confirmed = runState.confirmations.of(change);
+  const { options, prompts } = confirming.deps;
+  const confirmed = confirming.consent.confirmedVerdicts(change);
   if (confirmed.some(other => isSameSituation(other, verdict))) return false;
-  const differences = runState.allowed.includes(CLUSTER_CHANGED) ? [] : differencesFor(verdict, runState);
+  const differences = confirming.consent.allows(CLUSTER_CHANGED) ? [] : outsideChanges;
   if (differences.length === 0) {
     if (verdict.kind === 'safe' || verdict.kind === 'refused') return false;
     if (confirmed.some(({ kind }) => kind === verdict.kind)) return false;
-    if (confirmed.length === 0 && options.yes) return await confirmChanges([change], runState).then(() => false);
+    if (confirmed.length === 0 && options.yes) return await confirmChanges([change], confirming).then(() => false);
   }
   if (verdict.kind === 'safe' && !costsHealthyVoter(verdict)) return false;
   if (verdict.kind === 'refused' || (options.yes && !prompts.ask)) throw notCovered(change, differences);
-  if (differences.length > 0) runState.emit({ type: 'warning', message: describeDifferences(differences) });
-  await ask([change], runState);
-  runState.confirmations.add(change);
-  runState.emit({ type: 'confirmed', how: 'typed', to: [describeChange(change)] });
+  if (differences.length > 0) confirming.emit({ type: 'warning', message: describeDifferences(differences) });
+  await ask([change], confirming);
+  confirming.consent.confirm(change);
+  confirming.emit({ type: 'confirmed', how: 'typed', to: [describeChange(change)] });
   return true;
 }
 
@@ -47,10 +61,6 @@ function isSameSituation(a: Verdict, b: Verdict): boolean {
   const situation = ({ kind, before, after }: Verdict) =>
     [kind, before?.voters, before?.healthy, after?.healthy].join();
   return situation(a) === situation(b);
-}
-
-function differencesFor({ risk }: Verdict, { history }: RunState): readonly string[] {
-  return 'access' in risk ? (history.at(risk.access)?.differences ?? []) : [];
 }
 
 function costsHealthyVoter({ before, after }: Verdict): boolean {
@@ -68,7 +78,7 @@ function notCovered({ name, verdict }: PlannedChange, differences: readonly stri
   return new Refused(`${describeDifferences(differences)}. ${now}`, hint, []);
 }
 
-async function ask(changes: readonly PlannedChange[], { deps: { prompts } }: RunState): Promise<void> {
+async function ask(changes: readonly PlannedChange[], { deps: { prompts } }: Confirming): Promise<void> {
   const only = changes.length === 1 ? changes[0] : undefined;
   const subject = only ? `“${only.name}”` : `the ${changes.length} planned steps`;
   const reason = only ? ` (${only.verdict.kind}: ${only.verdict.reason})` : '';
@@ -78,4 +88,22 @@ async function ask(changes: readonly PlannedChange[], { deps: { prompts } }: Run
     });
   }
   if (!(await prompts.ask(changes))) throw new Cancelled(`the user did not confirm ${subject}${reason}`);
+}
+
+/** Shows the planned changes, and throws `Refused` if a guard refuses one of them. */
+export function showPlannedChanges(plan: Plan, changes: readonly PlannedChange[], { emit, consent }: Confirming): void {
+  if (changes.length > 0) emit({ type: 'planned-changes', steps: changes });
+  const tasks = plan.plays.flatMap(play => [...tasksOfPlay(play)]);
+  const causes = refusedChanges(changes, consent.allowed).map(({ task, name, within, verdict }) => {
+    const foreseen = tasks.find(({ id }) => id === task)?.allow ?? [];
+    return {
+      where: [name, ...within].join(', '),
+      cause: refusalFailure(verdict, foreseen, consent.allowed),
+    };
+  });
+  const [first] = causes;
+  if (!first) return;
+  const isForeseen = causes.every(({ cause }) => cause.acceptedBy.length > 0);
+  const acceptedBy = isForeseen ? [...new Set(causes.flatMap(({ cause }) => cause.acceptedBy))] : [];
+  throw new Refused(`${first.where}: ${first.cause.message}`, first.cause.hint, acceptedBy);
 }

@@ -1,13 +1,15 @@
 import type { RunEvent } from '../../core/event.ts';
 import { Failure, type Refused } from '../../core/failure.ts';
 import type { ActModule } from '../../core/module.ts';
-import { hostsOf, type Plan, type Step, sectionsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
+import { type Plan, type Step, sectionsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
 import type { Fault } from '../interpreter/fault.ts';
-import { RunState } from '../interpreter/state/pass.ts';
+import type { Pass } from '../interpreter/state/pass.ts';
 import { runPlays } from '../interpreter/steps/run-plays.ts';
-import { needsGuard } from '../safety/guards/check-guards.ts';
+import type { RunDeps } from '../run-deps.ts';
+import type { DryRunState } from './dry-run-state.ts';
+import { needsGuard } from './planned-changes.ts';
 import { refusalIfUnfinishable } from './unfinishable.ts';
 
 /** True if a task can change a membership or stop a member, so that the planned changes must be shown first. */
@@ -51,9 +53,15 @@ function paramsAsWritten({ freeForm }: ActModule, args: Template): Parameters<Ac
   return isMap(params) ? { ...params } : {};
 }
 
+/** A pass in check mode, with what it has skipped. */
+export interface CheckPass {
+  readonly pass: Pass;
+  readonly dryRun: DryRunState;
+}
+
 /** The result of a dry run. */
-export interface DryRunResult {
-  readonly runState: RunState;
+export interface DryRunResult<P extends CheckPass> {
+  readonly checked: P;
   /**
    * Defined if no change was skipped. The dry run has then done everything that the real run would do, so its events
    * stand for the run's and no second pass is needed.
@@ -68,34 +76,39 @@ export interface DryRunResult {
  * change would also stop the real run, so the run fails. A later failure refuses a shipped procedure if it is certain.
  * Otherwise the remaining changes are unknown, and a warning says so. Throws Failure `unreachable` if a host of the plan is unreachable.
  */
-export async function dryRun(plan: Plan, realRun: RunState): Promise<DryRunResult> {
-  const { deps, connections, allowed } = realRun;
+export async function runDry<P extends CheckPass>(
+  plan: Plan,
+  deps: RunDeps,
+  beginPass: (emit: (event: RunEvent) => void) => P,
+): Promise<DryRunResult<P>> {
   deps.emit({ type: 'dry-run' });
   const events: RunEvent[] = [];
-  const emit = (event: RunEvent) => {
+  const checked = beginPass(event => {
     if (event.type === 'task-started') deps.emit({ type: 'dry-run', at: [event.name, ...event.within].join(', ') });
     if (event.type !== 'progress') events.push(event);
-  };
-  const runState = new RunState(deps, { check: true, hosts: hostsOf(plan), connections, emit, allowed });
-  const [{ access }] = deps.clusters;
-  const before = realRun.history.lastReading(access);
-  if (before) runState.history.noteReading(access, before);
-  if (before?.view) runState.emit({ type: 'membership', moment: 'before', view: before.view });
-  await runPlays(plan, runState);
-  if (skippedNothing(runState)) return { runState, events };
-  for (const message of runState.keptFiles.warnings) deps.emit({ type: 'warning', message });
+  });
+  const { pass, dryRun } = checked;
+  await runPlays(plan, pass);
+  if (skippedNothing(checked)) return { checked, events };
+  for (const message of dryRun.keptFiles.warnings) deps.emit({ type: 'warning', message });
 
-  const faults = [...runState.failedHosts.values()];
+  const faults = [...pass.failedHosts.values()];
   throwUnreachable(faults);
   const undecided = faults.find(({ failure }) => failure.code === 'outcome-unknown');
   if (undecided) throw undecided.failure;
   const fault = faults[0];
-  if (!fault || fault.kind === 'interrupted') return { runState };
-  const refusal = refusalIfUnfinishable({ runState, events, fault, harmlessTasks: harmlessTasks(plan) });
-  if (refusal) return { runState, refusal };
+  if (!fault || fault.kind === 'interrupted') return { checked };
+  const refusal = refusalIfUnfinishable({
+    dryRun,
+    recordedRun: deps.recordedRun,
+    events,
+    fault,
+    harmlessTasks: harmlessTasks(plan),
+  });
+  if (refusal) return { checked, refusal };
   const message = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
   deps.emit({ type: 'warning', message });
-  return { runState };
+  return { checked };
 }
 
 /**
@@ -111,8 +124,7 @@ function throwUnreachable(faults: readonly Fault[]): void {
   });
 }
 
-function skippedNothing(runState: RunState): boolean {
-  const { skippedChanges, evidence, plannedChanges, readCheckMode } = runState;
-  const assumedNothing = skippedChanges === 0 && evidence.length === 0 && plannedChanges.length === 0;
-  return assumedNothing && !readCheckMode && !runState.halted(false);
+function skippedNothing({ pass, dryRun }: CheckPass): boolean {
+  const assumedNothing = !dryRun.hasSkippedChanges && pass.evidence.length === 0 && dryRun.plannedChanges.length === 0;
+  return assumedNothing && !pass.variables.hasReadCheckMode && !pass.halted(false);
 }

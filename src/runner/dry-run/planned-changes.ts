@@ -1,5 +1,12 @@
 import type { Where } from '../../core/event.ts';
-import { type PlannedChange, refusalsOf, type Verdict } from '../../core/guard.ts';
+import type { Risk } from '../../core/events/risks.ts';
+import {
+  type MembershipRisk,
+  type PlannedChange,
+  refusalsOf,
+  type ServiceRisk,
+  type Verdict,
+} from '../../core/guard.ts';
 
 /** Combines a verdict with the execution it belongs to. */
 export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
@@ -29,4 +36,13 @@ export function refusedChanges(
 export function isAllowed(verdict: Verdict, allow: readonly string[] = []): boolean {
   const refusals = refusalsOf(verdict);
   return refusals.length > 0 && refusals.every(({ name }) => allow.includes(name));
+}
+
+/** True if a guard must check the change: such changes are made one at a time. */
+export function needsGuard(risks: readonly Risk[]): boolean {
+  return risks.some(affectsCluster);
+}
+
+export function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk {
+  return risk.kind === 'membership' || risk.kind === 'service';
 }

@@ -1,8 +1,9 @@
 // Tells a dry run that shows that a shipped procedure cannot be finished from one that merely cannot predict a step.
 import { executionKey, type RunEvent, type Where } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
+import type { RecordedRun } from '../../core/recorded-run.ts';
 import type { Fault } from '../interpreter/fault.ts';
-import type { RunState } from '../interpreter/state/pass.ts';
+import type { DryRunState } from './dry-run-state.ts';
 
 /** The `--allow` name for beginning a procedure although its dry run fails. */
 export const UNFINISHABLE = 'unfinishable';
@@ -11,7 +12,8 @@ export const UNFINISHABLE = 'unfinishable';
 const INCONCLUSIVE: readonly string[] = ['unknown-state', 'timed-out', 'answer-lost', 'no-quorum'];
 
 interface FailedDryRun {
-  readonly runState: RunState;
+  readonly dryRun: DryRunState;
+  readonly recordedRun: RecordedRun | undefined;
   readonly events: readonly RunEvent[];
   readonly fault: Fault;
   /** The IDs of the tasks that cannot change the cluster. */
@@ -19,9 +21,9 @@ interface FailedDryRun {
 }
 
 /** Returns the refusal for a run that would make changes and then fail as its dry run has. */
-export function refusalIfUnfinishable(dryRun: FailedDryRun): Refused | undefined {
-  const { runState, fault } = dryRun;
-  if (runState.allowed.includes(UNFINISHABLE) || hasBegun(runState) || !isConclusive(dryRun)) return undefined;
+export function refusalIfUnfinishable(failed: FailedDryRun): Refused | undefined {
+  const { dryRun, recordedRun, fault } = failed;
+  if (dryRun.allowed.includes(UNFINISHABLE) || hasBegun(recordedRun) || !isConclusive(failed)) return undefined;
   const { message, hint } = fault.failure;
   const step = fault.task === undefined ? 'A step' : `“${fault.task}”`;
   const why = `nothing was changed, because the run could not be finished (${UNFINISHABLE}). ${step} would fail: ${message}`;
@@ -29,11 +31,11 @@ export function refusalIfUnfinishable(dryRun: FailedDryRun): Refused | undefined
 }
 
 /** True for a resume after changes. Its remaining steps may be those that start a stopped cluster again. */
-const hasBegun = ({ deps: { recordedRun } }: RunState): boolean =>
+const hasBegun = (recordedRun: RecordedRun | undefined): boolean =>
   recordedRun !== undefined &&
   (recordedRun.interrupted.length > 0 || recordedRun.ended.some(({ status }) => status === 'changed'));
 
-function isConclusive({ runState: { assumedAt }, events, fault, harmlessTasks }: FailedDryRun): boolean {
+function isConclusive({ dryRun: { assumedAt }, events, fault, harmlessTasks }: FailedDryRun): boolean {
   if (assumedAt.length === 0 || fault.kind !== 'failed' || INCONCLUSIVE.includes(fault.failure.code)) return false;
   // A voter that is down may be back by then, and must not prevent the repair of another.
   if (fault.module === 'etcd_health') return false;

@@ -1,11 +1,10 @@
 import { type Caller, formatCommand, hostOptions, type NextCommand } from '../../core/commands/next-command.ts';
 import type { ErrorReport, RunResult, Where } from '../../core/event.ts';
-import type { Trouble } from '../../core/failure.ts';
-import { Refused } from '../../core/failure.ts';
-import type { MembershipView } from '../../core/guard.ts';
+import { Refused, type Trouble } from '../../core/failure.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { type Fault, reportOf, worstOf } from './fault.ts';
-import type { RunState } from './state/pass.ts';
+import type { Pass } from './state/pass.ts';
+import type { Progress } from './state/progress.ts';
 
 /** The summary of a run: the result, and for a run that did not succeed the cause and the next commands. */
 export interface RunSummary {
@@ -16,17 +15,17 @@ export interface RunSummary {
 }
 
 /** Summarizes a pass. The worst fault determines the result. */
-export function summarizeResult(runState: RunState, startFault?: Fault): RunSummary {
-  const halted = startFault ?? runState.halted(false);
-  const faults = [...(halted ? [halted] : []), ...runState.failedHosts.values()];
+export function summarizeResult(pass: Pass, startFault?: Fault): RunSummary {
+  const halted = startFault ?? pass.halted(false);
+  const faults = [...(halted ? [halted] : []), ...pass.failedHosts.values()];
   const fault = worstOf(faults);
   if (!fault) return { outcome: 'done', next: [] };
   const { kind } = fault;
 
   const report = reportOf(fault.failure);
   const error =
-    kind === 'interrupted' ? { ...report, message: `${report.message}; ${describeProgress(runState)}` } : report;
-  return { outcome: kind, error, next: nextCommands(fault, runState) };
+    kind === 'interrupted' ? { ...report, message: `${report.message}; ${describeProgress(pass.progress)}` } : report;
+  return { outcome: kind, error, next: nextCommands(fault, pass) };
 }
 
 export function canBeCausedByMachine(outcome: RunResult): boolean {
@@ -47,30 +46,11 @@ export function withTrouble(summary: RunSummary, { why, hint }: Trouble): RunSum
   };
 }
 
-/**
- * If the quorum was lost at the last read, adds the unhealthy voters to the error, because tasks that wait for a quorum
- * do not name them. The error is unchanged if it already mentions one.
- */
-export function withoutQuorum(summary: RunSummary, view: MembershipView | undefined): RunSummary {
-  const { error } = summary;
-  if (!error || !view || view.quorumStatus.spareVoters >= 0) return summary;
-  const voters = view.members.filter(({ role, health }) => role === 'voter' && health !== 'healthy');
-  const down = voters.map(({ name, id }) => name || id);
-  if (down.length === 0 || down.some(name => error.message.includes(name))) return summary;
-  return {
-    ...summary,
-    error: {
-      ...error,
-      message: `${error.message}; there is no quorum, which may be the cause: ${down.join(', ')} ${down.length === 1 ? 'does' : 'do'} not answer`,
-    },
-  };
-}
-
 /** The C library's message for ENOSPC. */
 const NO_ROOM = /no space left on device/i;
 
 /** The completed and interrupted changes, in a sentence. */
-function describeProgress({ changed, partialChanges, unfinishedChanges }: RunState): string {
+function describeProgress({ changed, partialChanges, unfinishedChanges }: Progress): string {
   const last = changed.all.at(-1);
   const failed =
     partialChanges.length === 0
@@ -96,7 +76,8 @@ const INPUT_CODES: ReadonlySet<string> = new Set(['condition-not-met', 'invalid-
  * The next commands, in order. A run that changed something is resumed, any other is run again. After an interruption
  * without changes there is nothing to suggest: the user knows why the run was stopped.
  */
-function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChanges }: RunState): readonly string[] {
+function nextCommands({ kind, failure }: Fault, { deps, progress }: Pass): readonly string[] {
+  const { changed, unfinishedChanges } = progress;
   const { again, status } = deps.suggestions;
   const caller = { ...deps.caller, cluster: deps.clusters[0] };
   if (kind === 'defect') return [status];

@@ -1,8 +1,8 @@
 import { isSameRoute } from '../../core/cluster.ts';
 import type { PlannedChange } from '../../core/guard.ts';
 import { refusedChanges } from '../dry-run/planned-changes.ts';
-import type { RunState } from '../interpreter/state/pass.ts';
 import { ownCluster, probeForRun } from './membership.ts';
+import type { SafetyState } from './safety-state.ts';
 
 const ANNOUNCEMENT = 'this run writes the key quorate/identity, unless QUORATE_IDENTITY=off';
 
@@ -10,16 +10,16 @@ const ANNOUNCEMENT = 'this run writes the key quorate/identity, unless QUORATE_I
  * Warns and returns true if the run will write the cluster's identity key. Only runs that lock the cluster do, except
  * restores, which replace the data.
  */
-export async function announceIdentity(changes: readonly PlannedChange[], runState: RunState): Promise<boolean> {
-  const { access, hosts } = ownCluster(runState);
+export async function announceIdentity(changes: readonly PlannedChange[], safety: SafetyState): Promise<boolean> {
+  const { access, hosts } = ownCluster(safety);
   const risks = changes.map(({ verdict }) => verdict.risk);
   const locksCluster = risks.some(risk => 'access' in risk && isSameRoute(risk.access, access));
   const restores = risks.some(risk => risk.kind === 'service' && risk.effect === 'restore');
-  const isRefused = refusedChanges(changes, runState.allowed).length > 0;
+  const isRefused = refusedChanges(changes, safety.consent.allowed).length > 0;
   const [host] = hosts;
   if (host === undefined || !locksCluster || restores || isRefused) return false;
-  const probe = probeForRun(host, runState, runState.check ? [] : undefined);
-  if (!(await runState.deps.identity?.isMissing(probe, access))) return false;
-  runState.emit({ type: 'warning', message: ANNOUNCEMENT });
+  const probe = probeForRun(host, safety, safety.check ? [] : undefined);
+  if (!(await safety.deps.identity?.isMissing(probe, access))) return false;
+  safety.emit({ type: 'warning', message: ANNOUNCEMENT });
   return true;
 }

@@ -1,19 +1,25 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
-import type { RunState } from '../interpreter/state/pass.ts';
 import { readMembership } from './membership.ts';
+import type { SafetyState } from './safety-state.ts';
 
 /**
  * Before the first change: throws Failure `fault-tolerance-lost` if the planned changes would lower the fault tolerance
- * although no play declares this. `pass` is the dry run.
+ * although no play declares this. `safety` is that of the dry run.
  */
-export async function predictLoss(plan: Plan, pass: RunState, before?: MembershipView): Promise<void> {
-  if (!before || mayLower(plan) || pass.plannedChanges.length === 0 || pass.halted(false) || pass.failedHosts.size > 0)
+export async function predictLoss(plan: Plan, safety: SafetyState, before?: MembershipView): Promise<void> {
+  if (
+    !before ||
+    mayLower(plan) ||
+    safety.dryRun.plannedChanges.length === 0 ||
+    safety.halted(false) ||
+    safety.failedHosts.size > 0
+  )
     return;
   // The guard's refusal is more precise: it names the rule and how to accept the risk.
-  if (pass.plannedChanges.some(({ verdict }) => verdict.kind === 'refused')) return;
-  const after = await readMembership(pass, pass.assumed);
+  if (safety.dryRun.plannedChanges.some(({ verdict }) => verdict.kind === 'refused')) return;
+  const after = await readMembership(safety, safety.dryRun.assumed);
   if (!after || !isLower(after, before)) return;
   throw new Failure('fault-tolerance-lost', `the run would lower ${describeLoss(before, after)}; nothing was changed`, {
     hint: 'to remove a member: quorate run remove-member; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',

@@ -3,22 +3,22 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { MembershipView } from '../../core/guard.ts';
 import { forgetSharedReads, handOverReads } from '../../host/shared-reads.ts';
-import type { RunState } from '../interpreter/state/pass.ts';
 import { readMembership } from './membership.ts';
+import type { SafetyState } from './safety-state.ts';
 
 /**
  * Call this before the dry run, with the members at that time. Returns the function to call once the changes are
  * confirmed and the lock is taken. It hands the reads over only if the run has asked nobody, continues no earlier
  * process, and finds no sign that another run or a person has changed the cluster meanwhile.
  */
-export function prepareHandOver(runState: RunState, before: MembershipView | undefined): () => Promise<void> {
-  const { options, recordedRun } = runState.deps;
-  const { clusterCache } = runState.connections;
+export function prepareHandOver(safety: SafetyState, before: MembershipView | undefined): () => Promise<void> {
+  const { options, recordedRun } = safety.deps;
+  const { clusterCache } = safety.connections;
   if (!options.yes || recordedRun) return async () => forgetSharedReads(clusterCache);
   // Another run may end during the dry run, and leave the same members with other settings.
-  const wasLocked = before !== undefined && before.quorumStatus.spareVoters >= 0 && runState.locks.mayBeTaken();
+  const wasLocked = before !== undefined && before.quorumStatus.spareVoters >= 0 && safety.locks.mayBeTaken();
   return async () => {
-    const isUnchanged = !(await wasLocked) && isSameCluster(before, await readMembership(runState));
+    const isUnchanged = !(await wasLocked) && isSameCluster(before, await readMembership(safety));
     if (isUnchanged) handOverReads(clusterCache);
     else forgetSharedReads(clusterCache);
   };

@@ -2,31 +2,31 @@ import { Failure } from '../../core/failure.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import type { Play } from '../../core/plan.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { RunState } from '../interpreter/state/pass.ts';
 import { hostOfViewMember, ownCluster, probeForRun, readMembership } from './membership.ts';
+import type { SafetyState } from './safety-state.ts';
 
 /**
  * Returns the hosts of the current members, with the leader last. In a resumed run, the hosts on which the play has
  * begun keep their positions, even if leadership has moved. Throws Failure if the members cannot be read, or if one has
  * no host in the inventory.
  */
-export async function readMemberHosts({ id, name }: Play, runState: RunState): Promise<readonly string[]> {
-  const hint = `to see why: ${runState.deps.suggestions.status}`;
-  const view = await readMembership(runState, runState.check ? runState.assumed : undefined);
+export async function readMemberHosts({ id, name }: Play, safety: SafetyState): Promise<readonly string[]> {
+  const hint = `to see why: ${safety.deps.suggestions.status}`;
+  const view = await readMembership(safety, safety.check ? safety.dryRun.assumed : undefined);
   if (!view) {
     const message = `the play ${name} needs the members of etcd, which cannot be read`;
-    const refusal = await becomeRefusal(runState);
+    const refusal = await becomeRefusal(safety);
     if (refusal) throw new Failure(refusal.code, `${message}: ${refusal.message}`, { hint: refusal.hint });
     throw new Failure('no-quorum', message, { hint });
   }
   const placed = view.members.map(member => {
-    const host = hostOfViewMember(runState.connections, member);
+    const host = hostOfViewMember(safety.connections, member);
     if (host !== undefined) return { host, leader: member.leader };
     throw new Failure('no-hosts', `the host of the member at ${member.peerUrl} is not in the inventory`, { hint });
   });
   const leader = placed.filter(one => one.leader).map(({ host }) => host);
   const others = placed.filter(one => !one.leader).map(({ host }) => host);
-  const begun = (runState.deps.recordedRun?.history ?? []).flatMap(event =>
+  const begun = (safety.deps.recordedRun?.history ?? []).flatMap(event =>
     event.type === 'play-started' && event.play === id ? event.hosts : [],
   );
   const present = [...others.toSorted(), ...leader];
@@ -34,10 +34,10 @@ export async function readMemberHosts({ id, name }: Play, runState: RunState): P
 }
 
 /** Returns the failure of `become` on a host of the cluster, if that is what keeps the run from reading it. */
-async function becomeRefusal(runState: RunState): Promise<Failure | undefined> {
-  const logins = ownCluster(runState).hosts.map(async host => {
+async function becomeRefusal(safety: SafetyState): Promise<Failure | undefined> {
+  const logins = ownCluster(safety).hosts.map(async host => {
     try {
-      await probeForRun(host, runState).read(readCommand(['true']));
+      await probeForRun(host, safety).read(readCommand(['true']));
       return [];
     } catch (error) {
       rethrowUnlessFailure(error);

@@ -7,8 +7,9 @@ import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { type ConnectionOptions, hostOf, probeOf, withoutGateways } from '../interpreter/hosts/host.ts';
-import type { RunContext } from '../interpreter/state/run-context.ts';
+import type { RunContext } from '../interpreter/run-context.ts';
 import type { RunDeps } from '../run-deps.ts';
+import type { ClusterContext } from './cluster-context.ts';
 
 interface ClusterSource {
   readonly deps: RunDeps;
@@ -46,22 +47,22 @@ export function clusterToProve(access: ClusterAccess, site: ClusterSource): Clus
 }
 
 /** A probe for reading a cluster outside of any task. With `assumed` risks, it is in check mode. */
-export function probeForRun(host: string, runState: RunContext, assumed?: readonly Risk[]): Probe {
-  return probeOf(host, optionsForRun(runState, assumed));
+export function probeForRun(host: string, run: RunContext, assumed?: readonly Risk[]): Probe {
+  return probeOf(host, optionsForRun(run, assumed));
 }
 
 /** A host for examining a cluster outside of any task, which includes a request that raft must commit. */
-export function hostForRun(host: string, runState: RunContext): Host {
-  return hostOf(host, optionsForRun(runState));
+export function hostForRun(host: string, run: RunContext): Host {
+  return hostOf(host, optionsForRun(run));
 }
 
 /** Watches the members until `signal` fires, if a task of the plan counts the time in which they were seen healthy. */
-export function startWatch({ plays }: Plan, runState: RunContext, signal: AbortSignal): void {
+export function startWatch({ plays }: Plan, safety: ClusterContext, signal: AbortSignal): void {
   const isNeeded = plays.some(play => tasksOfPlay(play).some(({ module }) => module.needsWatch));
-  const [host] = ownCluster(runState).hosts;
-  if (runState.check || !isNeeded || host === undefined) return;
-  const options = { ...optionsForRun(runState), task: 'watch', signal: AbortSignal.any([signal, runState.deps.abort]) };
-  runState.deps.guard.watch?.(probeOf(host, options));
+  const [host] = ownCluster(safety).hosts;
+  if (safety.check || !isNeeded || host === undefined) return;
+  const options = { ...optionsForRun(safety), task: 'watch', signal: AbortSignal.any([signal, safety.deps.abort]) };
+  safety.deps.guard.watch?.(probeOf(host, options));
 }
 
 function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Risk[]): ConnectionOptions {
@@ -85,15 +86,15 @@ function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Ris
  * `assumed`, it returns the members as they would be after those changes.
  */
 export async function readMembership(
-  runState: RunContext,
+  safety: ClusterContext,
   assumed?: readonly Risk[],
-  { access, hosts }: ClusterHosts = ownCluster(runState),
+  { access, hosts }: ClusterHosts = ownCluster(safety),
 ): Promise<MembershipView | undefined> {
-  const { deps } = runState;
+  const { deps } = safety;
   // With an environment module, one read already queries all hosts, so trying the first is enough.
   for (const host of access.endpoints ? hosts : hosts.slice(0, 1)) {
     try {
-      const view = await deps.guard.membership(probeForRun(host, runState, assumed), access);
+      const view = await deps.guard.membership(probeForRun(host, safety, assumed), access);
       if (view) return view;
     } catch (error) {
       // An unreachable host is not an error here, because the next one is tried.
@@ -105,12 +106,12 @@ export async function readMembership(
 
 /** Reads the members and records the result in the run's history, even if the read failed. */
 export async function watchMembership(
-  runState: RunContext,
+  safety: ClusterContext,
   cluster: ClusterHosts,
 ): Promise<MembershipView | undefined> {
   if (cluster.hosts.length === 0) return undefined;
-  const view = await readMembership(runState, undefined, cluster);
-  reportView(runState, cluster.access, view);
+  const view = await readMembership(safety, undefined, cluster);
+  reportView(safety, cluster.access, view);
   return view;
 }
 
@@ -119,30 +120,30 @@ export async function watchMembership(
  * own commands.
  */
 export function reportView(
-  runState: RunContext,
+  safety: ClusterContext,
   access: ClusterAccess,
   view: MembershipView | undefined,
   isOwnDoing = false,
 ): void {
-  const { history, deps } = runState;
+  const { history, deps } = safety;
   const last = history.lastReading(access);
   history.noteReading(access, { view, atMs: deps.clock.now() });
   const hasChangedMembers = (history.known(access)?.since.length ?? 0) > 0;
   const isNews = !last || stateOf(last.view) !== stateOf(view) || isOwnDoing || hasChangedMembers;
   // Views in check mode include assumed changes, so they are not recorded.
-  if (runState.check || !isNews) return;
-  runState.emit({ type: 'seen', access, ...withoutUndefined({ view, isOwnDoing: isOwnDoing || undefined }) });
+  if (safety.check || !isNews) return;
+  safety.emit({ type: 'seen', access, ...withoutUndefined({ view, isOwnDoing: isOwnDoing || undefined }) });
 }
 
 /** Records a membership view in the history, and shows it to the user if its members differ from those in `before`. */
 export function reportMembers(
-  runState: RunContext,
+  safety: ClusterContext,
   access: ClusterAccess,
   { before, view }: { readonly before: MembershipView | undefined; readonly view: MembershipView },
 ): void {
-  reportView(runState, access, view);
+  reportView(safety, access, view);
   if (!before || membersText(before) !== membersText(view))
-    runState.emit({ type: 'membership', moment: 'between', view });
+    safety.emit({ type: 'membership', moment: 'between', view });
 }
 
 /** The parts of a view that the history compares. Neither an election nor a write is a change of the cluster. */

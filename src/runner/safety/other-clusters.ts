@@ -3,7 +3,8 @@ import type { ClusterHosts } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import { faultOf } from '../interpreter/fault.ts';
-import type { RunContext } from '../interpreter/state/run-context.ts';
+import type { RunContext } from '../interpreter/run-context.ts';
+import type { ClusterContext } from './cluster-context.ts';
 import { memberOn, ownCluster, probeForRun } from './membership.ts';
 
 const NEW_CLUSTER = 'new-cluster';
@@ -25,20 +26,20 @@ interface Views {
  * Halts the run if commands of unknown effect started an etcd that formed a new cluster, which no guard could predict.
  */
 export async function haltIfClusterFounded(
-  runState: RunContext,
+  safety: ClusterContext,
   cluster: ClusterHosts,
   { name, hosts: commandHosts, sinceMs }: Commands,
   views: Views,
 ): Promise<void> {
-  const hosts = suspectHosts(runState, cluster, commandHosts, views);
+  const hosts = suspectHosts(safety, cluster, commandHosts, views);
   const [first] = hosts;
-  if (first === undefined || runState.allowed.includes(NEW_CLUSTER)) return;
+  if (first === undefined || safety.consent.allows(NEW_CLUSTER)) return;
   const query = { hosts, sinceMs, wasSeen: views.before !== undefined };
-  const founded = await runState.deps.guard.clustersFoundedSince(probeForRun(first, runState), cluster.access, query);
+  const founded = await safety.deps.guard.clustersFoundedSince(probeForRun(first, safety), cluster.access, query);
   if (founded.length === 0) return;
   const message = `${name} started etcd without data, which has bootstrapped a new cluster: ${founded.join('; ')}`;
   const hint = `${HINT}. Only to bootstrap a new cluster on purpose: --allow ${NEW_CLUSTER}`;
-  runState.halt(faultOf(new Failure('guard-refused', message, { hint })));
+  safety.halt(faultOf(new Failure('guard-refused', message, { hint })));
 }
 
 /**
@@ -46,7 +47,7 @@ export async function haltIfClusterFounded(
  * commands' hosts that have no healthy member.
  */
 function suspectHosts(
-  runState: RunContext,
+  safety: ClusterContext,
   { hosts }: ClusterHosts,
   commandHosts: readonly string[],
   { before, after }: Views,
@@ -54,7 +55,7 @@ function suspectHosts(
   if (before && after && (after.clusterId !== before.clusterId || (after.revision ?? 0) < (before.revision ?? 0)))
     return hosts;
   const runsMember = (host: string): boolean =>
-    after !== undefined && memberOn(host, after, runState)?.health === 'healthy';
+    after !== undefined && memberOn(host, after, safety)?.health === 'healthy';
   return hosts.filter(host => commandHosts.includes(host) && !runsMember(host));
 }
 
@@ -62,13 +63,13 @@ function suspectHosts(
  * Throws Failure `wrong-cluster` if another cluster is serving on the etcd hosts at the end of an otherwise successful
  * run. `pass` is the pass that did the work.
  */
-export async function refuseRivalClusters(runState: RunContext, pass: RunContext): Promise<void> {
-  const { access, hosts } = ownCluster(runState);
+export async function refuseRivalClusters(safety: ClusterContext, pass: RunContext): Promise<void> {
+  const { access, hosts } = ownCluster(safety);
   const [first] = hosts;
-  const hasFailed = runState.halted(false) !== undefined || pass.failedHosts.size > 0;
-  if (first === undefined || runState.check || hasFailed || runState.allowed.includes(NEW_CLUSTER)) return;
-  const rivals = await runState.deps.guard.rivalClusters(probeForRun(first, runState), access);
+  const hasFailed = safety.halted(false) !== undefined || pass.failedHosts.size > 0;
+  if (first === undefined || safety.check || hasFailed || safety.consent.allows(NEW_CLUSTER)) return;
+  const rivals = await safety.deps.guard.rivalClusters(probeForRun(first, safety), access);
   if (rivals.length === 0) return;
   const message = `all tasks were done on the right cluster, but clients may also reach ${rivals.join('; ')}`;
-  throw new Failure('wrong-cluster', message, { hint: HINT, next: [runState.deps.suggestions.status] });
+  throw new Failure('wrong-cluster', message, { hint: HINT, next: [safety.deps.suggestions.status] });
 }

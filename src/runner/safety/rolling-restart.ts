@@ -1,72 +1,29 @@
 import type { ClusterAccess, LeadershipRisk, MembershipView, Risk, ServiceRisk, Verdict } from '../../core/guard.ts';
-import type { Task } from '../../core/plan.ts';
-import { Unknown, unknownIn } from '../../core/value.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { type ConnectionOptions, probeOf, withoutTaskOptions } from '../interpreter/hosts/host.ts';
-import type { HostContext, StepContext } from '../interpreter/state/host-context.ts';
-import type { RunState } from '../interpreter/state/pass.ts';
-import type { AttemptContext } from '../interpreter/tasks/attempt-context.ts';
-import { iterationsOf } from '../interpreter/variables/loop.ts';
-import type { Names } from '../interpreter/variables/scope.ts';
-import { jsonOf, withoutOmitted } from '../interpreter/variables/values.ts';
+import type { UpcomingTask } from '../interpreter/parts.ts';
 import { clusterOn, memberOn, readMembership } from './membership.ts';
-
-/** The hosts on which a task runs in parallel, and those on which it then runs one by one, in this order. */
-export interface HostOrder {
-  readonly atOnce: readonly HostContext[];
-  readonly oneByOne: readonly HostContext[];
-}
+import type { GuardedAttempt, SafetyState } from './safety-state.ts';
 
 /**
- * Orders a task that restarts etcd on several hosts, such as a handler: one member after the other, the leader last.
- * `recordMembership` and the guard ensure that each member is healthy before the next one restarts.
+ * Returns the hosts on which a task restarts etcd, such as a handler does, if they have to take turns: the leader comes
+ * last. `recordMembership` and the guard ensure that each member is healthy before the next one restarts.
  */
 export async function restartOrder(
-  task: Task,
-  contexts: readonly HostContext[],
-  { play, runState }: StepContext,
-): Promise<HostOrder> {
-  const restartingContexts = contexts.filter(
-    ({ host, names }) => clusterOn(host, runState) && restartsEtcd(task, host, names, runState),
-  );
-  if (restartingContexts.length === 0) return { atOnce: contexts, oneByOne: [] };
-  const clusters = new Map(
-    restartingContexts.map(({ host }) => clusterOn(host, runState)).map(one => [one?.access, one]),
-  );
-  const assumed = runState.check ? runState.assumed : undefined;
-  const views = await Promise.all(clusters.values().map(cluster => readMembership(runState, assumed, cluster)));
-  const memberOf = (host: string) => views.map(view => view && memberOn(host, view, runState)).find(Boolean);
-  if (play.hosts.filter(memberOf).length < 2) return { atOnce: contexts, oneByOne: [] };
-  runState.rollingRestarts.add(task.id);
-  const isLeader = ({ host }: HostContext) => Number(memberOf(host)?.leader === true);
-  return {
-    atOnce: contexts.filter(context => !restartingContexts.includes(context)),
-    oneByOne: restartingContexts.toSorted((a, b) => isLeader(a) - isLeader(b)),
-  };
-}
-
-/** True if the known parameters show that the task restarts etcd. The guard catches the other cases. */
-function restartsEtcd(
-  { module, args, loop, delegateTo }: Task,
-  host: string,
-  names: Names,
-  runState: RunState,
-): boolean {
-  if (delegateTo || (module.kind !== 'act' && module.kind !== 'converge')) return false;
-  const risksWith = (scope: Names): readonly Risk[] => {
-    const given = withoutOmitted(args.render(scope));
-    if (unknownIn(given)) return [];
-    const params = runState.deps.validate(module, jsonOf(given));
-    return module.kind === 'act' ? module.risks(params, host, new Map()) : (module.expectedRisks?.(params) ?? []);
-  };
-  try {
-    const iterations = loop ? iterationsOf(loop, names) : [{ names }];
-    if (iterations instanceof Unknown) return false;
-    return iterations.some(iteration => risksWith(iteration.names).some(isRestart));
-  } catch {
-    // The task reports the error itself when it runs.
-    return false;
-  }
+  { task, play, hosts, risksOn }: UpcomingTask,
+  safety: SafetyState,
+): Promise<readonly string[]> {
+  // The guard catches the restarts that the known parameters do not show.
+  const restarting = hosts.filter(host => clusterOn(host, safety) && risksOn(host).some(isRestart));
+  if (restarting.length === 0) return [];
+  const clusters = new Map(restarting.map(host => clusterOn(host, safety)).map(one => [one?.access, one]));
+  const assumed = safety.check ? safety.dryRun.assumed : undefined;
+  const views = await Promise.all(clusters.values().map(cluster => readMembership(safety, assumed, cluster)));
+  const memberOf = (host: string) => views.map(view => view && memberOn(host, view, safety)).find(Boolean);
+  if (play.hosts.filter(memberOf).length < 2) return [];
+  safety.rollingRestarts.add(task.id);
+  const isLeader = (host: string): number => Number(memberOf(host)?.leader === true);
+  return restarting.toSorted((a, b) => isLeader(a) - isLeader(b));
 }
 
 /** The voter that takes over leadership, and how to reach the cluster. */
@@ -84,14 +41,14 @@ interface LeadershipTransfer {
  */
 export async function planLeadershipTransfer(
   risks: readonly Risk[],
-  { runState, where, task, connectionOptions }: AttemptContext,
+  { safety, where, task, connectionOptions }: GuardedAttempt,
 ): Promise<LeadershipTransfer | undefined> {
   const restart = risks.find(isRestart);
-  if (!restart || !runState.rollingRestarts.has(task.id)) return undefined;
+  if (!restart || !safety.rollingRestarts.has(task.id)) return undefined;
   const { access, hosts } = restart;
-  const view = await runState.deps.guard.membership(probeOf(where.on, withoutTaskOptions(connectionOptions)), access);
+  const view = await safety.deps.guard.membership(probeOf(where.on, withoutTaskOptions(connectionOptions)), access);
   if (!view || view.quorumStatus.healthy < view.quorumStatus.voters) return undefined;
-  const leader = hosts.map(host => memberOn(host, view, runState)).find(member => member?.leader);
+  const leader = hosts.map(host => memberOn(host, view, safety)).find(member => member?.leader);
   const successor = view.members.find(member => member.role === 'voter' && !member.leader);
   if (!leader || !successor) return undefined;
   const risk = { kind: 'leadership', to: successor.id } as const;

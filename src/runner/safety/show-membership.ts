@@ -1,23 +1,23 @@
 import type { MembershipView } from '../../core/guard.ts';
 import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { needsConfirmation } from '../dry-run/dry-run.ts';
-import type { RunState } from '../interpreter/state/pass.ts';
 import { ownCluster, watchMembership } from './membership.ts';
+import type { SafetyState } from './safety-state.ts';
 
 /** Reads the members and emits them, unless the plan can't affect them. Returns undefined if no host can read them. */
 export async function showMembership(
   plan: Plan,
-  runState: RunState,
+  safety: SafetyState,
   moment: 'before' | 'after',
 ): Promise<MembershipView | undefined> {
-  const cluster = ownCluster(runState);
+  const cluster = ownCluster(safety);
   if (!needsConfirmation(plan)) {
     // Record the members without showing them, because a resume needs the state that the checks were based on.
-    if (moment === 'before' && !runState.check && checksAndChanges(plan)) await watchMembership(runState, cluster);
+    if (moment === 'before' && !safety.check && checksAndChanges(plan)) await watchMembership(safety, cluster);
     return undefined;
   }
-  const view = await watchMembership(runState, cluster);
-  if (view) runState.emit({ type: 'membership', moment, view });
+  const view = await watchMembership(safety, cluster);
+  if (view) safety.emit({ type: 'membership', moment, view });
   return view;
 }
 

@@ -2,8 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
 import type { MembershipView } from '../../../src/core/guard.ts';
 import type { Step } from '../../../src/core/plan.ts';
-import { type RunSummary, withoutQuorum } from '../../../src/runner/interpreter/summarize-result.ts';
+import type { RunSummary } from '../../../src/runner/interpreter/summarize-result.ts';
 import { run } from '../../../src/runner/run.ts';
+import { withoutQuorum } from '../../../src/runner/safety/without-quorum.ts';
 import {
   brings,
   eventsOf,

@@ -27,10 +27,9 @@ test('only an unreachable host is blamed for an interrupted change that cannot b
 
 test('the record of a job is not looked for on another host than the one that ran it', async () => {
   const connection = { recover: async () => 'never' };
-  const runState = { resumeState: { settled() {} }, emit() {} };
   const connections = { to: async () => connection };
   const connectionOptions = { connections, ofTask: true, signal: new AbortController().signal };
   const interrupted = { where: taskOn('node001'), job: { id: 'job', directory: '/run/quorate' } };
-  const outcomeOn = (on: string) => recoverJob(interrupted, { runState, where: taskOn(on), connectionOptions });
+  const outcomeOn = (on: string) => recoverJob(interrupted, { where: taskOn(on), connectionOptions });
   expect([await outcomeOn('node001'), await outcomeOn('node002')]).toEqual(['never', undefined]);
 });

@@ -18,9 +18,11 @@ import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { forgetLiveReads, forgetSharedReads } from '../../../host/shared-reads.ts';
-import type { Variables } from '../tasks/environment.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
+
+/** The environment variables of a command. */
+export type Environment = Readonly<Record<string, string>>;
 
 /** The information about a task that is available to its module. */
 export interface TaskContext {
@@ -57,7 +59,7 @@ export interface ConnectionOptions {
    * Environment variables for all of the task's commands. Guards and locks ignore these variables, so that a playbook
    * cannot mislead their checks.
    */
-  readonly environment?: Variables | undefined;
+  readonly environment?: Environment | undefined;
   /** The working directory of the task's commands on one host. */
   readonly folder?: { readonly host: string; readonly path: string };
   /** The local files that the task refers to, if any. */
@@ -237,7 +239,7 @@ function forPeers(connectionOptions: ConnectionOptions, options?: PeerOptions): 
 const folderOn = (name: string, { folder }: ConnectionOptions): Pick<RunOptions, 'cwd'> =>
   folder?.host === name ? { cwd: folder.path } : {};
 
-/** Variables that a module sets for a command override the task's. */
+/** Environment that a module sets for a command override the task's. */
 function withVariables<T extends RunOptions>(options: T, { environment }: ConnectionOptions): T {
   return environment ? { ...options, environment: { ...environment, ...options.environment } } : options;
 }

@@ -8,7 +8,7 @@ import { loginNamesOfHost, loginNamesOfKeywords } from '../hosts/login.ts';
 import type { RunInventory } from '../variables/run-inventory.ts';
 import { type Layer, Names, valuesLayer, varsLayer } from '../variables/scope.ts';
 import type { Batch } from './batch.ts';
-import type { RunState } from './pass.ts';
+import { forksOf, type Pass } from './pass.ts';
 
 /** A host that is running the steps, with the variables in scope at this point. */
 export interface HostContext {
@@ -18,7 +18,7 @@ export interface HostContext {
 
 /** The settings that a step inherits from its blocks, includes and play, and the state of the pass. */
 export interface StepContext {
-  readonly runState: RunState;
+  readonly pass: Pass;
   /** The current loop items of the enclosing includes, outermost first. */
   readonly within: readonly string[];
   /** Conditions of the enclosing blocks and imports, evaluated for each task. */
@@ -27,6 +27,8 @@ export interface StepContext {
   readonly rescued: boolean;
   /** True in an `always` section, which runs even when the run is being stopped. */
   readonly cleaning: boolean;
+  /** True in an `undo` section. */
+  readonly isUndo?: true;
   /** Inside a role: the hosts for which `end_role` has ended it. */
   readonly endedRole?: Set<string>;
   /** The name of the outermost enclosing named block that belongs to a shipped procedure. */
@@ -59,7 +61,7 @@ export type RunSteps = (
 ) => Promise<Faults>;
 
 /** The state from which a host's variables are built. There is no batch before the play begins. */
-type PlayState = Pick<StepContext, 'play' | 'runState'> & Partial<Pick<StepContext, 'batch'>>;
+type PlayState = Pick<StepContext, 'play' | 'pass'> & Partial<Pick<StepContext, 'batch'>>;
 
 /** The contexts of a play's hosts. `hosts` are those that have not failed. */
 export function hostContexts(state: PlayState, hosts: readonly string[]): readonly HostContext[] {
@@ -91,7 +93,7 @@ export function hostvarsOf(state: PlayState, hostvars: Record<string, Value> = {
 
 /** Adds any missing hosts to `hostvars`, because tasks can add hosts to the inventory. */
 function addHostvars(hostvars: Record<string, Value>, names: (host: string) => Names, state: PlayState): void {
-  const { hosts } = state.runState.inventory;
+  const { hosts } = state.pass.inventory;
   if (Object.getOwnPropertyNames(hostvars).length === hosts.size) return;
   for (const [name, { isImplicit = false }] of hosts) {
     if (Object.hasOwn(hostvars, name)) continue;
@@ -101,8 +103,8 @@ function addHostvars(hostvars: Record<string, Value>, names: (host: string) => N
 }
 
 function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>): Names {
-  const { play, runState, batch } = state;
-  const isActive = (name: string) => !runState.failedHosts.has(name) && batch?.hasLeft(name) !== true;
+  const { play, pass, batch } = state;
+  const isActive = (name: string) => !pass.failedHosts.has(name) && batch?.hasLeft(name) !== true;
   const activeInBatch = () => (batch?.hosts ?? play.hosts).filter(isActive);
   const changing = (value: () => Value): Template => ({
     span: play.span,
@@ -114,7 +116,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
     ['ansible_play_hosts', changing(() => (play.unordered ?? play.hosts).filter(isActive))],
     ['ansible_play_batch', changing(activeInBatch)],
   ]);
-  const { inventory } = runState;
+  const { inventory } = pass;
   const known = inventory.hosts.get(host);
   const fixed = new Map<string, () => Value>([
     ['inventory_hostname', () => host],
@@ -125,50 +127,47 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
     [
       'check_mode',
       () => {
-        runState.readCheckMode = true;
-        return runState.check;
+        pass.variables.hasReadCheckMode = true;
+        return pass.check;
       },
     ],
-    ['allowed_risks', () => runState.allowed],
-    ['repeated_run', () => runState.deps.repeated === true || runState.deps.recordedRun !== undefined],
+    ['allowed_risks', () => pass.dryRun.allowed],
+    ['repeated_run', () => pass.deps.repeated === true || pass.deps.recordedRun !== undefined],
     ['omit', () => OMIT],
     ['quorate_semantics', () => play.semantics ?? 'quorate'],
-    [CURRENT_FACTS, () => runState.hasCurrentFacts(host)],
+    [CURRENT_FACTS, () => pass.variables.hasCurrentFacts(host)],
   ]);
-  const { diff = false, verbose = 0, limit } = runState.deps.options;
+  const { diff = false, verbose = 0, limit } = pass.deps.options;
   const layers: readonly Layer[] = [
     ...(known ? [loginNamesOfHost(known)] : []),
     ...loginNamesOfKeywords(play.login),
     valuesLayer('role-defaults', {
       ansible_diff_mode: diff,
-      ansible_forks: runState.forks,
+      ansible_forks: forksOf(pass),
       ansible_verbosity: verbose,
       ...(limit === undefined ? {} : { ansible_limit: limit }),
     }),
     ...varsLayer('role-defaults', hostLists),
     // `ansible_facts` exists even before any facts are gathered.
     valuesLayer('role-defaults', { ansible_facts: {} }),
-    valuesLayer(
-      'role-defaults',
-      known?.isImplicit && hasPython(runState) ? { ansible_python_interpreter: PYTHON } : {},
-    ),
+    valuesLayer('role-defaults', known?.isImplicit && hasPython(pass) ? { ansible_python_interpreter: PYTHON } : {}),
     ...varsLayer('role-defaults', play.roleDefaults ?? new Map()),
     ...inventoryLayers(host, inventory),
-    { level: 'facts', kind: 'values', values: runState.factsOf(host) },
+    { level: 'facts', kind: 'values', values: pass.variables.factsOf(host) },
     ...varsLayer('play', play.vars),
     ...varsLayer('vars-files', play.fileVars ?? new Map()),
     ...varsLayer('role-vars', play.roleVars ?? new Map()),
-    ...runState.roleExportsOf(play.id).layers,
-    { level: 'included-vars', kind: 'vars', vars: runState.includedVarsOf(host) },
-    { level: 'found', kind: 'values', values: runState.hostVarsOf(host) },
+    ...pass.variables.roleExportsOf(play.id).layers,
+    { level: 'included-vars', kind: 'vars', vars: pass.variables.includedVarsOf(host) },
+    { level: 'found', kind: 'values', values: pass.variables.hostVarsOf(host) },
     valuesLayer('params', play.params),
     ...varsLayer('params', play.extraTemplates ?? noTemplates),
   ];
-  const { derived, machine } = runState.deps;
+  const { derived, machine } = pass.deps;
   const { extraVars, mergesMaps, lateFiles = [] } = play;
   const names = new Names(fixed, layers, {
     derived,
-    machine: machine && runState.readAhead.watch(machine),
+    machine: machine && pass.readAhead.watch(machine),
     extraVars,
     mergesMaps,
   });
@@ -220,7 +219,7 @@ const noTemplates: ReadonlyMap<string, Template> = new Map();
 
 const PYTHON = '/usr/bin/python3';
 
-const hasPython = ({ deps }: RunState): boolean => deps.machine?.look(PYTHON) !== undefined;
+const hasPython = ({ deps }: Pass): boolean => deps.machine?.look(PYTHON) !== undefined;
 
 /** The host's groups except `all`, sorted by name. */
 function groupsOf(host: string, { groups }: Inventory): readonly string[] {
@@ -229,10 +228,10 @@ function groupsOf(host: string, { groups }: Inventory): readonly string[] {
 }
 
 /** A host's address, variables, registers and facts, rendered when they are read. */
-function variablesOf(name: string, names: (host: string) => Names, { play, runState }: PlayState): Value {
-  const host = runState.inventory.hosts.get(name);
+function variablesOf(name: string, names: (host: string) => Names, { play, pass }: PlayState): Value {
+  const host = pass.inventory.hosts.get(name);
   if (!host) return {};
-  const { inventory } = runState;
+  const { inventory } = pass;
   const all: Record<string, Value> = {
     inventory_hostname: name,
     inventory_hostname_short: name.replace(/\..*/, ''),
@@ -241,17 +240,17 @@ function variablesOf(name: string, names: (host: string) => Names, { play, runSt
     ...(play.semantics === 'ansible' ? {} : { address: host.address }),
     ...inventory.valuesOf(host),
   };
-  for (const [name, template] of [...(host.templates ?? []), ...runState.includedVarsOf(host.name)]) {
+  for (const [name, template] of [...(host.templates ?? []), ...pass.variables.includedVarsOf(host.name)]) {
     Object.defineProperty(all, name, {
       enumerable: true,
       configurable: true,
       get: () => template.render(names(host.name)),
     });
   }
-  for (const [name, value] of runState.factsOf(host.name)) all[name] ??= value;
+  for (const [name, value] of pass.variables.factsOf(host.name)) all[name] ??= value;
   // Playbooks with params put the address into certificates and URLs, so no variable may replace it there.
   const highest = Object.entries(play.extraVars ?? { address: host.address });
-  for (const [name, value] of [...runState.hostVarsOf(host.name), ...highest])
+  for (const [name, value] of [...pass.variables.hostVarsOf(host.name), ...highest])
     Object.defineProperty(all, name, { enumerable: true, configurable: true, value });
   for (const [name, template] of play.extraTemplates ?? [])
     Object.defineProperty(all, name, { get: () => template.render(names(host.name)) });

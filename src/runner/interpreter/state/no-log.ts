@@ -4,8 +4,22 @@ import type { Fault } from '../fault.ts';
 
 const HIDDEN = '(hidden by no_log)';
 
+/** The tasks whose events must not show everything, by their IDs. */
+export class HiddenTasks {
+  readonly noLog = new Set<string>();
+  /** The tasks with `diff: false`. */
+  readonly noDiff = new Set<string>();
+
+  visiblePartOf(event: RunEvent): RunEvent | undefined {
+    if (!('where' in event)) return event;
+    const { task } = event.where;
+    const visible = this.noLog.has(task) ? withoutDetails(event) : event;
+    return visible && this.noDiff.has(task) ? withoutDiff(visible) : visible;
+  }
+}
+
 /** Reduces an event of a task with `no_log` to whether it ran, where, and with which status. */
-export function withoutDetails(event: RunEvent): RunEvent | undefined {
+function withoutDetails(event: RunEvent): RunEvent | undefined {
   switch (event.type) {
     case 'progress':
       return undefined;
@@ -26,7 +40,7 @@ export function withoutDetails(event: RunEvent): RunEvent | undefined {
 }
 
 /** Keeps the descriptions of changes, without the values before and after. */
-export function withoutDiff(event: RunEvent): RunEvent {
+function withoutDiff(event: RunEvent): RunEvent {
   if (event.type !== 'changing' && event.type !== 'ended' && event.type !== 'recalled') return event;
   return { ...event, changes: event.changes.map(({ what }) => ({ what })) };
 }

@@ -1,11 +1,13 @@
 // Reports an include that was skipped or that failed before its steps could run.
+
 import type { Where } from '../../../core/event.ts';
 import { type Include, keywordOf, tasksOf } from '../../../core/plan.ts';
 import type { Unknown } from '../../../core/value.ts';
 import { type Fault, faultOf, isCatchable, reportOf } from '../fault.ts';
+import { skippedRegister, statusOf } from '../result.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
+import { reportRecollection, reportTaskEnd } from '../state/report.ts';
 import { phaseOf } from '../tasks/phase.ts';
-import { skippedRegister, statusOf } from '../tasks/result.ts';
 import { stepName } from '../variables/step-name.ts';
 import { isSurelyTrue } from '../variables/values.ts';
 
@@ -20,26 +22,29 @@ export function reportSkipped(
   reason: false | Unknown,
   label?: string,
 ): void {
-  const { runState } = stepContext;
-  const hostVars = runState.hostVarsOf(context.host);
+  const { pass } = stepContext;
+  const hostVars = pass.variables.hostVarsOf(context.host);
   for (const task of tasksOf(include.procedure ? [] : include.body)) {
     if (task.register === undefined) continue;
     if (reason !== false) hostVars.set(task.register, reason);
     else if (!hostVars.has(task.register)) hostVars.set(task.register, skippedRegister());
   }
   const where = whereOf(include, context, stepContext, label);
-  const record = runState.resumeState.takeResult(where);
-  if (record) {
-    runState.taskRecalled(record, where, false);
+  const recollection = pass.resume.recall(where);
+  if (recollection) {
+    reportRecollection(recollection, where, pass);
     return;
   }
-  runState.taskEnded({
-    where,
-    status: reason === false ? 'skipped' : 'unknown',
-    durationMs: 0,
-    result: {},
-    ...(reason === false ? {} : { text: `depends on ${reason.dependsOn}` }),
-  });
+  reportTaskEnd(
+    {
+      where,
+      status: reason === false ? 'skipped' : 'unknown',
+      durationMs: 0,
+      result: {},
+      ...(reason === false ? {} : { text: `depends on ${reason.dependsOn}` }),
+    },
+    pass,
+  );
 }
 
 export function reportFailure(
@@ -48,19 +53,22 @@ export function reportFailure(
   stepContext: StepContext,
   error: unknown,
 ): { readonly fault: Fault; readonly isIgnored: boolean } {
-  const { runState } = stepContext;
+  const { pass } = stepContext;
   const fault = faultOf(error);
   const where = whereOf(include, context, stepContext);
   const isIgnored = isCatchable(fault) && isSurelyTrue(include.ignoreErrors, context.names);
-  runState.halt(fault);
-  runState.resumeState.takeResult(where);
-  runState.taskEnded({
-    where,
-    status: statusOf(fault, { ignored: isIgnored, rescued: stepContext.rescued }),
-    durationMs: 0,
-    result: {},
-    error: reportOf(fault.failure, include.span),
-  });
+  pass.halt(fault);
+  pass.resume.recall(where);
+  reportTaskEnd(
+    {
+      where,
+      status: statusOf(fault, { ignored: isIgnored, rescued: stepContext.rescued }),
+      durationMs: 0,
+      result: {},
+      error: reportOf(fault.failure, include.span),
+    },
+    pass,
+  );
   return { fault, isIgnored };
 }
 

@@ -3,12 +3,13 @@ import type { Include, LateSteps, Loop, Step } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import type { Faults } from '../fault.ts';
+import { commonFields, failedRegister, loopResult, skippedRegister, withItem } from '../result.ts';
 import type { HostContext, RunSteps, StepContext } from '../state/host-context.ts';
-import type { RunState } from '../state/pass.ts';
+import type { Pass } from '../state/pass.ts';
 import { enteringHosts } from '../tasks/once.ts';
 import { phaseOf } from '../tasks/phase.ts';
-import { commonFields, failedRegister, loopResult, skippedRegister, withItem } from '../tasks/result.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
+import { enterRole } from '../variables/role-secrets.ts';
 import { type Names, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { stepName } from '../variables/step-name.ts';
 import { allHold, jsonOf, numberIfKnown } from '../variables/values.ts';
@@ -37,13 +38,13 @@ export async function runImport(
   stepContext: StepContext,
   enter: RunSteps,
 ): Promise<Faults> {
-  const { runState } = stepContext;
+  const { pass } = stepContext;
   if (contexts.length > 0) exportRole(include, stepContext);
   const inner = contexts
     .filter(context => !isRoleDone(include, context, stepContext))
     .map(context => {
       const names = context.names.with(...varsLayer(include.passesVars ? 'handed' : 'block', include.vars));
-      return { ...context, names: inRole(include, names, runState) };
+      return { ...context, names: inRole(include, names, pass) };
     });
   const conditions = [...stepContext.conditions, ...include.when];
   const inside = { ...stepContext, conditions, ...endOfRole(include) };
@@ -58,7 +59,7 @@ const roleKey = ({ once }: Include, { host }: HostContext, { play }: StepContext
   JSON.stringify([play.id, once, host]);
 
 function isRoleDone(include: Include, context: HostContext, stepContext: StepContext): boolean {
-  return include.once !== undefined && stepContext.runState.rolesDone.has(roleKey(include, context, stepContext));
+  return include.once !== undefined && stepContext.pass.shared.rolesDone.has(roleKey(include, context, stepContext));
 }
 
 function noteRoleDone(
@@ -68,7 +69,7 @@ function noteRoleDone(
   stepContext: StepContext,
 ): void {
   for (const context of include.once === undefined ? [] : contexts)
-    if (!faults.has(context.host)) stepContext.runState.rolesDone.add(roleKey(include, context, stepContext));
+    if (!faults.has(context.host)) stepContext.pass.shared.rolesDone.add(roleKey(include, context, stepContext));
 }
 
 /** Runs an include once for each iteration of its loop. */
@@ -138,7 +139,7 @@ export async function runInclude(
   if (include.register !== undefined) {
     for (const [host, results] of registers) {
       const [only = loopResult([])] = results;
-      stepContext.runState.hostVarsOf(host).set(include.register, include.loop ? loopResult(results) : only);
+      stepContext.pass.variables.hostVarsOf(host).set(include.register, include.loop ? loopResult(results) : only);
     }
   }
   return faults;
@@ -220,13 +221,13 @@ async function runIteration(
   stepContext: StepContext,
   enter: RunSteps,
 ): Promise<Faults> {
-  const { runState, cleaning } = stepContext;
-  const halted = runState.halted(cleaning);
+  const { pass, cleaning } = stepContext;
+  const halted = pass.halted(cleaning);
   if (halted) return new Map(contexts.map(({ host }) => [host, halted]));
   exportRole(include, stepContext);
   const within = label === undefined ? stepContext.within : [...stepContext.within, label];
   const name = stepName(include, include.file, contexts[0]?.names);
-  runState.emit({
+  pass.emit({
     type: 'include-entered',
     step: include.id,
     name,
@@ -267,31 +268,31 @@ function enteredContext(
     reportSkipped(include, { ...context, names }, stepContext, inside, iteration.label);
     return undefined;
   }
-  if (stepContext.play.extraVars) return { ...context, names: inRole(include, names, stepContext.runState) };
+  if (stepContext.play.extraVars) return { ...context, names: inRole(include, names, stepContext.pass) };
   const vars: Record<string, Value> = {};
   for (const name of include.vars.keys()) vars[name] = names.get(name) ?? null;
   return {
     ...context,
-    names: inRole(include, iteration.names.with(valuesLayer('handed', vars)), stepContext.runState),
+    names: inRole(include, iteration.names.with(valuesLayer('handed', vars)), stepContext.pass),
   };
 }
 
 /** Makes the variables of a public role visible to the rest of the play. */
-function exportRole({ exposes, role }: Include, { play, runState }: StepContext): void {
-  if (exposes && role) runState.roleExportsOf(play.id).take(role);
+function exportRole({ exposes, role }: Include, { play, pass }: StepContext): void {
+  if (exposes && role) pass.variables.roleExportsOf(play.id).take(role);
 }
 
-function inRole({ role }: Include, names: Names, runState: RunState): Names {
-  return role ? runState.enterRole(role, names) : names;
+function inRole({ role }: Include, names: Names, pass: Pass): Names {
+  return role ? enterRole(role, names, pass.deps) : names;
 }
 
 /** Waits between two iterations. A stop ends the wait; the next step then detects it. */
 async function pause(
   include: Include,
   context: HostContext | undefined,
-  { runState, cleaning }: StepContext,
+  { pass, cleaning }: StepContext,
 ): Promise<void> {
   const pauseS = context && numberIfKnown(include.loop?.pause, context.names, 'pause');
-  if (!pauseS || !runState.resumeState.isLive(context.host)) return;
-  await runState.deps.clock.sleep(pauseS * 1000, runState.waitSignal(cleaning)).catch(() => {});
+  if (!pauseS || !pass.resume.isLive(context.host)) return;
+  await pass.deps.clock.sleep(pauseS * 1000, pass.waitSignal(cleaning)).catch(() => {});
 }

@@ -35,11 +35,11 @@ async function runFor(
   outer: StepContext,
   runSteps: RunSteps,
 ): Promise<Fault | undefined> {
-  const { runState } = outer;
-  const noteEnd = (end: Value) => runState.hostVarsOf(caller.host).set(END_VARIABLE, end);
+  const { pass } = outer;
+  const noteEnd = (end: Value) => pass.variables.hostVarsOf(caller.host).set(END_VARIABLE, end);
   const host = nested.host.render(caller.names);
   if (host instanceof Unknown) return void noteEnd(host);
-  if (typeof host !== 'string' || !runState.inventory.hosts.has(host))
+  if (typeof host !== 'string' || !pass.inventory.hosts.has(host))
     throw new Failure('no-hosts', `\`play_on\` needs a host of the inventory, not ${textOf(host)}`, {
       span: nested.host.span,
     });

@@ -1,7 +1,6 @@
 import type { Procedure } from '../../../core/plan.ts';
 import { type Json, OMIT, Unknown, unknownIn } from '../../../core/value.ts';
-import { takeBackAfter } from '../../recovery/undo/take-back.ts';
-import { type Faults, worstOf } from '../fault.ts';
+import type { Faults } from '../fault.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import { type Names, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { jsonOf } from '../variables/values.ts';
@@ -22,7 +21,7 @@ export function namesInProcedure(
     if (unknown instanceof Unknown) return unknown;
     if (value !== OMIT) given[name] = jsonOf(value);
   }
-  const values = params.complete(given, stepContext.play.params, stepContext.runState.inventory);
+  const values = params.complete(given, stepContext.play.params, stepContext.pass.inventory);
   return caller.withoutPlaybook().with(...varsLayer('play', vars), valuesLayer('params', values));
 }
 
@@ -36,20 +35,11 @@ export async function runApart(
   run: (inside: StepContext) => Promise<Faults>,
 ): Promise<Faults> {
   const { extraVars: _values, extraTemplates: _templates, ...play } = stepContext.play;
-  const results = contexts.map(({ host }) => stepContext.runState.hostVarsOf(host));
+  const results = contexts.map(({ host }) => stepContext.pass.variables.hostVarsOf(host));
   const ofCaller = results.map(live => ({ live, saved: new Map(live) }));
   for (const live of results) live.clear();
-  const { runState } = stepContext;
-  const enteredBefore = runState.undo.entered.length;
   try {
-    const faults = await run({ ...stepContext, play, conditions: [] });
-    const undoables = runState.undo.entered.slice(enteredBefore);
-    const fault = worstOf([...faults.values()]);
-    if (runState.undo.isReplaying) return faults;
-    // A procedure is all or nothing by itself, whatever its caller does about the failure.
-    if (fault) await takeBackAfter(fault.kind, undoables, runState);
-    else runState.undo.clear(undoables);
-    return faults;
+    return await stepContext.pass.undo.runProcedure(() => run({ ...stepContext, play, conditions: [] }));
   } finally {
     for (const { live, saved } of ofCaller) {
       live.clear();

@@ -3,6 +3,7 @@ import type { Block, Clear, End, Flush, Step } from '../../../core/plan.ts';
 import { Unknown } from '../../../core/value.ts';
 import { type Fault, type Faults, faultOf, isCatchable } from '../fault.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
+import { refreshInventory } from '../tasks/grow-inventory.ts';
 import { phaseOf } from '../tasks/phase.ts';
 import { runTask } from '../tasks/run-task.ts';
 import { valuesLayer, varsLayer } from '../variables/scope.ts';
@@ -30,7 +31,7 @@ export async function runSteps(
       ({ host }) => !faults.has(host) && !batch.isOver(host) && endedRole?.has(host) !== true,
     );
     if (remaining.length === 0) break;
-    const halted = stepContext.runState.halted(stepContext.cleaning);
+    const halted = stepContext.pass.halted(stepContext.cleaning);
     if (halted) {
       for (const context of remaining) faults.set(context.host, halted);
       break;
@@ -98,14 +99,14 @@ async function runFlush(step: Flush, contexts: readonly HostContext[], stepConte
  * An unknown condition ends nothing, and a warning says so.
  */
 function runEnd(step: End, contexts: readonly HostContext[], stepContext: StepContext): Faults {
-  const { batch, runState, endedRole } = stepContext;
+  const { batch, pass, endedRole } = stepContext;
   const faults: Faults = new Map();
   const isMet = (context: HostContext): boolean => {
     try {
       const result = isDue(step, context, stepContext);
       if (result instanceof Unknown) {
         const message = `whether the ${step.of} ends here depends on ${result.dependsOn}; the following tasks are shown for ${context.host} as if it did not`;
-        runState.emit({ type: 'warning', message });
+        pass.emit({ type: 'warning', message });
       }
       return result === true;
     } catch (error) {
@@ -121,21 +122,19 @@ function runEnd(step: End, contexts: readonly HostContext[], stepContext: StepCo
 
 /** Clears facts, host failures or `undo` sections, or refreshes the inventory, if the step's conditions hold. */
 async function runClear(step: Clear, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
-  const { batch, runState } = stepContext;
+  const { batch, pass } = stepContext;
   const { what } = step;
   const faults: Faults = new Map();
-  // The journal says which blocks are final. A replay can come to a `clear_undo` that the run itself never reached.
-  if (what === 'undo' && runState.undo.isReplaying) return faults;
   // There is one inventory for all hosts.
   for (const context of what === 'inventory' ? contexts.slice(0, 1) : contexts) {
     const { host } = context;
     try {
       if (isDue(step, context, stepContext) !== true) continue;
-      if (what === 'facts') runState.clearFacts(host);
-      else if (what === 'undo') runState.undo.clear(runState.undo.entered.filter(({ block }) => block.host === host));
-      else if (what === 'inventory') await runState.refreshInventory();
+      if (what === 'facts') pass.variables.clearFacts(host);
+      else if (what === 'undo') pass.undo.makeFinal(host);
+      else if (what === 'inventory') await refreshInventory(pass);
       else {
-        runState.failedHosts.clear();
+        pass.failedHosts.clear();
         batch.forgiveFailures();
       }
     } catch (error) {

@@ -4,9 +4,10 @@ import type { LocalFiles, Probe, TaskHost } from '../../../core/host.ts';
 import type { Json } from '../../../core/value.ts';
 import { withAbsolutePaths } from '../../../host/host-path.ts';
 import { reusingReads } from '../../../host/shared-reads.ts';
-import { type ConnectionOptions, probeOf, withoutGateways } from '../hosts/host.ts';
+import { type ConnectionOptions, type Environment, probeOf, withoutGateways } from '../hosts/host.ts';
+import type { Attempt } from '../parts.ts';
 import { isSurelyTrue } from '../variables/values.ts';
-import { moduleVariables, type Variables } from './environment.ts';
+import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
 import type { Mode } from './mode.ts';
 
@@ -19,10 +20,7 @@ type Params = Readonly<Record<string, Json>>;
 export type Retry = 'never' | 'unless-lost';
 
 /** One attempt of a task on one host: the input of the four module kinds. */
-export interface AttemptContext extends Execution {
-  readonly params: Params;
-  readonly probe: Probe;
-  readonly connectionOptions: ConnectionOptions;
+export interface AttemptContext extends Execution, Attempt {
   readonly mode: Mode;
   /** Call this before starting something that must not simply be started again. */
   onceOnly(retry: Retry): void;
@@ -31,7 +29,7 @@ export interface AttemptContext extends Execution {
 interface AttemptInputs {
   readonly params: Params;
   readonly form?: Form | null;
-  readonly variables: Variables;
+  readonly variables: Environment;
   readonly mode: Mode;
 }
 
@@ -42,8 +40,8 @@ export async function attemptContext(
   signal: AbortSignal,
   onceOnly: AttemptContext['onceOnly'],
 ): Promise<AttemptContext> {
-  const { task, where, runState } = execution;
-  const { deps, connections } = runState;
+  const { task, where, pass } = execution;
+  const { deps, connections } = pass;
   const environment = moduleVariables(task, variables);
   const showsDiff = task.diff ? isSurelyTrue(task.diff, execution.names) : deps.options.diff;
   const options: ConnectionOptions = {
@@ -55,8 +53,8 @@ export async function attemptContext(
     frozen: connections.frozen ? true : undefined,
     diff: showsDiff ? true : undefined,
     takesRecentReadings: true,
-    assumed: runState.assumed,
-    evidence: runState.evidence,
+    assumed: pass.dryRun.assumed,
+    evidence: pass.evidence,
     ofTask: {
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),
@@ -67,7 +65,7 @@ export async function attemptContext(
     ...localFolder(execution),
     paramsForm: form || undefined,
     files: await readLocalFiles(execution, params),
-    progress: progress => runState.emit({ type: 'progress', where, progress }),
+    progress: progress => pass.emit({ type: 'progress', where, progress }),
     holdsSecret: text => deps.mask(text) !== text,
   };
   const connectionOptions = task.noLog ? withoutGateways(options) : options;
@@ -89,28 +87,28 @@ export function probeForObservation({ task, params, probe }: AttemptContext): Pr
  * As in Ansible, local commands run in the playbook's folder, unless the playbook declares params or they become a user
  * who may lack access.
  */
-function localFolder({ play, names, where, runState }: Execution): Pick<ConnectionOptions, 'folder'> {
-  const { connection = runState.inventory.hosts.get(where.on)?.connection, become } = where.as ?? {};
+function localFolder({ play, names, where, pass }: Execution): Pick<ConnectionOptions, 'folder'> {
+  const { connection = pass.inventory.hosts.get(where.on)?.connection, become } = where.as ?? {};
   const applies = play.extraVars !== undefined && connection === 'local' && (become?.user ?? 'root') === 'root';
   const path = applies ? names.get('playbook_dir') : undefined;
-  return typeof path === 'string' && runState.deps.machine?.look(path) ? { folder: { host: where.on, path } } : {};
+  return typeof path === 'string' && pass.deps.machine?.look(path) ? { folder: { host: where.on, path } } : {};
 }
 
 /**
  * Returns the task's own host with the task's login applied. With `delegate_to`, that login belongs to the delegate, so
  * only `become` is applied.
  */
-function taskHostOf({ task, where, runState }: Execution): TaskHost {
-  const host = runState.connections.inventoryHost(where.host);
+function taskHostOf({ task, where, pass }: Execution): TaskHost {
+  const host = pass.connections.inventoryHost(where.host);
   const { as = {} } = where;
   return { ...host, ...(task.delegateTo ? { become: as.become, isDelegated: true } : as) };
 }
 
-async function readLocalFiles({ task, runState }: Execution, params: Params): Promise<LocalFiles> {
+async function readLocalFiles({ task, pass }: Execution, params: Params): Promise<LocalFiles> {
   const paths = Object.entries(task.module.localFiles?.(params) ?? {});
   const files = paths.map(
     async ([parameter, name]) =>
-      [parameter, await runState.deps.localFile(name, task.folders, params.decrypt !== false)] as const,
+      [parameter, await pass.deps.localFile(name, task.folders, params.decrypt !== false)] as const,
   );
   return new Map(await Promise.all(files));
 }

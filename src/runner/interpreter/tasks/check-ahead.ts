@@ -13,8 +13,8 @@ export async function startChecksAhead(
   { host, names }: HostContext,
   stepContext: StepContext,
 ): Promise<void> {
-  const { runState, siblings = [] } = stepContext;
-  if (!runState.check || runState.connections.frozen || !runState.resumeState.isLive(host)) return;
+  const { pass, siblings = [] } = stepContext;
+  if (!pass.check || pass.connections.frozen || !pass.resume.isLive(host)) return;
   // Lookups are not evaluated, and results that are still to come are unknown.
   let known = names.withoutMachine();
   for (const next of checksFrom(task, siblings)) {
@@ -37,11 +37,11 @@ function* checksFrom(task: Task, siblings: readonly Step[]): Generator<Task> {
 }
 
 function start(attempt: AttemptContext): void {
-  const { task, params, where, runState } = attempt;
+  const { task, params, where, pass } = attempt;
   const { module } = task;
   const key = JSON.stringify([where.task, where.on, params]);
-  if (!('observe' in module) || !module.checksSetup?.(params) || runState.readAhead.checks.has(key)) return;
-  runState.readAhead.checks.add(key);
+  if (!('observe' in module) || !module.checksSetup?.(params) || pass.readAhead.checks.has(key)) return;
+  pass.readAhead.checks.add(key);
   const probe = { ...attempt.probe, progress: () => {} };
   // The task reports the failure when it makes the same check.
   module.observe(probeForObservation({ ...attempt, probe }), params).catch(() => undefined);

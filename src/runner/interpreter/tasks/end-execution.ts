@@ -6,8 +6,9 @@ import { isMap, Unknown, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { hasLongOutput } from '../../journal/long-output.ts';
 import { faultOf, isCatchable, reportOf } from '../fault.ts';
+import { type ExecutionResult, failedRegister, skippedRegister, statusOf, withReachability } from '../result.ts';
 import { hiddenFault } from '../state/no-log.ts';
-import { handlerName, notifiedBy } from '../steps/run-handlers.ts';
+import { reportTaskEnd } from '../state/report.ts';
 import type { Names } from '../variables/scope.ts';
 import { allHold, isSurelyTrue, jsonOf, withRegister } from '../variables/values.ts';
 import { describeCondition } from './condition.ts';
@@ -15,22 +16,22 @@ import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
 import { forgetIncludedVars } from './included-vars.ts';
 import { recordLeftFiles } from './left-files.ts';
-import { type ExecutionResult, failedRegister, skippedRegister, statusOf, withReachability } from './result.ts';
+import { handlerName, notifiedBy } from './notify.ts';
 
 /** Emits the `ended` event for an execution that began at `startMs`, and adds it to the host's totals. */
 export function reportEnd(execution: Execution, result: ExecutionResult, startMs: number): void {
-  const { task, runState, where } = execution;
+  const { task, pass, where } = execution;
   recordLeftFiles(execution, result);
   const { on = where.on, as, status, fault, changes, register, facts, answer, text, notMade, condition } = result;
   const isPartial = failedPartway(execution, result);
   // A change whose outcome is unknown remains in progress.
-  if (fault?.kind !== 'interrupted' && fault?.failure.code !== 'answer-lost') runState.endChange(where);
-  if (!fault) runState.resumeState.settled(where);
+  if (fault?.kind !== 'interrupted' && fault?.failure.code !== 'answer-lost') pass.progress.endChange(where);
+  if (!fault) pass.resume.settled(where);
   const mayNotify = text !== undefined && status === 'unknown';
   const endedDetails = withoutUndefined({
     where: { ...where, on, ...(as ? { as } : {}) },
     status,
-    durationMs: runState.deps.clock.now() - startMs,
+    durationMs: pass.deps.clock.now() - startMs,
     changes,
     result: register instanceof Unknown ? {} : jsonOf(register),
     ...(facts === undefined ? {} : recordedFacts(facts)),
@@ -43,7 +44,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     ...(status === 'changed' ? notifiedNames(execution, result) : {}),
   });
   const isCut = task.register === undefined && hasLongOutput(endedDetails.result);
-  runState.taskEnded(isCut ? { ...endedDetails, cutInJournal: true } : endedDetails, register);
+  reportTaskEnd(isCut ? { ...endedDetails, cutInJournal: true } : endedDetails, pass, register);
 }
 
 function recordedFacts(facts: ValueMap) {
@@ -55,8 +56,9 @@ function recordedFacts(facts: ValueMap) {
 /**
  * True if the task failed after it had started to change something. A command reports in `changed` whether it may have.
  */
-function failedPartway({ task, runState, where }: Execution, { fault, register }: ExecutionResult): boolean {
-  if (fault?.kind !== 'failed' || fault.failure.code === 'answer-lost' || !runState.isChanging(where)) return false;
+function failedPartway({ task, pass, where }: Execution, { fault, register }: ExecutionResult): boolean {
+  if (fault?.kind !== 'failed' || fault.failure.code === 'answer-lost' || !pass.progress.isChanging(where))
+    return false;
   return task.module.kind !== 'act' || (!(register instanceof Unknown) && isMap(register) && register.changed === true);
 }
 
@@ -85,11 +87,11 @@ export function skippedResult({ task, names }: Execution, condition: Template): 
 
 /** Check mode: the result if the condition, the list or the host is unknown. */
 export function unknownResult(execution: Execution, unknown: Unknown): ExecutionResult {
-  const { task, names, where, runState } = execution;
+  const { task, names, where, pass } = execution;
   if (task.module.kind === 'control' && task.module.namesFacts) {
     assumeFacts(execution, task.args.render(names), unknown);
   }
-  forgetIncludedVars(task, where.host, unknown, runState);
+  forgetIncludedVars(task, where.host, unknown, pass);
   return { status: 'unknown', changes: [], register: unknown, text: `depends on ${unknown.dependsOn}` };
 }
 
@@ -97,16 +99,16 @@ export function unknownResult(execution: Execution, unknown: Unknown): Execution
  * Builds the result of a failed task. `ignore_errors` and `rescue` apply only if the fault is one that playbooks may
  * handle.
  */
-export function failedResult({ task, names, where, rescued, runState }: Execution, error: unknown): ExecutionResult {
+export function failedResult({ task, names, where, rescued, pass }: Execution, error: unknown): ExecutionResult {
   const thrown = faultOf(error);
   const fault = { ...(task.noLog ? hiddenFault(thrown) : thrown), task: where.name, module: where.module };
-  runState.halt(fault);
+  pass.halt(fault);
   const ignoresError = isCatchable(fault) ? task.ignoreErrors : undefined;
   const ignoring = fault.kind === 'unreachable' ? task.ignoreUnreachable : ignoresError;
   const ignored = isSurelyTrue(ignoring, names);
   const status = statusOf(fault, { ignored, rescued });
   const { result: knownResult } = thrown.failure;
-  const hasStarted = knownResult.changed === undefined && (runState.isChanging(where) || 'rc' in knownResult);
+  const hasStarted = knownResult.changed === undefined && (pass.progress.isChanging(where) || 'rc' in knownResult);
   const result = hasStarted ? countAsChange(task, names, failedRegister(thrown)) : failedRegister(thrown);
   return { status, fault, changes: [], register: withReachability(task, result, fault.kind === 'unreachable') };
 }

@@ -4,15 +4,14 @@ import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import { ExactNumber, isList, isMap, OMIT, Unknown, type Value } from '../../../core/value.ts';
+import type { Environment } from '../hosts/host.ts';
 import { textOf, withoutOmitted } from '../variables/values.ts';
-
-export type Variables = Readonly<Record<string, string>>;
 
 /**
  * The environment variables for a task's commands, from its own `environment` and the inherited ones; the innermost
  * wins. Throws Failure `invalid-value` if a value is neither a string nor a number.
  */
-export function environmentOf({ environment = [], module }: Task, scope: Scope): Variables | Unknown {
+export function environmentOf({ environment = [], module }: Task, scope: Scope): Environment | Unknown {
   const variables: Record<string, string> = {};
   const render = module.setsFacts === true ? whereDefined : (template: Template) => template.render(scope);
   for (const template of environment) {
@@ -63,7 +62,7 @@ function invalid(message: string, span: Span): Failure {
  * the cluster with options and etcdctl rejects both together. They also keep the session's locale, as in Ansible,
  * unlike modules that parse their output.
  */
-export function moduleVariables({ module }: Task, variables: Variables): Variables {
+export function moduleVariables({ module }: Task, variables: Environment): Environment {
   if (module.kind === 'act' && module.freeForm !== undefined) return { LC_ALL: '', ...variables };
   const own = Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith('ETCDCTL_')));
   return own.PATH === undefined ? own : { ...own, PATH: withSystemFolders(own.PATH) };

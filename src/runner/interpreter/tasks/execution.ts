@@ -17,6 +17,6 @@ export function conditionsOf({ task, conditions }: Execution): readonly Template
 }
 
 /** True if recorded results no longer apply to this execution. */
-export function isLive({ runState, where, done }: Execution): boolean {
-  return done?.has(where.host) !== true && runState.resumeState.isLive(where.host);
+export function isLive({ pass, where, done }: Execution): boolean {
+  return done?.has(where.host) !== true && pass.resume.isLive(where.host);
 }

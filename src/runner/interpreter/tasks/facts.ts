@@ -13,10 +13,12 @@ export function factsHost({ delegateFacts }: Task, { host, on }: Where): string 
 }
 
 /** Check mode: records the facts that the task would set, so that later uses are unknown instead of undefined. */
-export function assumeFacts({ task, where, runState }: Execution, args: Value, instead?: Value): void {
+export function assumeFacts({ task, where, pass }: Execution, args: Value, instead?: Value): void {
   if (task.module.kind !== 'control' || !task.module.namesFacts || !isMap(args)) return;
-  for (const [name, value] of Object.entries(args))
-    runState.assumeFact(factsHost(task, where), where, name, instead ?? value);
+  for (const [name, value] of Object.entries(args)) {
+    pass.variables.hostVarsOf(factsHost(task, where)).set(name, instead ?? value);
+    pass.recorder?.factSet(where, name, instead ?? value);
+  }
 }
 
 /** Adds Ansible's prefixed names to the result of `setup`, such as `ansible_hostname` for `hostname`. */
@@ -50,18 +52,18 @@ const isRestricted = (name: string): boolean => RESTRICTED.test(name) || isLogin
 export function addFacts(
   module: Module,
   { ansible_facts: returned }: ValueMap,
-  { runState, task, where }: AttemptContext,
+  { pass, task, where }: AttemptContext,
 ): Readonly<Record<string, Json>> | undefined {
   if (!module.setsFacts || returned === undefined || !isMap(returned)) return undefined;
   const gathered = Object.fromEntries(Object.entries(returned).filter(([name]) => !isRestricted(name)));
   const host = factsHost(task, where);
-  const known = runState.hostVarsOf(host).get('ansible_facts');
+  const known = pass.variables.hostVarsOf(host).get('ansible_facts');
   const named = Object.entries(gathered).map(([name, value]) => [name.replace(/^ansible_/, ''), value]);
   // In Ansible, `ansible_local` keeps its prefix inside `ansible_facts`.
   const local = named.flatMap(([name, value]) => (name === 'local' ? [['ansible_local', value]] : []));
   const earlier = known !== undefined && isMap(known) ? known : {};
   const all: ValueMap = { ...earlier, ...Object.fromEntries([...named, ...local]) };
   const variables = { ansible_facts: all, ...(module.setsFacts === 'as-named' ? gathered : {}) };
-  for (const [name, value] of Object.entries(variables)) runState.setFact(host, name, value);
+  for (const [name, value] of Object.entries(variables)) pass.variables.setFact(host, name, value);
   return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, jsonOf(value)]));
 }

@@ -34,7 +34,7 @@ function scopesOf({ loop }: Task, names: Names): readonly Names[] {
 }
 
 async function foreseeAttempt(execution: Execution): Promise<AttemptContext | undefined> {
-  const { task, names, runState, cleaning } = execution;
+  const { task, names, pass, cleaning } = execution;
   if (allHold(conditionsOf(execution), names) !== true) return undefined;
   const args = withoutOmitted(task.args.render(names));
   const variables = environmentOf(task, names);
@@ -43,7 +43,7 @@ async function foreseeAttempt(execution: Execution): Promise<AttemptContext | un
   const target = targetOn(execution, on);
   if (unknownIn(args) || variables instanceof Unknown || target instanceof Unknown) return undefined;
   const where = { ...execution.where, ...target };
-  const params = runState.deps.validate(task.module, jsonOf(args));
+  const params = pass.deps.validate(task.module, jsonOf(args));
   const inputs = { params, variables, mode: modeOf(execution, params) };
-  return await attemptContext({ ...execution, where }, inputs, runState.waitSignal(cleaning), () => {});
+  return await attemptContext({ ...execution, where }, inputs, pass.waitSignal(cleaning), () => {});
 }

@@ -1,7 +1,7 @@
 import { formOf, isForm, mapWithForm } from '../../../core/ansible/forms.ts';
 import type { RunEffect } from '../../../core/module.ts';
 import { isMap, type Value, type ValueMap } from '../../../core/value.ts';
-import type { RunState } from '../state/pass.ts';
+import type { Pass } from '../state/pass.ts';
 import type { RunInventory } from '../variables/run-inventory.ts';
 
 type Growth =
@@ -15,7 +15,7 @@ interface Grown {
 }
 
 /** Adds a host or a group to the inventory of the run. */
-export function growInventory(effect: Growth, host: string, { inventory, connections }: RunState): Grown {
+export function growInventory(effect: Growth, host: string, { inventory, connections }: Pass): Grown {
   const name = effect.kind === 'join-group' ? host : effect.name;
   const grown = effect.kind === 'join-group' ? joinGroup(effect, host, inventory) : addHost(effect, inventory);
   const added = grown.changed ? inventory.hosts.get(name) : undefined;
@@ -40,20 +40,24 @@ function addHost({ name, groups, vars }: Extract<Growth, { kind: 'add-host' }>, 
 }
 
 /** On resume, replays an `add_host` or `group_by` from its recorded result. */
-export function restoreGrowth(host: string, result: Value, runState: RunState): void {
+export function restoreGrowth(host: string, result: Value, pass: Pass): void {
   if (!isMap(result)) return;
   const { add_host: added, add_group: group, parent_groups: parents } = result;
   if (typeof group === 'string') {
-    growInventory({ kind: 'join-group', group, parents: textsIn(parents) }, host, runState);
+    growInventory({ kind: 'join-group', group, parents: textsIn(parents) }, host, pass);
   }
   if (added === undefined || !isMap(added)) return;
   const { host_vars: json = {}, host_vars_form: form } = added;
   const vars = isMap(json) ? mapWithForm(json, isForm(form) ? form : null) : {};
-  growInventory(
-    { kind: 'add-host', name: String(added.host_name), groups: textsIn(added.groups), vars },
-    host,
-    runState,
-  );
+  growInventory({ kind: 'add-host', name: String(added.host_name), groups: textsIn(added.groups), vars }, host, pass);
 }
 
 const textsIn = (value: Value | undefined): readonly string[] => (Array.isArray(value) ? value.map(String) : []);
+
+/** Rereads the inventory, and reapplies the hosts and groups that tasks have added. Throws Failure. */
+export async function refreshInventory({ deps, inventory, connections }: Pass): Promise<void> {
+  const current = await deps.readInventory?.();
+  if (!current) return;
+  inventory.replace(current);
+  for (const host of inventory.hosts.values()) connections.addHost(host);
+}

@@ -3,19 +3,19 @@ import type { LeftFile } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import { diskUsage } from '../../../host/disk-usage.ts';
 import { probeOf } from '../hosts/host.ts';
-import type { RunState } from '../state/pass.ts';
+import type { ExecutionResult } from '../result.ts';
+import type { Pass } from '../state/pass.ts';
 import type { Execution } from './execution.ts';
-import type { ExecutionResult } from './result.ts';
 
 export function recordLeftFiles(
-  { task, where, runState }: Execution,
+  { task, where, pass }: Execution,
   { status, register, on = where.on }: ExecutionResult,
 ): void {
-  if (runState.check || status !== 'changed' || task.noLog) return;
+  if (pass.check || status !== 'changed' || task.noLog) return;
   for (const file of task.module.leaves?.(register, on) ?? []) {
     // Skip the combined result of a loop, and results that the journal has only in part: they name no file.
     if (typeof file.path === 'string' && typeof file.host === 'string')
-      runState.leftFiles.set(JSON.stringify(file), file);
+      pass.progress.leftFiles.set(JSON.stringify(file), file);
   }
 }
 
@@ -23,12 +23,12 @@ export function recordLeftFiles(
  * Adds sizes to the files that the run left on disk, if their host reports them. Files that no longer exist are
  * omitted.
  */
-export async function measureLeftFiles(runState: RunState): Promise<readonly LeftFile[]> {
-  const files = [...runState.leftFiles.values()];
+export async function measureLeftFiles(pass: Pass): Promise<readonly LeftFile[]> {
+  const files = [...pass.progress.leftFiles.values()];
   const hosts = [...new Set(files.map(({ host }) => host))];
   const withSizes = hosts.map(async host => {
     const paths = files.filter(file => file.host === host).map(({ path }) => path);
-    const sizes = await sizesOn(host, paths, runState);
+    const sizes = await sizesOn(host, paths, pass);
     return paths.flatMap(path => {
       if (!sizes) return [{ host, path }];
       const bytes = sizes.get(path);
@@ -41,7 +41,7 @@ export async function measureLeftFiles(runState: RunState): Promise<readonly Lef
 async function sizesOn(
   host: string,
   paths: readonly string[],
-  { deps, connections }: RunState,
+  { deps, connections }: Pass,
 ): Promise<ReadonlyMap<string, number> | undefined> {
   const connectionOptions = {
     connections,

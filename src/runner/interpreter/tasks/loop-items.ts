@@ -2,13 +2,14 @@ import type { Loop } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
 import { type Fault, isCatchable, worstOf } from '../fault.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
+import { type ExecutionResult, loopResult, loopStatus, withItem } from '../result.ts';
 import { hiddenLabel } from '../state/no-log.ts';
+import { reportRecollection } from '../state/report.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { stepName } from '../variables/step-name.ts';
 import { allHold, firstFailing, numberIfKnown, withRegister } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive } from './execution.ts';
-import { type ExecutionResult, loopResult, loopStatus, withItem } from './result.ts';
 import { runTaskOnHost } from './run-task-on-host.ts';
 
 /**
@@ -16,8 +17,8 @@ import { runTaskOnHost } from './run-task-on-host.ts';
  * because the result of the loop follows from theirs.
  */
 export async function runLoopItems(execution: Execution, loop: Loop): Promise<ExecutionResult> {
-  const { names, runState, where } = execution;
-  const startMs = runState.deps.clock.now();
+  const { names, pass, where } = execution;
+  const startMs = pass.deps.clock.now();
   let result: ExecutionResult;
   try {
     const iterations = iterationsOf(loop, names);
@@ -29,8 +30,8 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
     // An invalid list does not matter if the condition skips the task anyway.
     result = skippedByCondition(execution) ?? failedResult(execution, error);
   }
-  const record = runState.resumeState.takeResult(where);
-  if (record) runState.taskRecalled(record, where, false);
+  const recollection = pass.resume.recall(where);
+  if (recollection) reportRecollection(recollection, where, pass);
   else reportEnd(execution, result, startMs);
   return result;
 }
@@ -65,8 +66,8 @@ async function runIterations(
  * True if the loop's items run in parallel. Check mode always predicts changes in order, because each verdict depends
  * on the earlier changes.
  */
-function runsInParallel({ task, runState }: Execution): boolean {
-  return task.loop?.isParallel === true && (!runState.check || task.module.kind === 'observe');
+function runsInParallel({ task, pass }: Execution): boolean {
+  return task.loop?.isParallel === true && (!pass.check || task.module.kind === 'observe');
 }
 
 /**
@@ -81,13 +82,13 @@ async function runInOrder(
   iterations: readonly Iteration[],
   pauseMs: number,
 ): Promise<ItemResults> {
-  const { cleaning, runState, where } = execution;
+  const { cleaning, pass, where } = execution;
   const live = isLive(execution);
   const results: ExecutionResult[] = [];
   for (const [index, iteration] of iterations.entries()) {
-    if (index > 0 && pauseMs > 0 && runState.resumeState.isLive(where.host))
-      await runState.deps.clock.sleep(pauseMs, runState.waitSignal(cleaning)).catch(() => {});
-    const halted = runState.halted(cleaning);
+    if (index > 0 && pauseMs > 0 && pass.resume.isLive(where.host))
+      await pass.deps.clock.sleep(pauseMs, pass.waitSignal(cleaning)).catch(() => {});
+    const halted = pass.halted(cleaning);
     if (halted) return { results, halted };
     const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
     results.push(withItemOf(iteration, result));
@@ -97,7 +98,7 @@ async function runInOrder(
 }
 
 async function runAtOnce(execution: Execution, iterations: readonly Iteration[]): Promise<ItemResults> {
-  const { cleaning, runState, forks } = execution;
+  const { cleaning, pass, forks } = execution;
   const live = isLive(execution);
   const turns = new Semaphore(forks);
   let halted: Fault | undefined;
@@ -105,7 +106,7 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
   const runs = iterations.map(async (iteration, index): Promise<readonly ExecutionResult[]> => {
     const turn = await turns.acquire();
     try {
-      if (!isEnded) halted ??= runState.halted(cleaning);
+      if (!isEnded) halted ??= pass.halted(cleaning);
       if (isEnded || halted) return [];
       const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
       isEnded ||= endsLoop(result);

@@ -12,12 +12,12 @@ export type Mode = 'real' | 'check' | 'alone';
 type Params = Readonly<Record<string, Json>>;
 
 /** The mode of a task in a pass. `check_mode: false` only counts if the task is known to change nothing. */
-export function modeOf({ task, names, runState }: Execution, params: Params): Mode {
+export function modeOf({ task, names, pass }: Execution, params: Params): Mode {
   const ownMode = task.checkMode && valueIfKnown(allHold([task.checkMode], names));
   if (ownMode === true) return 'alone';
   // When a resume repeats its checks, read-only commands really run too.
-  const mayRun = ownMode === false || (runState.completed !== undefined && runState.skippedChanges === 0);
-  return runState.check && !(mayRun && isReadOnly(task, params)) ? 'check' : 'real';
+  const mayRun = ownMode === false || (pass.resume.isRechecking && !pass.dryRun.hasSkippedChanges);
+  return pass.check && !(mayRun && isReadOnly(task, params)) ? 'check' : 'real';
 }
 
 /**

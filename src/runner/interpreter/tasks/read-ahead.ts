@@ -25,7 +25,7 @@ export async function startReadAhead(
   stepContext: StepContext,
 ): Promise<void> {
   if (task.module.kind !== 'observe' || !isInstant(task) || !isQuiet(host, stepContext)) return;
-  const { windows } = stepContext.runState.readAhead;
+  const { windows } = stepContext.pass.readAhead;
   if (windows.get(host)?.tasks.delete(task)) return;
   const attempts: AttemptContext[] = [];
   const tasks = new Set<Task>();
@@ -43,12 +43,12 @@ export async function startReadAhead(
   }
   const answers = new Map<string, Promise<unknown>>();
   for (const attempt of attempts.length > 1 ? attempts.slice(0, MOST_AHEAD) : []) request(attempt, answers);
-  windows.set(host, { tasks, answers, requestedAtMs: stepContext.runState.deps.clock.now() });
+  windows.set(host, { tasks, answers, requestedAtMs: stepContext.pass.deps.clock.now() });
 }
 
 /** Returns the module's prefetched result, or runs the module now. */
 export function observeOrTakeAnswer(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
-  const window = attempt.runState.readAhead.windows.get(attempt.where.host);
+  const window = attempt.pass.readAhead.windows.get(attempt.where.host);
   const isFresh = window && attempt.probe.clock.now() - window.requestedAtMs < FRESH_MS;
   const answer = isFresh ? window.answers.get(keyOf(attempt)) : undefined;
   window?.answers.delete(keyOf(attempt));
@@ -69,8 +69,8 @@ export function isInstant(task: Task): boolean {
  * True if reading ahead is safe: the next tasks will really query the host, and nothing else in the run can change it
  * meanwhile.
  */
-function isQuiet(host: string, { runState, play }: StepContext): boolean {
-  return !play.free && !runState.jobs.isRunning && runState.skippedChanges === 0 && runState.resumeState.isLive(host);
+function isQuiet(host: string, { pass, play }: StepContext): boolean {
+  return !play.free && !pass.jobs.isRunning && !pass.dryRun.hasSkippedChanges && pass.resume.isLive(host);
 }
 
 function* instantTasksFrom(task: Task, siblings: readonly Step[] = []): Generator<Task> {

@@ -3,16 +3,7 @@ import { Failure } from '../../../core/failure.ts';
 import { withPathsBeside } from '../../../core/parameters/local-path.ts';
 import type { Template } from '../../../core/template.ts';
 import { type Json, Unknown, unknownIn, type Value } from '../../../core/value.ts';
-import { noteManualSteps } from '../../safety/manual-steps.ts';
 import { faultOf, isCatchable } from '../fault.ts';
-import { startTimeout, type Timeout } from '../timeout.ts';
-import { allHold, jsonOf, numberIfKnown, valueIfKnown, withoutOmitted, withRegister } from '../variables/values.ts';
-import { attemptContext, type Retry } from './attempt-context.ts';
-import { environmentOf } from './environment.ts';
-import type { Execution } from './execution.ts';
-import { assumeFacts } from './facts.ts';
-import { applyModule } from './kinds/apply-module.ts';
-import { modeOf } from './mode.ts';
 import {
   commonFields,
   type Done,
@@ -20,7 +11,16 @@ import {
   type ModuleOutcome,
   type OpenConditions,
   secretsOf,
-} from './result.ts';
+} from '../result.ts';
+import { startTimeout, type Timeout } from '../timeout.ts';
+import { allHold, jsonOf, numberIfKnown, valueIfKnown, withoutOmitted, withRegister } from '../variables/values.ts';
+import { attemptContext, type Retry } from './attempt-context.ts';
+import { environmentOf } from './environment.ts';
+import type { Execution } from './execution.ts';
+import { assumeFacts } from './facts.ts';
+import { applyModule } from './kinds/apply-module.ts';
+import { noteManualCheck } from './manual-steps.ts';
+import { modeOf } from './mode.ts';
 
 /** Records whether an action that must run only once has started. */
 export interface OnceOnly {
@@ -40,16 +40,16 @@ export async function runAttempt(
   once: OnceOnly,
   attemptCount: { readonly attempts?: number },
 ): Promise<ModuleOutcome> {
-  const { task, names, runState } = execution;
+  const { task, names, pass } = execution;
   const args = withoutOmitted(task.args.render(names));
   const unknown = unknownIn(args);
   if (unknown) return unknownOutcome(execution, args, unknown);
   const variables = environmentOf(task, names);
   if (variables instanceof Unknown) return unknownOutcome(execution, args, variables);
 
-  const valid = runState.deps.validate(task.module, jsonOf(args));
+  const valid = pass.deps.validate(task.module, jsonOf(args));
   const params = withPathsBeside(String(names.get('playbook_dir') ?? ''), task.module, valid);
-  for (const secret of task.module.secretsIn?.(params) ?? []) runState.deps.hide(secret);
+  for (const secret of task.module.secretsIn?.(params) ?? []) pass.deps.hide(secret);
   const mode = modeOf(execution, params);
   const timeout = startTaskTimeout(execution);
   let outcome: ModuleOutcome;
@@ -77,21 +77,21 @@ export async function runAttempt(
  * Starts the task's `timeout`. A read-only task is also cancelled by a stop request, because it leaves nothing half
  * done.
  */
-function startTaskTimeout({ task, names, cleaning, runState }: Execution): Timeout {
-  const { clock, abort } = runState.deps;
+function startTaskTimeout({ task, names, cleaning, pass }: Execution): Timeout {
+  const { clock, abort } = pass.deps;
   const limitS = numberIfKnown(task.timeout, names, 'timeout');
   const onlyReads = task.module.kind === 'observe' || task.module.kind === 'control';
-  const signal = onlyReads ? runState.waitSignal(cleaning) : abort;
+  const signal = onlyReads ? pass.waitSignal(cleaning) : abort;
   // Use Ansible's wording, because playbooks match on this message.
   const msg = `The ${task.module.name} action failed to execute in the expected time frame (${limitS}) and was terminated`;
   return startTimeout(limitS === undefined ? undefined : limitS * 1000, clock, signal, { msg });
 }
 
 /** Converts a failure to a result if `failed_when` is false. Throws otherwise. */
-function acceptedFailure({ task, names, runState }: Execution, error: unknown): Done {
+function acceptedFailure({ task, names, pass }: Execution, error: unknown): Done {
   const fault = faultOf(error);
   const { result } = fault.failure;
-  for (const secret of secretsOf(task.module, result)) runState.deps.hide(jsonOf(secret));
+  for (const secret of secretsOf(task.module, result)) pass.deps.hide(jsonOf(secret));
   if (!task.failedWhen || !isCatchable(fault)) throw error;
   const fails = valueIfKnown(allHold(task.failedWhen, withRegister(task, names, failedRegister(fault))));
   if (fails !== false) {
@@ -112,8 +112,8 @@ function acceptedFailure({ task, names, runState }: Execution, error: unknown): 
  * module's failure. Throws Failure `condition-not-met`.
  */
 function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly, isAccepted: boolean): Done {
-  const { task, runState } = execution;
-  for (const secret of secretsOf(task.module, outcome.result)) runState.deps.hide(jsonOf(secret));
+  const { task, pass } = execution;
+  for (const secret of secretsOf(task.module, outcome.result)) pass.deps.hide(jsonOf(secret));
   const changes = task.changedWhen && evaluateFor('changed_when_result', task.changedWhen, execution, outcome);
   const done = { ...outcome, changed: valueIfKnown(changes ?? outcome.changed) ?? outcome.changed };
   const hasFailed =
@@ -168,7 +168,7 @@ function openConditions({
 /** Check mode: the outcome if parameters are unknown. */
 function unknownOutcome(execution: Execution, args: Value, because: Unknown): ModuleOutcome {
   assumeFacts(execution, args);
-  noteManualSteps(execution, args);
+  noteManualCheck(execution, args);
   return { kind: 'unknown', because, changes: [], text: `depends on ${because.dependsOn}` };
 }
 

@@ -1,14 +1,14 @@
 import type { Where } from '../../../core/event.ts';
 import { isMap, type ValueMap } from '../../../core/value.ts';
 import { faultOf } from '../fault.ts';
+import { commonFields, type ExecutionResult, failedRegister } from '../result.ts';
 import { numberIfKnown } from '../variables/values.ts';
 import { failedResult, reportEnd } from './end-execution.ts';
 import type { Execution } from './execution.ts';
-import { commonFields, type ExecutionResult, failedRegister } from './result.ts';
 
 /** True for a task that runs in the background (`poll: 0`). That never happens in check mode. */
-export function isDetached({ task, names, runState }: Execution): boolean {
-  return !runState.check && task.poll !== undefined && numberIfKnown(task.poll, names, 'poll') === 0;
+export function isDetached({ task, names, pass }: Execution): boolean {
+  return !pass.check && task.poll !== undefined && numberIfKnown(task.poll, names, 'poll') === 0;
 }
 
 /**
@@ -20,11 +20,11 @@ export function startDetached(
   where: Where,
   run: (execution: Execution) => Promise<ExecutionResult>,
 ): ExecutionResult {
-  const { runState, task } = execution;
-  const id = runState.jobs.newId(task.id, where.host);
+  const { pass, task } = execution;
+  const id = pass.jobs.newId(task.id, where.host);
   const job = { ...execution, where: jobAt(where, id) };
-  const startMs = runState.deps.clock.now();
-  runState.jobs.start(id, async () => {
+  const startMs = pass.deps.clock.now();
+  pass.jobs.start(id, async () => {
     try {
       const result = await run(job);
       reportEnd(job, result, startMs);

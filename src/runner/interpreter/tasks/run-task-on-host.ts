@@ -3,12 +3,6 @@ import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import { type Names, valuesLayer } from '../variables/scope.ts';
-import { firstFailing, textOf } from '../variables/values.ts';
-import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
-import { conditionsOf, type Execution, isLive } from './execution.ts';
-import { recordLeftFiles } from './left-files.ts';
-import { restoreResult } from './restore-result.ts';
 import {
   commonFields,
   type Done,
@@ -16,28 +10,34 @@ import {
   type ModuleOutcome,
   skippedRegister,
   withReachability,
-} from './result.ts';
+} from '../result.ts';
+import { type Names, valuesLayer } from '../variables/scope.ts';
+import { firstFailing, textOf } from '../variables/values.ts';
+import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
+import { conditionsOf, type Execution, isLive } from './execution.ts';
+import { recordLeftFiles } from './left-files.ts';
+import { restoreResult } from './restore-result.ts';
 import { isDetached, startDetached } from './run-detached.ts';
 import { runWithRetries } from './run-with-retries.ts';
 import { type Target, targetOn } from './target.ts';
 
 /**
  * Runs a task for one host and item, or restores the result that an earlier process recorded. It emits the end event
- * and never throws. See `ResumeState.takeResult` for `live`.
+ * and never throws. See `Resume.recall` for `live`.
  */
 export async function runTaskOnHost(execution: Execution, live = isLive(execution)): Promise<ExecutionResult> {
   const restored = restoreResult(execution, live);
   if (restored) {
     recordLeftFiles(execution, restored);
-    recordIntentions(execution, restored);
+    passOnResult(execution, restored);
     return restored;
   }
-  if (execution.runState.undo.isReplaying) {
+  if (execution.pass.undo.isReplaying) {
     // The journal ends here for this host.
     execution.batch.endHosts([execution.where.host]);
     return { status: 'skipped', changes: [], register: skippedRegister() };
   }
-  const startMs = execution.runState.deps.clock.now();
+  const startMs = execution.pass.deps.clock.now();
   let result: ExecutionResult;
   let on = execution.where.on;
   try {
@@ -60,17 +60,13 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
   } catch (error) {
     result = { ...failedResult(execution, error), on };
   }
-  recordIntentions(execution, result);
+  passOnResult(execution, result);
   reportEnd(execution, result, startMs);
   return result;
 }
 
-/** Records, for the guard, which members the run will remove and which cluster it has restored. */
-function recordIntentions({ task, runState }: Execution, { status, register }: ExecutionResult): void {
-  if (status !== 'ok' && status !== 'changed') return;
-  for (const host of task.module.leavingHosts?.(register) ?? []) runState.leavingHosts.add(host);
-  const id = task.module.restoredCluster?.(register);
-  if (id !== undefined) runState.restoredClusters.add(id);
+function passOnResult({ task, pass }: Execution, { status, register }: ExecutionResult): void {
+  if (status === 'ok' || status === 'changed') pass.safety.afterTask(task, register);
 }
 
 /** Adds `ansible_delegated_vars`: the variables of the host that does the task for `host`. */

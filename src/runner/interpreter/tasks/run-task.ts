@@ -1,22 +1,22 @@
 import type { Task } from '../../../core/plan.ts';
-import { restartOrder } from '../../safety/rolling-restart.ts';
 import type { Fault, Faults } from '../fault.ts';
 import { loginNamesOfKeywords } from '../hosts/login.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
+import type { ExecutionResult } from '../result.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
-import type { RunState } from '../state/pass.ts';
-import { handlerName, notifiedBy } from '../steps/run-handlers.ts';
+import type { Pass } from '../state/pass.ts';
 import { varsLayer } from '../variables/scope.ts';
 import { taskName } from '../variables/step-name.ts';
 import { isSurelyTrue, numberIfKnown } from '../variables/values.ts';
 import { startChecksAhead } from './check-ahead.ts';
 import { failedResult } from './end-execution.ts';
 import type { Execution } from './execution.ts';
+import { orderOfHosts } from './host-order.ts';
 import { runLoopItems } from './loop-items.ts';
+import { handlerName, notifiedBy } from './notify.ts';
 import { isOnce } from './once.ts';
 import { phaseOf } from './phase.ts';
 import { isInstant, startReadAhead } from './read-ahead.ts';
-import type { ExecutionResult } from './result.ts';
 import { runTaskOnHost } from './run-task-on-host.ts';
 
 /** Runs a task on all hosts, `forks` at once. Returns the faults of the hosts on which it failed. */
@@ -25,12 +25,9 @@ export async function runTask(
   unordered: readonly HostContext[],
   stepContext: StepContext,
 ): Promise<Faults> {
-  const { runState, cleaning } = stepContext;
-  if (!isInstant(task)) {
-    runState.readAhead.discard();
-    if (task.module.kind !== 'act') await runState.commandWatch.compare();
-  }
-  const { atOnce, oneByOne } = await restartOrder(task, unordered, stepContext);
+  const { pass, cleaning } = stepContext;
+  if (!isInstant(task)) pass.readAhead.discard();
+  const { atOnce, oneByOne } = await orderOfHosts(task, unordered, stepContext);
   const contexts = [...atOnce, ...oneByOne];
   announceTask(task, contexts, stepContext);
   if (isRunOnce(task, contexts, stepContext)) return await runOnce(task, contexts, stepContext);
@@ -43,20 +40,20 @@ export async function runTask(
   const faults: Faults = new Map();
   for (const [i, { host }] of contexts.entries()) {
     const result = results[i];
-    const fault = result ? unignoredFault(result) : runState.halted(cleaning);
+    const fault = result ? unignoredFault(result) : pass.halted(cleaning);
     if (fault) faults.set(host, fault);
   }
   return faults;
 }
 
 function announceTask(task: Task, contexts: readonly HostContext[], stepContext: StepContext): void {
-  const { runState, within, play } = stepContext;
+  const { pass, within, play } = stepContext;
   const namesOf = ({ names }: HostContext) => names.with(...varsLayer('task', task.vars));
   const name = taskName(task, contexts[0] && namesOf(contexts[0]));
-  if (task.noLog) runState.noLogTasks.add(task.id);
+  if (task.noLog) pass.hiddenTasks.noLog.add(task.id);
   if (task.diff && !contexts.every(context => isSurelyTrue(task.diff, namesOf(context))))
-    runState.noDiffTasks.add(task.id);
-  runState.emit({
+    pass.hiddenTasks.noDiff.add(task.id);
+  pass.emit({
     type: 'task-started',
     task: task.id,
     name,
@@ -77,13 +74,13 @@ function isRunOnce({ module, runOnce, vars }: Task, hosts: readonly HostContext[
 }
 
 /** Returns a semaphore that admits `forks` hosts at once, or `throttle` if that is lower. */
-function turnsOf(task: Task, [context]: readonly HostContext[], { forks, play, runState }: StepContext): Semaphore {
+function turnsOf(task: Task, [context]: readonly HostContext[], { forks, play, pass }: StepContext): Semaphore {
   const limit = task.throttle && context ? numberIfKnown(task.throttle, context.names, 'throttle') : undefined;
   const turns = new Semaphore(limit ? Math.min(forks, limit) : forks);
   if (!limit || !play.free) return turns;
   // With the `free` strategy, hosts reach the task separately, so they must share one semaphore.
-  const shared = runState.throttleTurns.get(task.id) ?? turns;
-  runState.throttleTurns.set(task.id, shared);
+  const shared = pass.shared.throttleTurns.get(task.id) ?? turns;
+  pass.shared.throttleTurns.set(task.id, shared);
   return shared;
 }
 
@@ -93,28 +90,28 @@ function turnsOf(task: Task, [context]: readonly HostContext[], { forks, play, r
  * failed on all hosts, because none has the result.
  */
 async function runOnce(task: Task, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
-  const { runState, batch, within, cleaning } = stepContext;
+  const { pass, batch, within, cleaning } = stepContext;
   const onAllHosts = (fault: Fault | undefined): Faults =>
     new Map(fault ? contexts.map(({ host }) => [host, fault]) : []);
   const key = JSON.stringify([task.id, within]);
   const isAsInAnsible = stepContext.play.semantics === 'ansible';
-  const earlierBatch = isAsInAnsible ? undefined : runState.runOnceResults.get(key);
-  const recordedHost = runState.resumeState.hostOf(task.id, within);
+  const earlierBatch = isAsInAnsible ? undefined : pass.shared.runOnceResults.get(key);
+  const recordedHost = pass.resume.hostOf(task.id, within);
   const isRecorded = ({ host }: HostContext) => host === recordedHost;
   let result = earlierBatch && earlierBatch.batch !== batch ? earlierBatch.result : undefined;
   const turns = new Semaphore(1);
   for (const context of contexts.toSorted((a, b) => Number(isRecorded(b)) - Number(isRecorded(a)))) {
     if (result) break;
     const hostResult = await runOnHost(task, context, stepContext, turns);
-    if (!hostResult) return onAllHosts(runState.halted(cleaning));
+    if (!hostResult) return onAllHosts(pass.halted(cleaning));
     if (isAsInAnsible || hostResult.status !== 'skipped') result = hostResult;
   }
   if (!result) return new Map();
-  runState.runOnceResults.set(key, { result, batch });
+  pass.shared.runOnceResults.set(key, { result, batch });
   for (const { host } of contexts) {
-    registerResult(task, host, result, runState);
+    registerResult(task, host, result, pass);
     if (task.delegateFacts) continue;
-    for (const [name, value] of Object.entries(result.facts ?? {})) runState.setFact(host, name, value);
+    for (const [name, value] of Object.entries(result.facts ?? {})) pass.variables.setFact(host, name, value);
   }
   return onAllHosts(unignoredFault(result));
 }
@@ -126,10 +123,10 @@ async function runOnHost(
   stepContext: StepContext,
   turns: Semaphore,
 ): Promise<ExecutionResult | undefined> {
-  const { runState, within, cleaning } = stepContext;
+  const { pass, within, cleaning } = stepContext;
   const turn = await turns.acquire();
   try {
-    if (runState.halted(cleaning)) return undefined;
+    if (pass.halted(cleaning)) return undefined;
     await startReadAhead(task, { host, names: hostNames }, stepContext);
     await startChecksAhead(task, { host, names: hostNames }, stepContext);
     const names = hostNames.with(...loginNamesOfKeywords(task.login), ...varsLayer('task', task.vars));
@@ -138,7 +135,7 @@ async function runOnHost(
     const where = { task: task.id, name, module: task.module.name, host, on: host, within, ...phase };
     const execution: Execution = { ...stepContext, task, names, where };
     const result = task.loop ? await runLoopItems(execution, task.loop) : await runTaskOnHost(execution);
-    registerResult(task, host, result, runState);
+    registerResult(task, host, result, pass);
     return notifyHandlers(execution, result);
   } finally {
     turn.release();
@@ -147,11 +144,11 @@ async function runOnHost(
 
 /** Notifies the task's handlers. Returns the result unchanged, or a failed result if a handler does not exist. */
 function notifyHandlers(execution: Execution, result: ExecutionResult): ExecutionResult {
-  const { task, names, runState, where } = execution;
+  const { task, names, pass, where } = execution;
   try {
     for (const handler of notifiedBy(task, result, execution, names)) {
-      const isLive = runState.resumeState.isLive(where.host);
-      runState.notifiedHandlers.notify(handler, where.host, handlerName(handler, names), isLive);
+      const isLive = pass.resume.isLive(where.host);
+      pass.notifiedHandlers.notify(handler, where.host, handlerName(handler, names), isLive);
     }
     return result;
   } catch (error) {
@@ -159,8 +156,8 @@ function notifyHandlers(execution: Execution, result: ExecutionResult): Executio
   }
 }
 
-function registerResult({ register }: Task, host: string, result: ExecutionResult, runState: RunState): void {
-  if (register !== undefined) runState.hostVarsOf(host).set(register, result.register);
+function registerResult({ register }: Task, host: string, result: ExecutionResult, pass: Pass): void {
+  if (register !== undefined) pass.variables.hostVarsOf(host).set(register, result.register);
 }
 
 function unignoredFault({ status, fault }: ExecutionResult): Fault | undefined {

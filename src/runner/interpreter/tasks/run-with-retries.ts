@@ -2,10 +2,10 @@ import { Failure } from '../../../core/failure.ts';
 import type { Template } from '../../../core/template.ts';
 import { type RetryOptions, retry } from '../../../host/retry.ts';
 import { type Fault, faultOf, isCatchable } from '../fault.ts';
+import { failedRegister, type ModuleOutcome } from '../result.ts';
 import { allHold, numberIfKnown, withRegister } from '../variables/values.ts';
 import type { Retry } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
-import { failedRegister, type ModuleOutcome } from './result.ts';
 import { type OnceOnly, runAttempt } from './run-attempt.ts';
 
 /** Ansible's defaults for a task with `until` but without `retries`. */
@@ -17,7 +17,7 @@ const DELAY_S = 5;
  * action that must run only once and has started. Throws the last failure.
  */
 export async function runWithRetries(execution: Execution): Promise<ModuleOutcome> {
-  const { task, names, where, cleaning, runState } = execution;
+  const { task, names, where, cleaning, pass } = execution;
   const attempts = attemptsOf(execution);
   const delayMs = 1000 * (numberIfKnown(task.delay, names, 'delay') ?? DELAY_S);
   const backoff = numberIfKnown(task.backoff, names, 'backoff') ?? 1;
@@ -38,9 +38,9 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
   const isCounted = task.until.length > 0 || task.retries !== undefined;
 
   const waiter = {
-    clock: runState.deps.clock,
-    signal: runState.waitSignal(cleaning),
-    clusterCache: runState.connections.clusterCache,
+    clock: pass.deps.clock,
+    signal: pass.waitSignal(cleaning),
+    clusterCache: pass.connections.clusterCache,
   };
   const options: RetryOptions = {
     retries: attempts - 1,
@@ -48,7 +48,7 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
     factor: backoff,
     shouldRetry: mayRepeat,
     onWait: (error, attempt, waitMs) =>
-      runState.emit({ type: 'retry', where, attempt, attempts, waitMs, because: error.message }),
+      pass.emit({ type: 'retry', where, attempt, attempts, waitMs, because: error.message }),
   };
   let count: { readonly attempts?: number } = {};
   // Once the retries have run out, Ansible reports their number instead of that of the attempts.
@@ -81,9 +81,9 @@ function withFields(error: unknown, fields: { readonly attempts?: number }): unk
  * Returns the maximum number of attempts. Once check mode has skipped a change, there is only one attempt, because that
  * change will never take effect.
  */
-function attemptsOf({ task, names, runState }: Execution): number {
+function attemptsOf({ task, names, pass }: Execution): number {
   const retries = numberIfKnown(task.retries, names, 'retries') ?? (task.until.length > 0 ? RETRIES_OF_UNTIL : 0);
-  return runState.skippedChanges > 0 ? 1 : 1 + Math.max(0, Math.floor(retries));
+  return pass.dryRun.hasSkippedChanges ? 1 : 1 + Math.max(0, Math.floor(retries));
 }
 
 /**

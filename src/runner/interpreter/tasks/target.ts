@@ -10,17 +10,17 @@ export type Target = ReturnType<typeof executionHost>;
  * Failure.
  */
 export function targetOn(execution: Execution, name: string): Target | Unknown {
-  const { task, names, where, runState } = execution;
-  const host = runState.inventory.hosts.get(name);
+  const { task, names, where, pass } = execution;
+  const host = pass.inventory.hosts.get(name);
   // A control module needs no connection, and may be about to set the variables for one.
   if (!host || task.module.kind === 'control') return { on: name };
   const ofHost = name === where.host ? names : names.onHost(namesOfDelegate(execution, name));
   const reached = loginOf(task, names, host, ofHost.withoutLogin());
   if (reached instanceof Unknown) return reached;
-  const target = executionHost(host, reached.login, runState.inventory);
+  const target = executionHost(host, reached.login, pass.inventory);
   if (reached.becomePassword !== undefined) {
-    runState.deps.hide(reached.becomePassword);
-    runState.connections.becomePasswords.set(target.on, reached.becomePassword);
+    pass.deps.hide(reached.becomePassword);
+    pass.connections.becomePasswords.set(target.on, reached.becomePassword);
   }
   return target;
 }

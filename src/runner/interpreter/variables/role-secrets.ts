@@ -13,6 +13,7 @@ import {
   type Task,
 } from '../../../core/plan.ts';
 import { isMap, type Json, Unknown, unknownIn } from '../../../core/value.ts';
+import type { RunDeps } from '../../run-deps.ts';
 import { iterationsOf } from './loop.ts';
 import { Names, valuesLayer, varsLayer } from './scope.ts';
 import { jsonOf } from './values.ts';
@@ -143,4 +144,11 @@ function whereKnown<T>(work: () => T): T | undefined {
     if (!(error instanceof Failure)) throw error;
     return undefined;
   }
+}
+
+/** Returns the variables that are visible inside a role, and masks the role's secrets from now on. */
+export function enterRole(role: RoleScope, names: Names, { hide }: Pick<RunDeps, 'hide'>): Names {
+  const inside = names.inRole(role);
+  for (const secret of secretsOfRole(role, inside)) hide(secret);
+  return inside;
 }

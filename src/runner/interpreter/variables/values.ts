@@ -2,8 +2,18 @@ import { Failure } from '../../../core/failure.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
-import type { Json, Value, ValueMap } from '../../../core/value.ts';
-import { ExactNumber, entriesOf, isList, isMap, mapFrom, OMIT, Unknown } from '../../../core/value.ts';
+import {
+  ExactNumber,
+  entriesOf,
+  isList,
+  isMap,
+  type Json,
+  mapFrom,
+  OMIT,
+  Unknown,
+  type Value,
+  type ValueMap,
+} from '../../../core/value.ts';
 import { type Names, valuesLayer } from './scope.ts';
 
 /** Removes parameters that were set to `omit`. */

@@ -2,7 +2,8 @@ import type { Where } from '../../../core/event.ts';
 import type { Risk, ServiceRisk } from '../../../core/guard.ts';
 import { type Plan, tasksOfPlay } from '../../../core/plan.ts';
 import { isMap, type Value } from '../../../core/value.ts';
-import type { RunState } from '../../interpreter/state/pass.ts';
+import type { DryRunState } from '../../dry-run/dry-run-state.ts';
+import type { ClusterContext } from '../../safety/cluster-context.ts';
 
 interface Result {
   readonly where: Where;
@@ -13,7 +14,11 @@ interface Result {
  * True if the run restores a snapshot, or makes the data checks that precede a restore, and has not started the new
  * cluster yet.
  */
-export function isRestorePending(plan: Plan, remaining: RunState, { history: { changes } }: RunState): boolean {
+export function isRestorePending(
+  plan: Plan,
+  remaining: DryRunState,
+  { history: { changes } }: ClusterContext,
+): boolean {
   if (remaining.assumed.some(isRestore)) return true;
   const last = changes.findLastIndex(({ risks }) => risks.some(isRestore));
   if (last < 0) return dataReaders(plan).length > 0;
@@ -32,7 +37,7 @@ export function compareData(
   plan: Plan,
   results: readonly Result[],
   liveRevision: number,
-  { deps, history }: RunState,
+  { deps, history }: ClusterContext,
 ): { readonly revision: number; readonly differences: readonly string[] } {
   const restored = history.changes.flatMap(({ risks }) => risks.filter(isRestore)).flatMap(({ hosts }) => hosts);
   const found = [...revisionsByHost(plan, results)].filter(([host]) => !restored.includes(host));

@@ -1,27 +1,49 @@
-import { executionKey } from '../../../core/event.ts';
+import { executionKey, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { InterruptedChange } from '../../../core/recorded-run.ts';
-import type { AttemptContext } from '../../interpreter/tasks/attempt-context.ts';
-import type { Decision } from './resume-state.ts';
+import { Semaphore } from '../../interpreter/parallel.ts';
+import type { RunContext } from '../../interpreter/run-context.ts';
+import type { RunDeps } from '../../run-deps.ts';
 
-/**
- * Asks whether an interrupted task that must run only once was completed. The answer from the dry run also applies to
- * the real run. Throws Failure `outcome-unknown` if there is no answer.
- */
-export async function askWhetherCompleted(interrupted: InterruptedChange, attempt: AttemptContext): Promise<boolean> {
-  const { runState, where } = attempt;
-  const key = executionKey(where);
-  const decision = runState.decisions.get(key) ?? (await askForDecision(interrupted, attempt));
-  runState.decisions.set(key, decision);
-  if (!runState.check) runState.emit({ type: 'decided', where, ...decision });
-  return decision.decision === 'done';
+/** The user's answer about an interrupted task that must run only once. */
+interface Decision {
+  readonly decision: 'done' | 'again';
+  readonly how: 'typed' | '--assume-done' | '--repeat';
+}
+
+/** The user's answers about interrupted tasks that must run only once. */
+export class Decisions {
+  readonly #byExecution = new Map<string, Decision>();
+  /** Several hosts may need an answer at the same time. */
+  readonly #promptTurns = new Semaphore(1);
+  readonly #run: RunContext;
+
+  constructor(run: RunContext) {
+    this.#run = run;
+  }
+
+  /** Takes over the answers that were given in the dry run. */
+  adopt(other: Decisions): void {
+    for (const [execution, decision] of other.#byExecution) this.#byExecution.set(execution, decision);
+  }
+
+  /** Asks once whether the task was completed. Throws Failure `outcome-unknown` if there is no answer. */
+  async of(interrupted: InterruptedChange, where: Where): Promise<Decision['decision']> {
+    const { deps, check, emit } = this.#run;
+    const key = executionKey(where);
+    const decision = this.#byExecution.get(key) ?? (await askForDecision(interrupted, where, deps, this.#promptTurns));
+    this.#byExecution.set(key, decision);
+    if (!check) emit({ type: 'decided', where, ...decision });
+    return decision.decision;
+  }
 }
 
 async function askForDecision(
   { begunAtMs }: InterruptedChange,
-  { runState, where }: AttemptContext,
+  where: Where,
+  { options, prompts, resume, mask }: RunDeps,
+  promptTurns: Semaphore,
 ): Promise<Decision> {
-  const { options, prompts, resume } = runState.deps;
   const isNamed = (names: readonly string[] = []) => names.includes(where.task) || names.includes(where.name);
   if (isNamed(options.assumeDone)) return { decision: 'done', how: '--assume-done' };
   if (isNamed(options.repeat)) return { decision: 'again', how: '--repeat' };
@@ -29,9 +51,8 @@ async function askForDecision(
   const items = [...where.within, ...(where.item === undefined ? [] : [where.item])];
   const name = items.length === 0 ? where.name : `${where.name} (${items.join(', ')})`;
   const message = `“${name}” on ${where.on} must run only once; it was started at ${at}, and its outcome is unknown`;
-  // Several hosts may need an answer at the same time: ask one question after the other.
-  const turn = await runState.promptTurns.acquire();
-  const answer = await prompts.decide?.(runState.deps.mask(message), where).finally(turn.release);
+  const turn = await promptTurns.acquire();
+  const answer = await prompts.decide?.(mask(message), where).finally(turn.release);
   if (answer === 'done' || answer === 'again') return { decision: answer, how: 'typed' };
   const command = resume ?? 'quorate resume';
   throw new Failure('outcome-unknown', message, {

@@ -6,16 +6,18 @@ import { hostsOf, type Plan } from '../../../core/plan.ts';
 import { isCompleted } from '../../../core/recorded-run.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/dry-run.ts';
-import { RunState } from '../../interpreter/state/pass.ts';
+import type { DryRunState } from '../../dry-run/dry-run-state.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { clusterAt, ownCluster, watchMembership } from '../../safety/membership.ts';
+import type { SafetyState } from '../../safety/safety-state.ts';
+import type { Assemble } from '../assembly.ts';
 import { compareData, isRestorePending } from './compare-data.ts';
 
 type Ended = Extract<RunEvent, { type: 'ended' }>;
 
 /** The result of running the playbook from the beginning, in check mode, against the current cluster. */
 interface NewRun {
-  readonly runState: RunState;
+  readonly dryRun: DryRunState;
   readonly ended: readonly Ended[];
 }
 
@@ -23,26 +25,26 @@ interface NewRun {
  * Compares each cluster's current state with what earlier processes saw. The run's own cluster has just been read, and
  * `wasSeen` is true if an earlier process read it too.
  */
-export async function findDifferences(plan: Plan, runState: RunState, wasSeen: boolean): Promise<readonly string[]> {
-  const { deps, history } = runState;
+export async function findDifferences(plan: Plan, safety: SafetyState, wasSeen: boolean): Promise<readonly string[]> {
+  const { deps, history } = safety;
   if (!deps.recordedRun) return [];
   const unread = history.clusters.filter(({ access }) => !history.lastReading(access));
-  for (const { access } of unread) await watchMembership(runState, clusterAt(access, runState));
-  const isUnfounded = !wasSeen && needsConfirmation(plan) && history.clusters.length > 0 && hasRecordedAllow(runState);
+  for (const { access } of unread) await watchMembership(safety, clusterAt(access, safety));
+  const isUnfounded = !wasSeen && needsConfirmation(plan) && history.clusters.length > 0 && hasRecordedAllow(safety);
   const differences = isUnfounded
     ? ['it may have, because the run was interrupted before it had read the cluster']
     : history.differences;
-  reportDifferences(differences, runState);
+  reportDifferences(differences, safety);
   return differences;
 }
 
-const hasRecordedAllow = ({ deps }: RunState): boolean => (deps.recordedRun?.allowed?.length ?? 0) > 0;
+const hasRecordedAllow = ({ deps }: SafetyState): boolean => (deps.recordedRun?.allowed?.length ?? 0) > 0;
 
 /** Reports outside changes and drops the run's original `--allow`, which was given for a different state. */
-function reportDifferences(differences: readonly string[], runState: RunState): void {
+function reportDifferences(differences: readonly string[], safety: SafetyState): void {
   if (differences.length === 0) return;
-  runState.allowed = runState.deps.options.allow ?? [];
-  runState.emit({ type: 'cluster-changed', differences });
+  safety.consent.allowed = safety.deps.options.allow ?? [];
+  safety.emit({ type: 'cluster-changed', differences });
 }
 
 /**
@@ -51,24 +53,25 @@ function reportDifferences(differences: readonly string[], runState: RunState): 
  */
 export async function recheck(
   plan: Plan,
-  runState: RunState,
-  { remaining, differences: found }: { readonly remaining: RunState; readonly differences: readonly string[] },
+  safety: SafetyState,
+  { remaining, differences: found }: { readonly remaining: DryRunState; readonly differences: readonly string[] },
+  assemble: Assemble,
 ): Promise<void> {
-  if (!runState.deps.recordedRun) return;
-  const restores = isRestorePending(plan, remaining, runState);
+  if (!safety.deps.recordedRun) return;
+  const restores = isRestorePending(plan, remaining, safety);
   if (found.length === 0 && !restores) return;
-  const liveRevision = restores ? await readLiveRevision(runState) : 0;
-  const newRun = await dryRunFromStart(plan, runState);
-  if (runState.halted(false)) return;
-  const data = restores ? compareData(plan, newRun.ended, liveRevision, runState) : undefined;
+  const liveRevision = restores ? await readLiveRevision(safety) : 0;
+  const newRun = await dryRunFromStart(plan, safety, assemble);
+  if (safety.halted(false)) return;
+  const data = restores ? compareData(plan, newRun.ended, liveRevision, safety) : undefined;
   const further = [...(data?.differences ?? []), ...doubtsAboutCluster(newRun)];
-  reportDifferences(further, runState);
+  reportDifferences(further, safety);
   const differences = [...found, ...further];
   if (differences.length === 0) return;
-  const objection = objectionOf(newRun, remaining, runState);
-  if (objection && !runState.allowed.includes(CLUSTER_CHANGED)) throw refusal(differences, objection, runState);
-  runState.proofs.forget();
-  runState.emit({ type: 'rechecked', holds: objection === undefined, ...(data && { revision: data.revision }) });
+  const objection = objectionOf(newRun, remaining, safety);
+  if (objection && !safety.consent.allows(CLUSTER_CHANGED)) throw refusal(differences, objection, safety);
+  safety.proofs.forget();
+  safety.emit({ type: 'rechecked', holds: objection === undefined, ...(data && { revision: data.revision }) });
 }
 
 /**
@@ -83,15 +86,19 @@ function doubtsAboutCluster({ ended }: NewRun): readonly string[] {
  * Reads the cluster's current revision. It first releases the killed process's lock, because it would otherwise be
  * unknown whether the revision includes that lock's expiry.
  */
-async function readLiveRevision(runState: RunState): Promise<number> {
-  const cluster = ownCluster(runState);
-  const view = runState.history.at(cluster.access)?.latest;
+async function readLiveRevision(safety: SafetyState): Promise<number> {
+  const cluster = ownCluster(safety);
+  const view = safety.history.at(cluster.access)?.latest;
   if (!view || view.quorumStatus.spareVoters < 0) return view?.revision ?? 0;
-  await runState.locks.freeEarlier();
-  return (await watchMembership(runState, cluster))?.revision ?? 0;
+  await safety.locks.freeEarlier();
+  return (await watchMembership(safety, cluster))?.revision ?? 0;
 }
 
-async function dryRunFromStart(plan: Plan, { deps, connections, history }: RunState): Promise<NewRun> {
+async function dryRunFromStart(
+  plan: Plan,
+  { deps, connections, history }: SafetyState,
+  assemble: Assemble,
+): Promise<NewRun> {
   const { recordedRun, ...asNew } = deps;
   const ended: Ended[] = [];
   const emit = (event: RunEvent) => {
@@ -99,10 +106,10 @@ async function dryRunFromStart(plan: Plan, { deps, connections, history }: RunSt
     if (event.type === 'ended') ended.push(event);
   };
   const repeated = history.changes.some(({ risks }) => risks.length > 0);
-  const pass = { check: true, hosts: hostsOf(plan), connections, emit, completed: recordedRun?.ended ?? [] };
-  const runState = new RunState({ ...asNew, repeated }, pass);
-  await runPlays(plan, runState);
-  return { runState, ended };
+  const options = { check: true, hosts: hostsOf(plan), connections, emit, completed: recordedRun?.ended ?? [] };
+  const { pass, dryRun } = assemble({ ...asNew, repeated }, options);
+  await runPlays(plan, pass);
+  return { dryRun, ended };
 }
 
 interface Objection {
@@ -113,9 +120,9 @@ interface Objection {
 
 /** Returns the reason why the remaining changes must not be made, or undefined if a fresh run would make them too. */
 function objectionOf(
-  { runState: newRun, ended }: NewRun,
-  remaining: RunState,
-  { deps }: RunState,
+  { dryRun: newRun, ended }: NewRun,
+  remaining: DryRunState,
+  { deps }: SafetyState,
 ): Objection | undefined {
   const completed = deps.recordedRun?.ended.filter(isCompleted) ?? [];
   const failed = ended.find(({ status }) => status === 'failed' || status === 'unreachable');
@@ -141,8 +148,8 @@ function objectionOf(
 
 const itemsOf = ({ within, item }: Where): readonly string[] => (item === undefined ? within : [...within, item]);
 
-function refusal(differences: readonly string[], { reason, canRunAgain }: Objection, runState: RunState): Refused {
-  const { deps, history } = runState;
+function refusal(differences: readonly string[], { reason, canRunAgain }: Objection, safety: SafetyState): Refused {
+  const { deps, history } = safety;
   const { again, status } = deps.suggestions;
   const halfDone = deps.undo?.(history.changes, history.at(deps.clusters[0].access)?.latest) ?? [];
   const advice = halfDone.map(({ what, command }) => `${what}; to undo that: ${command}`);

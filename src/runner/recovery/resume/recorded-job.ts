@@ -3,32 +3,19 @@
 // all.
 import type { Out } from '../../../core/host.ts';
 import type { InterruptedChange } from '../../../core/recorded-run.ts';
-import type { JobRecord } from '../../../core/transport.ts';
 import { connectionTo } from '../../interpreter/hosts/host.ts';
-import type { AttemptContext } from '../../interpreter/tasks/attempt-context.ts';
+import type { Attempt } from '../../interpreter/parts.ts';
 
 /** Exit statuses from this one up may mean that a timeout or signal aborted the command (timeout(1), sh(1)). */
 const ABORTED_STATUS = 124;
 
-/**
- * Reserves an ID for the job that the attempt is about to start. Returns undefined if the host keeps no job records.
- * Throws `Unreachable`.
- */
-export async function reserveJob({ where, connectionOptions }: AttemptContext): Promise<JobRecord | undefined> {
-  const { directory } = await connectionTo(where.on, connectionOptions);
-  if (directory === undefined) return undefined;
-  return { id: connectionOptions.connections.nextJob(where.on, where.task, true), directory };
-}
-
 /** The result of an interrupted command, or `never` if it was not started. Undefined if its outcome remains unknown. */
 export async function recoverJob(
   { job, where: earlier }: InterruptedChange,
-  { runState, where, connectionOptions }: AttemptContext,
+  { where, connectionOptions }: Attempt,
 ): Promise<Out | 'never' | undefined> {
   if (!job || earlier.on !== where.on) return undefined;
   const outcome = await (await connectionTo(where.on, connectionOptions)).recover?.(job);
   if (outcome === undefined || (outcome !== 'never' && outcome.code >= ABORTED_STATUS)) return undefined;
-  runState.resumeState.settled(where);
-  runState.emit({ type: 'decided', where, decision: outcome === 'never' ? 'again' : 'done', how: 'record' });
   return outcome;
 }

@@ -84,9 +84,3 @@ export class ResumeState {
     return executionKey(this.#maskSecrets(where));
   }
 }
-
-/** The user's answer about an interrupted task that must run only once. */
-export interface Decision {
-  readonly decision: 'done' | 'again';
-  readonly how: 'typed' | '--assume-done' | '--repeat';
-}

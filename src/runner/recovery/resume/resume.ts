@@ -2,7 +2,7 @@ import { executionKey, type RunEvent } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Login } from '../../../core/inventory.ts';
 import { isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
-import type { RunState } from '../../interpreter/state/pass.ts';
+import type { RunContext } from '../../interpreter/run-context.ts';
 
 /** The first event of a process that resumes a run. */
 export function resumedEvent(
@@ -28,7 +28,7 @@ export function resumedEvent(
  * left running. Throws Failure `unreachable` if a host is unreachable, because its job could conflict with the next
  * changes.
  */
-export async function settleInterruptedChanges({ deps, connections }: RunState): Promise<void> {
+export async function settleInterruptedChanges({ deps, connections }: RunContext): Promise<void> {
   const interrupted = deps.recordedRun?.interrupted ?? [];
   await Promise.all(
     [...new Set(interrupted.map(({ where }) => JSON.stringify([where.on, where.as ?? {}])))].map(async key => {

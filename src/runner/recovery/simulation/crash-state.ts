@@ -3,8 +3,9 @@ import type { Risk } from '../../../core/guard.ts';
 import { type InterruptedChange, type RecordedResult, stillValid } from '../../../core/recorded-run.ts';
 import type { KillPoint } from '../../../core/simulation.ts';
 import { unknownIn } from '../../../core/value.ts';
-import { type SkippedChange, withStartedLearners, withUnstartedLearners } from '../../dry-run/dry-run-recorder.ts';
-import { EVIDENCE_MAX_AGE_MS } from '../../interpreter/tasks/restore-result.ts';
+import { withStartedLearners, withUnstartedLearners } from '../../dry-run/dry-run-recorder.ts';
+import type { SkippedChange } from '../../interpreter/parts.ts';
+import { EVIDENCE_MAX_AGE_MS } from '../resume/resumption.ts';
 import type { Entry } from './pass-log.ts';
 
 /** The state that a simulated run leaves behind when it is killed. */

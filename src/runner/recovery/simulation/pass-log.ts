@@ -3,7 +3,8 @@ import { executionKey, type RunEvent, type Where } from '../../../core/event.ts'
 import type { Evidence } from '../../../core/guard.ts';
 import type { RecordedResult } from '../../../core/recorded-run.ts';
 import type { Value } from '../../../core/value.ts';
-import type { DryRunRecorder, Ended, SkippedChange } from '../../dry-run/dry-run-recorder.ts';
+import type { DryRunRecorder } from '../../dry-run/dry-run-recorder.ts';
+import type { Ended, SkippedChange, TaskRecorder } from '../../interpreter/parts.ts';
 import { jsonOf } from '../../interpreter/variables/values.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { RunDeps } from '../../run-deps.ts';
@@ -22,7 +23,7 @@ export type Entry =
   | { readonly kind: 'recalled'; readonly record: RecordedResult; readonly again: boolean; readonly atMs: number };
 
 /** Records a check mode pass as the journal of a real run would, but keeps unknown values. */
-export class PassLog implements DryRunRecorder {
+export class PassLog implements DryRunRecorder, TaskRecorder {
   readonly entries: Entry[] = [];
   readonly #deps: Pick<RunDeps, 'clock' | 'mask'>;
   readonly #proved = new Map<string, Evidence[]>();

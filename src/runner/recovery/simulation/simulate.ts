@@ -1,9 +1,7 @@
-import { hostsOf, type Plan, tasksOfPlay } from '../../../core/plan.ts';
+import { hostsOf, tasksOfPlay } from '../../../core/plan.ts';
 import type { KillPoint, SimulationFinding, SimulationReport } from '../../../core/simulation.ts';
 import { Connections } from '../../interpreter/hosts/connections.ts';
 import { loginOfRun } from '../../interpreter/hosts/login.ts';
-import type { RunDeps } from '../../run-deps.ts';
-import type { CachingConnections } from './caching-connections.ts';
 import { compareOutcomes } from './compare-outcomes.ts';
 import { type CrashState, crashStateKey, crashStatesOf, freshState } from './crash-state.ts';
 import { randomFrom } from './random.ts';
@@ -32,16 +30,14 @@ const LATER_MS = 60 * 60_000;
  * engine in check mode, on the cluster as it would be by then, and contacts hosts only for what the plan has not read
  * yet. Returns undefined if the user stops it.
  */
-export async function simulate(
-  plan: Plan,
-  deps: RunDeps,
-  cache: CachingConnections,
+export async function simulateKills(
+  { plan, deps, cache, assemble }: Pick<Stage, 'plan' | 'deps' | 'cache' | 'assemble'>,
   { chains, stopwatch }: SimulateOptions,
 ): Promise<SimulationReport | undefined> {
   const hosts = hostsOf(plan);
   const connections = new Connections(deps, 'simulation', (host, signal) => cache.connect(host, signal), true);
   connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
-  const stage: Stage = { plan, hosts, deps, connections, cache };
+  const stage: Stage = { plan, hosts, deps, connections, cache, assemble };
   cache.freeze();
   const start = freshState(deps.clock.now());
   const undisturbed = await simulatedPass(stage, start, true);

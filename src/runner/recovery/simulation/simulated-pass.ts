@@ -1,17 +1,18 @@
 import { executionKey, type RunResult } from '../../../core/event.ts';
 import type { MembershipView, Risk } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
-import { withStartedLearners } from '../../dry-run/dry-run-recorder.ts';
+import type { CheckPass } from '../../dry-run/dry-run.ts';
 import { refusedChanges } from '../../dry-run/planned-changes.ts';
 import { refusalFailure } from '../../dry-run/refusal.ts';
 import { reportOf } from '../../interpreter/fault.ts';
 import type { Connections } from '../../interpreter/hosts/connections.ts';
-import { RunState } from '../../interpreter/state/pass.ts';
+import type { Pass } from '../../interpreter/state/pass.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { summarizeResult } from '../../interpreter/summarize-result.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { RunDeps } from '../../run-deps.ts';
 import { readMembership } from '../../safety/membership.ts';
+import type { Assemble } from '../assembly.ts';
 import type { CachingConnections } from './caching-connections.ts';
 import type { CrashState } from './crash-state.ts';
 import { type Entry, PassLog } from './pass-log.ts';
@@ -24,6 +25,7 @@ export interface Stage {
   readonly deps: RunDeps;
   readonly connections: Connections;
   readonly cache: CachingConnections;
+  readonly assemble: Assemble;
 }
 
 /** The result of a simulated process of a run. */
@@ -71,31 +73,29 @@ export async function simulatedPass(
     repeated: anew && from.made.some(({ kind }) => kind === 'membership'),
     recordedRun: anew ? undefined : { begunAtMs: from.atMs, ended: from.ended, interrupted: from.interrupted },
   };
-  const runState = new RunState(deps, { check: true, hosts, connections, emit: log.emit, recorder: log });
-  runState.assumed.push(...from.made);
-  runState.pendingEffects.push(...from.pendingEffects);
-  runState.skippedChanges = from.changes;
-  await runPlays(plan, runState);
-  const made = withStartedLearners([...runState.assumed, ...runState.pendingEffects]);
-  const members = made.some(touchesMembers) ? await readMembership(runState, made) : undefined;
-  return {
-    log: log.entries,
-    made,
-    asked,
-    ...endOf(runState),
-    members,
-  };
+  const { pass, dryRun, safety } = stage.assemble(deps, {
+    check: true,
+    hosts,
+    connections,
+    emit: log.emit,
+    recorder: log,
+  });
+  dryRun.assumePast(from);
+  await runPlays(plan, pass);
+  const made = dryRun.eventualRisks;
+  const members = made.some(touchesMembers) ? await readMembership(safety, made) : undefined;
+  return { log: log.entries, made, asked, ...endOf({ pass, dryRun }), members };
 }
 
 function touchesMembers({ kind }: Risk): boolean {
   return kind === 'membership' || kind === 'service' || kind === 'leadership';
 }
 
-function endOf(runState: RunState): Pick<SimulatedPass, 'outcome' | 'message' | 'hint'> {
-  const { outcome, error } = summarizeResult(runState);
-  const [refused] = outcome === 'done' ? refusedChanges(runState.plannedChanges, runState.allowed) : [];
-  const report = refused ? reportOf(refusalFailure(refused.verdict, [], runState.allowed)) : error;
-  const where = refused ? `${refused.name}: ` : taskOf(runState);
+function endOf({ pass, dryRun }: CheckPass): Pick<SimulatedPass, 'outcome' | 'message' | 'hint'> {
+  const { outcome, error } = summarizeResult(pass);
+  const [refused] = outcome === 'done' ? refusedChanges(dryRun.plannedChanges, dryRun.allowed) : [];
+  const report = refused ? reportOf(refusalFailure(refused.verdict, [], dryRun.allowed)) : error;
+  const where = refused ? `${refused.name}: ` : taskOf(pass);
   return {
     outcome: refused ? 'refused' : outcome,
     message: report ? `${where}${report.message}` : '',
@@ -103,7 +103,7 @@ function endOf(runState: RunState): Pick<SimulatedPass, 'outcome' | 'message' | 
   };
 }
 
-function taskOf(runState: RunState): string {
-  const task = [...runState.failedHosts.values()].find(fault => fault.task !== undefined)?.task;
+function taskOf(pass: Pass): string {
+  const task = [...pass.failedHosts.values()].find(fault => fault.task !== undefined)?.task;
   return task === undefined ? '' : `${task}: `;
 }

@@ -2,12 +2,16 @@
 
 import type { RunResult, UndoSummary } from '../../../core/event.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
-import type { Plan } from '../../../core/plan.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { haltsRun, reportOf } from '../../interpreter/fault.ts';
-import type { RunState } from '../../interpreter/state/pass.ts';
-import type { Undoable } from './undo-log.ts';
+import type { SafetyState } from '../../safety/safety-state.ts';
+import type { Undoable, UndoLog } from './undo-log.ts';
+
+export interface Undoing {
+  readonly undo: UndoLog;
+  readonly safety: SafetyState;
+}
 
 /**
  * Takes back what a run with this outcome must not leave behind: everything after a failure or a refusal, and only the
@@ -16,13 +20,13 @@ import type { Undoable } from './undo-log.ts';
 export async function takeBackAfter(
   outcome: RunResult,
   undoables: readonly Undoable[],
-  runState: RunState,
+  undoing: Undoing,
 ): Promise<void> {
-  if (outcome === 'failed' || outcome === 'refused' || outcome === 'unreachable') await takeBack(undoables, runState);
+  if (outcome === 'failed' || outcome === 'refused' || outcome === 'unreachable') await takeBack(undoables, undoing);
   else if (outcome === 'interrupted')
     await takeBack(
       undoables.filter(({ progress }) => progress === 'failed'),
-      runState,
+      undoing,
     );
 }
 
@@ -30,19 +34,15 @@ export async function takeBackAfter(
  * Runs the `undo` sections of the armed blocks: first on the hosts whose members are not proven, then the latest first.
  * A section that fails does not keep the others from running, but a refusal does.
  */
-async function takeBack(undoables: readonly Undoable[], runState: RunState): Promise<void> {
-  const { undo, proofs } = runState;
-  const isUnproven = ({ block }: Undoable): number => Number(proofs.isUnproven(block.host));
+async function takeBack(undoables: readonly Undoable[], { undo, safety }: Undoing): Promise<void> {
+  const isUnproven = ({ block }: Undoable): number => Number(safety.proofs.isUnproven(block.host));
   for (const undoable of undoables.toReversed().toSorted((a, b) => isUnproven(b) - isUnproven(a))) {
     const { block } = undoable;
-    if (runState.halted(true)) return;
+    if (safety.halted(true)) return;
     if (!undo.isArmed(block) || undoable.wasTried) continue;
     undoable.wasTried = true;
     undo.record(block, 'started');
-    undo.isTakingBack = true;
-    const fault = await undoable.takeBack().finally(() => {
-      undo.isTakingBack = false;
-    });
+    const fault = await undoable.takeBack();
     // A section that must not go back ends with `meta: clear_undo`, and has then taken nothing back.
     if (undo.isArmed(block)) undo.record(block, fault ? 'failed' : 'done');
     undo.fault ??= fault;
@@ -54,26 +54,22 @@ async function takeBack(undoables: readonly Undoable[], runState: RunState): Pro
  * Implements `quorate undo`. It replays the recorded results, which enters each block with the variables that it had,
  * and then takes the armed blocks back. Throws the reason if any is left.
  */
-export async function undoRecordedRun(
-  plan: Plan,
-  runState: RunState,
-  runPlays: (plan: Plan, runState: RunState) => Promise<void>,
-): Promise<void> {
-  const { undo } = runState;
-  refuseIfMembersChanged(runState);
+export async function undoRecordedRun(undoing: Undoing, replay: () => Promise<void>): Promise<void> {
+  const { undo, safety } = undoing;
+  refuseIfMembersChanged(safety);
   const wanted = undo.armed.length;
   undo.isReplaying = true;
-  await runPlays(plan, runState).finally(() => {
+  await replay().finally(() => {
     undo.isReplaying = false;
   });
-  await takeBack(undo.entered, runState);
+  await takeBack(undo.entered, undoing);
   if (undo.fault) throw undo.fault.failure;
   const [left] = undo.armed;
   if (!left && undo.takenBack.length < wanted)
     throw new Failure('condition-not-met', 'the playbook does not take these changes back, and has said why above', {
-      next: [runState.deps.suggestions.status],
+      next: [safety.deps.suggestions.status],
     });
-  if (left && !runState.halted(false))
+  if (left && !safety.halted(false))
     throw new Failure(
       'not-resumable',
       `“${left.name}” cannot be taken back, because the journal lacks results that it needs`,
@@ -84,16 +80,16 @@ export async function undoRecordedRun(
 }
 
 /** The `undo` sections rest on what the run had read, so other members need the user's decision. */
-function refuseIfMembersChanged({ history, allowed, deps }: RunState): void {
+function refuseIfMembersChanged({ history, consent, deps }: SafetyState): void {
   const differences = history.clusters.flatMap(({ memberDifferences }) => memberDifferences);
-  if (differences.length === 0 || allowed.includes(CLUSTER_CHANGED)) return;
+  if (differences.length === 0 || consent.allows(CLUSTER_CHANGED)) return;
   const command = `${deps.undoCommand} --allow ${CLUSTER_CHANGED}`;
   const message = `the cluster has changed since the run: ${differences.join('; ')}; nothing was taken back`;
   throw new Refused(message, `to take the changes back on the members that remain: ${command}`, [], [command]);
 }
 
 /** Summarizes the undo for the last event of a run. A run that succeeded has nothing to take back. */
-export function summarizeUndo(outcome: RunResult, { undo, deps }: RunState): UndoSummary | undefined {
+export function summarizeUndo(outcome: RunResult, { undo, safety: { deps } }: Undoing): UndoSummary | undefined {
   const done = undo.takenBack.map(({ name }) => name);
   const left = outcome === 'done' ? [] : undo.armed.map(({ name }) => name);
   if (done.length + left.length === 0) return undefined;

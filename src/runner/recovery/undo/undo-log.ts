@@ -1,24 +1,16 @@
 import { blockKey, type RunEvent, type UndoableBlock } from '../../../core/event.ts';
-import type { RecordedRun } from '../../../core/recorded-run.ts';
 import type { Fault } from '../../interpreter/fault.ts';
+import type { UndoSection } from '../../interpreter/parts.ts';
+import type { RunContext } from '../../interpreter/run-context.ts';
 
-/** One execution of a block that has an `undo` section. */
-export interface Undoable {
-  readonly block: UndoableBlock;
-  /** Runs the `undo` section, and returns its fault if it fails. */
-  takeBack(): Promise<Fault | undefined>;
+/** An `undo` section, and how far its block has come. */
+export interface Undoable extends UndoSection {
   progress: 'running' | 'completed' | 'failed';
   /** True once this process has started the `undo` section, which it tries only once. */
   wasTried: boolean;
 }
 
 type Stage = Extract<RunEvent, { type: 'undo' }>['stage'];
-
-interface Journal {
-  emit(event: RunEvent): void;
-  /** Masks the secrets in a block as the journal does. */
-  mask(block: UndoableBlock): UndoableBlock;
-}
 
 /**
  * Tracks the blocks whose changes can be taken back. A block is armed just before its first change, and stays armed
@@ -32,14 +24,13 @@ export class UndoLog {
   fault: Fault | undefined;
   /** True while `quorate undo` replays the journal to find the blocks and their variables. No task runs meanwhile. */
   isReplaying = false;
-  /** True while an `undo` section runs. */
-  isTakingBack = false;
   readonly #armed: Map<string, UndoableBlock>;
-  readonly #journal: Journal;
+  readonly #run: RunContext;
 
-  constructor(recordedRun: RecordedRun | undefined, journal: Journal) {
-    this.#armed = new Map(recordedRun?.undoable?.map(block => [blockKey(block), block]));
-    this.#journal = journal;
+  constructor(run: RunContext) {
+    const earlier = run.check ? undefined : run.deps.recordedRun;
+    this.#armed = new Map(earlier?.undoable?.map(block => [blockKey(block), block]));
+    this.#run = run;
   }
 
   /** The blocks whose changes are in effect, including those of earlier processes. */
@@ -71,10 +62,11 @@ export class UndoLog {
     if (stage === 'armed') this.#armed.set(this.#keyOf(block), block);
     if (stage === 'done' || stage === 'cleared') this.#armed.delete(this.#keyOf(block));
     if (stage === 'done') this.takenBack.push(block);
-    this.#journal.emit({ type: 'undo', block, stage });
+    this.#run.emit({ type: 'undo', block, stage });
   }
 
+  /** The secrets in a block are masked, as they are in the journal. */
   #keyOf(block: UndoableBlock): string {
-    return blockKey(this.#journal.mask(block));
+    return blockKey({ ...block, within: this.#run.deps.mask(block.within) });
   }
 }

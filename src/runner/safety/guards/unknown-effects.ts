@@ -1,67 +1,67 @@
 import type { ClusterHosts } from '../../../core/cluster.ts';
-import type { RunEvent } from '../../../core/event.ts';
 import { Cancelled, Refused } from '../../../core/failure.ts';
 import { type MembershipView, type Risk, refusedVerdict, type ServiceRisk, type Verdict } from '../../../core/guard.ts';
 import { saysNoChange } from '../../../core/plan.ts';
 import { CLUSTER_CHANGED, describeDifferences } from '../../dry-run/confirm.ts';
-import { describeChange, isAllowed, plannedChange } from '../../dry-run/planned-changes.ts';
+import { describeChange, isAllowed, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
 import { refusalFailure, UNKNOWN_EFFECT } from '../../dry-run/refusal.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import type { Turn } from '../../interpreter/parallel.ts';
-import type { AttemptContext } from '../../interpreter/tasks/attempt-context.ts';
+import type { Changing } from '../../interpreter/parts.ts';
 import { clusterOn, clusterToProve, memberOn, readMembership } from '../membership.ts';
 import { healthyVoters } from '../proof/command-watch.ts';
 import { examineBeforeChange } from '../proof/prove-members.ts';
 import { proveEarlierMembers, recordTouch, type Touch, touchesOf } from '../proof/touches.ts';
 import { waitForMembers } from '../rolling-restart.ts';
-import { checkGuards, needsGuard } from './check-guards.ts';
+import type { GuardedAttempt } from '../safety-state.ts';
+import { checkGuards } from './check-guards.ts';
 
 /**
  * Waits for exclusive access if the change could harm a cluster, so that such changes are made one at a time instead of
  * in parallel. Throws `Cancelled` if the run was halted in the meantime.
  */
-export async function turnIfRisky(risks: readonly Risk[], attempt: AttemptContext): Promise<Turn | undefined> {
-  const { runState, cleaning, where } = attempt;
+export async function turnIfRisky(risks: readonly Risk[], attempt: GuardedAttempt): Promise<Turn | undefined> {
+  const { safety, cleaning, where } = attempt;
   if (!isRisky(risks, attempt)) return undefined;
-  const turn = await runState.changeTurns.acquire();
+  const turn = await safety.changeTurns.acquire();
   try {
-    await runState.commandWatch.compare(needsGuard(risks) ? undefined : where.on);
-    const halted = runState.halted(cleaning);
+    await safety.commandWatch.compare(needsGuard(risks) ? undefined : where.on);
+    const halted = safety.halted(cleaning);
     if (halted) throw new Cancelled(`not started, because the run is being stopped: ${halted.failure.message}`);
     await awaitEarlierMembers(risks, attempt);
     return turn;
   } catch (error) {
-    runState.halt(faultOf(error));
+    safety.halt(faultOf(error));
     turn.release();
     throw error;
   }
 }
 
 /** True if the change could harm a cluster. */
-export function isRisky(risks: readonly Risk[], attempt: AttemptContext): boolean {
+export function isRisky(risks: readonly Risk[], attempt: GuardedAttempt): boolean {
   return needsGuard(risks) || touchesIn(risks, attempt).length > 0;
 }
 
-const touchesIn = (risks: readonly Risk[], attempt: AttemptContext): readonly Touch[] =>
+const touchesIn = (risks: readonly Risk[], attempt: GuardedAttempt): readonly Touch[] =>
   touchesOf(risks, endangeredCluster(risks, attempt), attempt);
 
 /** Holds a change back until the members that were touched before it are proven. Throws `Refused` if they are not. */
-async function awaitEarlierMembers(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
+async function awaitEarlierMembers(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
   const isGuarded = needsGuard(risks);
   const endangered = endangeredCluster(risks, attempt);
   if (endangered) await guardCommand(risks, endangered, attempt);
   for (const touch of touchesIn(risks, attempt)) {
-    if (!isGuarded && !endangered) await attempt.runState.commandWatch.recentView(touch.cluster);
+    if (!isGuarded && !endangered) await attempt.safety.commandWatch.recentView(touch.cluster);
     await proveEarlierMembers(touch, isGuarded, attempt);
   }
 }
 
 /** Checks a change with the guards, and records the members that it is about to touch. Throws like `checkGuards`. */
-export async function permitChange(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
-  const { runState } = attempt;
+export async function permitChange(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
+  const { safety } = attempt;
   for (const risk of risks)
-    if (risk.kind === 'membership') await examineBeforeChange(clusterToProve(risk.access, runState), runState);
+    if (risk.kind === 'membership') await examineBeforeChange(clusterToProve(risk.access, safety), safety);
   await checkGuards(risks, attempt);
   for (const touch of touchesIn(risks, attempt)) await recordTouch(touch, attempt);
 }
@@ -70,18 +70,15 @@ export async function permitChange(risks: readonly Risk[], attempt: AttemptConte
  * Returns the cluster that a command of unknown effect endangers. On an etcd host it may stop that member, or all
  * members if it runs on all.
  */
-function endangeredCluster(
-  risks: readonly Risk[],
-  { runState, task, where }: AttemptContext,
-): ClusterHosts | undefined {
-  return risks.some(({ kind }) => kind === 'opaque') && !saysNoChange(task) ? clusterOn(where.on, runState) : undefined;
+function endangeredCluster(risks: readonly Risk[], { safety, task, where }: GuardedAttempt): ClusterHosts | undefined {
+  return risks.some(({ kind }) => kind === 'opaque') && !saysNoChange(task) ? clusterOn(where.on, safety) : undefined;
 }
 
 /**
  * Returns, for the journal, the effects that no guard verdict covers: the hosts on which a change may start etcd, and
  * whether it may stop etcd unexpectedly.
  */
-export function unjudgedEffects(risks: readonly Risk[], attempt: AttemptContext): Pick<Changing, 'starts' | 'mayStop'> {
+export function unjudgedEffects(risks: readonly Risk[], attempt: GuardedAttempt): Pick<Changing, 'starts' | 'mayStop'> {
   const starts = risks.flatMap(risk => {
     // A `start` risk lists no host if etcd's settings are not written yet, because the guard then has nothing to check.
     if (risk.kind === 'start' && risk.hosts.length === 0 && !risk.anyHost) return [attempt.where.on];
@@ -92,38 +89,36 @@ export function unjudgedEffects(risks: readonly Risk[], attempt: AttemptContext)
   return starts.length === 0 ? {} : { starts };
 }
 
-type Changing = Extract<RunEvent, { type: 'changing' }>;
-
 /**
  * Throws Failure `guard-refused` if a command of unknown effect would run on a member that the cluster cannot afford to
  * lose.
  */
-async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attempt: AttemptContext): Promise<void> {
-  const { runState, task, where } = attempt;
+async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attempt: GuardedAttempt): Promise<void> {
+  const { safety, task, where } = attempt;
   const stopped = await waitForStopped(cluster, attempt);
   if (stopped) return await guardNextStop(stopped, cluster, attempt);
-  const verdict = verdictOnCommand(risks, await runState.commandWatch.recentView(cluster), attempt);
+  const verdict = verdictOnCommand(risks, await safety.commandWatch.recentView(cluster), attempt);
   if (!verdict) return;
-  runState.emit({ type: 'judged', where, verdict });
-  if (!isAllowed(verdict, runState.allowed)) throw refusalFailure(verdict, task.allow, runState.allowed);
-  const differences = runState.history.at(cluster.access)?.differences ?? [];
-  if (differences.length > 0 && !runState.allowed.includes(CLUSTER_CHANGED))
+  safety.emit({ type: 'judged', where, verdict });
+  if (!isAllowed(verdict, safety.consent.allowed)) throw refusalFailure(verdict, task.allow, safety.consent.allowed);
+  const differences = safety.history.at(cluster.access)?.differences ?? [];
+  if (differences.length > 0 && !safety.consent.allows(CLUSTER_CHANGED))
     throw new Refused(`${describeDifferences(differences)}. ${verdict.reason}`, verdict.next, []);
-  runState.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
+  safety.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
 }
 
 /**
  * In check mode, predicts the refusal of a command of unknown effect, unless an earlier one may have repaired the
  * cluster.
  */
-export async function predictCommand(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
-  const { runState, where } = attempt;
+export async function predictCommand(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
+  const { safety, where } = attempt;
   const cluster = endangeredCluster(risks, attempt);
-  if (!cluster || runState.assumed.some(({ kind }) => kind === 'opaque')) return;
-  const verdict = verdictOnCommand(risks, await readMembership(runState, runState.assumed, cluster), attempt);
+  if (!cluster || safety.dryRun.assumed.some(({ kind }) => kind === 'opaque')) return;
+  const verdict = verdictOnCommand(risks, await readMembership(safety, safety.dryRun.assumed, cluster), attempt);
   if (!verdict) return;
-  runState.plannedChanges.push(plannedChange(where, verdict));
-  runState.emit({ type: 'judged', where, verdict });
+  safety.dryRun.plannedChanges.push(plannedChange(where, verdict));
+  safety.emit({ type: 'judged', where, verdict });
 }
 
 /**
@@ -133,10 +128,10 @@ export async function predictCommand(risks: readonly Risk[], attempt: AttemptCon
 function verdictOnCommand(
   risks: readonly Risk[],
   view: MembershipView | undefined,
-  { runState, where }: AttemptContext,
+  { safety, where }: GuardedAttempt,
 ): Verdict | undefined {
   const risk = risks.find(({ kind }) => kind === 'opaque');
-  if (!risk || !view || !healthyVoters(view).has(memberOn(where.on, view, runState)?.id ?? '')) return undefined;
+  if (!risk || !view || !healthyVoters(view).has(memberOn(where.on, view, safety)?.id ?? '')) return undefined;
   const down = view.members.filter(({ role, health }) => role === 'voter' && health !== 'healthy');
   const before = view.quorumStatus;
   if (down.length === 0 || before.spareVoters > 0) return undefined;
@@ -148,38 +143,38 @@ function verdictOnCommand(
 }
 
 /** Waits for voters that earlier commands stopped on other hosts. If one stays down, returns the cause. */
-async function waitForStopped(cluster: ClusterHosts, attempt: AttemptContext): Promise<string | undefined> {
-  const { runState, where, connectionOptions } = attempt;
-  const { commandWatch } = runState;
-  const isOfCluster = (host: string) => (clusterOn(host, runState) ?? cluster).access === cluster.access;
+async function waitForStopped(cluster: ClusterHosts, attempt: GuardedAttempt): Promise<string | undefined> {
+  const { safety, where, connectionOptions } = attempt;
+  const { commandWatch } = safety;
+  const isOfCluster = (host: string) => (clusterOn(host, safety) ?? cluster).access === cluster.access;
   // On the same host, this command may be the one that starts the member again.
   const elsewhere = () =>
     [...commandWatch.stoppedVoters.values()].filter(({ on }) => on !== where.on && isOfCluster(on));
   if (elsewhere().length === 0) return undefined;
   const isBack = (now: MembershipView) => elsewhere().every(({ id }) => healthyVoters(now).has(id));
-  const view = await waitForMembers(isBack, () => readMembership(runState, undefined, cluster), connectionOptions);
+  const view = await waitForMembers(isBack, () => readMembership(safety, undefined, cluster), connectionOptions);
   if (view) commandWatch.release(view, cluster);
   return elsewhere()[0]?.cause;
 }
 
 /** Once a command has stopped a voter, the guard checks the next command as if it stopped the member on its host. */
-async function guardNextStop(cause: string, { access }: ClusterHosts, attempt: AttemptContext): Promise<void> {
-  const { runState, task, where, connectionOptions } = attempt;
+async function guardNextStop(cause: string, { access }: ClusterHosts, attempt: GuardedAttempt): Promise<void> {
+  const { safety, task, where, connectionOptions } = attempt;
   const risk: ServiceRisk = { kind: 'service', effect: 'stop', hosts: [where.on], together: false, access };
-  const { verdict } = await runState.deps.guard.judge(risk, {
+  const { verdict } = await safety.deps.guard.judge(risk, {
     probe: probeOf(where.on, withoutTaskOptions(connectionOptions)),
-    evidence: runState.evidence,
-    nowMs: runState.deps.clock.now(),
+    evidence: attempt.probe.evidence ?? [],
+    nowMs: safety.deps.clock.now(),
   });
-  if (verdict.kind !== 'refused' || isAllowed(verdict, runState.allowed)) return;
-  const { message, hint, acceptedBy } = refusalFailure(verdict, task.allow, runState.allowed);
+  if (verdict.kind !== 'refused' || isAllowed(verdict, safety.consent.allowed)) return;
+  const { message, hint, acceptedBy } = refusalFailure(verdict, task.allow, safety.consent.allowed);
   throw new Refused(`${cause}, and may do the same here: ${message}`, hint, acceptedBy);
 }
 
 /** Call before a change. For a command of unknown effect, returns the function to call after it. */
 export async function watchCommand(
   risks: readonly Risk[],
-  { runState: { commandWatch }, where }: AttemptContext,
+  { safety: { commandWatch }, where }: GuardedAttempt,
 ): Promise<(() => Promise<void>) | undefined> {
   if (!risks.some(({ kind }) => kind === 'opaque')) return undefined;
   const end = await commandWatch.begin(where);

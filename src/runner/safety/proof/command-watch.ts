@@ -3,7 +3,7 @@ import type { ClusterHosts } from '../../../core/cluster.ts';
 import type { WatchedVoter, Where } from '../../../core/event.ts';
 import type { ClusterAccess, MembershipView } from '../../../core/guard.ts';
 import { Semaphore } from '../../interpreter/parallel.ts';
-import type { RunContext } from '../../interpreter/state/run-context.ts';
+import type { ClusterContext } from '../cluster-context.ts';
 import {
   clusterOn,
   memberOn,
@@ -41,7 +41,7 @@ interface StoppedVoter extends WatchedVoter {
 export class CommandWatch {
   /** Voters that commands have stopped, by member ID. */
   readonly stoppedVoters = new Map<string, StoppedVoter>();
-  readonly #runState: RunContext;
+  readonly #safety: ClusterContext;
   readonly #turns = new Semaphore(1);
   /** The membership reads in progress, which commands on several hosts share. */
   readonly #readings = new Map<ClusterAccess, Promise<MembershipView | undefined>>();
@@ -62,15 +62,15 @@ export class CommandWatch {
   #inherited: readonly WatchedVoter[];
   #recorded: readonly WatchedVoter[];
 
-  constructor(runState: RunContext, inherited: readonly WatchedVoter[] = []) {
-    this.#runState = runState;
+  constructor(safety: ClusterContext, inherited: readonly WatchedVoter[] = []) {
+    this.#safety = safety;
     this.#inherited = inherited;
     this.#recorded = inherited;
   }
 
   /** Call before a command. Returns the function to call after it, whether it has succeeded or not. */
   async begin({ name, on }: Where): Promise<() => Promise<void>> {
-    const { clock, persisted } = this.#runState.deps;
+    const { clock, persisted } = this.#safety.deps;
     const cluster = this.#clusterOf(on);
     const before = await this.#baseline(cluster);
     this.#runningCommands += 1;
@@ -101,10 +101,10 @@ export class CommandWatch {
       this.#series = undefined;
       for (const cluster of this.#clustersOf(series.hosts)) {
         const before = await this.#baseline(cluster);
-        const after = before && (await readMembership(this.#runState, undefined, cluster));
+        const after = before && (await readMembership(this.#safety, undefined, cluster));
         if (before) this.#report(series, cluster, before, after);
         const commands = { name: anyOf(series.names), hosts: [...series.hosts], sinceMs: this.#firstCommandMs ?? 0 };
-        await haltIfClusterFounded(this.#runState, cluster, commands, { before, after });
+        await haltIfClusterFounded(this.#safety, cluster, commands, { before, after });
       }
       this.#viewsBefore.clear();
       if (this.#runningCommands === 0 && !this.#series) this.#uncompared = [];
@@ -118,17 +118,17 @@ export class CommandWatch {
   release(view: MembershipView, { access }: ClusterHosts): void {
     const recovered = healthyVoters(view).intersection(this.stoppedVoters);
     for (const id of recovered) this.stoppedVoters.delete(id);
-    reportView(this.#runState, access, view);
+    reportView(this.#safety, access, view);
     this.#record();
   }
 
   /** Returns the current or a very recent member list, or undefined if it cannot be read. */
   async recentView(cluster: ClusterHosts): Promise<MembershipView | undefined> {
-    const { history, deps } = this.#runState;
+    const { history, deps } = this.#safety;
     const { access } = cluster;
     const last = history.lastReading(access);
     if (last && deps.clock.now() - last.atMs < SERIES_MS) return last.view;
-    const reading = this.#readings.get(access) ?? watchMembership(this.#runState, cluster);
+    const reading = this.#readings.get(access) ?? watchMembership(this.#safety, cluster);
     this.#readings.set(access, reading);
     return await reading.finally(() => this.#readings.delete(access));
   }
@@ -138,7 +138,7 @@ export class CommandWatch {
    * reach.
    */
   #clusterOf(host: string): ClusterHosts {
-    return clusterOn(host, this.#runState) ?? ownCluster(this.#runState);
+    return clusterOn(host, this.#safety) ?? ownCluster(this.#safety);
   }
 
   #clustersOf(hosts: Iterable<string>): readonly ClusterHosts[] {
@@ -149,7 +149,7 @@ export class CommandWatch {
   async #checkInherited(): Promise<void> {
     if (this.#inherited.length === 0) return;
     const clusters = this.#clustersOf(this.#inherited.map(({ on }) => on));
-    const views = await Promise.all(clusters.map(cluster => readMembership(this.#runState, undefined, cluster)));
+    const views = await Promise.all(clusters.map(cluster => readMembership(this.#safety, undefined, cluster)));
     for (const { id, on } of this.#inherited)
       this.stoppedVoters.set(id, { id, on, cause: `a command of this run may have stopped a voter on ${on}` });
     this.#inherited = [];
@@ -165,36 +165,36 @@ export class CommandWatch {
     const voters = [...new Map(all.map(({ id, on }) => [id, { id, on }])).values()];
     if (isDeepStrictEqual(voters, this.#recorded)) return false;
     this.#recorded = voters;
-    this.#runState.emit({ type: 'watching', voters });
+    this.#safety.emit({ type: 'watching', voters });
     return true;
   }
 
   /** The healthy voters, each with its own host. */
   #withHosts(view: MembershipView, { hosts }: ClusterHosts): readonly WatchedVoter[] {
-    const hostOf = new Map(hosts.map(host => [memberOn(host, view, this.#runState)?.id, host]));
+    const hostOf = new Map(hosts.map(host => [memberOn(host, view, this.#safety)?.id, host]));
     return [...healthyVoters(view)].map(id => ({ id, on: hostOf.get(id) ?? 'another host' }));
   }
 
   async #baseline(cluster: ClusterHosts): Promise<MembershipView | undefined> {
     const { access } = cluster;
-    const { history } = this.#runState;
+    const { history } = this.#safety;
     const known = history.lastReading(access) && history.known(access)?.view;
     if (!this.#viewsBefore.has(access)) this.#viewsBefore.set(access, known ?? (await this.recentView(cluster)));
     return this.#viewsBefore.get(access);
   }
 
   #report({ names, hosts }: Series, { access }: ClusterHosts, before: MembershipView, after?: MembershipView): void {
-    const runState = this.#runState;
+    const safety = this.#safety;
     const [name, on] = [anyOf(names), anyOf(hosts)];
     const hasChanged = after !== undefined && membersText(before) !== membersText(after);
-    reportView(runState, access, after, hasChanged);
-    if (after) reportMembers(runState, access, { before, view: after });
+    reportView(safety, access, after, hasChanged);
+    if (after) reportMembers(safety, access, { before, view: after });
     if (hasChanged) {
       const message = `${name} on ${on} changed the membership: ${membersText(before)} → ${membersText(after)}`;
-      runState.emit({ type: 'warning', message });
+      safety.emit({ type: 'warning', message });
     }
     for (const id of healthyVoters(before).difference(healthyVoters(after))) {
-      const place = hosts.values().find(host => memberOn(host, before, runState)?.id === id) ?? on;
+      const place = hosts.values().find(host => memberOn(host, before, safety)?.id === id) ?? on;
       this.stoppedVoters.set(id, { id, on: place, cause: `${name} stopped a voter on ${place}` });
     }
   }

@@ -6,9 +6,9 @@ import type { Plan } from '../../../core/plan.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/dry-run.ts';
-import type { RunState } from '../../interpreter/state/pass.ts';
 import { describeLoss, isLower, mayLower, votersOf } from '../fault-tolerance.ts';
 import { clusterAt, hostOfViewMember, ownCluster, watchMembership } from '../membership.ts';
+import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
 import type { ClusterProof } from './proof-log.ts';
 import { allowsVotersDown, examine, MEMBER_HARMED } from './prove-members.ts';
@@ -24,18 +24,18 @@ const HINT = 'to see the cause and the next command: quorate status';
  * `cluster-harmed` if it has a new alarm, refuses writes, or has lost connections. Throws `Refused` if it is another
  * cluster, or has membership changes that the run did not make.
  */
-export async function checkFinalState(plan: Plan, runState: RunState): Promise<void> {
-  if (runState.halted(false) || runState.failedHosts.size > 0) return;
-  const { proofs, commandWatch } = runState;
-  const own = ownCluster(runState);
+export async function checkFinalState(plan: Plan, safety: SafetyState): Promise<void> {
+  if (safety.halted(false) || safety.failedHosts.size > 0) return;
+  const { proofs, commandWatch } = safety;
+  const own = ownCluster(safety);
   const isPlanned = needsConfirmation(plan);
-  const changed = proofs.clusters.map(({ access }) => clusterAt(access, runState));
+  const changed = proofs.clusters.map(({ access }) => clusterAt(access, safety));
   const isOwnChanged = changed.some(({ access }) => clusterKey(access) === clusterKey(own.access));
   const isOwnAffected = isPlanned || commandWatch.stoppedVoters.size > 0;
   for (const cluster of isOwnAffected && !isOwnChanged ? [own, ...changed] : changed)
-    await compareVoters(plan, cluster, isPlanned && clusterKey(cluster.access) === clusterKey(own.access), runState);
-  for (const proof of proofs.clusters) await compareChecks(proof, runState);
-  if (isPlanned) refuseDrift(own, runState);
+    await compareVoters(plan, cluster, isPlanned && clusterKey(cluster.access) === clusterKey(own.access), safety);
+  for (const proof of proofs.clusters) await compareChecks(proof, safety);
+  if (isPlanned) refuseDrift(own, safety);
 }
 
 /** `isJustRead` is true if the run has read the members for its summary. */
@@ -43,32 +43,32 @@ async function compareVoters(
   plan: Plan,
   cluster: ClusterHosts,
   isJustRead: boolean,
-  runState: RunState,
+  safety: SafetyState,
 ): Promise<void> {
-  const { clock, abort } = runState.deps;
-  const expected = runState.history.at(cluster.access);
+  const { clock, abort } = safety.deps;
+  const expected = safety.history.at(cluster.access);
   const before = expected?.first;
   if (!before && !isJustRead) {
     const message = 'etcd could not be read before the changes on its hosts, so their effect on it was not checked';
-    runState.emit({ type: 'warning', message });
+    safety.emit({ type: 'warning', message });
   }
   if (!before) return;
   const isWorse = (view: MembershipView | undefined): boolean => {
-    if (hasQuorum(before) && !hasQuorum(view) && !isAcceptedOutage(before, runState)) return true;
+    if (hasQuorum(before) && !hasQuorum(view) && !isAcceptedOutage(before, safety)) return true;
     const isLoss = view ? isLower(view, before) : hasQuorum(before);
-    return isLoss && !mayLower(plan) && !isAcceptedLoss(before, view, runState);
+    return isLoss && !mayLower(plan) && !isAcceptedLoss(before, view, safety);
   };
   const deadlineMs = clock.now() + SETTLE_MS;
-  let after = isJustRead ? expected.latest : await watchMembership(runState, cluster);
+  let after = isJustRead ? expected.latest : await watchMembership(safety, cluster);
   while (isWorse(after) && clock.now() < deadlineMs) {
     await clock.sleep(POLL_MS, abort);
-    after = await watchMembership(runState, cluster);
+    after = await watchMembership(safety, cluster);
   }
   if (!isWorse(after)) return;
   const loss = after
     ? `the run has lowered ${describeLoss(before, after)}`
     : 'the cluster has no quorum, or cannot be read';
-  const lacksAllow = hasQuorum(before) && !hasQuorum(after) && !isAcceptedOutage(before, runState);
+  const lacksAllow = hasQuorum(before) && !hasQuorum(after) && !isAcceptedOutage(before, safety);
   const hint = lacksAllow ? `${HINT}. A run that is meant to stop the cluster needs --allow ${QUORUM_LOST}` : HINT;
   throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss}`, { hint });
 }
@@ -80,8 +80,8 @@ const hasQuorum = (view: MembershipView | undefined): boolean =>
  * True if the user has accepted that the cluster ends without a quorum. Only `--allow quorum-lost` does that, in this process or
  * in the one whose guard let the majority be stopped.
  */
-function isAcceptedOutage(before: MembershipView, { allowed, connections, history }: RunState): boolean {
-  if (allowed.includes(QUORUM_LOST)) return true;
+function isAcceptedOutage(before: MembershipView, { consent, connections, history }: SafetyState): boolean {
+  if (consent.allows(QUORUM_LOST)) return true;
   const unstopped = votersOf(before).filter(
     voter =>
       voter.health === 'healthy' &&
@@ -91,12 +91,12 @@ function isAcceptedOutage(before: MembershipView, { allowed, connections, histor
 }
 
 /** True if the user has confirmed or allowed the loss of each voter that is missing. */
-function isAcceptedLoss(before: MembershipView, after: MembershipView | undefined, runState: RunState): boolean {
-  const { history, connections, commandWatch, allowed } = runState;
-  if (allowed.includes(MEMBER_HARMED)) return true;
+function isAcceptedLoss(before: MembershipView, after: MembershipView | undefined, safety: SafetyState): boolean {
+  const { history, connections, commandWatch, consent } = safety;
+  if (consent.allows(MEMBER_HARMED)) return true;
   const healthy = votersOf(before).filter(({ health }) => health === 'healthy');
   const accepted = healthy.filter(voter => {
-    if (commandWatch.stoppedVoters.has(voter.id)) return allowsVotersDown(runState);
+    if (commandWatch.stoppedVoters.has(voter.id)) return allowsVotersDown(safety);
     return wasLeftStopped(hostOfViewMember(connections, voter) ?? voter.name, history.changes);
   });
   const others = healthy.filter(voter => !accepted.includes(voter));
@@ -116,13 +116,13 @@ function wasLeftStopped(host: string, changes: readonly OwnChange[]): boolean {
 }
 
 /** Compares the alarms and the writes, and the connections if a member is still unproven. */
-async function compareChecks(proof: ClusterProof, runState: RunState): Promise<void> {
-  if (proof.isEmpty || runState.allowed.includes(MEMBER_HARMED)) return;
-  const { clock, abort } = runState.deps;
+async function compareChecks(proof: ClusterProof, safety: SafetyState): Promise<void> {
+  if (proof.isEmpty || safety.consent.allows(MEMBER_HARMED)) return;
+  const { clock, abort } = safety.deps;
   const deadlineMs = clock.now() + SETTLE_MS;
   const [worse] = await poll({ clock, signal: abort }, POLL_MS, async () => {
     // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
-    const checks = (await examine(proof, { connections: proof.unproven.size > 0 }, runState)) ?? [];
+    const checks = (await examine(proof, { connections: proof.unproven.size > 0 }, safety)) ?? [];
     const found = proof.worseAmong(checks).filter(({ kind }) => kind !== 'serves');
     return found.some(({ kind }) => kind !== 'alarm') && clock.now() < deadlineMs ? AGAIN : found;
   });
@@ -130,9 +130,9 @@ async function compareChecks(proof: ClusterProof, runState: RunState): Promise<v
     throw new Failure('cluster-harmed', `all tasks are done, but ${worse.why}, unlike before the run`, { hint: HINT });
 }
 
-function refuseDrift({ access }: ClusterHosts, { history, allowed, deps }: RunState): void {
+function refuseDrift({ access }: ClusterHosts, { history, consent, deps }: SafetyState): void {
   const drift = history.at(access)?.first ? (history.at(access)?.memberDifferences ?? []) : [];
-  if (drift.length === 0 || allowed.includes(CLUSTER_CHANGED)) return;
+  if (drift.length === 0 || consent.allows(CLUSTER_CHANGED)) return;
   const message = `all tasks are done, but the cluster has changed since the run's last change: ${drift.join('; ')}`;
   throw new Refused(message, HINT, [], [deps.suggestions.status]);
 }

@@ -3,8 +3,8 @@ import type { ClusterHosts } from '../../../core/cluster.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
 import type { Check, ExaminationScope } from '../../../core/survey/checks.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
-import type { RunState } from '../../interpreter/state/pass.ts';
 import { clusterAt, hostForRun, watchMembership } from '../membership.ts';
+import type { SafetyState } from '../safety-state.ts';
 import type { ClusterProof } from './proof-log.ts';
 
 /** The `--allow` name for going on although a change has harmed a member. */
@@ -13,8 +13,8 @@ export const MEMBER_HARMED = 'member-harmed';
 /** The risks whose `--allow` accepts that a voter is down. */
 const VOTER_DOWN_RISKS = ['voters-down', 'voter-down', 'quorum-lost'];
 
-export const allowsVotersDown = ({ allowed }: RunState): boolean =>
-  VOTER_DOWN_RISKS.some(risk => allowed.includes(risk));
+export const allowsVotersDown = ({ consent }: SafetyState): boolean =>
+  VOTER_DOWN_RISKS.some(risk => consent.allows(risk));
 
 /** How long a check may keep failing after a change, because the member is still starting or its host is busy. */
 const GRACE_MS = 10_000;
@@ -26,17 +26,16 @@ const POLL_MS = 1_000;
  */
 export async function examineBeforeChange(
   cluster: ClusterHosts,
-  runState: RunState,
+  safety: SafetyState,
   connections = false,
 ): Promise<void> {
-  const { proofs, history } = runState;
+  const { proofs, history } = safety;
   const proof = proofs.of(cluster.access);
   const examineFirst = async (): Promise<void> => {
-    if (!history.at(cluster.access)) await watchMembership(runState, cluster);
+    if (!history.at(cluster.access)) await watchMembership(safety, cluster);
     const view = history.at(cluster.access)?.first;
-    if (view && view.quorumStatus.spareVoters >= 0)
-      proof.accept((await examine(proof, { connections }, runState)) ?? []);
-    recordProof(proof, runState);
+    if (view && view.quorumStatus.spareVoters >= 0) proof.accept((await examine(proof, { connections }, safety)) ?? []);
+    recordProof(proof, safety);
   };
   const first = proofs.firstExaminations.get(proof) ?? examineFirst();
   proofs.firstExaminations.set(proof, first);
@@ -47,36 +46,36 @@ export async function examineBeforeChange(
 export async function examineNewMembers(
   proof: ClusterProof,
   hosts: readonly string[],
-  runState: RunState,
+  safety: SafetyState,
 ): Promise<void> {
   if (hosts.every(host => proof.unproven.has(host) || proof.connectedHosts.has(host))) return;
-  const checks = (await examine(proof, { connections: true, writesThrough: hosts }, runState)) ?? [];
+  const checks = (await examine(proof, { connections: true, writesThrough: hosts }, safety)) ?? [];
   proof.accept(checks.filter(check => check.kind !== 'alarm' && !isAboutUnproven(check, proof)));
 }
 
 /** Writes a proof's state to the journal if it has changed, so that a resume continues with it. */
-export function recordProof(proof: ClusterProof, runState: RunState): void {
+export function recordProof(proof: ClusterProof, safety: SafetyState): void {
   const event = proof.takeEvent();
-  if (event) runState.emit(event);
+  if (event) safety.emit(event);
 }
 
 const isAboutUnproven = ({ subjects }: Check, { unproven }: ClusterProof): boolean =>
   subjects.some(one => unproven.has(one));
 
 /** Proves all members that the run has touched since their last proof. Throws `Refused` if one is harmed. */
-export async function proveTouchedMembers(runState: RunState): Promise<void> {
-  await runState.commandWatch.compare();
-  for (const proof of runState.proofs.clusters) await proveMembers(proof, [...proof.unproven.keys()], runState);
+export async function proveTouchedMembers(safety: SafetyState): Promise<void> {
+  await safety.commandWatch.compare();
+  for (const proof of safety.proofs.clusters) await proveMembers(proof, [...proof.unproven.keys()], safety);
 }
 
 /** Finishes the proof of the member in progress after the first Ctrl-C. A resume repeats it if it fails. */
-export async function proveBeforeStopping(runState: RunState): Promise<void> {
-  if (runState.halted(true)) return;
+export async function proveBeforeStopping(safety: SafetyState): Promise<void> {
+  if (safety.halted(true)) return;
   try {
-    await proveTouchedMembers(runState);
+    await proveTouchedMembers(safety);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    if (error.code !== 'interrupted') runState.emit({ type: 'warning', message: `${error.message}; ${error.hint}` });
+    if (error.code !== 'interrupted') safety.emit({ type: 'warning', message: `${error.message}; ${error.hint}` });
   }
 }
 
@@ -87,24 +86,24 @@ export async function proveBeforeStopping(runState: RunState): Promise<void> {
 export async function proveMembers(
   proof: ClusterProof,
   hosts: readonly string[],
-  runState: RunState,
+  safety: SafetyState,
   leavesDownToGuard = false,
 ): Promise<void> {
   if (hosts.length === 0) return;
-  const { clock, abort } = runState.deps;
-  const isJudgedByGuard = leavesDownToGuard || allowsVotersDown(runState);
+  const { clock, abort } = safety.deps;
+  const isJudgedByGuard = leavesDownToGuard || allowsVotersDown(safety);
   const deadlineMs = clock.now() + GRACE_MS;
   const { checks, worse } = await poll({ clock, signal: abort }, POLL_MS, async () => {
-    const found = await examine(proof, { connections: true, writesThrough: hosts }, runState);
+    const found = await examine(proof, { connections: true, writesThrough: hosts }, safety);
     const checks = (found ?? hosts.map(withoutQuorum)).filter(check => concerns(check, hosts, proof));
     const worse = proof.worseAmong(checks).filter(({ kind }) => !(isJudgedByGuard && kind === 'serves'));
     return worse.length > 0 && clock.now() < deadlineMs ? AGAIN : { checks, worse };
   });
-  if (worse.length > 0) refuseUnlessAllowed(worse, hosts, proof, runState);
+  if (worse.length > 0) refuseUnlessAllowed(worse, hosts, proof, safety);
   const stayDown = leavesDownToGuard ? proof.worseAmong(checks).filter(({ kind }) => kind === 'serves') : [];
   proof.accept(checks.filter(check => !stayDown.includes(check)));
   for (const host of hosts) if (!stayDown.some(({ subjects }) => subjects.includes(host))) proof.unproven.delete(host);
-  recordProof(proof, runState);
+  recordProof(proof, safety);
 }
 
 /** A command can reach other hosts, so every connection counts, except those of members that are still being changed. */
@@ -124,31 +123,31 @@ function refuseUnlessAllowed(
   worse: readonly Check[],
   hosts: readonly string[],
   proof: ClusterProof,
-  runState: RunState,
+  safety: SafetyState,
 ): void {
   const harmed = hosts.find(host => worse.some(({ subjects }) => subjects.includes(host))) ?? hosts[0] ?? '';
   const reasons = [...new Set(worse.map(({ why }) => why))];
   const more =
     reasons.length > 1 ? `; ${reasons.length - 1} more ${reasons.length > 2 ? 'checks fail' : 'check fails'} too` : '';
   const message = `since “${proof.unproven.get(harmed)}” on ${harmed}, ${reasons[0]}${more}`;
-  if (runState.allowed.includes(MEMBER_HARMED)) {
-    runState.emit({ type: 'warning', message: `${message}. The run goes on because of --allow ${MEMBER_HARMED}` });
+  if (safety.consent.allows(MEMBER_HARMED)) {
+    safety.emit({ type: 'warning', message: `${message}. The run goes on because of --allow ${MEMBER_HARMED}` });
     return;
   }
   const hint = `repair ${harmed} before any other member is changed. For more: quorate doc ${MEMBER_HARMED}`;
-  throw new Refused(`${message} (${MEMBER_HARMED})`, hint, [], [runState.deps.suggestions.status]);
+  throw new Refused(`${message} (${MEMBER_HARMED})`, hint, [], [safety.deps.suggestions.status]);
 }
 
 /** Examines the cluster, and says once for each kind of check if it cannot be made. */
 export async function examine(
   proof: ClusterProof,
   scope: ExaminationScope,
-  runState: RunState,
+  safety: SafetyState,
 ): Promise<readonly Check[] | undefined> {
-  const { deps, proofs } = runState;
-  const { access, hosts } = clusterAt(proof.access, runState);
+  const { deps, proofs } = safety;
+  const { access, hosts } = clusterAt(proof.access, safety);
   const [host] = hosts;
-  const checks = host === undefined ? undefined : await deps.guard.examine(hostForRun(host, runState), access, scope);
+  const checks = host === undefined ? undefined : await deps.guard.examine(hostForRun(host, safety), access, scope);
   if (checks && scope.connections) {
     proof.latest = { checks, atMs: deps.clock.now() };
     for (const { kind, result, subjects } of checks)
@@ -158,7 +157,7 @@ export async function examine(
     const group = kind === 'client' ? 'peer' : kind;
     if (result !== 'untested' || proofs.untestedKinds.has(group)) continue;
     proofs.untestedKinds.add(group);
-    runState.emit({ type: 'warning', message: `${why}, so the run relies on its other checks` });
+    safety.emit({ type: 'warning', message: `${why}, so the run relies on its other checks` });
   }
   return checks;
 }

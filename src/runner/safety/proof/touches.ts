@@ -3,9 +3,8 @@
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import type { FileRisk, Risk } from '../../../core/guard.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
-import type { RunState } from '../../interpreter/state/pass.ts';
-import type { AttemptContext } from '../../interpreter/tasks/attempt-context.ts';
 import { clusterOn, clusterToProve, memberOn } from '../membership.ts';
+import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
 import { examineBeforeChange, examineNewMembers, proveMembers, recordProof } from './prove-members.ts';
 
 /** A change that may harm the members on some hosts. */
@@ -20,13 +19,13 @@ export interface Touch {
 export function touchesOf(
   risks: readonly Risk[],
   endangered: ClusterHosts | undefined,
-  { runState, where }: AttemptContext,
+  { safety, where }: GuardedAttempt,
 ): readonly Touch[] {
   const known = risks.flatMap((risk): readonly Touch[] => {
-    const ofFile = risk.kind === 'file' ? clusterOn(risk.host, runState) : undefined;
+    const ofFile = risk.kind === 'file' ? clusterOn(risk.host, safety) : undefined;
     if (risk.kind === 'file' && ofFile) return [{ cluster: ofFile, hosts: [risk.host], expects: 'proof' }];
     if (risk.kind !== 'service') return [];
-    const cluster = clusterToProve(risk.access, runState);
+    const cluster = clusterToProve(risk.access, safety);
     const hosts = risk.anyHost ? cluster.hosts : risk.hosts;
     if (risk.keepsProcess) return [{ cluster, hosts, expects: 'nothing' }];
     return [{ cluster, hosts, expects: risk.effect === 'restart' ? 'proof' : 'stop' }];
@@ -41,45 +40,45 @@ export function touchesOf(
 export async function proveEarlierMembers(
   { cluster, hosts, expects }: Touch,
   isGuarded: boolean,
-  { runState }: AttemptContext,
+  { safety }: GuardedAttempt,
 ): Promise<void> {
-  await examineBeforeChange(cluster, runState, expects === 'proof');
-  const proof = runState.proofs.of(cluster.access);
+  await examineBeforeChange(cluster, safety, expects === 'proof');
+  const proof = safety.proofs.of(cluster.access);
   // Whatever has happened to the others, a member that is down already has nothing to lose.
-  if (healthyAmong(hosts, cluster, runState).length === 0) return;
+  if (healthyAmong(hosts, cluster, safety).length === 0) return;
   const earlier = [...proof.unproven.keys()].filter(host => !hosts.includes(host));
-  await proveMembers(proof, earlier, runState, isGuarded);
-  if (expects === 'proof') await examineNewMembers(proof, healthyAmong(hosts, cluster, runState), runState);
+  await proveMembers(proof, earlier, safety, isGuarded);
+  if (expects === 'proof') await examineNewMembers(proof, healthyAmong(hosts, cluster, safety), safety);
 }
 
 /** Records a touch that the guards have permitted, just before it is made. */
 export async function recordTouch(
   { cluster, hosts, expects }: Touch,
-  { runState, where }: AttemptContext,
+  { safety, where }: GuardedAttempt,
 ): Promise<void> {
-  const proof = runState.proofs.of(cluster.access);
-  const healthy = healthyAmong(hosts, cluster, runState);
+  const proof = safety.proofs.of(cluster.access);
+  const healthy = healthyAmong(hosts, cluster, safety);
   if (expects === 'proof') {
-    await examineNewMembers(proof, healthy, runState);
+    await examineNewMembers(proof, healthy, safety);
     for (const host of healthy) proof.unproven.set(host, where.name);
   }
   if (expects === 'stop') for (const host of hosts) proof.release(host);
   proof.latest = undefined;
-  recordProof(proof, runState);
+  recordProof(proof, safety);
 }
 
 /** Returns the hosts that have a healthy member, as far as the run knows. Without a quorum there is none to keep. */
-function healthyAmong(hosts: readonly string[], { access }: ClusterHosts, runState: RunState): readonly string[] {
-  const view = runState.history.at(access)?.latest;
+function healthyAmong(hosts: readonly string[], { access }: ClusterHosts, safety: SafetyState): readonly string[] {
+  const view = safety.history.at(access)?.latest;
   if (!view || view.quorumStatus.spareVoters < 0) return [];
-  return hosts.filter(host => memberOn(host, view, runState)?.health === 'healthy');
+  return hosts.filter(host => memberOn(host, view, safety)?.health === 'healthy');
 }
 
 /** A guard may rely on an examination of this age, if the run has touched nothing since. */
 const FRESH_MS = 2_000;
 
 /** True if the run has just tested all connections between the member on `host` and its peers, and they work. */
-export function hasProvenConnections(host: string, { proofs, deps }: RunState): boolean {
+export function hasProvenConnections(host: string, { proofs, deps }: SafetyState): boolean {
   return proofs.clusters.some(({ latest }) => {
     const checks = latest?.checks.filter(({ kind, subjects }) => kind === 'peer' && subjects.includes(host)) ?? [];
     const isFresh = latest !== undefined && deps.clock.now() - latest.atMs < FRESH_MS;
@@ -90,14 +89,14 @@ export function hasProvenConnections(host: string, { proofs, deps }: RunState): 
 /** True if a change of files concerns etcd. If its files cannot be determined, any file may be one of them. */
 export async function concernsEtcd(
   { host, paths, isRead }: FileRisk,
-  { runState, connectionOptions }: AttemptContext,
+  { safety, connectionOptions }: GuardedAttempt,
 ): Promise<boolean> {
   if (isRead) return true;
-  if (!clusterOn(host, runState)) return false;
+  if (!clusterOn(host, safety)) return false;
   const probe = probeOf(host, withoutTaskOptions(connectionOptions));
   // A restart can give etcd other files.
-  const restarts = runState.history.changes.filter(({ risks, starts }) => risks.length + starts.length > 0).length;
-  const files = await probe.memo(`files of etcd ${restarts}`, () => runState.deps.guard.filesOfEtcd(probe));
+  const restarts = safety.history.changes.filter(({ risks, starts }) => risks.length + starts.length > 0).length;
+  const files = await probe.memo(`files of etcd ${restarts}`, () => safety.deps.guard.filesOfEtcd(probe));
   return files === undefined || files.some(file => paths.some(path => isWithin(path, file) || isWithin(file, path)));
 }
 

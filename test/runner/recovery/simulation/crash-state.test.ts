@@ -3,7 +3,7 @@ import type { Where } from '../../../../src/core/event.ts';
 import type { Risk } from '../../../../src/core/guard.ts';
 import type { RecordedResult } from '../../../../src/core/recorded-run.ts';
 import { Unknown } from '../../../../src/core/value.ts';
-import type { SkippedChange } from '../../../../src/runner/dry-run/dry-run-recorder.ts';
+import type { SkippedChange } from '../../../../src/runner/interpreter/parts.ts';
 import {
   type CrashState,
   crashStateKey,

@@ -5,8 +5,9 @@ import type { SimulationFinding, SimulationReport } from '../../../../src/core/s
 import type { Json } from '../../../../src/core/value.ts';
 import { simulationExitCode } from '../../../../src/runner/exit-code.ts';
 import { CachingConnections } from '../../../../src/runner/recovery/simulation/caching-connections.ts';
-import { type SimulateOptions, simulate } from '../../../../src/runner/recovery/simulation/simulate.ts';
+import type { SimulateOptions } from '../../../../src/runner/recovery/simulation/simulate.ts';
 import { run } from '../../../../src/runner/run.ts';
+import { simulate } from '../../../../src/runner/simulate.ts';
 import { checkOn } from '../../../support/memory-cluster/runs.ts';
 import { clusterOf, type StateName } from '../../../support/memory-cluster/states.ts';
 

@@ -6,30 +6,24 @@ import { shellCommand } from '../../../../core/manual-steps.ts';
 import type { ActModule, Change } from '../../../../core/module.ts';
 import { saysNoChange } from '../../../../core/plan.ts';
 import type { InterruptedChange } from '../../../../core/recorded-run.ts';
+import type { JobRecord } from '../../../../core/transport.ts';
 import { type Json, Unknown, type ValueMap } from '../../../../core/value.ts';
-import { askWhetherCompleted } from '../../../recovery/resume/interrupted-task.ts';
-import { recoverJob, reserveJob } from '../../../recovery/resume/recorded-job.ts';
-import { hostForChange, locateRisks, predictVerdicts, recordMembership } from '../../../safety/guards/check-guards.ts';
-import {
-  isRisky,
-  permitChange,
-  predictCommand,
-  turnIfRisky,
-  unjudgedEffects,
-  watchCommand,
-} from '../../../safety/guards/unknown-effects.ts';
-import { manualStepContext, recordedCommands, withTaskUser } from '../../../safety/manual-steps.ts';
-import { faultOf } from '../../fault.ts';
+import { withoutUndefined } from '../../../../core/without-undefined.ts';
+import { connectionTo, hostOf } from '../../hosts/host.ts';
+import type { GuardedChange } from '../../parts.ts';
+import type { Done, ModuleOutcome } from '../../result.ts';
+import { recordChange } from '../../state/report.ts';
 import { resultMap } from '../../variables/values.ts';
 import { changesInDiff } from '../ansible-diff.ts';
 import { type AttemptContext, describeResult, type Retry } from '../attempt-context.ts';
 import { addFacts } from '../facts.ts';
-import type { Done, ModuleOutcome } from '../result.ts';
+import { noteManualSteps, withTaskUser } from '../manual-steps.ts';
+import { applyWatched, routeOfChange } from './change.ts';
 import { warnOfResult } from './result-warning.ts';
 
 /** Runs an action whose effect is not visible as a state, unless the module can tell that it was already done. */
 export async function applyAct(module: ActModule, attempt: AttemptContext): Promise<ModuleOutcome> {
-  const { runState, where, params } = attempt;
+  const { pass, where, params } = attempt;
   let hasRead = false;
   const recordingProbe: Probe = {
     ...attempt.probe,
@@ -39,52 +33,44 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
     },
   };
   const doneResult = await module.done?.(recordingProbe, params);
-  const interrupted = runState.resumeState.interruptedChange(where);
+  const interrupted = pass.resume.interruptedChange(where);
   if (doneResult !== undefined) {
-    if (module.proves && attempt.mode === 'check') assumeSnapshot(attempt);
-    else runState.evidence.push(...(module.proves?.(doneResult, runState.deps.clock.now()) ?? []));
+    if (module.proves && attempt.mode === 'check') pass.evidence.push(pass.dryRun.assumeEvidence(where));
+    else pass.evidence.push(...(module.proves?.(doneResult, pass.deps.clock.now()) ?? []));
     // If an earlier process of the run had started the action, report the change as this run's.
     const changes = interrupted?.changes ?? [];
     return { kind: 'done', changed: changes.length > 0, changes, result: resultMap(doneResult) };
   }
   const foreseen = attempt.mode === 'real' ? undefined : await foreseeAct(module, attempt);
   if (foreseen) return foreseen;
-  const risks = await locateRisks(module.risks(params, where.on, attempt.probe.files), attempt);
+  const change = await pass.safety.beforeChange(module.risks(params, where.on, attempt.probe.files), attempt);
+  const { risks } = change;
   const completed =
     interrupted && mustRunOnce(module, risks, attempt) && (await completedEarlier(module, risks, interrupted, attempt));
   if (completed) return completed;
-  if (attempt.mode === 'check') return await predictAct(module, risks, attempt, hasRead);
+  if (attempt.mode === 'check') return await predictAct(module, change, attempt, hasRead);
   if (attempt.mode === 'alone') return skippedByOwnMode(where, describeAction(module, risks, attempt));
+  return await change.inTurn(() => runAction(module, change, attempt));
+}
 
-  const turn = await turnIfRisky(risks, attempt);
-  try {
-    const { changes, host } = await beginAction(module, risks, attempt);
-    const endWatch = await watchCommand(risks, attempt);
-    let returnValue: unknown;
-    try {
-      returnValue = await module.apply(host, params);
-    } finally {
-      await endWatch?.();
-    }
-    await recordMembership(risks, attempt);
-    if (module.proves) runState.evidence.push(...module.proves(returnValue, runState.deps.clock.now()));
-    const result = resultMap(returnValue);
-    if (module.isOfAnsible) showDiff(result, attempt);
-    const changed = result.changed !== false;
-    const facts = addFacts(module, result, attempt);
-    warnOfResult(module, returnValue, attempt);
-    const files = (module.leaves?.(returnValue, where.on) ?? []).map(file => ({
-      what: `${file.path} on ${file.host}`,
-    }));
-    const made = files.length > 0 ? files : changes;
-    return { kind: 'done', changed, changes: changed ? made : [], result, facts };
-  } catch (error) {
-    // Halt the run before releasing the semaphore, so that the next change cannot start.
-    if (turn) runState.halt(faultOf(error));
-    throw error;
-  } finally {
-    turn?.release();
-  }
+async function runAction(module: ActModule, change: GuardedChange, attempt: AttemptContext): Promise<Done> {
+  const { pass, where, params } = attempt;
+  const { changes, job } = await beginAction(module, change, attempt);
+  const connectionOptions = { ...attempt.connectionOptions, ...withoutUndefined({ jobId: job?.id }) };
+  const returnValue = await applyWatched(change, { ...attempt, connectionOptions }, host => module.apply(host, params));
+  await change.conclude();
+
+  if (module.proves) pass.evidence.push(...module.proves(returnValue, pass.deps.clock.now()));
+  const result = resultMap(returnValue);
+  if (module.isOfAnsible) showDiff(result, attempt);
+  const changed = result.changed !== false;
+  const facts = addFacts(module, result, attempt);
+  warnOfResult(module, returnValue, attempt);
+  const files = (module.leaves?.(returnValue, where.on) ?? []).map(({ path, host }) => ({
+    what: `${path} on ${host}`,
+  }));
+  const made = files.length > 0 ? files : changes;
+  return { kind: 'done', changed, changes: changed ? made : [], result, facts };
 }
 
 /**
@@ -98,30 +84,30 @@ async function completedEarlier(
   attempt: AttemptContext,
 ): Promise<Done | undefined> {
   const done = { kind: 'done', changed: true, changes: interrupted.changes } as const;
-  const out = module.isOneJob && (await recoverJob(interrupted, attempt));
-  if (out === 'never') return undefined;
-  if (!out)
-    return (await askWhetherCompleted(interrupted, attempt)) ? { ...done, result: {}, assumed: true } : undefined;
+  const out = await attempt.pass.resume.outcomeOf(interrupted, attempt);
+  if (out === 'again') return undefined;
+  if (out === 'done') return { ...done, result: {}, assumed: true };
   attempt.onceOnly(retryOf(module, risks));
-  const replay: Host = { ...hostForChange(risks, attempt), run: async () => out };
+  const host = hostOf(attempt.where.on, routeOfChange(risks, attempt.connectionOptions));
+  const replay: Host = { ...host, run: async () => out };
   return { ...done, result: resultMap(await module.apply(replay, attempt.params)) };
 }
 
 /** Shows the `diff` of a module of Ansible, which is known only after the change. */
-function showDiff({ diff }: ValueMap, { runState, where, connectionOptions }: AttemptContext): void {
+function showDiff({ diff }: ValueMap, { pass, where, connectionOptions }: AttemptContext): void {
   const changes = connectionOptions.diff ? changesInDiff(diff) : [];
-  if (changes.length > 0) runState.emit({ type: 'changing', where, changes });
+  if (changes.length > 0) pass.emit({ type: 'changing', where, changes });
 }
 
 /** Runs a module's own check mode. Returns undefined if the module cannot predict its effect. */
 async function foreseeAct(module: ActModule, attempt: AttemptContext): Promise<Done | undefined> {
-  const { runState, where, params, mode } = attempt;
+  const { pass, where, params, mode } = attempt;
   let returned: unknown;
   try {
     returned = await module.foresee?.(attempt.probe, params, mode === 'alone');
   } catch (error) {
     // The failure may be caused only by earlier changes that check mode skipped.
-    if (error instanceof Failure && error.code === 'task-failed' && runState.skippedChanges > 0) return undefined;
+    if (error instanceof Failure && error.code === 'task-failed' && pass.dryRun.hasSkippedChanges) return undefined;
     throw error;
   }
   if (returned === undefined) return undefined;
@@ -129,23 +115,23 @@ async function foreseeAct(module: ActModule, attempt: AttemptContext): Promise<D
   const facts = addFacts(module, result, attempt);
   const outcome = { kind: 'done', result, ...(facts ? { facts } : {}) } as const;
   if (result.changed === false) return { ...outcome, changed: false, changes: [] };
-  const risks = await locateRisks(module.risks(params, where.on, attempt.probe.files), attempt);
+  const change = await pass.safety.beforeChange(module.risks(params, where.on, attempt.probe.files), attempt);
   const shown = changesInDiff(result.diff);
-  const changes = shown.length > 0 ? shown : describeAction(module, risks, attempt);
+  const changes = shown.length > 0 ? shown : describeAction(module, change.risks, attempt);
   if (mode === 'alone') return { ...outcome, changed: true, changes, notMade: true };
-  await assumeAction(module, risks, changes, attempt, true);
+  await assumeAction(module, change, changes, attempt, true);
   return { ...outcome, changed: true, changes };
 }
 
 /** Check mode: the action is not run, and its result is unknown. */
 async function predictAct(
   module: ActModule,
-  risks: readonly Risk[],
+  change: GuardedChange,
   attempt: AttemptContext,
   seen: boolean,
 ): Promise<ModuleOutcome> {
-  const changes = describeAction(module, risks, attempt);
-  await assumeAction(module, risks, changes, attempt, seen);
+  const changes = describeAction(module, change.risks, attempt);
+  await assumeAction(module, change, changes, attempt, seen);
   return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes };
 }
 
@@ -154,22 +140,20 @@ async function predictAct(
  */
 async function assumeAction(
   module: ActModule,
-  risks: readonly Risk[],
+  { risks, predict }: GuardedChange,
   changes: readonly Change[],
   attempt: AttemptContext,
   seen: boolean,
 ): Promise<void> {
-  const { runState, where, task, params } = attempt;
-  const context = manualStepContext(attempt);
-  await predictCommand(risks, attempt);
-  await predictVerdicts(risks, attempt);
-  await runState.keptFiles.note(attempt.probe, module.keeps?.(params, where.on, attempt.probe) ?? []);
-  runState.noteManualSteps(where, withTaskUser(module.byHand?.(params, context) ?? [], attempt.connectionOptions));
+  const { pass, where, task, params } = attempt;
+  await predict();
+  await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(params, where.on, attempt.probe) ?? [], []);
+  noteManualSteps(attempt, context => withTaskUser(module.byHand?.(params, context) ?? [], attempt.connectionOptions));
   if (module.proves) {
-    assumeSnapshot(attempt);
+    pass.evidence.push(pass.dryRun.assumeEvidence(where));
   } else {
     const [once, starts] = [mustRunOnce(module, risks, attempt), !saysNoChange(task)];
-    runState.assumeChange({ where, changes, risks, once, observable: seen, starts });
+    pass.dryRun.assumeChange({ where, changes, risks, once, observable: seen, starts });
   }
 }
 
@@ -201,30 +185,37 @@ function retryOf({ freeForm, isOfAnsible }: ActModule, risks: readonly Risk[]): 
   return isCommand && risks.every(({ kind }) => kind !== 'membership') ? 'unless-lost' : 'never';
 }
 
-/** Checks the guards and records that the action starts. Returns its changes, and the host to make them on. */
+/** Has the action permitted, and records that it starts. Returns its changes, and its job if a resume can look that up. */
 async function beginAction(
   module: ActModule,
-  risks: readonly Risk[],
+  { risks, isRisky, permit }: GuardedChange,
   attempt: AttemptContext,
-): Promise<{ readonly changes: readonly Change[]; readonly host: Host }> {
-  const { runState, where, params } = attempt;
-  await permitChange(risks, attempt);
+): Promise<{ readonly changes: readonly Change[]; readonly job: JobRecord | undefined }> {
+  const { pass, where, params } = attempt;
+  const details = await permit(context => module.byHand?.(params, context));
   const changes = describeAction(module, risks, attempt);
   const isOnce = mustRunOnce(module, risks, attempt);
   // Risky commands get no job record: their exit status cannot show whether a member was harmed, so the user must check
   // the cluster.
-  const job = isOnce && module.isOneJob && !isRisky(risks, attempt) ? await reserveJob(attempt) : undefined;
+  const job = isOnce && module.isOneJob && !isRisky ? await reserveJob(attempt) : undefined;
   const onlyReads = module.changes?.(params) === 'no';
-  const commands = recordedCommands(module, risks, () => module.byHand?.(params, manualStepContext(attempt)));
-  const details = { ...commands, ...unjudgedEffects(risks, attempt), ...(job && { job }) };
-  const intent = { type: 'changing', where, changes, ...details } as const;
+  const intent = { type: 'changing', where, changes, ...details, ...withoutUndefined({ job }) } as const;
   // If a power failure loses the record of a read, the resume just reads again.
-  if (onlyReads && !isOnce) runState.emit(intent);
-  else await runState.recordChange(intent);
+  if (onlyReads && !isOnce) pass.emit(intent);
+  else await recordChange(intent, pass);
   if (isOnce) attempt.onceOnly(retryOf(module, risks));
-  if (!onlyReads) runState.beginChange(where);
-  const connectionOptions = { ...attempt.connectionOptions, ...(job && { jobId: job.id }) };
-  return { changes, host: hostForChange(risks, { ...attempt, connectionOptions }) };
+  if (!onlyReads) pass.progress.beginChange(where);
+  return { changes, job };
+}
+
+/**
+ * Reserves an ID for the job that the attempt is about to start. Returns undefined if the host keeps no job records.
+ * Throws `Unreachable`.
+ */
+async function reserveJob({ where, connectionOptions }: AttemptContext): Promise<JobRecord | undefined> {
+  const { directory } = await connectionTo(where.on, connectionOptions);
+  if (directory === undefined) return undefined;
+  return { id: connectionOptions.connections.nextJob(where.on, where.task, true), directory };
 }
 
 /** Describes the action in a line: the command, if there is one. */
@@ -238,8 +229,3 @@ function describeAction(module: ActModule, risks: readonly Risk[], { params }: A
 
 const joinWords = (argv: Json | undefined): string | undefined =>
   Array.isArray(argv) ? shellCommand(argv.map(String)) : undefined;
-
-function assumeSnapshot({ runState, where }: AttemptContext): void {
-  const [takenAtMs, assumedAfter] = [runState.deps.clock.now(), runState.assumed.length];
-  runState.assumeEvidence(where, { kind: 'snapshot', takenAtMs, path: '', membership: '', assumedAfter });
-}

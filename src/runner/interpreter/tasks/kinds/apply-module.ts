@@ -1,7 +1,7 @@
 import { unreachable } from '../../../../core/event.ts';
-import { completedAction } from '../../../recovery/resume/completed-action.ts';
+import { isMap } from '../../../../core/value.ts';
+import type { ModuleOutcome } from '../../result.ts';
 import type { AttemptContext } from '../attempt-context.ts';
-import type { ModuleOutcome } from '../result.ts';
 import { applyAct } from './act.ts';
 import { applyControl } from './control.ts';
 import { applyConverge } from './converge.ts';
@@ -10,8 +10,12 @@ import { applyObserve } from './observe.ts';
 /** Runs a module once, according to its kind. Throws on failure. */
 export function applyModule(attempt: AttemptContext): Promise<ModuleOutcome> {
   const { module } = attempt.task;
-  const earlier = completedAction(attempt);
-  if (earlier) return Promise.resolve(earlier);
+  // Later checks need the real result of an action that an earlier process has completed.
+  const earlier = attempt.mode === 'check' ? attempt.pass.resume.completedAction(attempt) : undefined;
+  if (earlier && isMap(earlier.result)) {
+    const { status, changes, result } = earlier;
+    return Promise.resolve({ kind: 'done', changed: status === 'changed', changes, result });
+  }
   switch (module.kind) {
     case 'observe':
       return applyObserve(module, attempt);

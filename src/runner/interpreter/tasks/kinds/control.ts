@@ -5,12 +5,12 @@ import { Cancelled, Failure } from '../../../../core/failure.ts';
 import type { ControlModule, RunEffect } from '../../../../core/module.ts';
 import { type Json, mergedMaps, type ValueMap } from '../../../../core/value.ts';
 import { pause } from '../../../../host/retry.ts';
+import type { ModuleOutcome } from '../../result.ts';
 import { jsonOf } from '../../variables/values.ts';
 import type { AttemptContext } from '../attempt-context.ts';
 import { factsHost } from '../facts.ts';
 import { growInventory } from '../grow-inventory.ts';
 import { includeVars } from '../included-vars.ts';
-import type { ModuleOutcome } from '../result.ts';
 
 /** Carries out the effects that a module requests from the runner. */
 export async function applyControl(module: ControlModule, attempt: AttemptContext): Promise<ModuleOutcome> {
@@ -32,7 +32,7 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
       case 'join-group': {
         const growth =
           effect.kind === 'add-host' ? { ...effect, vars: mapWithForm(effect.vars, attempt.probe.paramsForm) } : effect;
-        const grown = growInventory(growth, attempt.where.host, attempt.runState);
+        const grown = growInventory(growth, attempt.where.host, attempt.pass);
         changed ||= grown.changed;
         result = { ...result, ...grown.result };
         break;
@@ -83,7 +83,7 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
 
 /** Returns the text that the task shows, if any. */
 function show(effect: Extract<RunEffect, { kind: 'show' }>, attempt: AttemptContext): readonly string[] {
-  const { deps, check } = attempt.runState;
+  const { deps, check } = attempt.pass;
   if ((effect.verbosity ?? 0) > (deps.options.verbose ?? 0)) return [];
   const message = withCommand(effect.text, forSite(effect.next, attempt), attempt);
   if (!effect.inPlan || attempt.task.noLog) return [message];
@@ -92,7 +92,7 @@ function show(effect: Extract<RunEffect, { kind: 'show' }>, attempt: AttemptCont
   return [];
 }
 
-const isUnattended = ({ probe, runState: { deps } }: AttemptContext): boolean =>
+const isUnattended = ({ probe, pass: { deps } }: AttemptContext): boolean =>
   probe.check || deps.options.yes === true || deps.prompts.prompt === undefined;
 
 /** Adds the play's cluster and site inputs to a command that a task suggests. */
@@ -107,16 +107,13 @@ function withCommand(text: string, next: NextCommand | undefined, { probe }: Att
 }
 
 /** Sets facts on the host and returns their values after any merge. */
-function setFacts(
-  facts: Readonly<Record<string, Json>>,
-  { runState, task, where, play, probe }: AttemptContext,
-): ValueMap {
+function setFacts(facts: Readonly<Record<string, Json>>, { pass, task, where, play, probe }: AttemptContext): ValueMap {
   const host = factsHost(task, where);
-  const earlier = runState.hostVarsOf(host);
+  const earlier = pass.variables.hostVarsOf(host);
   const set = Object.entries(mapWithForm(facts, probe.paramsForm)).map(
     ([name, value]) => [name, play.mergesMaps ? mergedMaps(earlier.get(name), value) : value] as const,
   );
-  for (const [name, value] of set) runState.setFact(host, name, value);
+  for (const [name, value] of set) pass.variables.setFact(host, name, value);
   return Object.fromEntries(set);
 }
 
@@ -124,9 +121,9 @@ function setFacts(
  * Returns the status of a background job, or removes the job if `forget` is set. Throws Failure `task-failed` if the
  * job has failed.
  */
-function jobResult({ id, forget }: Extract<RunEffect, { kind: 'job' }>, { runState }: AttemptContext): ValueMap {
-  if (forget) return { ansible_job_id: id, erased: runState.jobs.forget(id) ? id : '' };
-  const status = runState.jobs.statusOf(id);
+function jobResult({ id, forget }: Extract<RunEffect, { kind: 'job' }>, { pass }: AttemptContext): ValueMap {
+  if (forget) return { ansible_job_id: id, erased: pass.jobs.forget(id) ? id : '' };
+  const status = pass.jobs.statusOf(id);
   if (status.failed !== true) return status;
   const fields = Object.entries(status).map(([name, value]) => [name, jsonOf(value)] as const);
   throw new Failure('task-failed', String(status.msg ?? status.message), { result: Object.fromEntries(fields) });
@@ -142,7 +139,7 @@ async function wait(ms: number, { probe }: AttemptContext): Promise<void> {
 /** Prompts the user once, for the first host. The other hosts reuse the answer. */
 /** Throws Failure `not-confirmed` if there is no terminal, and `Cancelled` if the answer is no. */
 async function confirm(question: string, attempt: AttemptContext): Promise<void> {
-  const { options, prompts } = attempt.runState.deps;
+  const { options, prompts } = attempt.pass.deps;
   if (attempt.probe.check || options.yes) return;
   if (!prompts.prompt)
     throw new Failure('not-confirmed', `there is no terminal to ask: ${question}`, {
@@ -152,15 +149,15 @@ async function confirm(question: string, attempt: AttemptContext): Promise<void>
     throw new Cancelled(`the answer was no: ${question}`);
 }
 
-async function ask(text: string, { runState, where, play, batch }: AttemptContext): Promise<string> {
-  const { prompts } = runState.deps;
+async function ask(text: string, { pass, where, play, batch }: AttemptContext): Promise<string> {
+  const { prompts } = pass.deps;
   if (!prompts.prompt) {
     throw new Failure('task-failed', `a prompt needs a terminal, and there is none: ${text}`, {
       hint: 'run it at a terminal, or set `seconds` or `minutes` of `pause`',
     });
   }
   const key = JSON.stringify([where.task, where.within, where.item, play.semantics === 'ansible' && batch.hosts]);
-  const typed = runState.promptAnswers.get(key) ?? prompts.prompt(runState.deps.mask(text));
-  runState.promptAnswers.set(key, typed);
+  const typed = pass.shared.promptAnswers.get(key) ?? prompts.prompt(pass.deps.mask(text));
+  pass.shared.promptAnswers.set(key, typed);
   return await typed;
 }

@@ -1,23 +1,15 @@
 import { AnswerLost, Failure, MemberConflict } from '../../../../core/failure.ts';
-import type { Risk } from '../../../../core/guard.ts';
 import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ConvergeModule, Differs, Same } from '../../../../core/module.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { AGAIN, pollEagerly } from '../../../../host/retry.ts';
-import { backupsOf } from '../../../dry-run/kept-files.ts';
-import { hostForChange, locateRisks, predictVerdicts, recordMembership } from '../../../safety/guards/check-guards.ts';
-import {
-  permitChange,
-  predictCommand,
-  turnIfRisky,
-  unjudgedEffects,
-  watchCommand,
-} from '../../../safety/guards/unknown-effects.ts';
-import { manualStepContext, recordedCommands } from '../../../safety/manual-steps.ts';
-import { faultOf } from '../../fault.ts';
+import type { GuardedChange } from '../../parts.ts';
+import { type Done, type ModuleOutcome, unknownRegister } from '../../result.ts';
+import { recordChange } from '../../state/report.ts';
 import { jsonOf, resultMap } from '../../variables/values.ts';
 import { type AttemptContext, describeResult, probeForObservation } from '../attempt-context.ts';
-import { type Done, type ModuleOutcome, unknownRegister } from '../result.ts';
+import { noteManualSteps } from '../manual-steps.ts';
+import { applyWatched } from './change.ts';
 import { warnOfResult } from './result-warning.ts';
 
 const SETTLE_POLL_MS = 1000;
@@ -29,42 +21,50 @@ const SETTLE_POLL_MS = 1000;
 export async function applyConverge(module: ConvergeModule, attempt: AttemptContext): Promise<ModuleOutcome> {
   if (attempt.mode !== 'real') return await predictConverge(module, attempt);
 
-  const { runState, params } = attempt;
-  let observation = await observeState(module, attempt);
-  if (observation.kind === 'same') return unchangedOutcome(observation, attempt);
-  const risksOf = ({ state }: Differs<unknown>) => locateRisks(module.risks(params, state), attempt);
-  let risks = await risksOf(observation);
-  const turn = await turnIfRisky(risks, attempt);
-  try {
-    if (turn?.waited) observation = await observeState(module, attempt);
-    if (observation.kind === 'same') return unchangedOutcome(observation, attempt);
-    if (turn?.waited) risks = await risksOf(observation);
-    await beginChange(module, risks, observation, attempt);
-    const endWatch = await watchCommand(risks, attempt);
-    let returnValue: unknown;
-    let lostAnswer: AnswerLost | undefined;
+  const guard = ({ state }: Differs<unknown>) =>
+    attempt.pass.safety.beforeChange(module.risks(attempt.params, state), attempt);
+  const first = await observeState(module, attempt);
+  if (first.kind === 'same') return unchangedOutcome(first, attempt);
+  const change = await guard(first);
+  return await change.inTurn(async hasWaited => {
+    if (!hasWaited) return await makeChange(module, change, first, attempt);
+    const now = await observeState(module, attempt);
+    if (now.kind === 'same') return unchangedOutcome(now, attempt);
+    return await makeChange(module, await guard(now), now, attempt);
+  });
+}
+
+async function makeChange(
+  module: ConvergeModule,
+  change: GuardedChange,
+  observation: Differs<unknown>,
+  attempt: AttemptContext,
+): Promise<Done> {
+  const { pass, where, params } = attempt;
+  const { state, changes } = observation;
+  const details = await change.permit(context => module.byHand?.(params, context, state));
+  const remembered = module.remembersState?.(params) ? { state: jsonOf(resultMap(state)) } : {};
+  await recordChange({ type: 'changing', where, changes, ...details, ...remembered }, pass);
+  pass.progress.beginChange(where);
+
+  let lostAnswer: AnswerLost | undefined;
+  const returnValue = await applyWatched(change, attempt, async host => {
     try {
-      returnValue = await module.apply(hostForChange(risks, attempt), params, observation.state);
+      return await module.apply(host, params, state);
     } catch (error) {
       // The next observation shows whether the change was made.
       if (!(error instanceof AnswerLost)) throw error;
       lostAnswer = error;
-    } finally {
-      await endWatch?.();
+      return undefined;
     }
-    const { result } = await settle(module, attempt, observation, lostAnswer);
-    await recordMembership(risks, attempt);
-    const returned = { ...resultMap(result), ...resultMap(returnValue) };
-    const changed = resultMap(returnValue).changed !== false;
-    warnOfResult(module, returned, attempt);
-    return { kind: 'done', changed, changes: changed ? observation.changes : [], result: returned };
-  } catch (error) {
-    // Halt the run before the next change gets its turn.
-    if (turn) runState.halt(faultOf(error));
-    throw error;
-  } finally {
-    turn?.release();
-  }
+  });
+  const { result } = await settle(module, attempt, observation, lostAnswer);
+  await change.conclude();
+
+  const returned = { ...resultMap(result), ...resultMap(returnValue) };
+  const changed = resultMap(returnValue).changed !== false;
+  warnOfResult(module, returned, attempt);
+  return { kind: 'done', changed, changes: changed ? changes : [], result: returned };
 }
 
 /**
@@ -72,7 +72,7 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
  * module may need something that an earlier task would have created. The result is then unknown instead of failed.
  */
 async function predictConverge(module: ConvergeModule, attempt: AttemptContext): Promise<ModuleOutcome> {
-  const { runState, where } = attempt;
+  const { pass, where } = attempt;
   let observation: Same<unknown, unknown> | Differs<unknown>;
   try {
     observation = await observeState(module, attempt);
@@ -80,9 +80,9 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     rethrowUnlessFailure(error);
     // Only shipped steps have a phase. Among a user's tasks, any command may have changed the members.
     const isForeseen = error instanceof MemberConflict && where.phase !== undefined;
-    const isConclusive = runState.skippedChanges === 0 || isForeseen;
+    const isConclusive = !pass.dryRun.hasSkippedChanges || isForeseen;
     if (isConclusive || error.code === 'unreachable') throw error;
-    await runState.keptFiles.note(attempt.probe, module.keeps?.(attempt.params, where.on) ?? []);
+    await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(attempt.params, where.on) ?? [], []);
     const because = new Unknown(describeResult(where));
     return { kind: 'unknown', because, changes: [], text: `cannot be predicted: ${error.message}` };
   }
@@ -90,14 +90,12 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
   const result = { ...unknownRegister(module, describeResult(where)), ...observation.foreseen };
   if (attempt.mode === 'alone')
     return { kind: 'done', changed: true, changes: observation.changes, result, notMade: true };
-  const context = manualStepContext(attempt);
-  const risks = await locateRisks(module.risks(attempt.params, observation.state), attempt);
-  await predictCommand(risks, attempt);
-  await predictVerdicts(risks, attempt);
-  const kept = module.keeps?.(attempt.params, where.on, observation.state) ?? [];
-  await runState.keptFiles.note(attempt.probe, [...kept, ...backupsOf(risks)]);
-  runState.noteManualSteps(where, module.byHand?.(attempt.params, context, observation.state) ?? []);
-  runState.assumeChange({
+  const { state } = observation;
+  const { risks, predict } = await pass.safety.beforeChange(module.risks(attempt.params, state), attempt);
+  await predict();
+  await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(attempt.params, where.on, state) ?? [], risks);
+  noteManualSteps(attempt, context => module.byHand?.(attempt.params, context, state));
+  pass.dryRun.assumeChange({
     where,
     changes: observation.changes,
     risks,
@@ -112,29 +110,13 @@ async function observeState(
   module: ConvergeModule,
   attempt: AttemptContext,
 ): Promise<Same<unknown, unknown> | Differs<unknown>> {
-  const before = attempt.runState.resumeState.interruptedChange(attempt.where)?.state;
+  const before = attempt.pass.resume.interruptedChange(attempt.where)?.state;
   const observation = await module.observe(probeForObservation(attempt), attempt.params, before);
   if (observation.kind !== 'unknown') return observation;
   throw new Failure(
     'unknown-state',
     `the current state could not be determined, so nothing was changed: ${observation.why}`,
   );
-}
-
-/** Checks the guards and records that the change starts. */
-async function beginChange(
-  module: ConvergeModule,
-  risks: readonly Risk[],
-  { state, changes }: Differs<unknown>,
-  attempt: AttemptContext,
-): Promise<void> {
-  const { runState, where, params } = attempt;
-  await permitChange(risks, attempt);
-  const recorded = module.remembersState?.(params) ? { state: jsonOf(resultMap(state)) } : {};
-  const commands = recordedCommands(module, risks, () => module.byHand?.(params, manualStepContext(attempt), state));
-  const details = { ...commands, ...unjudgedEffects(risks, attempt), ...recorded };
-  await runState.recordChange({ type: 'changing', where, changes, ...details });
-  runState.beginChange(where);
 }
 
 /**
@@ -147,11 +129,11 @@ async function settle(
   before: Differs<unknown>,
   lostAnswer: AnswerLost | undefined,
 ): Promise<Same<unknown, unknown>> {
-  const { runState, where, params, probe } = attempt;
-  const { clock } = runState.deps;
+  const { pass, where, params, probe } = attempt;
+  const { clock } = pass.deps;
   const limitMs = module.settleMs(params);
   const startMs = clock.now();
-  if (limitMs > 0) runState.emit({ type: 'settling', where, limitMs });
+  if (limitMs > 0) pass.emit({ type: 'settling', where, limitMs });
   return await pollEagerly(probe, SETTLE_POLL_MS, async () => {
     const { reached, still, cause } = await checkSettled(module, attempt, before);
     if (reached) return reached;
@@ -187,7 +169,7 @@ async function checkSettled(
  * Returns the outcome if the desired state already exists. If an earlier process of the run had started the change, it
  * is reported as this run's change.
  */
-function unchangedOutcome(observation: Same<unknown, unknown>, { runState, where }: AttemptContext): Done {
-  const { changes = [] } = runState.resumeState.interruptedChange(where) ?? {};
+function unchangedOutcome(observation: Same<unknown, unknown>, { pass, where }: AttemptContext): Done {
+  const { changes = [] } = pass.resume.interruptedChange(where) ?? {};
   return { kind: 'done', changed: changes.length > 0, changes, result: resultMap(observation.result) };
 }

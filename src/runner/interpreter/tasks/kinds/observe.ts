@@ -1,32 +1,31 @@
 import type { ObserveModule } from '../../../../core/module.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { forgetLiveReads } from '../../../../host/shared-reads.ts';
-import { manualStepContext } from '../../../safety/manual-steps.ts';
+import type { ModuleOutcome } from '../../result.ts';
 import { resultMap } from '../../variables/values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import { addFacts, withAnsibleNames } from '../facts.ts';
+import { noteManualSteps } from '../manual-steps.ts';
 import { observeOrTakeAnswer } from '../read-ahead.ts';
-import type { ModuleOutcome } from '../result.ts';
 
 /**
  * Reads a state. In check mode, a module that ignores skipped changes is not run, because it would report an outdated
  * state.
  */
 export async function applyObserve(module: ObserveModule, attempt: AttemptContext): Promise<ModuleOutcome> {
-  const { runState, where, params } = attempt;
+  const { pass, params } = attempt;
   // Once a change has been skipped, this check must be listed among the manual steps too.
-  if (runState.check && runState.skippedChanges > 0) {
-    runState.noteManualSteps(where, module.byHand?.(params, manualStepContext(attempt)) ?? []);
-  }
+  if (pass.check && pass.dryRun.hasSkippedChanges)
+    noteManualSteps(attempt, context => module.byHand?.(params, context));
   const foresees = module.foresees && module.measures?.(params) !== true;
-  if (runState.check && runState.skippedChanges > 0 && !foresees) {
+  if (pass.check && pass.dryRun.hasSkippedChanges && !foresees) {
     const text = 'not run: the module cannot take the skipped changes into account';
     return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes: [], text };
   }
   // A verdict on the members never rests on a reading from before its task.
-  if (module.members === 'judged' && !runState.check) forgetLiveReads(runState.connections.clusterCache);
+  if (module.members === 'judged' && !pass.check) forgetLiveReads(pass.connections.clusterCache);
   const returned = await observeOrTakeAnswer(module, attempt);
-  if (runState.check && module.awaitsStart) runState.assumeStarted();
+  if (pass.check && module.awaitsStart) pass.dryRun.assumeStarted();
   const result = resultMap(returned);
   const facts = addFacts(module, result, attempt);
   const registered = facts && attempt.task.register ? withAnsibleNames(result) : result;

@@ -1,12 +1,11 @@
-import type { FalseCondition, Status } from '../../../core/event.ts';
-import { Undefined } from '../../../core/failure.ts';
-import type { Login } from '../../../core/inventory.ts';
-import type { Change, Module } from '../../../core/module.ts';
-import type { Task } from '../../../core/plan.ts';
-import type { Scope } from '../../../core/template.ts';
-import type { Value, ValueMap } from '../../../core/value.ts';
-import { isMap, Unknown } from '../../../core/value.ts';
-import { type Fault, isCatchable } from '../fault.ts';
+import type { FalseCondition, Status } from '../../core/event.ts';
+import { Undefined } from '../../core/failure.ts';
+import type { Login } from '../../core/inventory.ts';
+import type { Change, Module } from '../../core/module.ts';
+import type { Task } from '../../core/plan.ts';
+import type { Scope } from '../../core/template.ts';
+import { isMap, Unknown, type Value, type ValueMap } from '../../core/value.ts';
+import { type Fault, isCatchable } from './fault.ts';
 
 /** The result of a module that ran. */
 export interface Done {

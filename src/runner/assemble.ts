@@ -1,0 +1,70 @@
+// Puts the parts of the runner together for one pass over a plan.
+
+import type { RunEvent } from '../core/event.ts';
+import { Consent } from './dry-run/consent.ts';
+import { DryRunState } from './dry-run/dry-run-state.ts';
+import { type Fault, faultOf } from './interpreter/fault.ts';
+import type { RunContext } from './interpreter/run-context.ts';
+import { Halting } from './interpreter/state/halting.ts';
+import { HiddenTasks } from './interpreter/state/no-log.ts';
+import { newPass } from './interpreter/state/pass.ts';
+import { RunInventory } from './interpreter/variables/run-inventory.ts';
+import type { Assembly, PassOptions } from './recovery/assembly.ts';
+import { Resumption } from './recovery/resume/resumption.ts';
+import { undoOf } from './recovery/undo/undo.ts';
+import { UndoLog } from './recovery/undo/undo-log.ts';
+import type { RunDeps } from './run-deps.ts';
+import { manualStepContext } from './safety/manual-steps.ts';
+import { safetyOf } from './safety/safety.ts';
+import { newSafetyState } from './safety/safety-state.ts';
+
+export function assemble(deps: RunDeps, options: PassOptions): Assembly {
+  const { check, connections, recorder } = options;
+  const hiddenTasks = new HiddenTasks();
+  const failedHosts = new Map<string, Fault>();
+  const { halt, halted, waitSignal } = new Halting(deps, emit, () => undo.inProgress);
+  const run: RunContext = {
+    deps,
+    check,
+    connections,
+    inventory: new RunInventory(deps.inventory),
+    failedHosts,
+    emit,
+    halt,
+    halted,
+  };
+
+  const consent = new Consent(options.allowed ?? [...(deps.options.allow ?? []), ...(deps.recordedRun?.allowed ?? [])]);
+  const dryRun: DryRunState = new DryRunState({
+    check,
+    clock: deps.clock,
+    consent,
+    recorder,
+    manualStepContext: where => manualStepContext(where, safety),
+  });
+  const safety = newSafetyState(run, consent, dryRun);
+  const undo: UndoLog = new UndoLog(run);
+  const resumption = new Resumption(run, undo, options.completed);
+  const parts = {
+    dryRun,
+    safety: safetyOf(safety),
+    resume: resumption,
+    undo: undoOf({ undo, safety }, resumption),
+    recorder,
+  };
+  const pass = newPass({ ...run, ...parts, failedHosts, hiddenTasks, waitSignal }, options.hosts);
+  return { pass, dryRun, safety, resumption, undo };
+
+  /** The one sink of the events of all parts. */
+  function emit(event: RunEvent): void {
+    if (undo.isReplaying) return;
+    if (!check) safety.history.add(event);
+    const visible = hiddenTasks.visiblePartOf(event);
+    try {
+      if (visible) options.emit(visible);
+    } catch (error) {
+      halt(faultOf(error));
+      if (event.type === 'changing') throw error;
+    }
+  }
+}

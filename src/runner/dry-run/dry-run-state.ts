@@ -1,0 +1,116 @@
+import { executionKey, type ManualTask, type Status, type Where } from '../../core/event.ts';
+import type { Evidence, PlannedChange, Risk } from '../../core/guard.ts';
+import type { Clock, Probe } from '../../core/host.ts';
+import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
+import type { KeptFile } from '../../core/platform/provisioning.ts';
+import { isFinal } from '../../core/recorded-run.ts';
+import type { ByHand, DryRun, SkippedChange } from '../interpreter/parts.ts';
+import type { Consent } from './consent.ts';
+import { type DryRunRecorder, withStartedLearners } from './dry-run-recorder.ts';
+import { ExpectedOverlays } from './expected-overlays.ts';
+import { backupsOf, KeptFiles } from './kept-files.ts';
+
+export interface DryRunSurroundings {
+  readonly check: boolean;
+  readonly clock: Clock;
+  readonly consent: Consent;
+  readonly recorder?: DryRunRecorder | undefined;
+  /** Returns the hosts and the cluster that the manual steps of a task should name. */
+  manualStepContext(where: Where): ManualStepContext;
+}
+
+/** The changes that a pass has skipped and planned. A real pass takes over from its dry run what it needs later. */
+export class DryRunState implements DryRun {
+  readonly assumed: Risk[] = [];
+  /** The executions whose changes were skipped. */
+  readonly assumedAt: Where[] = [];
+  /** All assessed risks with their verdicts, in order. */
+  readonly plannedChanges: PlannedChange[] = [];
+  readonly expectedOverlays = new ExpectedOverlays();
+  readonly keptFiles = new KeptFiles();
+  /** Only in a simulation: the changes that BCM will make by itself before the next change. */
+  readonly #pendingEffects: Risk[] = [];
+  readonly #manualTasks = new Map<string, ManualTask>();
+  readonly #surroundings: DryRunSurroundings;
+  #hasSkippedChanges = false;
+
+  constructor(surroundings: DryRunSurroundings) {
+    this.#surroundings = surroundings;
+  }
+
+  get hasSkippedChanges(): boolean {
+    return this.#hasSkippedChanges;
+  }
+
+  get allowed(): readonly string[] {
+    return this.#surroundings.consent.allowed;
+  }
+
+  /** The risks that are assumed once BCM has done what it still has to. */
+  get eventualRisks(): readonly Risk[] {
+    return withStartedLearners([...this.assumed, ...this.#pendingEffects]);
+  }
+
+  /** The manual commands for the remaining tasks, in order. */
+  get remaining(): readonly ManualTask[] {
+    return [...this.#manualTasks.values()];
+  }
+
+  /** Begins a simulation after changes that were never really made. */
+  assumePast(past: {
+    readonly made: readonly Risk[];
+    readonly pendingEffects: readonly Risk[];
+    readonly changes: number;
+  }): void {
+    this.assumed.push(...past.made);
+    this.#pendingEffects.push(...past.pendingEffects);
+    this.#hasSkippedChanges = past.changes > 0;
+  }
+
+  adopt(dryRun: DryRunState): void {
+    for (const [execution, task] of dryRun.#manualTasks) this.#manualTasks.set(execution, task);
+    this.expectedOverlays.merge(dryRun.expectedOverlays);
+  }
+
+  assumeChange(change: SkippedChange): void {
+    if (change.starts) this.#markStarted();
+    this.assumed.push(...this.#pendingEffects.splice(0), ...change.risks);
+    this.#hasSkippedChanges = true;
+    this.assumedAt.push(change.where);
+    this.#surroundings.recorder?.changeSkipped(change);
+  }
+
+  assumeEvidence(where: Where): Evidence {
+    const { clock, recorder } = this.#surroundings;
+    const assumedAfter = this.assumed.length;
+    const evidence = { kind: 'snapshot', takenAtMs: clock.now(), path: '', membership: '', assumedAfter } as const;
+    recorder?.evidenceAssumed(where, evidence);
+    return evidence;
+  }
+
+  assumeStarted(): void {
+    this.#markStarted();
+    this.#surroundings.recorder?.membersStarted();
+  }
+
+  async noteKeptFiles(probe: Probe, files: readonly KeptFile[], risks: readonly Risk[]): Promise<void> {
+    await this.keptFiles.note(probe, [...files, ...backupsOf(risks)]);
+  }
+
+  noteManualSteps(where: Where, byHand: ByHand): void {
+    const steps = byHand(this.#surroundings.manualStepContext(where)) ?? [];
+    if (steps.length > 0) this.#manualTasks.set(executionKey(where), { where, steps });
+  }
+
+  taskEnded(where: Where, status: Status): readonly ManualStep[] | undefined {
+    if (this.#surroundings.check) return this.#manualTasks.get(executionKey(where))?.steps;
+    const isDone = isFinal(status) && status !== 'ignored' && status !== 'rescued';
+    if (isDone) this.#manualTasks.delete(executionKey(where));
+    return undefined;
+  }
+
+  /** Probes hold the list, so it is changed in place. */
+  #markStarted(): void {
+    this.assumed.splice(0, this.assumed.length, ...withStartedLearners(this.assumed));
+  }
+}

@@ -1,0 +1,188 @@
+// The interfaces through which the interpreter calls the later parts of the runner. It knows nothing else of them, and
+// they get none of its state. test/runner/interpreter/alone.test.ts implements each in a few lines.
+
+import type { ErrorReport, RunEvent, Status, UndoableBlock, Where } from '../../core/event.ts';
+import type { Evidence, Risk } from '../../core/guard.ts';
+import type { Out, Probe } from '../../core/host.ts';
+import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
+import type { Change } from '../../core/module.ts';
+import type { Play, Task } from '../../core/plan.ts';
+import type { KeptFile } from '../../core/platform/provisioning.ts';
+import type { InterruptedChange, RecordedResult } from '../../core/recorded-run.ts';
+import type { Json, Value } from '../../core/value.ts';
+import type { Fault, Faults } from './fault.ts';
+import type { ConnectionOptions } from './hosts/host.ts';
+
+/** One attempt of a task on one host, with valid parameters. */
+export interface Attempt {
+  readonly task: Task;
+  readonly where: Where;
+  readonly params: Readonly<Record<string, Json>>;
+  readonly probe: Probe;
+  readonly connectionOptions: ConnectionOptions;
+  /** True in an `always` section, which runs even when the run is being stopped. */
+  readonly cleaning: boolean;
+  /** True in an `undo` section. */
+  readonly isUndo?: true;
+}
+
+/** Returns the commands with which a person could do the work of a task. */
+export type ByHand = (context: ManualStepContext) => readonly ManualStep[] | undefined;
+
+/** A change that check mode skipped. */
+export interface SkippedChange {
+  readonly where: Where;
+  readonly changes: readonly Change[];
+  readonly risks: readonly Risk[];
+  /** True if the change must not be made more than once. */
+  readonly once: boolean;
+  /** True if the current state reveals whether the change was made. */
+  readonly observable: boolean;
+  /** True if the change may start a member that was added earlier. */
+  readonly starts: boolean;
+}
+
+/** Keeps what check mode has skipped, so that later tasks can assume it and the plan can show it. */
+export interface DryRun {
+  /** The risks of the skipped changes, in order. Probes get this list. */
+  readonly assumed: readonly Risk[];
+  /** After the first skipped change, the real state of the hosts may differ from the assumed one. */
+  readonly hasSkippedChanges: boolean;
+  /** The risks that the user accepts with `--allow`. */
+  readonly allowed: readonly string[];
+  assumeChange(change: SkippedChange): void;
+  /** Returns the evidence that a skipped task would have provided. */
+  assumeEvidence(where: Where): Evidence;
+  /** Assumes that a task has waited until the members that were added have started. */
+  assumeStarted(): void;
+  /** Notes the files that a change with these risks would keep on hosts. */
+  noteKeptFiles(probe: Probe, files: readonly KeptFile[], risks: readonly Risk[]): Promise<void>;
+  noteManualSteps(where: Where, byHand: ByHand): void;
+  /** Returns the manual steps that the task's last event shows, if any. */
+  taskEnded(where: Where, status: Status): readonly ManualStep[] | undefined;
+}
+
+/** A task that is about to run on some hosts of a play. */
+export interface UpcomingTask {
+  readonly task: Task;
+  readonly play: Play;
+  readonly hosts: readonly string[];
+  /** True if the task neither changes anything nor waits. */
+  readonly isInstant: boolean;
+  /** Returns the risks that the task will have on a host, as far as its parameters are known. */
+  risksOn(host: string): readonly Risk[];
+}
+
+/** Keeps a run from harming a cluster. Each call throws a Failure if the run must not go on. */
+export interface Safety {
+  /** For a play on the members of a cluster: returns their hosts, in the order in which they may be changed. */
+  beforePlay(play: Play): Promise<readonly string[]>;
+  /** Returns the hosts on which the task must run one at a time, in their order. They come after the others. */
+  beforeTask(upcoming: UpcomingTask): Promise<readonly string[]>;
+  /** Takes charge of a change with the risks that its module declares. */
+  beforeChange(risks: readonly Risk[], attempt: Attempt): Promise<GuardedChange>;
+  /** Learns from the result of a task that has succeeded, in this process or an earlier one. */
+  afterTask(task: Task, result: Value): void;
+}
+
+export type Changing = Extract<RunEvent, { type: 'changing' }>;
+
+/** One change. Check mode only predicts it. A real run calls `permit`, `watch` and `conclude`, inside `inTurn`. */
+export interface GuardedChange {
+  /** The declared risks, each directed at the cluster that it affects. */
+  readonly risks: readonly Risk[];
+  /** True if the change could harm a cluster. */
+  readonly isRisky: boolean;
+  predict(): Promise<void>;
+  /** Runs the work when no other risky change is under way. `hasWaited` is true if one was, so the host may have changed. */
+  inTurn<T>(work: (hasWaited: boolean) => Promise<T>): Promise<T>;
+  /** Checks the change just before it is made. Returns what the journal must record of it. */
+  permit(byHand: ByHand): Promise<Pick<Changing, 'commands' | 'starts' | 'mayStop'>>;
+  /** Watches the cluster while the module makes the change. */
+  watch(): Promise<ChangeWatch>;
+  /** Reads the cluster after a change that has succeeded. */
+  conclude(): Promise<void>;
+}
+
+export interface ChangeWatch {
+  /** Must be called before the module writes to a host. */
+  beforeWrite(host: string): Promise<void>;
+  /** Must be called when the module has ended, whether it has succeeded or not. */
+  end(): Promise<void>;
+}
+
+/** A result that an earlier process of the run has recorded. */
+export interface Recollection {
+  readonly record: RecordedResult;
+  /** True if the record is not sufficient, so that the task must run again. */
+  readonly runsAgain: boolean;
+}
+
+/** Knows what earlier processes of the run have done. */
+export interface Resume {
+  /** True while a resumed run repeats its checks from the beginning. Read-only commands then run in check mode too. */
+  readonly isRechecking: boolean;
+  /** True if the host has passed its recorded results, and now runs tasks for real. */
+  isLive(host: string): boolean;
+  /**
+   * Consumes the recorded result of an execution. If there is none, the host is live from then on. For each item, a loop
+   * passes the value that `isLive` had when the loop began. Includes and whole loops pass no task.
+   */
+  recall(where: Where, task?: Task, isLive?: boolean): Recollection | undefined;
+  /** The host on which an earlier process completed or started this task. */
+  hostOf(task: string, within: readonly string[]): string | undefined;
+  /** While the checks are repeated: the record of an action that was completed, and whose effect cannot be observed. */
+  completedAction(attempt: Attempt): RecordedResult | undefined;
+  /** The change that was begun in this execution, and whose end was not seen. */
+  interruptedChange(where: Where): InterruptedChange | undefined;
+  /** Finds out how an interrupted action has ended: from the record of its job, or else from the user. */
+  outcomeOf(interrupted: InterruptedChange, attempt: Attempt): Promise<Out | 'done' | 'again'>;
+  /** Notes that the outcome of this execution is known now. */
+  settled(where: Where): void;
+}
+
+/** One execution of a block that has an `undo` section, on one host. */
+export interface UndoSection {
+  readonly block: UndoableBlock;
+  /** Runs the section, and returns its fault if it fails. */
+  takeBack(): Promise<Fault | undefined>;
+}
+
+/** Decides when the `undo` sections of blocks run. */
+export interface Undo {
+  /** True while `quorate undo` replays the journal to find the blocks and their variables. No task runs meanwhile. */
+  readonly isReplaying: boolean;
+  /** Runs a block by calling `run`, and keeps its sections for later. */
+  runBlock(sections: readonly UndoSection[], run: () => Promise<Faults>): Promise<Faults>;
+  /** Runs a procedure by calling `run`. It is all or nothing, whatever its caller does about a failure. */
+  runProcedure(run: () => Promise<Faults>): Promise<Faults>;
+  /** Notes that the blocks which a host is in are about to change something. */
+  beforeChange(host: string): void;
+  /** Makes the changes so far final, on one host or on all. */
+  makeFinal(host?: string): void;
+}
+
+export interface Ended {
+  readonly where: Where;
+  readonly status: Status;
+  readonly changes?: readonly Change[];
+  readonly facts?: Readonly<Record<string, Value>>;
+  readonly text?: string;
+  readonly error?: ErrorReport;
+}
+
+/** Receives the details of tasks that their events lack. The simulation of kills uses them to construct journals. */
+export interface TaskRecorder {
+  factSet(where: Where, name: string, value: Value): void;
+  /** `hidden` means that the journal would omit the result. */
+  taskEnded(event: Ended, register: Value, hidden: boolean): void;
+  taskRecalled(record: RecordedResult, again: boolean): void;
+}
+
+export interface LaterParts {
+  readonly dryRun: DryRun;
+  readonly safety: Safety;
+  readonly resume: Resume;
+  readonly undo: Undo;
+  readonly recorder?: TaskRecorder | undefined;
+}

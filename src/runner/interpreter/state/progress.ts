@@ -1,0 +1,36 @@
+import { executionKey, type LeftFile, type Where } from '../../../core/event.ts';
+import { Executions, RECENT } from '../../../core/events/executions.ts';
+import { Totals } from './totals.ts';
+
+/** What a pass has done so far, for its summary. */
+export class Progress {
+  readonly totals: Totals;
+  /** The completed changes. */
+  readonly changed = new Executions(RECENT);
+  /** The tasks that failed after they had started to change something. */
+  readonly partialChanges: Where[] = [];
+  /** The files that the run has left on disks, including those of earlier processes. */
+  readonly leftFiles = new Map<string, LeftFile>();
+  readonly #underWay = new Map<string, Where>();
+
+  constructor(hosts: Iterable<string>) {
+    this.totals = new Totals(hosts);
+  }
+
+  /** Marks a change as in progress until its outcome is known. */
+  beginChange(where: Where): void {
+    this.#underWay.set(executionKey(where), where);
+  }
+
+  endChange(where: Where): void {
+    this.#underWay.delete(executionKey(where));
+  }
+
+  isChanging(where: Where): boolean {
+    return this.#underWay.has(executionKey(where));
+  }
+
+  get unfinishedChanges(): readonly Where[] {
+    return [...this.#underWay.values()];
+  }
+}

@@ -1,0 +1,63 @@
+import type { Risk } from '../../../core/guard.ts';
+import type { Task } from '../../../core/plan.ts';
+import { Unknown, unknownIn } from '../../../core/value.ts';
+import type { HostContext, StepContext } from '../state/host-context.ts';
+import type { Pass } from '../state/pass.ts';
+import { iterationsOf } from '../variables/loop.ts';
+import { jsonOf, withoutOmitted } from '../variables/values.ts';
+import { isInstant } from './read-ahead.ts';
+
+/** The hosts on which a task runs in parallel, and those on which it then runs one by one, in this order. */
+interface HostOrder {
+  readonly atOnce: readonly HostContext[];
+  readonly oneByOne: readonly HostContext[];
+}
+
+/** Announces a task to the run's safety, which may want it to take some hosts in turn. */
+export async function orderOfHosts(
+  task: Task,
+  contexts: readonly HostContext[],
+  { play, pass }: StepContext,
+): Promise<HostOrder> {
+  const byHost = new Map(contexts.map(context => [context.host, context]));
+  const risksOn = (host: string): readonly Risk[] => {
+    const context = byHost.get(host);
+    return context ? foreseenRisks(task, context, pass) : [];
+  };
+  const inTurn = await pass.safety.beforeTask({
+    task,
+    play,
+    hosts: [...byHost.keys()],
+    isInstant: isInstant(task),
+    risksOn,
+  });
+  if (inTurn.length === 0) return { atOnce: contexts, oneByOne: [] };
+  return {
+    atOnce: contexts.filter(({ host }) => !inTurn.includes(host)),
+    oneByOne: inTurn.flatMap(host => byHost.get(host) ?? []),
+  };
+}
+
+/** Returns the risks that the known parameters show for the task's own host. */
+function foreseenRisks(
+  { module, args, loop, delegateTo }: Task,
+  { host, names }: HostContext,
+  { deps }: Pass,
+): readonly Risk[] {
+  if (delegateTo || (module.kind !== 'act' && module.kind !== 'converge')) return [];
+  const risks: Risk[] = [];
+  try {
+    const iterations = loop ? iterationsOf(loop, names) : [{ names }];
+    for (const iteration of iterations instanceof Unknown ? [] : iterations) {
+      const given = withoutOmitted(args.render(iteration.names));
+      if (unknownIn(given)) continue;
+      const params = deps.validate(module, jsonOf(given));
+      risks.push(
+        ...(module.kind === 'act' ? module.risks(params, host, new Map()) : (module.expectedRisks?.(params) ?? [])),
+      );
+    }
+  } catch {
+    // The task reports the error itself when it runs.
+  }
+  return risks;
+}

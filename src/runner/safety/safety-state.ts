@@ -1,0 +1,56 @@
+import type { Consent } from '../dry-run/consent.ts';
+import type { DryRunState } from '../dry-run/dry-run-state.ts';
+import { Semaphore } from '../interpreter/parallel.ts';
+import type { Attempt } from '../interpreter/parts.ts';
+import type { RunContext } from '../interpreter/run-context.ts';
+import type { ClusterContext } from './cluster-context.ts';
+import { ClusterHistory } from './cluster-history.ts';
+import { Locks } from './locks.ts';
+import { hostOfViewMember } from './membership.ts';
+import { CommandWatch } from './proof/command-watch.ts';
+import { ProofLog } from './proof/proof-log.ts';
+
+/** The state of the run's safety in one pass. */
+export interface SafetyState extends ClusterContext {
+  readonly dryRun: DryRunState;
+  readonly locks: Locks;
+  readonly proofs: ProofLog;
+  readonly commandWatch: CommandWatch;
+  /** Each change that could harm a cluster is checked, made and settled before the next one is checked. */
+  readonly changeTurns: Semaphore;
+  /** The IDs of the tasks that restart members on several hosts one after the other. */
+  readonly rollingRestarts: Set<string>;
+  /** The IDs of the clusters that the run has restored, or whose restore it completes. */
+  readonly restoredClusters: Set<string>;
+  /** The hosts whose members the run is going to remove. */
+  readonly leavingHosts: Set<string>;
+}
+
+/** An attempt whose change is in the charge of the run's safety. */
+export interface GuardedAttempt extends Attempt {
+  readonly safety: SafetyState;
+}
+
+/** A real pass continues with what earlier processes of the run have seen and proven. */
+export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRunState): SafetyState {
+  const { deps, connections } = run;
+  const earlier = run.check ? undefined : deps.recordedRun;
+  const history = new ClusterHistory(deps.clusters[0].access, {
+    drift: (known, now) => deps.guard.drift(known, now),
+    // A resume replays the journal before it has learned the addresses that the inventory lacks.
+    hostOf: member => hostOfViewMember(connections, member) ?? member.name,
+  });
+  for (const event of earlier?.history ?? []) history.add(event);
+  const context = { ...run, history, consent };
+  return {
+    ...context,
+    dryRun,
+    locks: new Locks(deps, connections),
+    proofs: new ProofLog(earlier?.history),
+    commandWatch: new CommandWatch(context, earlier?.watchedVoters),
+    changeTurns: new Semaphore(1),
+    rollingRestarts: new Set(),
+    restoredClusters: new Set(),
+    leavingHosts: new Set(),
+  };
+}

@@ -1,0 +1,88 @@
+// The calls that the interpreter makes around each task and each change.
+
+import type { Risk } from '../../core/guard.ts';
+import { faultOf } from '../interpreter/fault.ts';
+import type { GuardedChange, Safety } from '../interpreter/parts.ts';
+import { locateRisks, predictVerdicts, recordMembership } from './guards/check-guards.ts';
+import {
+  isRisky,
+  permitChange,
+  predictCommand,
+  turnIfRisky,
+  unjudgedEffects,
+  watchCommand,
+} from './guards/unknown-effects.ts';
+import { recordedCommands } from './manual-steps.ts';
+import { readMemberHosts } from './member-hosts.ts';
+import { clusterOn } from './membership.ts';
+import { examineBeforeChange } from './proof/prove-members.ts';
+import { restartOrder } from './rolling-restart.ts';
+import type { GuardedAttempt, SafetyState } from './safety-state.ts';
+
+export function safetyOf(safety: SafetyState): Safety {
+  return {
+    beforePlay: play => readMemberHosts(play, safety),
+
+    async beforeTask(upcoming) {
+      // A command is compared when the next one begins, so that those on one host share a reading.
+      if (!upcoming.isInstant && upcoming.task.module.kind !== 'act') await safety.commandWatch.compare();
+      return await restartOrder(upcoming, safety);
+    },
+
+    async beforeChange(declared, attempt) {
+      const guarded = { ...attempt, safety };
+      return guardedChange(await locateRisks(declared, guarded), guarded);
+    },
+
+    afterTask({ module }, result) {
+      for (const host of module.leavingHosts?.(result) ?? []) safety.leavingHosts.add(host);
+      const id = module.restoredCluster?.(result);
+      if (id !== undefined) safety.restoredClusters.add(id);
+    },
+  };
+}
+
+function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt): GuardedChange {
+  const { safety } = attempt;
+  return {
+    risks,
+    isRisky: isRisky(risks, attempt),
+
+    async predict() {
+      await predictCommand(risks, attempt);
+      await predictVerdicts(risks, attempt);
+    },
+
+    async inTurn(work) {
+      const turn = await turnIfRisky(risks, attempt);
+      try {
+        return await work(turn?.waited === true);
+      } catch (error) {
+        // The run halts before the next change gets its turn.
+        if (turn) safety.halt(faultOf(error));
+        throw error;
+      } finally {
+        turn?.release();
+      }
+    },
+
+    async permit(byHand) {
+      await permitChange(risks, attempt);
+      return { ...recordedCommands(risks, byHand, attempt), ...unjudgedEffects(risks, attempt) };
+    },
+
+    async watch() {
+      const endWatch = await watchCommand(risks, attempt);
+      return {
+        // A cluster is examined before the first change on any of its hosts, whichever host the module reaches.
+        async beforeWrite(host) {
+          const cluster = safety.check ? undefined : clusterOn(host, safety);
+          if (cluster) await examineBeforeChange(cluster, safety);
+        },
+        end: async () => await endWatch?.(),
+      };
+    },
+
+    conclude: () => recordMembership(risks, attempt),
+  };
+}

@@ -1,0 +1,106 @@
+// The interpreter runs a playbook without the other parts of the runner.
+import { expect, test } from 'vitest';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { Connections } from '../../../src/runner/interpreter/hosts/connections.ts';
+import type { LaterParts } from '../../../src/runner/interpreter/parts.ts';
+import { Halting } from '../../../src/runner/interpreter/state/halting.ts';
+import { HiddenTasks } from '../../../src/runner/interpreter/state/no-log.ts';
+import { newPass } from '../../../src/runner/interpreter/state/pass.ts';
+import { runPlays } from '../../../src/runner/interpreter/steps/run-plays.ts';
+import { RunInventory } from '../../../src/runner/interpreter/variables/run-inventory.ts';
+import { checkOn } from '../../support/memory-cluster/runs.ts';
+
+const nothing = () => undefined;
+
+const IDLE_PARTS: LaterParts = {
+  dryRun: {
+    assumed: [],
+    hasSkippedChanges: false,
+    allowed: [],
+    assumeChange: nothing,
+    assumeEvidence: nothing,
+    assumeStarted: nothing,
+    noteKeptFiles: nothing,
+    noteManualSteps: nothing,
+    taskEnded: nothing,
+  },
+  safety: {
+    beforePlay: async () => [],
+    beforeTask: async () => [],
+    beforeChange: async risks => ({
+      risks,
+      isRisky: false,
+      predict: nothing,
+      inTurn: work => work(false),
+      permit: async () => ({}),
+      watch: async () => ({ beforeWrite: nothing, end: nothing }),
+      conclude: nothing,
+    }),
+    afterTask: nothing,
+  },
+  resume: {
+    isRechecking: false,
+    isLive: () => true,
+    recall: nothing,
+    hostOf: nothing,
+    completedAction: nothing,
+    interruptedChange: nothing,
+    outcomeOf: nothing,
+    settled: nothing,
+  },
+  undo: {
+    isReplaying: false,
+    runBlock: (_sections, run) => run(),
+    runProcedure: run => run(),
+    beforeChange: nothing,
+    makeFinal: nothing,
+  },
+};
+
+const PLAYBOOK = `
+- hosts: node001,node002
+  tasks:
+    - copy: { content: "{{ item }}", dest: "/etc/{{ item }}" }
+      loop: [first, second]
+      notify: Stop etcd
+    - block: [{ fail: { msg: on purpose } }]
+      rescue: [{ copy: { content: "{{ ansible_failed_result.msg }}", dest: /etc/rescued } }]
+  handlers:
+    - name: Stop etcd
+      systemd_service: { name: etcd, state: stopped }
+`;
+
+test('with parts that do nothing, loops, blocks and handlers work, and nothing guards the quorum', async () => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+  const { plan, deps } = await checkOn(cluster, PLAYBOOK);
+  const events = [];
+  const emit = event => events.push(event);
+  const { halt, halted, waitSignal } = new Halting(deps, emit, nothing);
+  const run = {
+    deps,
+    check: false,
+    emit,
+    halt,
+    halted,
+    waitSignal,
+    failedHosts: new Map(),
+    hiddenTasks: new HiddenTasks(),
+  };
+  const hosts = {
+    connections: new Connections(deps, 'alone', deps.connect),
+    inventory: new RunInventory(deps.inventory),
+  };
+  const pass = newPass({ ...run, ...hosts, ...IDLE_PARTS }, []);
+
+  await runPlays(plan, pass);
+
+  expect([...pass.failedHosts]).toEqual([]);
+  const { disk } = cluster.machine('node002');
+  expect(['first', 'second', 'rescued'].map(name => disk.text(`/etc/${name}`))).toEqual([
+    'first',
+    'second',
+    'on purpose',
+  ]);
+  expect(cluster.nodes.filter(({ server }) => server).map(({ name }) => name)).toEqual(['node003']);
+  expect(events.map(({ type }) => type)).not.toContain('judged');
+});
