@@ -14,7 +14,6 @@ export type LeftFile = Static<typeof parts.leftFile>;
 export type WatchedVoter = Static<typeof parts.watchedVoter>;
 export type UndoableBlock = Static<typeof parts.undoableBlock>;
 export type UndoSummary = Static<typeof parts.undoSummary>;
-export type UnprovenMember = Static<typeof parts.unprovenMember>;
 export type RunResult = Static<typeof parts.runResult>;
 
 type EventType = keyof typeof events;

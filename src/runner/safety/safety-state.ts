@@ -6,6 +6,7 @@ import type { RunContext } from '../interpreter/run-context.ts';
 import type { ClusterContext } from './cluster-context.ts';
 import { ClusterHistory } from './cluster-history.ts';
 import { Locks } from './locks.ts';
+import { MemberRecord } from './member-record.ts';
 import { hostOfViewMember } from './membership.ts';
 import { CommandWatch } from './proof/command-watch.ts';
 import { ProofLog } from './proof/proof-log.ts';
@@ -41,7 +42,7 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
     hostOf: member => hostOfViewMember(connections, member) ?? member.name,
   });
   for (const event of earlier?.history ?? []) history.add(event);
-  const context = { ...run, history, consent };
+  const context = { ...run, history, consent, members: new MemberRecord(history, earlier?.history) };
   return {
     ...context,
     dryRun,

@@ -71,6 +71,7 @@ export async function recheck(
   const objection = objectionOf(newRun, remaining, safety);
   if (objection && !safety.consent.allows(CLUSTER_CHANGED)) throw refusal(differences, objection, safety);
   safety.proofs.forget();
+  safety.members.forgetTouches();
   safety.emit({ type: 'rechecked', holds: objection === undefined, ...(data && { revision: data.revision }) });
 }
 

@@ -35,7 +35,7 @@ export async function takeBackAfter(
  * A section that fails does not keep the others from running, but a refusal does.
  */
 async function takeBack(undoables: readonly Undoable[], { undo, safety }: Undoing): Promise<void> {
-  const isUnproven = ({ block }: Undoable): number => Number(safety.proofs.isUnproven(block.host));
+  const isUnproven = ({ block }: Undoable): number => Number(safety.members.isTouched(block.host));
   for (const undoable of undoables.toReversed().toSorted((a, b) => isUnproven(b) - isUnproven(a))) {
     const { block } = undoable;
     if (safety.halted(true)) return;

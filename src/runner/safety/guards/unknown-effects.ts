@@ -145,11 +145,10 @@ function verdictOnCommand(
 /** Waits for voters that earlier commands stopped on other hosts. If one stays down, returns the cause. */
 async function waitForStopped(cluster: ClusterHosts, attempt: GuardedAttempt): Promise<string | undefined> {
   const { safety, where, connectionOptions } = attempt;
-  const { commandWatch } = safety;
+  const { commandWatch, members } = safety;
   const isOfCluster = (host: string) => (clusterOn(host, safety) ?? cluster).access === cluster.access;
   // On the same host, this command may be the one that starts the member again.
-  const elsewhere = () =>
-    [...commandWatch.stoppedVoters.values()].filter(({ on }) => on !== where.on && isOfCluster(on));
+  const elsewhere = () => members.harmedVoters.filter(({ on }) => on !== where.on && isOfCluster(on));
   if (elsewhere().length === 0) return undefined;
   const isBack = (now: MembershipView) => elsewhere().every(({ id }) => healthyVoters(now).has(id));
   const view = await waitForMembers(isBack, () => readMembership(safety, undefined, cluster), connectionOptions);

@@ -29,18 +29,12 @@ interface Series {
   readonly startMs: number;
 }
 
-interface StoppedVoter extends WatchedVoter {
-  /** Describes the stop, for example `tidy up stopped a voter on node001`. */
-  readonly cause: string;
-}
-
 /**
- * Detects how commands of unknown effect have changed the members. Reading the members takes much longer than a typical
- * command, so consecutive commands share one comparison. Code that relies on the result must call `compare` first.
+ * Detects how commands of unknown effect have changed the members, and enters the voters that they stop into the record.
+ * Reading the members takes much longer than a typical command, so consecutive commands share one comparison. Code that
+ * relies on the result must call `compare` first.
  */
 export class CommandWatch {
-  /** Voters that commands have stopped, by member ID. */
-  readonly stoppedVoters = new Map<string, StoppedVoter>();
   readonly #safety: ClusterContext;
   readonly #turns = new Semaphore(1);
   /** The membership reads in progress, which commands on several hosts share. */
@@ -116,8 +110,7 @@ export class CommandWatch {
 
   /** Forgets the stops of voters that are healthy again, so that their next stop is noticed. */
   release(view: MembershipView, { access }: ClusterHosts): void {
-    const recovered = healthyVoters(view).intersection(this.stoppedVoters);
-    for (const id of recovered) this.stoppedVoters.delete(id);
+    this.#safety.members.recover(healthyVoters(view));
     reportView(this.#safety, access, view);
     this.#record();
   }
@@ -151,7 +144,7 @@ export class CommandWatch {
     const clusters = this.#clustersOf(this.#inherited.map(({ on }) => on));
     const views = await Promise.all(clusters.map(cluster => readMembership(this.#safety, undefined, cluster)));
     for (const { id, on } of this.#inherited)
-      this.stoppedVoters.set(id, { id, on, cause: `a command of this run may have stopped a voter on ${on}` });
+      this.#safety.members.harm({ id, on, cause: `a command of this run may have stopped a voter on ${on}` });
     this.#inherited = [];
     for (const [i, cluster] of clusters.entries()) {
       const view = views[i];
@@ -161,7 +154,7 @@ export class CommandWatch {
 
   /** Journals the voters that are stopped or not yet checked. Returns false if the list is unchanged. */
   #record(): boolean {
-    const all = [...this.#uncompared, ...this.#inherited, ...this.stoppedVoters.values()];
+    const all = [...this.#uncompared, ...this.#inherited, ...this.#safety.members.harmedVoters];
     const voters = [...new Map(all.map(({ id, on }) => [id, { id, on }])).values()];
     if (isDeepStrictEqual(voters, this.#recorded)) return false;
     this.#recorded = voters;
@@ -195,7 +188,7 @@ export class CommandWatch {
     }
     for (const id of healthyVoters(before).difference(healthyVoters(after))) {
       const place = hosts.values().find(host => memberOn(host, before, safety)?.id === id) ?? on;
-      this.stoppedVoters.set(id, { id, on: place, cause: `${name} stopped a voter on ${place}` });
+      safety.members.harm({ id, on: place, cause: `${name} stopped a voter on ${place}` });
     }
   }
 }

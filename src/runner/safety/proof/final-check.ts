@@ -1,12 +1,14 @@
 // Compares each cluster that a run has changed with how the run found it. Exit code 0 rests on this.
+
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
-import type { MembershipView, OwnChange } from '../../../core/guard.ts';
+import type { MembershipView } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/dry-run.ts';
 import { describeLoss, isLower, mayLower, votersOf } from '../fault-tolerance.ts';
+import type { MemberState } from '../member-record.ts';
 import { clusterAt, hostOfViewMember, ownCluster, watchMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
@@ -26,12 +28,12 @@ const HINT = 'to see the cause and the next command: quorate status';
  */
 export async function checkFinalState(plan: Plan, safety: SafetyState): Promise<void> {
   if (safety.halted(false) || safety.failedHosts.size > 0) return;
-  const { proofs, commandWatch } = safety;
+  const { proofs, members } = safety;
   const own = ownCluster(safety);
   const isPlanned = needsConfirmation(plan);
   const changed = proofs.clusters.map(({ access }) => clusterAt(access, safety));
   const isOwnChanged = changed.some(({ access }) => clusterKey(access) === clusterKey(own.access));
-  const isOwnAffected = isPlanned || commandWatch.stoppedVoters.size > 0;
+  const isOwnAffected = isPlanned || members.harmedVoters.length > 0;
   for (const cluster of isOwnAffected && !isOwnChanged ? [own, ...changed] : changed)
     await compareVoters(plan, cluster, isPlanned && clusterKey(cluster.access) === clusterKey(own.access), safety);
   for (const proof of proofs.clusters) await compareChecks(proof, safety);
@@ -76,43 +78,30 @@ async function compareVoters(
 const hasQuorum = (view: MembershipView | undefined): boolean =>
   view !== undefined && view.quorumStatus.spareVoters >= 0;
 
-/**
- * True if the user has accepted that the cluster ends without a quorum. Only `--allow quorum-lost` does that, in this process or
- * in the one whose guard let the majority be stopped.
- */
-function isAcceptedOutage(before: MembershipView, { consent, connections, history }: SafetyState): boolean {
-  if (consent.allows(QUORUM_LOST)) return true;
-  const unstopped = votersOf(before).filter(
-    voter =>
-      voter.health === 'healthy' &&
-      !wasLeftStopped(hostOfViewMember(connections, voter) ?? voter.name, history.changes),
+/** Returns the healthy voters that the run has not left in one of these states. */
+function votersExcept(states: readonly MemberState[], view: MembershipView, { members, connections }: SafetyState) {
+  const healthy = votersOf(view).filter(({ health }) => health === 'healthy');
+  return healthy.filter(
+    voter => !states.includes(members.stateOf(voter.id, hostOfViewMember(connections, voter) ?? voter.name)),
   );
-  return unstopped.length < before.quorumStatus.quorum;
+}
+
+/**
+ * True if the user has accepted that the cluster ends without a quorum. Only `--allow quorum-lost` does that, in this
+ * process or in the one whose guard let the majority be stopped.
+ */
+function isAcceptedOutage(before: MembershipView, safety: SafetyState): boolean {
+  return (
+    safety.consent.allows(QUORUM_LOST) || votersExcept(['stopped'], before, safety).length < before.quorumStatus.quorum
+  );
 }
 
 /** True if the user has confirmed or allowed the loss of each voter that is missing. */
 function isAcceptedLoss(before: MembershipView, after: MembershipView | undefined, safety: SafetyState): boolean {
-  const { history, connections, commandWatch, consent } = safety;
-  if (consent.allows(MEMBER_HARMED)) return true;
-  const healthy = votersOf(before).filter(({ health }) => health === 'healthy');
-  const accepted = healthy.filter(voter => {
-    if (commandWatch.stoppedVoters.has(voter.id)) return allowsVotersDown(safety);
-    return wasLeftStopped(hostOfViewMember(connections, voter) ?? voter.name, history.changes);
-  });
-  const others = healthy.filter(voter => !accepted.includes(voter));
-  if (!after) return others.length < before.quorumStatus.quorum;
-  return accepted.length > 0 && others.every(({ id }) => healthyVoters(after).has(id));
-}
-
-/** True if the run's last change of the member on `host` was a stop, which a guard has shown to the user. */
-function wasLeftStopped(host: string, changes: readonly OwnChange[]): boolean {
-  const effects = changes.flatMap(({ risks, starts }) => [
-    ...risks.flatMap(risk =>
-      risk.kind === 'service' && (risk.anyHost || risk.hosts.includes(host)) ? [risk.effect] : [],
-    ),
-    ...(starts.includes(host) ? ['start'] : []),
-  ]);
-  return effects.at(-1) === 'stop' || effects.at(-1) === 'wipe';
+  if (safety.consent.allows(MEMBER_HARMED)) return true;
+  const expected = votersExcept(allowsVotersDown(safety) ? ['stopped', 'harmed'] : ['stopped'], before, safety);
+  if (!after) return expected.length < before.quorumStatus.quorum;
+  return expected.length < healthyVoters(before).size && expected.every(({ id }) => healthyVoters(after).has(id));
 }
 
 /** Compares the alarms and the writes, and the connections if a member is still unproven. */
@@ -122,7 +111,8 @@ async function compareChecks(proof: ClusterProof, safety: SafetyState): Promise<
   const deadlineMs = clock.now() + SETTLE_MS;
   const [worse] = await poll({ clock, signal: abort }, POLL_MS, async () => {
     // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
-    const checks = (await examine(proof, { connections: proof.unproven.size > 0 }, safety)) ?? [];
+    const checks =
+      (await examine(proof, { connections: safety.members.touchedIn(proof.access).size > 0 }, safety)) ?? [];
     const found = proof.worseAmong(checks).filter(({ kind }) => kind !== 'serves');
     return found.some(({ kind }) => kind !== 'alarm') && clock.now() < deadlineMs ? AGAIN : found;
   });

@@ -1,14 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { clusterKey } from '../../../core/cluster.ts';
-import type { RunEvent, UnprovenMember } from '../../../core/event.ts';
+import type { RunEvent } from '../../../core/event.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import { type Check, checkKey } from '../../../core/survey/checks.ts';
 
 /** What the run has measured of one cluster. */
 export class ClusterProof {
   readonly access: ClusterAccess;
-  /** The members that were touched since their last proof, with the task that did it, by host. */
-  readonly unproven: Map<string, string>;
   /** The hosts whose connections this process has tested. */
   readonly connectedHosts = new Set<string>();
   /** The last examination of the connections, until the next change. */
@@ -16,10 +14,9 @@ export class ClusterProof {
   readonly #passed: Set<string>;
   #recorded: RunEvent | undefined;
 
-  constructor(access: ClusterAccess, passed: readonly string[] = [], unproven: readonly UnprovenMember[] = []) {
+  constructor(access: ClusterAccess, passed: readonly string[] = []) {
     this.access = access;
     this.#passed = new Set(passed);
-    this.unproven = new Map(unproven.map(({ on, cause }) => [on, cause]));
   }
 
   /** True if the cluster has passed no check, as when it had no quorum. */
@@ -42,14 +39,13 @@ export class ClusterProof {
 
   /** Stops expecting anything of a member that the run stops on purpose. */
   release(host: string): void {
-    this.unproven.delete(host);
     this.connectedHosts.delete(host);
     for (const key of this.#passed) if (key.split(' ').slice(1).includes(host)) this.#passed.delete(key);
   }
 
   /** Returns the event that records the present state, or undefined if the last one still does. */
-  takeEvent(): RunEvent | undefined {
-    const unproven = [...this.unproven].map(([on, cause]) => ({ on, cause }));
+  takeEvent(touched: ReadonlyMap<string, string>): RunEvent | undefined {
+    const unproven = [...touched].map(([on, cause]) => ({ on, cause }));
     const event = { type: 'examined', access: this.access, passed: [...this.#passed], unproven } as const;
     if (isDeepStrictEqual(event, this.#recorded)) return undefined;
     this.#recorded = event;
@@ -70,7 +66,7 @@ export class ProofLog {
       if (event.type === 'rechecked') this.forget();
       if (event.type !== 'examined') continue;
       const others = this.#clusters.filter(({ access }) => clusterKey(access) !== clusterKey(event.access));
-      this.#clusters = [...others, new ClusterProof(event.access, event.passed, event.unproven)];
+      this.#clusters = [...others, new ClusterProof(event.access, event.passed)];
     }
     for (const cluster of this.#clusters) this.firstExaminations.set(cluster, Promise.resolve());
   }
@@ -84,10 +80,6 @@ export class ProofLog {
     const cluster = known ?? new ClusterProof(access);
     if (!known) this.#clusters.push(cluster);
     return cluster;
-  }
-
-  isUnproven(host: string): boolean {
-    return this.#clusters.some(({ unproven }) => unproven.has(host));
   }
 
   /** Discards all results. A run that continues on a cluster that others have changed must measure it anew. */

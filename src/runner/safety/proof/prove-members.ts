@@ -48,24 +48,26 @@ export async function examineNewMembers(
   hosts: readonly string[],
   safety: SafetyState,
 ): Promise<void> {
-  if (hosts.every(host => proof.unproven.has(host) || proof.connectedHosts.has(host))) return;
+  const touched = safety.members.touchedIn(proof.access);
+  if (hosts.every(host => touched.has(host) || proof.connectedHosts.has(host))) return;
   const checks = (await examine(proof, { connections: true, writesThrough: hosts }, safety)) ?? [];
-  proof.accept(checks.filter(check => check.kind !== 'alarm' && !isAboutUnproven(check, proof)));
+  proof.accept(checks.filter(check => check.kind !== 'alarm' && !isAbout(check, touched)));
 }
 
 /** Writes a proof's state to the journal if it has changed, so that a resume continues with it. */
 export function recordProof(proof: ClusterProof, safety: SafetyState): void {
-  const event = proof.takeEvent();
+  const event = proof.takeEvent(safety.members.touchedIn(proof.access));
   if (event) safety.emit(event);
 }
 
-const isAboutUnproven = ({ subjects }: Check, { unproven }: ClusterProof): boolean =>
-  subjects.some(one => unproven.has(one));
+const isAbout = ({ subjects }: Check, hosts: ReadonlyMap<string, string>): boolean =>
+  subjects.some(one => hosts.has(one));
 
 /** Proves all members that the run has touched since their last proof. Throws `Refused` if one is harmed. */
 export async function proveTouchedMembers(safety: SafetyState): Promise<void> {
   await safety.commandWatch.compare();
-  for (const proof of safety.proofs.clusters) await proveMembers(proof, [...proof.unproven.keys()], safety);
+  for (const proof of safety.proofs.clusters)
+    await proveMembers(proof, [...safety.members.touchedIn(proof.access).keys()], safety);
 }
 
 /** Finishes the proof of the member in progress after the first Ctrl-C. A resume repeats it if it fails. */
@@ -91,25 +93,27 @@ export async function proveMembers(
 ): Promise<void> {
   if (hosts.length === 0) return;
   const { clock, abort } = safety.deps;
+  const touched = safety.members.touchedIn(proof.access);
   const isJudgedByGuard = leavesDownToGuard || allowsVotersDown(safety);
   const deadlineMs = clock.now() + GRACE_MS;
   const { checks, worse } = await poll({ clock, signal: abort }, POLL_MS, async () => {
     const found = await examine(proof, { connections: true, writesThrough: hosts }, safety);
-    const checks = (found ?? hosts.map(withoutQuorum)).filter(check => concerns(check, hosts, proof));
+    const checks = (found ?? hosts.map(withoutQuorum)).filter(check => concerns(check, hosts, touched));
     const worse = proof.worseAmong(checks).filter(({ kind }) => !(isJudgedByGuard && kind === 'serves'));
     return worse.length > 0 && clock.now() < deadlineMs ? AGAIN : { checks, worse };
   });
   if (worse.length > 0) refuseUnlessAllowed(worse, hosts, proof, safety);
   const stayDown = leavesDownToGuard ? proof.worseAmong(checks).filter(({ kind }) => kind === 'serves') : [];
   proof.accept(checks.filter(check => !stayDown.includes(check)));
-  for (const host of hosts) if (!stayDown.some(({ subjects }) => subjects.includes(host))) proof.unproven.delete(host);
+  for (const host of hosts)
+    if (!stayDown.some(({ subjects }) => subjects.includes(host))) safety.members.untouch(proof.access, host);
   recordProof(proof, safety);
 }
 
 /** A command can reach other hosts, so every connection counts, except those of members that are still being changed. */
-function concerns(check: Check, hosts: readonly string[], proof: ClusterProof): boolean {
+function concerns(check: Check, hosts: readonly string[], touched: ReadonlyMap<string, string>): boolean {
   if (check.subjects.some(host => hosts.includes(host))) return true;
-  return (check.kind === 'peer' || check.kind === 'client') && !isAboutUnproven(check, proof);
+  return (check.kind === 'peer' || check.kind === 'client') && !isAbout(check, touched);
 }
 
 const withoutQuorum = (host: string): Check => ({
@@ -129,7 +133,7 @@ function refuseUnlessAllowed(
   const reasons = [...new Set(worse.map(({ why }) => why))];
   const more =
     reasons.length > 1 ? `; ${reasons.length - 1} more ${reasons.length > 2 ? 'checks fail' : 'check fails'} too` : '';
-  const message = `since “${proof.unproven.get(harmed)}” on ${harmed}, ${reasons[0]}${more}`;
+  const message = `since “${safety.members.touchedIn(proof.access).get(harmed)}” on ${harmed}, ${reasons[0]}${more}`;
   if (safety.consent.allows(MEMBER_HARMED)) {
     safety.emit({ type: 'warning', message: `${message}. The run goes on because of --allow ${MEMBER_HARMED}` });
     return;

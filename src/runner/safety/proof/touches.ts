@@ -46,7 +46,7 @@ export async function proveEarlierMembers(
   const proof = safety.proofs.of(cluster.access);
   // Whatever has happened to the others, a member that is down already has nothing to lose.
   if (healthyAmong(hosts, cluster, safety).length === 0) return;
-  const earlier = [...proof.unproven.keys()].filter(host => !hosts.includes(host));
+  const earlier = [...safety.members.touchedIn(cluster.access).keys()].filter(host => !hosts.includes(host));
   await proveMembers(proof, earlier, safety, isGuarded);
   if (expects === 'proof') await examineNewMembers(proof, healthyAmong(hosts, cluster, safety), safety);
 }
@@ -60,9 +60,12 @@ export async function recordTouch(
   const healthy = healthyAmong(hosts, cluster, safety);
   if (expects === 'proof') {
     await examineNewMembers(proof, healthy, safety);
-    for (const host of healthy) proof.unproven.set(host, where.name);
+    for (const host of healthy) safety.members.touch(cluster.access, host, where.name);
   }
-  if (expects === 'stop') for (const host of hosts) proof.release(host);
+  for (const host of expects === 'stop' ? hosts : []) {
+    safety.members.untouch(cluster.access, host);
+    proof.release(host);
+  }
   proof.latest = undefined;
   recordProof(proof, safety);
 }
