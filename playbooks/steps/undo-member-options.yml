@@ -5,13 +5,25 @@
   failed_when: false
   register: sized
 
+# A platform that writes the settings compares them itself.
+- name: Look for later changes of the options on {{ node }}
+  etcd_settings: { known_values: ["{{ options }}", "{{ change.previous }}"] }
+  delegate_to: "{{ node }}"
+  when: not site.traits.writes_settings
+  register: present
+
+- name: Say which options stay
+  debug: { msg: "--{{ item }} on {{ node }} stays, because it has been changed again since this run" }
+  loop: "{{ present.unexpected | default([]) }}"
+
 - vars:
+    former: "{{ change.previous | dict2items | rejectattr('key', 'in', present.unexpected | default([])) | list | items2dict }}"
     # etcd takes a quota of 0 for its default of 2 GiB, and a negative one for no limit.
-    old_quota: "{{ change.previous.get('quota-backend-bytes', -1) | int or 2 * 1024 ** 3 }}"
+    old_quota: "{{ former.get('quota-backend-bytes', -1) | int or 2 * 1024 ** 3 }}"
     db_size: "{{ ([plan.db_size] + sized.members | default([]) | map(attribute='db_size') | list) | max }}"
     exceeds_old_quota: "{{ old_quota > 0 and db_size >= old_quota }}"
   block:
-    - when: not exceeds_old_quota
+    - when: not exceeds_old_quota and former != {}
       block:
         - name: Move leadership away from {{ node }}
           etcd_move_leader: { away_from: "{{ node }}" }
@@ -29,7 +41,7 @@
           debug: { msg: "going on, although leadership could not be moved or no snapshot could be taken" }
           when: moved is failed or saved is failed
         - include_tasks: platforms/{{ site.steps }}/set-options.yml
-          vars: { options: "{{ change.previous }}", undoes: true }
+          vars: { options: "{{ former }}", undoes: true }
         - name: Wait until {{ node }} is healthy
           wait_for_member: { name: "{{ node }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}", tolerate_for: 60 }
           when: node not in plan.unhealthy_nodes and started | default({}) is reachable

@@ -26,8 +26,17 @@
     - import_tasks: commit-cluster-options.yml
       vars: { wanted: "{{ shared_options }}" }
   undo:
-    - name: Take a snapshot before BCM restarts the members again
-      etcd_snapshot: { directory: "{{ backup_dir }}", reuse: true }
-      ignore_errors: true
-    - import_tasks: commit-cluster-options.yml
-      vars: { wanted: "{{ site.cluster_options }}" }
+    - name: Look for later changes of the options of the cluster
+      cmsh_etcd_cluster: { options: "{{ {item.key: item.value} }}" }
+      check_mode: true
+      loop: "{{ shared_options | dict2items }}"
+      loop_control: { label: "{{ item.key }}" }
+      register: present
+    - vars: { as_set: "{{ present.results | rejectattr('changed') | map(attribute='item.key') | list }}" }
+      when: as_set != []
+      block:
+        - name: Take a snapshot before BCM restarts the members again
+          etcd_snapshot: { directory: "{{ backup_dir }}", reuse: true }
+          ignore_errors: true
+        - import_tasks: commit-cluster-options.yml
+          vars: { wanted: "{{ site.cluster_options | dict2items | selectattr('key', 'in', as_set) | list | items2dict }}" }

@@ -38,10 +38,16 @@
     - import_tasks: leave-trial-overlay.yml
       when: in_turn and returns
     - name: Set the options in the role
+      vars:
+        # An undo keeps what has been changed in the role since: other options, and other values of the same ones.
+        in_role: "{{ usual.overlays[0].roles[0].options }}"
+        kept: "{{ in_role | reject('in', change.role_options | difference(site.options)) | list }}"
+        kept_flags: "^({{ kept | map('regex_replace', '[= ].*', '') | map('regex_escape') | join('|') }})([= ]|$)"
+        former_words: "{{ site.options if in_role == change.role_options else kept + site.options | difference(change.role_options) | reject('match', kept_flags) | list }}"
       cmsh_overlay:
         overlays:
           - name: "{{ site.overlay }}"
-            roles: [{ name: Etcd::Host, options: "{{ site.options if undoes is defined else change.role_options }}" }]
+            roles: [{ name: Etcd::Host, options: "{{ former_words if undoes is defined else change.role_options }}" }]
       when: not in_turn
       register: committed
     - name: Wait until BCM has restarted etcd on {{ node }}

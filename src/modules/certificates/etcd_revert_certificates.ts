@@ -36,7 +36,7 @@ export const etcdRevertCertificates = converge<typeof params, typeof returns, St
   summary: 'Puts earlier certificates and their keys back, from their backups on the host.',
   description: [
     'Looks for each certificate by its fingerprint, and for the key that matches it, among `FILE`, `FILE.old` and `FILE.~N~`. So it works however far',
-    'a replacement has got. It never puts back a certificate that has expired, or whose authority a member no longer trusts; those are in `left`.',
+    'a replacement has got. It never puts back a certificate that has expired, whose successor has been replaced too, or whose authority a member no longer trusts; those are in `left`.',
   ].join('\n'),
   params,
   returns,
@@ -89,11 +89,17 @@ async function findEarlierFiles(
 ): Promise<{ readonly files: readonly Installation[] } | { readonly why: string }> {
   if (fingerprint === '') return { why: 'there was no readable certificate before' };
   let old: X509Certificate | undefined;
+  const successors = new Map<string, X509Certificate>();
   const oldFile = await findVersion(probe, certificate, async path => {
+    if (old) successors.set(old.fingerprint256, old);
     [old] = (await listCertificates(probe, [path]))[0]?.certificates ?? [];
     return old?.fingerprint256 === fingerprint;
   });
   if (oldFile === undefined || !old) return { why: 'its backup is gone' };
+  // Backups of earlier certificates can lie among these, so only those count that were issued after the old one.
+  const fromMs = Date.parse(old.validFrom);
+  if ([...successors.values()].filter(({ validFrom }) => Date.parse(validFrom) > fromMs).length > 1)
+    return { why: 'it has been replaced once more since' };
   const oldKey = await findVersion(probe, key, async path => isKeyOf(old, await readPublicKey(probe, path)));
   if (oldFile === certificate && (oldKey === key || oldKey === undefined)) return { files: [] };
   if (oldKey === undefined) return { why: 'no key matches the old certificate' };

@@ -9,6 +9,11 @@ const params = Type.Object(
       default: [],
       description: 'Flags that etcd should have, such as `options` of `etcd_site`, for `missing`.',
     }),
+    known_values: Type.Array(Type.Record(Type.String(), Type.Unknown()), {
+      default: [],
+      description:
+        'Maps from flags, without their dashes, to the values that they may have, for `unexpected`. Null means unset.',
+    }),
   },
   { additionalProperties: false },
 );
@@ -20,6 +25,9 @@ const returns = Type.Object({
   wal_dir: Type.String({ description: 'Empty unless the write-ahead log has a directory of its own.' }),
   certificate_files: Type.Array(Type.String(), { description: 'Its certificates, keys and authorities.' }),
   missing: Type.Array(Type.String(), { description: 'Those of `options` that etcd lacks, or has with another value.' }),
+  unexpected: Type.Array(Type.String(), {
+    description: 'The flags of `known_values` for which the next start would get none of those values.',
+  }),
 });
 
 export const etcdSettings = observe<typeof params, typeof returns>({
@@ -38,10 +46,14 @@ export const etcdSettings = observe<typeof params, typeof returns>({
       yaml: ['- etcd_settings:', '    options: [--quota-backend-bytes=8589934592]', '  register: settings'].join('\n'),
     },
   ],
-  async observe(probe, { options }) {
+  async observe(probe, { options, known_values }) {
     const host = await readSettings(probe);
     const settings = effectiveSettings(host);
     const missing = [...parseOptions(options)].filter(([name, value]) => settings?.values.get(name)?.value !== value);
+    const written = (host.afterReload ?? host.nextStart)?.values;
+    const isKnown = (name: string): boolean =>
+      known_values.some(values => values[name]?.toString() === written?.get(name)?.value);
+    const unexpected = [...new Set(known_values.flatMap(values => Object.keys(values)))].filter(name => !isKnown(name));
     return {
       running: host.running !== undefined,
       name: settings?.name ?? '',
@@ -49,6 +61,7 @@ export const etcdSettings = observe<typeof params, typeof returns>({
       wal_dir: settings ? separateWalDir(settings, settings.dataDir) : '',
       certificate_files: certificateFilesOf(settings),
       missing: missing.map(([name, value]) => `--${name}=${value}`),
+      unexpected,
     };
   },
 });
