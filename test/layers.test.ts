@@ -269,7 +269,7 @@ const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
   'core/cluster.ts': PLATFORM_NAMES,
   // Modules that only a platform's own steps use.
   'modules/bcm/': ['bcm'],
-  'modules/cmsh/': ['bcm'],
+  'modules/cmsh_overlay.ts': ['bcm'],
   'modules/systemd/': ['systemd'],
   'modules/kubeadm/': ['kubeadm'],
   // BCM's inventory, the doctor for BCM, and the cluster that tests of custom modules have.

@@ -18,7 +18,7 @@ import {
 } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
-import { applyRetention } from '../../src/modules/retention.ts';
+import { applyRetention } from '../../src/modules/common/retention.ts';
 import { databaseAt } from '../support/database-answers.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 

@@ -12,7 +12,7 @@ const SEED = 1;
 const AREAS = {
   guards: { count: 10, files: ['src/etcd/guards/*.ts', 'src/etcd/model/quorum-impact.ts'] },
   preconditions: { count: 7, files: ['src/etcd/model/preconditions/*.ts'] },
-  retention: { count: 4, files: ['src/modules/retention.ts', 'src/etcd/model/database/compare.ts'] },
+  retention: { count: 4, files: ['src/modules/common/retention.ts', 'src/etcd/model/database/compare.ts'] },
   restore: { count: 7, files: ['src/modules/etcd/restore/*.ts'] },
   resume: { count: 6, files: ['src/runner/recovery/resume/*.ts'] },
   planner: { count: 6, files: ['src/diagnosis/plan/*.ts'] },

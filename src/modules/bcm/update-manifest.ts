@@ -9,7 +9,7 @@ import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import { askIfReady, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { lostSettings, withEtcdServers } from '../../platforms/kubernetes/manifest.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 
 // These copies are kept outside the manifests directory, because the kubelet would start every file in it.
 /** A copy of the old manifest is kept here until the new one has been compared with it. */

@@ -21,7 +21,7 @@ import {
   trustingOld,
   withoutCertificate,
 } from '../../platforms/pki/rotation.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { reissue } from './reissue.ts';
 
 /** The change of one file. */

@@ -10,7 +10,7 @@ import { LIST_BACKUPS } from '../../host/scripts/tls.ts';
 import { isKeyOf, readPublicKey } from '../../platforms/pki/authority.ts';
 import { listCertificates } from '../../platforms/pki/holders.ts';
 import { isTrustedByMembers } from '../../platforms/pki/present-authorities.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { PAIR, type Pair } from './pair.ts';
 
 const params = Type.Object(

@@ -14,7 +14,7 @@ import {
   signArgv,
   whyNotCopyable,
 } from '../../platforms/pki/request.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 
 const USAGES: ReadonlyMap<string, string> = new Map([
   ['1.3.6.1.5.5.7.3.1', 'serverAuth'],

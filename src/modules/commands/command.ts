@@ -9,7 +9,7 @@ import { withoutUndefined } from '../../core/without-undefined.ts';
 import { absolutePath, expandWord } from '../../host/host-path.ts';
 import { PATTERN_MATCHES, readCommand } from '../../host/read-command.ts';
 import { type CommandLine, readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
-import { WARN } from '../common-params.ts';
+import { WARN } from '../common/common-params.ts';
 import {
   type CommandResult,
   commandResult,

@@ -5,7 +5,7 @@ import { act } from '../../core/module.ts';
 import { type Static, type TSchema, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
-import { DECRYPT } from '../common-params.ts';
+import { DECRYPT } from '../common/common-params.ts';
 import { command } from './command.ts';
 import { reportedAs } from './command-result.ts';
 import { commandRisks } from './command-risks.ts';

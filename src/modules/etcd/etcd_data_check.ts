@@ -3,7 +3,7 @@ import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readDataRevision } from '../../facts/host/data-revision.ts';
-import { PATH } from '../paths.ts';
+import { PATH } from '../common/paths.ts';
 import { locateDatabase, modifiedAt } from './written-at.ts';
 
 const params = Type.Object(

@@ -5,8 +5,8 @@ import { type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { PATH } from '../paths.ts';
-import { runChecked } from '../run-checked.ts';
+import { PATH } from '../common/paths.ts';
+import { runChecked } from '../common/run-checked.ts';
 
 const params = Type.Object(
   {

@@ -20,8 +20,8 @@ import { clusterNamed } from '../../platforms/clusters.ts';
 import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
 import type { Platform } from '../../platforms/platform.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { PATH } from '../paths.ts';
-import { serviceNamed } from '../services.ts';
+import { PATH } from '../common/paths.ts';
+import { serviceNamed } from '../common/services.ts';
 import { megabytesFor } from './disk-room.ts';
 
 const params = Type.Object(

@@ -17,7 +17,7 @@ import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
 import { type Cluster, displayName, fingerprint, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { bytesIn } from '../../host/transfer.ts';
-import { applyRetention, describeRetention, NOTHING_DELETED, type Retention } from '../retention.ts';
+import { applyRetention, describeRetention, NOTHING_DELETED, type Retention } from '../common/retention.ts';
 import { params, returns } from './snapshots/snapshot-schema.ts';
 import { locateDatabase } from './written-at.ts';
 

@@ -11,7 +11,7 @@ import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.t
 import { openClientOrSpare } from '../../etcd/client/survey/spare-client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { timeName } from '../paths.ts';
+import { timeName } from '../common/paths.ts';
 import { describeTime, modifiedAt } from './written-at.ts';
 
 const params = Type.Object(

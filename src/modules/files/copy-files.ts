@@ -7,8 +7,8 @@ import type { Change, Observation } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { plainPath } from '../paths.ts';
-import { runChecked } from '../run-checked.ts';
+import { plainPath } from '../common/paths.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { permissionCommands, type WantedPermissions } from './file-permissions.ts';
 import { fileStatus } from './file-status.ts';
 import {

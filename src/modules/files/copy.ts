@@ -7,7 +7,7 @@ import { converge, type ModuleFinding } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { absolutePath } from '../../host/host-path.ts';
-import { DECRYPT } from '../common-params.ts';
+import { DECRYPT } from '../common/common-params.ts';
 import {
   type CopyState,
   type Entry,

@@ -9,10 +9,10 @@ import { type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { accessParams, ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { MODE, OWNER, octal, PATH, pathRefusal, plainPath, timeName } from '../paths.ts';
-import { applyRetention, describeRetention, keepParam, NOTHING_DELETED, retentionFields } from '../retention.ts';
-import { runChecked } from '../run-checked.ts';
-import { serviceNamed } from '../services.ts';
+import { MODE, OWNER, octal, PATH, pathRefusal, plainPath, timeName } from '../common/paths.ts';
+import { applyRetention, describeRetention, keepParam, NOTHING_DELETED, retentionFields } from '../common/retention.ts';
+import { runChecked } from '../common/run-checked.ts';
+import { serviceNamed } from '../common/services.ts';
 
 const params = Type.Object(
   {

@@ -6,8 +6,8 @@ import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { HOST_PATH } from '../paths.ts';
-import { runChecked } from '../run-checked.ts';
+import { HOST_PATH } from '../common/paths.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { fileStatus } from './file-status.ts';
 
 const ignored = Type.Optional(

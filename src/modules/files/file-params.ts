@@ -1,5 +1,5 @@
 import { Type } from '../../core/schema.ts';
-import { OWNER } from '../paths.ts';
+import { OWNER } from '../common/paths.ts';
 import { SYMBOLIC_MODE } from './file-mode.ts';
 
 const noContext = { 'x-quorate-ignored': 'quorate does not set SELinux contexts; use `command: chcon …`' };

@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
-import { isSystemDirectory, plainPath } from '../paths.ts';
+import { isSystemDirectory, plainPath } from '../common/paths.ts';
 import { modeAfter } from './file-mode.ts';
 import type { WantedPermissions } from './file-permissions.ts';
 import { type FileStatus, fileStatus } from './file-status.ts';

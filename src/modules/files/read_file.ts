@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { PATH, pathRefusal } from '../paths.ts';
+import { PATH, pathRefusal } from '../common/paths.ts';
 
 const params = Type.Object(
   { path: Type.String({ ...PATH, description: 'The absolute path of the file.' }) },

@@ -7,7 +7,7 @@ import type { Probe } from '../../core/host.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { lastSegment } from '../../etcd/model/wal.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { serviceNamed } from '../services.ts';
+import { serviceNamed } from '../common/services.ts';
 
 /**
  * The rsync flags for copying. Besides recursing (`--archive` implies the article's `-r`), they preserve hard links,

@@ -1,7 +1,7 @@
 // The checks with which `rsync_dir` refuses a copy that could lose data.
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { pathRefusal, plainPath } from '../paths.ts';
+import { pathRefusal, plainPath } from '../common/paths.ts';
 import { digestOf, isMemberData, type Listing, realPath, whyInUse } from './rsync_dir-compare.ts';
 import { type Marker, readMarker } from './rsync_dir-marker.ts';
 import type { Params } from './rsync_dir-schema.ts';

@@ -1,8 +1,8 @@
 // The parameters and the result of `rsync_dir`.
 import { type Static, Type } from '../../core/schema.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
+import { PATH } from '../common/paths.ts';
 import { walDirParam } from '../etcd/wal-dir-param.ts';
-import { PATH } from '../paths.ts';
 
 export const params = Type.Object(
   {

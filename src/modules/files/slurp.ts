@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { HOST_PATH } from '../paths.ts';
+import { HOST_PATH } from '../common/paths.ts';
 
 export const slurp = observe({
   name: 'slurp',

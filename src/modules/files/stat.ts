@@ -3,7 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { FILE_DETAILS, readCommand } from '../../host/read-command.ts';
-import { HOST_PATH } from '../paths.ts';
+import { HOST_PATH } from '../common/paths.ts';
 import { type FileStatus, fileStatus } from './file-status.ts';
 
 const ALGORITHMS = ['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'] as const;

@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import { act } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { HOST_PATH } from '../paths.ts';
+import { HOST_PATH } from '../common/paths.ts';
 import { fileStatus } from './file-status.ts';
 
 const params = Type.Object(

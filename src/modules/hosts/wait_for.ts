@@ -6,8 +6,8 @@ import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { PORT_OPEN, PORT_TEXT, readCommand } from '../../host/read-command.ts';
 import { AGAIN, pause, poll } from '../../host/retry.ts';
+import { HOST_PATH } from '../common/paths.ts';
 import { fileStatus } from '../files/file-status.ts';
-import { HOST_PATH } from '../paths.ts';
 import { ACTIVE_STATES, countConnections } from './tcp-connections.ts';
 
 const MATCHING_MS = 10_000;

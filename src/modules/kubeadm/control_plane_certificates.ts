@@ -18,8 +18,8 @@ import {
   readControlPlaneCertificates,
 } from '../../platforms/kubernetes/certificates.ts';
 import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { checkNoCopies, startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
-import { runChecked } from '../run-checked.ts';
 import { backUpFiles } from './kubeadm_certificates.ts';
 
 const params = Type.Object(

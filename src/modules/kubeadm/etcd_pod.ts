@@ -11,7 +11,7 @@ import { type Flags, type Manifest, parsePod, settingsOnHost, withFlags } from '
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
-import { describeFile } from '../describe-file.ts';
+import { describeFile } from '../common/describe-file.ts';
 import { joiningFlags, joinParams } from '../etcd/joining-flags.ts';
 import { startApiServer } from '../kubernetes/switch-api-server.ts';
 import { FLAGS, flagsOf } from './flags-param.ts';

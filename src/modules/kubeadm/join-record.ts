@@ -5,7 +5,7 @@
 import type { Host, Probe } from '../../core/host.ts';
 import { readText } from '../../host/read-file.ts';
 import type { CreatedSecrets } from '../../platforms/kubeadm/join/secrets.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 
 export const JOIN_RECORD = '/etc/kubernetes/quorate-join';
 

@@ -6,7 +6,7 @@ import { Type } from '../../core/schema.ts';
 import { installFilesArgv } from '../../host/install-file.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { PAIR } from '../certificates/pair.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 
 const params = Type.Object(
   { pairs: Type.Array(PAIR, { description: 'The certificates of the member: `pairs` of `etcd_certificate`.' }) },

@@ -19,7 +19,7 @@ import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
 import type { Flags } from '../../platforms/kubeadm/manifest.ts';
 import { readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { etcdPodService } from '../../platforms/kubeadm/service.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { findDifferences } from './join-differences.ts';
 import { kubeadmJoinParams } from './join-params.ts';
 import { JOIN_RECORD, type JoinRecord, readJoinRecord, writeJoinRecord } from './join-record.ts';

@@ -18,12 +18,12 @@ import { ADMIN_CONF } from '../../platforms/kubeadm/control-plane.ts';
 import { isManifest, peerUrlOf } from '../../platforms/kubeadm/rebuild/new-node.ts';
 import { marksOf } from '../../platforms/kubeadm/rebuild/node-marks.ts';
 import { MARKER, type Rebuild } from '../../platforms/kubeadm/rebuild/plan.ts';
+import { timeName } from '../common/paths.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { buildData, checkSource } from '../etcd/restore/build-data.ts';
 import { newIdentity } from '../etcd/restore/new-member.ts';
 import { PUT_IN_PLACE, TEMPORARY } from '../etcd/restore/restore-target.ts';
 import { type OpenSnapshot, withSnapshotOn } from '../etcd/snapshots/snapshot-source.ts';
-import { timeName } from '../paths.ts';
-import { runChecked } from '../run-checked.ts';
 import { rebuildParams, withRebuild } from './rebuild-params.ts';
 
 const params = Type.Object(

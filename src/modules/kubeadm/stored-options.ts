@@ -9,7 +9,7 @@ import type { ControlPlane } from '../../platforms/kubeadm/control-plane.ts';
 import { extraArgsOf, withExtraArgs } from '../../platforms/kubeadm/extra-args.ts';
 import type { Flags } from '../../platforms/kubeadm/manifest.ts';
 import { readSharedPod } from '../../platforms/kubeadm/read-pod.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 
 export const CONFIG_MAP = ['configmap', 'kubeadm-config', '--namespace=kube-system'];
 

@@ -9,8 +9,8 @@ import { ETCD_MANIFEST, SAVE_POD_LOG, SAVED_LOG, STOPPED_ETCD_MANIFEST } from '.
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { checkNoCopies, startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
-import { runChecked } from '../run-checked.ts';
 
 const POLL_MS = 250;
 

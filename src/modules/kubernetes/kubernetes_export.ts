@@ -12,6 +12,8 @@ import { readLines } from '../../host/read-lines.ts';
 import { EXPORT_OBJECTS } from '../../host/scripts/snapshots.ts';
 import { type Export, exportOf } from '../../platforms/kubernetes/export/files.ts';
 import { parseExport, type ReadObjects } from '../../platforms/kubernetes/export/objects.ts';
+import { plainPath } from '../common/paths.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { runOnScratchEtcd } from '../etcd/restore/scratch-etcd.ts';
 import {
   controlHostOf,
@@ -21,8 +23,6 @@ import {
   withSnapshot,
   withSnapshotOn,
 } from '../etcd/snapshots/snapshot-source.ts';
-import { plainPath } from '../paths.ts';
-import { runChecked } from '../run-checked.ts';
 import { findScratchApiServer } from './scratch-api-server.ts';
 
 const params = Type.Object(

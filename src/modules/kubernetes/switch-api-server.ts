@@ -8,7 +8,7 @@ import { signalArgv } from '../../host/scripts/own-pids.ts';
 import { type ApiServer, commandsToSwitch, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 
 const POLL_MS = 100;
 

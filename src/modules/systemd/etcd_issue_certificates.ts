@@ -21,7 +21,7 @@ import { hostOfUrl, rename, renamingOf, urlHosts } from '../../platforms/systemd
 import { findTemplate, type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, userOf } from '../../platforms/systemd/unit-files.ts';
 import { type CertificateOrder, checkCopyable, issue } from '../certificates/reissue.ts';
-import { runChecked } from '../run-checked.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { type SetupCommand, userSteps } from './unit-user.ts';
 
 const params = Type.Object(

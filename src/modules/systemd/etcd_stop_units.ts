@@ -6,6 +6,7 @@ import { Type } from '../../core/schema.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { runChecked } from '../common/run-checked.ts';
 import {
   groupsToStop,
   type MemberToStop,
@@ -13,7 +14,6 @@ import {
   stopInGroups,
   stopTogetherParams,
 } from '../etcd/restore/stop-together.ts';
-import { runChecked } from '../run-checked.ts';
 
 const returns = Type.Object({});
 

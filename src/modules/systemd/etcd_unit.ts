@@ -16,11 +16,11 @@ import { withOptions } from '../../platforms/systemd/derive.ts';
 import { isPackaged } from '../../platforms/systemd/read-host.ts';
 import { type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, type UnitFile, type UnitFiles, userOf } from '../../platforms/systemd/unit-files.ts';
-import { describeFile } from '../describe-file.ts';
+import { describeFile } from '../common/describe-file.ts';
+import { runChecked } from '../common/run-checked.ts';
 import { joiningFlags, joinParams } from '../etcd/joining-flags.ts';
 import { findRunnableEtcd } from '../maintenance/installed-etcd.ts';
 import { optionsParam } from '../maintenance/options-param.ts';
-import { runChecked } from '../run-checked.ts';
 import { type SetupCommand, userSteps } from './unit-user.ts';
 
 const params = Type.Object(

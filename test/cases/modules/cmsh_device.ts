@@ -1,4 +1,4 @@
-// What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/cmsh/cmsh_device.test.ts.
+// What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/bcm/cmsh_device.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const cmsh = (...script: readonly string[]): string =>

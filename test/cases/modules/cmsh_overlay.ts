@@ -1,4 +1,4 @@
-// What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/cmsh/cmsh_overlay.test.ts.
+// What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/bcm/cmsh_overlay.test.ts.
 import type { Json } from '../../../src/core/value.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 

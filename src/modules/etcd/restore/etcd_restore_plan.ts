@@ -11,7 +11,7 @@ import { initialIds, initialMember } from '../../../etcd/model/initial-ids.ts';
 import { separateWalDir } from '../../../etcd/model/settings.ts';
 import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
 import { platformOf } from '../../../platforms/registry.ts';
-import { plainPath } from '../../paths.ts';
+import { plainPath } from '../../common/paths.ts';
 import { findDataAtStake, NOTHING_AT_STAKE } from './data-at-stake.ts';
 import { orderOfWork, STOP_FIRST } from './order-of-work.ts';
 import { dataDirOf, type Params, params, returns } from './restore-plan-schema.ts';

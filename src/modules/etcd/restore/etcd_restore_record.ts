@@ -3,7 +3,7 @@ import { Type } from '../../../core/schema.ts';
 import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
 import { attempt } from '../../../etcd/client/reads.ts';
 import { valueIfRead } from '../../../etcd/model/answer.ts';
-import { PATH } from '../../paths.ts';
+import { PATH } from '../../common/paths.ts';
 import { parseRecord, type RestoreRecord, recordSchema, refillOverlay, refillSchema } from './restore-record.ts';
 
 const params = Type.Object(

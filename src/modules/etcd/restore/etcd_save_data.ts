@@ -11,8 +11,8 @@ import { saveSnapshot } from '../../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
 import { openClientOrSpare } from '../../../etcd/client/survey/spare-client.ts';
 import { freeMegabytes } from '../../../host/disk-usage.ts';
-import { PATH, plainPath, timeName } from '../../paths.ts';
-import { runChecked } from '../../run-checked.ts';
+import { PATH, plainPath, timeName } from '../../common/paths.ts';
+import { runChecked } from '../../common/run-checked.ts';
 import { findOnlyCopies, type OnlyCopy } from './only-copies.ts';
 
 const params = Type.Object(

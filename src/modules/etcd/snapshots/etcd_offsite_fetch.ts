@@ -6,7 +6,7 @@ import { findCopy, isOffsite, snapshotNameOf } from '../../../etcd/client/offsit
 import { copySnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { withScratch } from '../../../etcd/client/snapshot/scratch.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { runChecked } from '../../run-checked.ts';
+import { runChecked } from '../../common/run-checked.ts';
 import { controlHostOf, passedOverField, sourceParams, withCopy } from './snapshot-source.ts';
 
 const params = Type.Object({ ...sourceParams.properties }, { additionalProperties: false });

@@ -4,7 +4,7 @@ import { converge } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { type Client, openClient } from '../../../etcd/client/client.ts';
-import { PATH } from '../../paths.ts';
+import { PATH } from '../../common/paths.ts';
 
 const params = Type.Object(
   { dest: Type.String({ ...PATH, description: 'The file to write.' }) },

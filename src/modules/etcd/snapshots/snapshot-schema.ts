@@ -2,8 +2,8 @@
 import { Type } from '../../../core/schema.ts';
 import { MEMBER_PATTERN } from '../../../etcd/client/find-member.ts';
 import { accessParams } from '../../../etcd/client/schemas.ts';
-import { PATH } from '../../paths.ts';
-import { keepParam, retentionFields } from '../../retention.ts';
+import { PATH } from '../../common/paths.ts';
+import { keepParam, retentionFields } from '../../common/retention.ts';
 
 export const params = Type.Object(
   {

@@ -10,7 +10,7 @@ import { CompressedSnapshot, withUnpacked } from '../../../etcd/client/snapshot/
 import { copySnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { withScratch } from '../../../etcd/client/snapshot/scratch.ts';
 import { absolutePath } from '../../../host/host-path.ts';
-import { PATH } from '../../paths.ts';
+import { PATH } from '../../common/paths.ts';
 import { describeTime } from '../written-at.ts';
 import { chooseSnapshot } from './choose-snapshot.ts';
 

@@ -1,21 +1,21 @@
-import { Failure } from '../../core/failure.ts';
-import type { Probe, Progress } from '../../core/host.ts';
-import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
-import { withoutUndefined } from '../../core/without-undefined.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
-import { accessOf } from '../../etcd/client/access.ts';
-import { otherHost } from '../../etcd/client/client.ts';
-import { findMember, memberName, nodeOf } from '../../etcd/client/find-member.ts';
-import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
-import { inSync, type LearnerProgress, readProgress, whyNotInSync } from '../../etcd/client/progress.ts';
-import { type ClusterView, readCluster } from '../../etcd/client/read-cluster.ts';
-import { accessParams } from '../../etcd/client/schemas.ts';
-import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
-import type { Answer } from '../../etcd/model/answer.ts';
-import { displayName, isStarted, type ObservedMember } from '../../etcd/model/cluster.ts';
-import { AGAIN, AgainIn, pollEagerly } from '../../host/retry.ts';
-import { platformOf } from '../../platforms/registry.ts';
+import { Failure } from '../core/failure.ts';
+import type { Probe, Progress } from '../core/host.ts';
+import { observe } from '../core/module.ts';
+import { type Static, Type } from '../core/schema.ts';
+import { withoutUndefined } from '../core/without-undefined.ts';
+import { watchProspects } from '../diagnosis/hopeless-wait.ts';
+import { accessOf } from '../etcd/client/access.ts';
+import { otherHost } from '../etcd/client/client.ts';
+import { findMember, memberName, nodeOf } from '../etcd/client/find-member.ts';
+import { etcdctlLine } from '../etcd/client/manual-steps.ts';
+import { inSync, type LearnerProgress, readProgress, whyNotInSync } from '../etcd/client/progress.ts';
+import { type ClusterView, readCluster } from '../etcd/client/read-cluster.ts';
+import { accessParams } from '../etcd/client/schemas.ts';
+import { Arrival, leaderBytes } from '../etcd/client/snapshot/arrival.ts';
+import type { Answer } from '../etcd/model/answer.ts';
+import { displayName, isStarted, type ObservedMember } from '../etcd/model/cluster.ts';
+import { AGAIN, AgainIn, pollEagerly } from '../host/retry.ts';
+import { platformOf } from '../platforms/registry.ts';
 
 const params = Type.Object(
   {

@@ -1,24 +1,30 @@
-import { Failure } from '../../core/failure.ts';
-import type { ClusterAccess, Risk } from '../../core/guard.ts';
-import type { Probe } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
-import type { Change, NotSeen } from '../../core/module.ts';
-import { converge } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
-import { bcmCluster } from '../../platforms/bcm/cluster.ts';
-import type { Device } from '../../platforms/bcm/devices.ts';
-import { assumedOverlays, type Overlay, sameName, wantedOverlay } from '../../platforms/bcm/overlay.ts';
-import { changeCommands, differences, type OverlayStep, overlayText } from '../../platforms/bcm/overlay-change.ts';
-import { readOverlay } from '../../platforms/bcm/read-overlay.ts';
-import { alongside, change, readDevices, readEffectiveRoles, Unreadable } from '../../platforms/bcm/session.ts';
+import { Failure } from '../core/failure.ts';
+import type { ClusterAccess, Risk } from '../core/guard.ts';
+import type { Probe } from '../core/host.ts';
+import { shellCommand } from '../core/manual-steps.ts';
+import type { Change, NotSeen } from '../core/module.ts';
+import { converge } from '../core/module.ts';
+import { type Static, Type } from '../core/schema.ts';
+import { bcmCluster } from '../platforms/bcm/cluster.ts';
+import type { Device } from '../platforms/bcm/devices.ts';
+import { assumedOverlays, type Overlay, sameName, wantedOverlay } from '../platforms/bcm/overlay.ts';
+import { changeCommands, differences, type OverlayStep, overlayText } from '../platforms/bcm/overlay-change.ts';
+import { readOverlay } from '../platforms/bcm/read-overlay.ts';
+import { alongside, change, readDevices, readEffectiveRoles, Unreadable } from '../platforms/bcm/session.ts';
 import {
   contradictions,
   type DesiredOverlay,
   desiredOverlaySchema,
   isFulfilledByAbsence,
   isReadOnly,
-} from './cmsh_overlay-desired.ts';
-import { type Effects, effectRisks, effectsOf, type KnownOverlays, type NodeRoles } from './cmsh_overlay-effects.ts';
+} from './bcm/cmsh_overlay-desired.ts';
+import {
+  type Effects,
+  effectRisks,
+  effectsOf,
+  type KnownOverlays,
+  type NodeRoles,
+} from './bcm/cmsh_overlay-effects.ts';
 
 const params = Type.Object(
   {

@@ -1,5 +1,5 @@
-import { Failure } from '../core/failure.ts';
-import type { Host, RunOptions } from '../core/host.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Host, RunOptions } from '../../core/host.ts';
 
 /**
  * Runs a command that must succeed, and returns its output. Throws Failure `command-failed` with its error message and

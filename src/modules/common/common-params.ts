@@ -1,4 +1,4 @@
-import { Type } from '../core/schema.ts';
+import { Type } from '../../core/schema.ts';
 
 /** A parameter shared by `copy` and `script`. */
 export const DECRYPT = Type.Boolean({

@@ -1,6 +1,6 @@
-import { observe } from '../../core/module.ts';
-import { systemdUnit } from '../../host/systemd-unit.ts';
-import { serviceParams, serviceResult, waitByHand, waitForService } from './wait-for-service.ts';
+import { observe } from '../core/module.ts';
+import { systemdUnit } from '../host/systemd-unit.ts';
+import { serviceParams, serviceResult, waitByHand, waitForService } from './systemd/wait-for-service.ts';
 
 export const systemdCheck = observe({
   name: 'systemd_check',

@@ -1,4 +1,4 @@
-import type { Change } from '../core/module.ts';
+import type { Change } from '../../core/module.ts';
 
 /** Files up to this number of bytes are compared and shown as text. */
 export const MAX_TEXT_BYTES = 2 ** 20;

@@ -1,21 +1,21 @@
-import type { ClusterAccess } from '../../core/cluster.ts';
-import type { MembershipRisk } from '../../core/guard.ts';
-import type { Probe } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
-import { converge } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
-import { hostOfMember } from '../../core/survey/placement.ts';
-import { withoutUndefined } from '../../core/without-undefined.ts';
-import { accessOf, givenAccess } from '../../etcd/client/access.ts';
-import { ASSUMED_ID } from '../../etcd/client/assumed.ts';
-import { addLearner, removeMember } from '../../etcd/client/change.ts';
-import { memberName, nodeOf } from '../../etcd/client/find-member.ts';
-import { etcdctlLine, etcdctlWord } from '../../etcd/client/manual-steps.ts';
-import { promote } from '../../etcd/client/promote.ts';
-import { readCluster } from '../../etcd/client/read-cluster.ts';
-import { accessParams, listedMemberSchema } from '../../etcd/client/schemas.ts';
-import type { Cluster } from '../../etcd/model/cluster.ts';
-import { type Action, compareMembership, MIN_VERSION, withMembers } from './membership-change.ts';
+import type { ClusterAccess } from '../core/cluster.ts';
+import type { MembershipRisk } from '../core/guard.ts';
+import type { Probe } from '../core/host.ts';
+import { shellCommand } from '../core/manual-steps.ts';
+import { converge } from '../core/module.ts';
+import { type Static, Type } from '../core/schema.ts';
+import { hostOfMember } from '../core/survey/placement.ts';
+import { withoutUndefined } from '../core/without-undefined.ts';
+import { accessOf, givenAccess } from '../etcd/client/access.ts';
+import { ASSUMED_ID } from '../etcd/client/assumed.ts';
+import { addLearner, removeMember } from '../etcd/client/change.ts';
+import { memberName, nodeOf } from '../etcd/client/find-member.ts';
+import { etcdctlLine, etcdctlWord } from '../etcd/client/manual-steps.ts';
+import { promote } from '../etcd/client/promote.ts';
+import { readCluster } from '../etcd/client/read-cluster.ts';
+import { accessParams, listedMemberSchema } from '../etcd/client/schemas.ts';
+import type { Cluster } from '../etcd/model/cluster.ts';
+import { type Action, compareMembership, MIN_VERSION, withMembers } from './etcd/membership-change.ts';
 
 const params = Type.Object(
   {

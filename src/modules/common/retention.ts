@@ -1,14 +1,14 @@
 // Implements the `keep` parameter. An older snapshot or data directory is deleted only if a newer one provably
 // continues its history.
 import { posix } from 'node:path';
-import type { Host } from '../core/host.ts';
-import { shellCommand } from '../core/manual-steps.ts';
-import { type Static, Type } from '../core/schema.ts';
-import { formatBytes } from '../core/units/bytes.ts';
-import { databaseIn, readCoverage, readDatabaseOn } from '../etcd/client/stored-database.ts';
-import { readKnownCluster } from '../etcd/client/survey/evidence.ts';
-import { diskUsage } from '../host/disk-usage.ts';
-import { readCommand } from '../host/read-command.ts';
+import type { Host } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { formatBytes } from '../../core/units/bytes.ts';
+import { databaseIn, readCoverage, readDatabaseOn } from '../../etcd/client/stored-database.ts';
+import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
+import { diskUsage } from '../../host/disk-usage.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 /**
  * Matches the timestamps in names, which sort chronologically: `20260401083000`, `20260401083000-2` (a second file in

@@ -1,18 +1,25 @@
 import { posix } from 'node:path';
-import { commandFor } from '../../core/commands/next-command.ts';
-import { Failure } from '../../core/failure.ts';
-import type { Host, Probe } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
-import { type Change, converge } from '../../core/module.ts';
-import type { Static } from '../../core/schema.ts';
-import { accessOf, givenAccess } from '../../etcd/client/access.ts';
-import { readWalDir } from '../../etcd/client/read-settings.ts';
-import { pathRefusal, plainPath } from '../paths.ts';
-import { runChecked } from '../run-checked.ts';
-import { serviceNamed } from '../services.ts';
-import { differences, exceptFlags, isMemberData, type Listing, list, type Transfer } from './rsync_dir-compare.ts';
-import { copy } from './rsync_dir-copy.ts';
-import { createMarker, type Marker, markerPath, readMarker, whyStale } from './rsync_dir-marker.ts';
+import { commandFor } from '../core/commands/next-command.ts';
+import { Failure } from '../core/failure.ts';
+import type { Host, Probe } from '../core/host.ts';
+import { shellCommand } from '../core/manual-steps.ts';
+import { type Change, converge } from '../core/module.ts';
+import type { Static } from '../core/schema.ts';
+import { accessOf, givenAccess } from '../etcd/client/access.ts';
+import { readWalDir } from '../etcd/client/read-settings.ts';
+import { pathRefusal, plainPath } from './common/paths.ts';
+import { runChecked } from './common/run-checked.ts';
+import { serviceNamed } from './common/services.ts';
+import {
+  differences,
+  exceptFlags,
+  isMemberData,
+  type Listing,
+  list,
+  type Transfer,
+} from './files/rsync_dir-compare.ts';
+import { copy } from './files/rsync_dir-copy.ts';
+import { createMarker, type Marker, markerPath, readMarker, whyStale } from './files/rsync_dir-marker.ts';
 import {
   refuseInUse,
   refuseLogDirectory,
@@ -21,8 +28,8 @@ import {
   resolvePaths,
   validMarker,
   wrongPaths,
-} from './rsync_dir-refusals.ts';
-import { type Params, params, returns } from './rsync_dir-schema.ts';
+} from './files/rsync_dir-refusals.ts';
+import { type Params, params, returns } from './files/rsync_dir-schema.ts';
 
 interface State {
   readonly host: string;

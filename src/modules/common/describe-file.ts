@@ -1,5 +1,5 @@
 import { diffArrays } from 'diff';
-import type { Change } from '../core/module.ts';
+import type { Change } from '../../core/module.ts';
 
 interface Comparison {
   /** The current content of the file on the host. */
