@@ -14,6 +14,9 @@ const VALUE_OPTIONS = new Set([
 
 export const variableOf = (option: string): string => `ETCDCTL_${option.toUpperCase().replaceAll('-', '_')}`;
 
+/** Spells out `-w`, the only short option that the model knows. */
+const inLongForm = (word: string): string => (word === '-w' ? '--write-out' : word.replace(/^-w=?/, '--write-out='));
+
 export class Call {
   readonly terminal: Terminal;
   /** The command's name and its operands. */
@@ -25,10 +28,11 @@ export class Call {
   constructor(terminal: Terminal, program: string, typed: readonly string[]) {
     this.terminal = terminal;
     this.#argv = [program, ...typed];
-    const [words, flags, rest] = [[] as string[], new Map<string, string>(), [...typed]];
+    const words: string[] = [];
+    const flags = new Map<string, string>();
+    const rest = [...typed];
     for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-      const [, name, value] =
-        /^--?([^=]+)(?:=(.*))?$/s.exec(word.replace(/^-w=?(?=.)/, '-w=').replace(/^-w\b/, '--write-out')) ?? [];
+      const [, name, value] = /^--?([^=]+)(?:=(.*))?$/s.exec(inLongForm(word)) ?? [];
       if (word === '--') words.push(...rest.splice(0));
       else if (name === undefined) words.push(word);
       else if (VALUE_OPTIONS.has(name)) flags.set(name, value ?? rest.shift() ?? '');
