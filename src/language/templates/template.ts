@@ -2,7 +2,7 @@ import type { Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
-import { ExactNumber, mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
+import { mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
 import { checkedAs } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
@@ -19,7 +19,8 @@ import { hasExpressions, splitText } from '../syntax/expressions/pieces.ts';
 import { definedWhere, identityOf, type Node, partsWhere } from '../syntax/expressions/syntax.ts';
 import { tokenize, withVerbatimStrings } from '../syntax/expressions/tokens.ts';
 import { alternatives, anything, type Conjunct, listOf, oneOf, stringType, type Type, union } from '../types/types.ts';
-import { compileStatements, compileTemplate, withBreaksOf } from './template-text.ts';
+import { plainText, withAnsiblesBreaks } from './line-breaks.ts';
+import { compileStatements, compileTemplate } from './template-text.ts';
 import { createTemplate, literalTemplate, render, syntaxErrors, type TypedTemplate } from './typed-template.ts';
 
 export { literalTemplate, type TypedTemplate } from './typed-template.ts';
@@ -103,11 +104,6 @@ function omittedInText(span: Span): Failure {
   });
 }
 
-const isAsInAnsible = ({ machine }: Scope): boolean => machine?.semantics === 'ansible';
-
-/** Jinja writes every line break of a template as `\n`. */
-const plainText = (text: string, scope: Scope): string => (isAsInAnsible(scope) ? text.replace(/\r\n?/g, '\n') : text);
-
 /**
  * Joins text and expressions into one string, which is unknown if any part is. As in Ansible, output that parses as a
  * list or map becomes one.
@@ -167,28 +163,6 @@ function lineTemplate(expression: TypedTemplate, span: Span): TypedTemplate {
 
 function loneTemplate(expression: TypedTemplate, parts: readonly unknown[], span: Span): TypedTemplate {
   return parts.length === 1 ? { ...expression, span } : lineTemplate(expression, span);
-}
-
-/**
- * Wraps a value whose `source` ends with a line break. Ansible renders it without that one, and then adds only as many
- * as the output has fewer than the source.
- */
-function withAnsiblesBreaks(template: TypedTemplate, source: string, parts: readonly unknown[]): TypedTemplate {
-  const last = parts.at(-1);
-  // `-}}` has removed the line break already.
-  const isWritten = typeof last === 'string' && last.endsWith('\n');
-  // Ansible passes on the number in a variable as it is, and writes any other as text.
-  const isVariable = /^\{\{\s*\w+\s*\}\}\n$/.test(source);
-  return {
-    ...template,
-    render: scope => {
-      const value = template.render(scope);
-      if (!isAsInAnsible(scope)) return value;
-      if (typeof value === 'string') return withBreaksOf(source, isWritten ? value.slice(0, -1) : value);
-      const isNumber = typeof value === 'number' || value instanceof ExactNumber;
-      return isNumber && !isVariable ? withBreaksOf(source, textOf(value)) : value;
-    },
-  };
 }
 
 /** Returns the possible string values of a type, or undefined if they are unknown. */
