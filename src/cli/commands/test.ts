@@ -82,15 +82,23 @@ async function runAll(
   const out = format === 'human' || output !== undefined ? io.out : io.err;
   const results: TestResult[] = [];
   const isSelective = (options.name ?? options.trial ?? options.lab) !== undefined;
+  const beginFile = (file: string): void => {
+    if (file !== results.at(-1)?.file) out.write(`${visibleLine(file)}\n`);
+  };
   const show = (result: TestResult): void => {
-    if (result.file !== results.at(-1)?.file) out.write(`${visibleLine(result.file)}\n`);
     results.push(result);
     out.write(resultText(result));
   };
-  for (const { file, testCase } of cases) show(await runCase(io, file, testCase, options, stop));
+  for (const { file, testCase } of cases) {
+    beginFile(file);
+    show(await runCase(io, file, testCase, options, stop));
+  }
   if (!isSelective && found.cases.size + found.modules.size > 0) {
     const { runModuleCases } = await import('../test/module-cases.ts');
-    for await (const result of runModuleCases(io, found, stop)) show(result);
+    for await (const result of runModuleCases(io, found, stop)) {
+      beginFile(result.file);
+      show(result);
+    }
   }
   if (results.length > 0) out.write(summaryText(results));
   if (options.lab && cases.some(({ testCase }) => testCase.test.repeat))
