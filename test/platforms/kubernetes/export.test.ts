@@ -173,3 +173,8 @@ test('objects of one type go into several files if they are large', async () => 
   const { paths, bodies } = await exported(['a', 'b', 'c'].map(name => object('v1', 'Secret', name, { data })));
   expect([paths.toSorted(), bodies.length]).toEqual([['07-secret+2.yaml', '07-secret.yaml'], 3]);
 });
+
+test('an export from all namespaces names the namespace of what it leaves out', async () => {
+  const { leftOut } = await exported([object('batch/v1', 'Job', 'migrate')], { namespace: '', kinds: ['jobs'] });
+  expect(leftOut).toEqual(['Job migrate in shop: it would run again']);
+});

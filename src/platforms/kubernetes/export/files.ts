@@ -82,8 +82,8 @@ export function exportOf(read: ReadObjects, selection: Selection): Export {
     files: new Map(files.sort(([a], [b]) => compareTexts(a, b))),
     objectCount: exported.length,
     leftOut: [
-      ...byReason(skipped).map(([reason, list]) => `${list}: ${reason}`),
-      ...byReason(losses).map(([loss, list]) => `${loss}, of ${list}`),
+      ...byReason(skipped, selection).map(([reason, list]) => `${list}: ${reason}`),
+      ...byReason(losses, selection).map(([loss, list]) => `${loss}, of ${list}`),
       ...(eventCount > 0 ? [`${eventCount} Events: they only report what has happened`] : []),
     ],
     toDo: [
@@ -115,9 +115,14 @@ function aboutDeletion({ name, body }: KubernetesObject): string | undefined {
 /** Lists the objects for each reason. Those that a controller makes again can be thousands, so only some are named. */
 function byReason(
   entries: readonly { object: KubernetesObject; reason: string }[],
+  { namespace }: Selection,
 ): readonly [reason: string, list: string][] {
   return [...Map.groupBy(entries, ({ reason }) => reason)].map(([reason, group]) => {
-    const labels = group.map(({ object }) => labelOf(object));
+    const labels = group.map(({ object }) =>
+      object.namespace === namespace || object.namespace === ''
+        ? labelOf(object)
+        : `${labelOf(object)} in ${object.namespace}`,
+    );
     return [reason, group.every(({ object }) => controllerOf(object)) ? shortList(labels) : labels.join(', ')];
   });
 }
