@@ -31,30 +31,17 @@
     - name: Start {{ node | join(', ') }}
       when: plan.to_join == []
       block:
-        - name: Find out whether {{ item }} has a unit
-          etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}", unit_required: false }
-          delegate_to: "{{ item }}"
-          loop: "{{ outside if plan.has_quorum else [] }}"
-          register: outside_units
-        # BCM restarts the other voters when the overlay gains a node. So if it can, the member starts first, and gets its role below.
-        - when: outside != [] and (not plan.has_quorum or '' in outside_units.results | map(attribute='file'))
-          block:
-            - include_tasks: steps/read-site.yml
-            - name: Take a snapshot before the other voters are restarted
-              etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
-              when: plan.has_quorum
-            - include_tasks: platforms/{{ site.steps }}/start-members.yml
-              vars: { nodes: "{{ node }}" }
+        - include_tasks: steps/refill-overlay.yml
+          when: outside != [] and (plan.has_head_node or not plan.has_quorum)
         # Unmasking can expose a unit that would start a new, separate cluster.
         - name: Check that etcd will find its data on {{ item }}
-          etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}", unit_required: "{{ item not in outside or not plan.has_head_node }}" }
+          etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}", unit_required: "{{ item not in outdated | default([]) }}" }
           delegate_to: "{{ item }}"
           loop: "{{ node }}"
           register: units
         - include_tasks: platforms/{{ plan.steps }}/start-etcd.yml
           vars:
-            # BCM starts etcd itself once it has written a missing unit.
-            nodes: "{{ node | difference(units.results | rejectattr('file') | map(attribute='item') | select('in', outside) | list) }}"
+            nodes: "{{ node | difference(outdated | default([])) }}"
             repairs: true
             # Unhealthy members count as hanging, unless the platform has only just started them.
             hanging: "{{ plan.unhealthy_nodes if plan.has_quorum or node is subset(groups.etcd | default([])) else [] }}"

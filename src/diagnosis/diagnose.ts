@@ -14,7 +14,7 @@ import { withGuesses } from './checks/clues/guess.ts';
 import { withNamedThings } from './checks/clues/named.ts';
 import { lossOf } from './checks/identity.ts';
 import { quotesFrom } from './checks/member/quotes.ts';
-import { withSlip } from './checks/node-states.ts';
+import { withSlips } from './checks/node-states.ts';
 import { presumedCluster } from './checks/presumed.ts';
 import { reinstalledControlPlane } from './checks/reinstalled.ts';
 import { NO_LEADER, overloaded } from './checks/service/performance.ts';
@@ -114,11 +114,8 @@ function startOf(matches: readonly Match[], evidence: ClusterEvidence): PlanStat
   const couldServe = !cluster.linearizable && (state.cluster.linearizable || cluster.members.length === 0);
   const isUnexplained = couldServe && !open.some(({ kind }) => KINDS[kind].costsQuorum);
   const all = (isUnexplained ? [...present, whyNoQuorum(evidence)] : present).map(one => dated(one, evidence));
-  return {
-    ...state,
-    cluster,
-    open: withGuesses(all, evidence).map(one => withSlip(withNamedThings(one, evidence), evidence)),
-  };
+  const explained = withGuesses(all, evidence).map(one => withNamedThings(one, evidence));
+  return { ...state, cluster, open: withSlips(explained, evidence) };
 }
 
 function dated(finding: Finding, { firstSeen }: ClusterEvidence): Finding {

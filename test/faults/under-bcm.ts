@@ -335,7 +335,7 @@ export const underBcm: LabFaults = {
     site: 'one member',
     strike: stage => on(stage, 'node001', 'etcdctl member add node002 --peer-urls=https://10.141.0.2:2380'),
     says: /node002 was added as a voter but never started/,
-    steps: /^cmsh .*set nodes node002[^\n]*\n(?![\s\S]*restore-cluster)/,
+    steps: /^quorate run start-member -e node=node002[^\n]*\n(?![\s\S]*restore-cluster)/,
   },
   'three members were restored as one, whose log is damaged': {
     site: 'BCM 9',

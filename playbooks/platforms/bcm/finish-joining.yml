@@ -42,4 +42,4 @@
       systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", count_proven: "{{ restarts }}", timeout: "{{ start_timeout }}" }
       delegate_to: "{{ node }}"
     - name: Wait until the voters are stable
-      etcd_health: { stable_for: 2, count_proven: true, timeout: "{{ start_timeout }}" }
+      etcd_health: { known_alarms: "{{ seen.alarms }}", stable_for: 2, count_proven: true, timeout: "{{ start_timeout }}" }

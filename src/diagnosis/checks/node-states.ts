@@ -8,7 +8,7 @@ import {
   rowOf,
 } from '../../etcd/model/node-table.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import type { Finding, FindingKind } from '../finding.ts';
+import { type Finding, type FindingKind, inOrder } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import type { ClusterEvidence } from './check.ts';
 
@@ -51,10 +51,14 @@ const AFTER_SLIPS: readonly FindingKind[] = [
   'voter-not-joined',
 ];
 
-/** Names the slip that has led to a finding, as the first line of its evidence. */
-export function withSlip(finding: Finding, evidence: ClusterEvidence): Finding {
+/** Names the slip on each node, as the first line of evidence of the first finding that it has led to. */
+export function withSlips(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
   const nodes = [...evidence.nodes, ...(evidence.strangers ?? []).flatMap(stranger => stranger.nodes)];
-  const node = nodes.find(({ name }) => name === finding.node);
-  if (!node || !AFTER_SLIPS.includes(finding.kind) || stateOf(node, evidence).article === undefined) return finding;
-  return { ...finding, evidence: [describeState(node, evidence), ...(finding.evidence ?? [])] };
+  const afterSlips = inOrder(findings.filter(({ kind }) => AFTER_SLIPS.includes(kind)));
+  return findings.map(finding => {
+    const node = nodes.find(({ name }) => name === finding.node);
+    const isFirst = finding === afterSlips.find(other => other.node === finding.node);
+    if (!node || !isFirst || stateOf(node, evidence).article === undefined) return finding;
+    return { ...finding, evidence: [describeState(node, evidence), ...(finding.evidence ?? [])] };
+  });
 }

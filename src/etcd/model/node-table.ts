@@ -128,8 +128,8 @@ export const NODE_TABLE = [
   {
     name: 'added as a voter',
     when: { entry: ['added-voter'] },
-    text: 'was added as a voter, and has not joined',
-    article: 'section 6.2 has `--learner`',
+    text: 'was added without `--learner`, and has not joined',
+    article: 'section 6.2 adds a learner',
     ...BEGIN_AGAIN,
     withoutQuorum: ['join'],
   },

@@ -125,6 +125,20 @@ test('start-member gives a node its role back, so that the member survives a boo
   expect(votersOf(cluster)).toHaveLength(5);
 });
 
+test('start-member does not start a unit that lacks an option of the members', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  await runOn(cluster, 'backup-member', { node: 'node003' });
+  await cluster.platform.configure(cluster, { 'quota-backend-bytes': '4294967296' });
+  await cluster.pass(SETTLE_S);
+  const { run } = (await statusOn(cluster)).advice;
+  expect(run).toEqual({ playbook: 'start-member', inputs: { node: 'node003' }, allow: ['voters-down'] });
+
+  const quotas = new Set<number | undefined>();
+  cluster.etcd.onSettled = () => quotas.add(cluster.machine('node003').server?.settings.quotaBytes);
+  expect(said(await runOn(cluster, 'start-member', { node: 'node003' }, { allow: ['voters-down'] }))).toBe('');
+  expect([...quotas]).toEqual([undefined, 2 ** 32]);
+});
+
 test('a stale copy is refused with the command that replaces the member', async () => {
   const cluster = await afterSlip('bcm, back up one of 3: stop after the reinstallation for node003');
   const { events } = await runOn(cluster, 'restore-member', { node: 'node003' }, { allow: ['voters-down'] });

@@ -2,7 +2,20 @@
 import fc from 'fast-check';
 import { test } from 'vitest';
 import { sweepSize } from '../../support/full.ts';
-import { histories, judgeHistory } from './histories.ts';
+import { type History, histories, judgeHistory } from './histories.ts';
+
+/** The histories that once failed, shrunk. */
+const FOUND: readonly History[] = [
+  {
+    voters: 2,
+    events: [
+      { playbook: 'remove-member', end: 'killed', step: 6, sequel: 'nothing', choice: 0 },
+      { what: 'a node dies', choice: 0 },
+    ],
+  },
+];
+
+test.each(FOUND)('the history %j ends well', judgeHistory);
 
 test('exit code 0 is true after any history, and the advice leads to health', { timeout: 3_600_000 }, async () => {
   const seed = Number(process.env.QUORATE_SEED ?? 1);

@@ -1,6 +1,7 @@
 // The rules about clusters whose head node decides where etcd runs, as that of BCM does with its overlays.
 
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
+import { parseOptions } from '../../../etcd/model/settings.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import type { ClusterEvidence, ExaminedNode } from '../../checks/check.ts';
 import { describeState, stateOf } from '../../checks/node-states.ts';
@@ -38,15 +39,28 @@ export const AWAITS_RESTORE = onHost({
 export const OVERLAY_EMPTIED = stopped({
   id: 'member/stopped/state/no-role',
   kinds: ['overlay-emptied'],
-  when: 'A member is stopped because its node has lost the role that runs etcd, and there is no quorum or no unit.',
+  when: 'A member is stopped because its node has lost the role that runs etcd, and there is no quorum or no up-to-date unit.',
   needs: ['role'],
   explains: { rules: ['member/stopped'] },
-  applies: ({ node, evidence }) => node.role === null && !(evidence.cluster.linearizable && node.report.unit.exists),
+  applies: ({ node, evidence }) =>
+    node.role === null && !(evidence.cluster.linearizable && hasCurrentUnit(node, evidence)),
   find: ({ node, evidence }) => ({
     kind: 'overlay-emptied',
     text: `etcd is stopped on ${node.name}, because ${manualSteps(evidence.site).notConfigured} there`,
   }),
 });
+
+/** True if `start-member` can start the unit that BCM has left behind, because it has the members' present options. */
+function hasCurrentUnit({ report }: ExaminedNode, { description }: ClusterEvidence): boolean {
+  const values = report.host?.nextStart?.values;
+  const isSet = ([name, value]: [string, string]): boolean => !values || values.get(name)?.value === value;
+  return (
+    report.unit.exists &&
+    parseOptions(description?.options ?? [])
+      .entries()
+      .every(isSet)
+  );
+}
 
 export const OUTSIDE_OVERLAY = serving({
   id: 'serving/no-role',
