@@ -79,3 +79,8 @@ test("a failure of the user's command is known even if systemd has forgotten it"
     failure: { atMs: 1_700_000_000_000, why: 'status 3' },
   });
 });
+
+test("the reason of a failure lacks rclone's level for the journal", () => {
+  const output = 'calendar=daily\nResult=exit-code\nsaid=the copy failed (<3>ERROR : no such bucket)';
+  expect(parseSchedule(output, 'etcd')).toMatchObject({ failure: { why: 'the copy failed (no such bucket)' } });
+});

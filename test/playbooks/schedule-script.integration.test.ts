@@ -51,14 +51,15 @@ async function leave(name: string, history?: string): Promise<string> {
 const historyOf = ({ IDENTITY, CLUSTER_ID, REVISION }: typeof CLUSTER) =>
   `identity=${IDENTITY}\ncluster_id=${CLUSTER_ID}\nrevision=${REVISION}\n`;
 
-function runScript(variables: Readonly<Record<string, string>> = {}) {
+function runScript(variables: Readonly<Record<string, string>> = {}, wrapper: readonly string[] = []) {
   const env = {
     ...CLUSTER,
     ...variables,
     SNAPSHOT: join(folder, 'source'),
     PATH: `${join(folder, 'bin')}:${SYSTEM_PATH}`,
   };
-  return execa('sh', [join(folder, 'script'), 'etcd', directory, '1'], { env, reject: false });
+  const [program = '', ...words] = [...wrapper, 'sh', join(folder, 'script'), 'etcd', directory, '1'];
+  return execa(program, words, { env, reject: false });
 }
 
 /** Runs the script with `keep` 1, and returns the snapshots other than the new one. */
@@ -178,14 +179,21 @@ describe.skipIf(process.getuid?.() !== 0)('as root, on a small disk on which no 
 });
 
 describe.skipIf(process.getuid?.() !== 0)("as root, when the host's etcdctl is gone", () => {
+  /** Runs a command in a network of this test. The script would take the real etcd of another test for the member. */
+  let onHost: readonly string[];
+
   beforeEach(async () => {
+    const holder = execa('unshare', ['--net', 'sh', '-c', 'echo ready; read line'], { reject: false });
+    onTestFinished(() => void holder.kill());
+    await once(holder.stdout, 'data');
+    onHost = ['nsenter', `--net=/proc/${holder.pid}/ns/net`];
     await writeFile(join(folder, 'key'), 'key', { mode: 0o600 });
     await writeFile(join(folder, 'script.env'), `etcdctl=/gone/etcdctl\nexport ETCDCTL_KEY=${join(folder, 'key')}\n`);
   });
 
   test('the one beside the member is used', async () => {
-    await startNamesake();
-    expect((await runScript()).exitCode).toBe(0);
+    await startNamesake(...onHost);
+    expect((await runScript({}, onHost)).exitCode).toBe(0);
   });
 
   test.each([
@@ -196,7 +204,10 @@ describe.skipIf(process.getuid?.() !== 0)("as root, when the host's etcdctl is g
       ['unshare', '--mount', 'sh', '-c', 'mount --bind /dev/null "$(dirname "$1")/../key" && exec "$@"', 'sh'],
     ],
   ])('the one beside an etcd that %s is not', async (_, wrapper) => {
-    await startNamesake(...wrapper);
-    expect(await runScript()).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('no etcdctl beside') });
+    await startNamesake(...onHost, ...wrapper);
+    expect(await runScript({}, onHost)).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('no etcdctl beside'),
+    });
   });
 });
