@@ -1,5 +1,5 @@
-import type { RunEffect } from '../../core/module.ts';
 import { control } from '../../core/module.ts';
+import type { RunEffect } from '../../core/run-effect.ts';
 import { Type } from '../../core/schema.ts';
 import { nextCommandOf, nextParam } from './next-param.ts';
 

@@ -1,6 +1,7 @@
 import { switchOf } from '../../core/ansible/connection-vars.ts';
 import { secretArguments } from '../../core/commands/secret-arguments.ts';
-import { control, type RunEffect } from '../../core/module.ts';
+import { control } from '../../core/module.ts';
+import type { RunEffect } from '../../core/run-effect.ts';
 import { Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 

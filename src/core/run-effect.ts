@@ -1,0 +1,52 @@
+import type { NextCommand } from './commands/next-command.ts';
+import type { Json } from './value.ts';
+
+/** An effect that the runner carries out itself, without a host. */
+export type RunEffect =
+  /** Adds a host to the inventory of the run, with its variables. */
+  | {
+      readonly kind: 'add-host';
+      readonly name: string;
+      readonly groups: readonly string[];
+      readonly vars: Readonly<Record<string, Json>>;
+    }
+  /** Adds the task's host to a group, and adds that group to its parent groups. */
+  | { readonly kind: 'join-group'; readonly group: string; readonly parents: readonly string[] }
+  /** Sets the variables of a file, which was read with the playbook. */
+  | { readonly kind: 'include-vars'; readonly file: string }
+  | { readonly kind: 'set-facts'; readonly facts: Readonly<Record<string, Json>> }
+  /**
+   * Prints a message. `verbosity` is the number of `-v` flags needed to show it, and `next` is a command to suggest
+   * after it. With `inPlan`, it is a warning above the planned changes instead.
+   */
+  | {
+      readonly kind: 'show';
+      readonly text: string;
+      readonly inPlan?: true;
+      readonly verbosity?: number;
+      readonly next?: NextCommand | undefined;
+    }
+  /** Adds fields to the result. */
+  | { readonly kind: 'result'; readonly fields: Readonly<Record<string, Json>> }
+  | { readonly kind: 'wait'; readonly ms: number }
+  /** Stops the run unless the user answers yes, or has given `--yes`. */
+  | { readonly kind: 'confirm'; readonly question: string }
+  /** Fetches the result of a background task that was started with `poll: 0`, or discards it if `forget` is true. */
+  | { readonly kind: 'job'; readonly id: string; readonly forget: boolean }
+  /**
+   * Prompts at the terminal, once for all hosts; the answer becomes `user_input` of the result. `unattended` is the
+   * answer of a run that asks nothing.
+   */
+  | { readonly kind: 'ask'; readonly text: string; readonly unattended?: string }
+  | {
+      readonly kind: 'check';
+      readonly that: boolean;
+      readonly message: string;
+      readonly hint?: string;
+      /** This field has the same meaning as `againWith` in `Failure`. */
+      readonly againWith?: string | undefined;
+      /** A command to show after the message, and to suggest at the end of the run. */
+      readonly next?: NextCommand | undefined;
+      /** Fields to add to the result if the condition is false. */
+      readonly fields?: Readonly<Record<string, Json>>;
+    };
