@@ -31,15 +31,9 @@
             that: not (trust_only and (drop_old or extend))
             fail_msg: trust_only stops before the certificates are replaced, so it cannot be combined with drop_old or extend
         - import_tasks: steps/read-site.yml
-        - name: Check that quorate may issue the certificates
-          assert:
-            that: not site.traits.writes_settings
-            fail_msg: >-
-              BCM owns this authority and issues the members' certificates itself, so it would undo the change at the next installation of a
-              node. Ask the vendor's support for its procedure
         # No client can connect once the authority has expired, so this asks for no quorum.
         - name: Find the members
-          etcd_preconditions: { of: renew-certificate }
+          etcd_preconditions: { of: renew-certificate, within: rotate-authority }
           register: found
         - name: Find who trusts the authority
           etcd_authority_plan:

@@ -2,6 +2,7 @@ import { Argument, Command, CommanderError, Option } from '@commander-js/extra-t
 import { loginOptions, playbookOptions, resumeOptions, runOptions, undoOptions } from '../core/run-options.ts';
 import { exit, type Io } from './io.ts';
 import { packageVersion } from './package.ts';
+import { shippedPlaybooksHelp } from './playbooks-help.ts';
 import { groupCommands } from './reference/command-groups.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
 
@@ -69,6 +70,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .description('run a playbook, given by its path or by the name of a shipped one')
     .argument('<playbook>')
     .argument('[more...]', 'playbooks to run after it')
+    .addHelpText('after', shippedPlaybooksHelp)
     .action(async (playbook, more, given) => {
       const advice = more.length > 0 ? await adviceOnInputs() : undefined;
       if (advice !== undefined) {

@@ -1,7 +1,7 @@
 import type { EtcdCluster, PlatformName } from '../core/cluster.ts';
 import type { MemberPlatform, Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
-import type { Procedure } from '../etcd/model/preconditions/procedures.ts';
+import type { PlaybookName } from '../core/shipped-playbooks.ts';
 import type { EffectiveRole } from './bcm/devices.ts';
 import type { Layout, Overrides, Traits } from './description.ts';
 import type { EtcdRoleSource, ManualSteps } from './manual-steps.ts';
@@ -19,10 +19,8 @@ export interface Platform extends MemberPlatform {
    * quorate cannot change the platform.
    */
   readonly steps: string;
-  /** The shipped playbooks that the platform supports. */
-  readonly procedures: readonly Procedure[];
   /** Advice on what to do instead of each unsupported playbook. */
-  readonly instead?: Readonly<Partial<Record<Procedure, string>>>;
+  readonly instead?: Readonly<Partial<Record<PlaybookName, string>>>;
   /** The properties of the platform on which shared playbook steps base their decisions. */
   readonly traits: Traits;
 

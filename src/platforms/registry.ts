@@ -1,7 +1,7 @@
 // The platforms by name. No code outside this folder branches on the platform.
 
 import { type EtcdCluster, PLATFORM_NAMES, type PlatformName, type PlatformVariant } from '../core/cluster.ts';
-import type { Procedure } from '../etcd/model/preconditions/procedures.ts';
+import { type PlaybookName, shippedPlaybooks } from '../core/shipped-playbooks.ts';
 import { BCM_DIRECTORIES } from './bcm/cluster.ts';
 import { bcm } from './bcm/platform.ts';
 import { external } from './external/platform.ts';
@@ -25,22 +25,29 @@ const isKnown = (name: string): name is PlatformVariant => Object.hasOwn(platfor
 /** The platform of a site about which nothing else is known. */
 export const USUAL_PLATFORM: PlatformName = 'bcm';
 
-/**
- * Returns the platform of a cluster or cluster description. An unknown platform name is treated as `external`, which
- * quorate cannot control.
- */
-export function platformOf(cluster: { readonly platform?: string } | undefined): Platform {
+/** A cluster, or the description of one. */
+type OnPlatform = { readonly platform?: string } | undefined;
+
+/** An unknown platform name is treated as `external`, which quorate cannot control. */
+function variantOf(cluster: OnPlatform): PlatformVariant {
   const wanted = cluster?.platform ?? USUAL_PLATFORM;
-  return platforms[isKnown(wanted) ? wanted : 'external'];
+  return isKnown(wanted) ? wanted : 'external';
+}
+
+export const platformOf = (cluster: OnPlatform): Platform => platforms[variantOf(cluster)];
+
+/** True if a shipped playbook can be run on a cluster's platform. */
+export function supports(cluster: OnPlatform, playbook: PlaybookName): boolean {
+  return shippedPlaybooks[playbook].platforms.includes(variantOf(cluster));
 }
 
 /** Explains why a shipped playbook cannot be run on a platform; undefined if it can. */
-export function whyUnsupported(procedure: Procedure, platform: string): string | undefined {
-  if (platformOf({ platform }).procedures.includes(procedure)) return undefined;
-  const instead = platformOf({ platform }).instead?.[procedure];
-  if (instead !== undefined) return `${procedure} cannot be run on the platform ${platform}: ${instead}`;
-  const others = PLATFORM_NAMES.filter(name => platforms[name].procedures.includes(procedure));
-  return `${procedure} cannot be run on the platform ${platform}, only on ${others.join(', ')}`;
+export function whyUnsupported(playbook: PlaybookName, platform: string): string | undefined {
+  if (supports({ platform }, playbook)) return undefined;
+  const instead = platformOf({ platform }).instead?.[playbook];
+  if (instead !== undefined) return `${playbook} cannot be run on the platform ${platform}: ${instead}`;
+  const others = PLATFORM_NAMES.filter(name => supports({ platform: name }, playbook));
+  return `${playbook} cannot be run on the platform ${platform}, only on ${others.join(', ')}`;
 }
 
 /** Returns the defaults of the inputs that name directories. */

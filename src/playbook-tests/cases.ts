@@ -1,8 +1,8 @@
 // A test can name several platforms and sizes. Each combination is a case.
 import { posix } from 'node:path';
 import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
-import { isProcedure } from '../etcd/model/preconditions/procedures.ts';
-import { whyUnsupported } from '../platforms/registry.ts';
+import { isPlaybookName } from '../core/shipped-playbooks.ts';
+import { supports } from '../platforms/registry.ts';
 import { type NamedFault, namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
 import type { PlaybookTest } from './schema.ts';
@@ -46,7 +46,7 @@ export function platformsOf(test: PlaybookTest): readonly PlatformName[] {
   return PLATFORM_NAMES.filter(
     platform =>
       faultsOf(test).every(({ fault }) => fault.platforms.includes(platform)) &&
-      (!isProcedure(playbook) || whyUnsupported(playbook, platform) === undefined),
+      (!isPlaybookName(playbook) || supports({ platform }, playbook)),
   );
 }
 

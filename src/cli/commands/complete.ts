@@ -112,7 +112,8 @@ async function argumentOf(io: Io, command: CommandUnknownOpts, given: readonly s
     case 'doc name': {
       const { docEntries, kinds } = await import('../reference/doc-entries.ts');
       const [kind] = given;
-      const entries = (await docEntries(io)).filter(entry => kind === undefined || entry.kind === kind);
+      const listed = (await docEntries(io)).filter(entry => !entry.isUnlisted);
+      const entries = listed.filter(entry => kind === undefined || entry.kind === kind);
       const lists = kind === undefined ? Object.values(kinds) : [];
       return { words: [...named(lists).words, ...entries.map(({ name, summary }) => [name, summary] as const)] };
     }

@@ -24,23 +24,16 @@ export interface DocOptions {
 export async function docCommand(io: Io, words: readonly string[], options: DocOptions): Promise<number> {
   const [first, second] = words;
   const entries = await docEntries(io);
-  if (first === undefined) return show(io, overview(entries), options);
+  const listed = entries.filter(entry => !entry.isUnlisted);
+  if (first === undefined) return show(io, overview(listed), options);
   const kind = kindOf(first);
   if (second === undefined) {
     const named = await entriesOf(io, entries, first, options);
     if (typeof named === 'number') return named;
     if (named.length > 0) return await printEntries(io, named, options);
-    if (kind)
-      return show(
-        io,
-        listOf(
-          entries.filter(entry => entry.kind === kind),
-          kind,
-        ),
-        options,
-      );
-    const found = entries.filter(entry => mentions(entry, first));
-    return found.length > 0 ? show(io, searchResults(found, first), options) : unknown(io, entries, first);
+    const found = listed.filter(entry => (kind ? entry.kind === kind : mentions(entry, first)));
+    if (kind) return show(io, listOf(found, kind), options);
+    return found.length > 0 ? show(io, searchResults(found, first), options) : unknown(io, listed, first);
   }
   if (!kind) {
     const hint = didYouMean(first, Object.keys(kinds)) ?? `the kinds are ${Object.keys(kinds).join(', ')}`;
@@ -49,7 +42,7 @@ export async function docCommand(io: Io, words: readonly string[], options: DocO
   const named = await entriesOf(io, entries, second, options);
   if (typeof named === 'number') return named;
   const ofKind = named.filter(entry => entry.kind === kind);
-  return ofKind.length > 0 ? await printEntries(io, ofKind, options) : unknown(io, entries, second, kind);
+  return ofKind.length > 0 ? await printEntries(io, ofKind, options) : unknown(io, listed, second, kind);
 }
 
 /** True if a word in the name or the summary of the entry begins with `word`. */

@@ -49,6 +49,8 @@ export interface DocEntry {
   readonly aliases: readonly string[];
   /** A one-sentence description of the entry. */
   readonly summary: string;
+  /** True if the entry is shown only to those who ask for it by name. */
+  readonly isUnlisted?: boolean;
   /** Returns Markdown. If the subject can't be read, prints why and returns undefined. */
   reference(): Promise<string | undefined>;
   /** Returns text to paste into a playbook or a shell. */
@@ -119,6 +121,7 @@ export function moduleEntry(module: Module): DocEntry {
     name: module.name,
     aliases: [`ansible.builtin.${module.name}`],
     summary: module.summary,
+    isUnlisted: module.isInternal === true,
     reference: async () => moduleReference(module),
     snippet: async () => `${module.examples[0]?.yaml ?? `- ${module.name}:`}\n`,
   };

@@ -124,7 +124,15 @@ function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
   // Editors offer these keys while a step has no key that identifies its kind.
   const starters = Object.entries(kinds).map(([key, [keywords]]) => [key, { description: keywords[key]?.about }]);
   const block = { description: blockKeywords.block.about };
-  const properties = { ...task.properties, block, ...Object.fromEntries(starters), ...refs(short) };
+  const internal = modules.filter(({ isInternal }) => isInternal && isForEditors);
+  const unoffered = internal.map(({ name }) => [name, { ...ref(`module.${name}`), doNotSuggest: true }]);
+  const properties = {
+    ...task.properties,
+    block,
+    ...Object.fromEntries(starters),
+    ...refs(short),
+    ...Object.fromEntries(unoffered),
+  };
   // Ajv refuses a pattern that matches one of the properties.
   const otherModules = `^(?!(${Object.keys(properties).join('|')})$)((${PREFIX})?(${ansibleModulePattern()})|(?!${PREFIX})\\w+(\\.\\w+){2,})$`;
   const ofCollections = { properties: refs(names.filter(name => name.includes('.'))) };

@@ -86,7 +86,8 @@ export function moduleReference(module: Module): string {
   const returns: TSchema & SchemaSummary = module.returns;
   // Ansible's modules describe their effect themselves.
   const effect = module.kind === 'act' && module.isOfAnsible ? '' : kinds[module.kind];
-  const parts = [`## ${module.name}`, module.summary, effect, module.description.trim()];
+  const internal = module.isInternal ? 'It is an internal step of the shipped playbooks.' : '';
+  const parts = [`## ${module.name}`, module.summary, internal, effect, module.description.trim()];
   const inputs = [...rows(params, '')];
   if (inputs.length > 0) parts.push('**Parameters**', table(['name', 'type', 'default', 'meaning'], inputs));
   const results = [...rows(returns, '')].map(([name, type, , meaning]) => [name, type, meaning] as const);

@@ -2,7 +2,7 @@
 import { formatCommand } from '../../core/commands/next-command.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { type ObservedMember, revisionOf } from '../../etcd/model/cluster.ts';
-import { platformOf } from '../../platforms/registry.ts';
+import { supports } from '../../platforms/registry.ts';
 import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
@@ -90,7 +90,7 @@ export function growingHistory({
     /[1-9]/.test(report?.traits.get('--auto-compaction-retention') ?? '');
   if (apiServers.length > 0 || nodes.some(retains)) return [];
   const options = '{"auto-compaction-retention":"1h"}';
-  const canSet = platformOf(site.cluster).procedures.includes('set-options');
+  const canSet = supports(site.cluster, 'set-options');
   return [
     {
       kind: 'history-grows',

@@ -1,6 +1,6 @@
 import { shellCommand } from '../../core/manual-steps.ts';
 import { isLate, type SnapshotSchedule } from '../../facts/snapshots/schedule.ts';
-import { platformOf } from '../../platforms/registry.ts';
+import { platformOf, supports } from '../../platforms/registry.ts';
 import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { ageOf, timeOf } from '../words.ts';
@@ -35,8 +35,7 @@ export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {
 }
 
 function howToTake({ site }: ClusterEvidence): string {
-  if (!platformOf(site.cluster).procedures.includes('schedule-snapshots'))
-    return `To take one: ${runCommand(site, 'snapshot')}`;
+  if (!supports(site.cluster, 'schedule-snapshots')) return `To take one: ${runCommand(site, 'snapshot')}`;
   return `To take them regularly: ${runCommand(site, 'schedule-snapshots')}`;
 }
 

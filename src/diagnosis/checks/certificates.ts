@@ -11,7 +11,7 @@ import {
   isValidFor,
 } from '../../facts/certificate.ts';
 import { hostsOf, type NodeReport } from '../../facts/host/node-report.ts';
-import { platformOf } from '../../platforms/registry.ts';
+import { platformOf, supports } from '../../platforms/registry.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
@@ -99,8 +99,7 @@ function withOtherNames(
  * platform then also keeps the CA's key.
  */
 export function issuesCertificates({ site }: Pick<ClusterEvidence, 'site'>): boolean {
-  const { traits, procedures } = platformOf(site.cluster);
-  return procedures.includes('renew-certificate') && !traits.writes_settings;
+  return supports(site.cluster, 'rotate-authority');
 }
 
 /** True if clients have an authority of their own, and the server certificate comes from the one that the peers trust. */

@@ -4,7 +4,7 @@ import { MUST_AGREE } from '../../etcd/model/must-agree.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
 import { effectiveSettings } from '../../etcd/model/settings.ts';
 import { mixedSeries, versionsOf } from '../../etcd/model/version.ts';
-import { platformOf } from '../../platforms/registry.ts';
+import { platformOf, supports } from '../../platforms/registry.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
 import {
@@ -169,13 +169,13 @@ export function mixedVersions({ cluster, site }: ClusterEvidence): readonly Find
   if (mixedSeries(versions) === undefined) return [];
   const running = (version: string): readonly string[] =>
     nodesOf(cluster.members.filter(({ status }) => status?.version === version)).toSorted();
-  const { advice, procedures } = platformOf(site.cluster);
+  const { advice } = platformOf(site.cluster);
   const install = `To finish the update to ${versions.at(-1)}, ${advice.install(versions.slice(0, -1).flatMap(running))}`;
   return [
     {
       kind: 'versions-differ',
       text: `the members run different minor versions of etcd: ${versions.map(one => `${one} on ${running(one).join(', ')}`).join('; ')}`,
-      hint: procedures.includes('update-etcd') ? `${install}. Then: ${runCommand(site, 'update-etcd')}` : install,
+      hint: supports(site.cluster, 'update-etcd') ? `${install}. Then: ${runCommand(site, 'update-etcd')}` : install,
     },
   ];
 }

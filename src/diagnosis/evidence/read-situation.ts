@@ -19,7 +19,7 @@ import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
 import type { LoadedWithInventory, PlatformNodes } from '../../platforms/platform.ts';
-import { platformOf } from '../../platforms/registry.ts';
+import { platformOf, supports } from '../../platforms/registry.ts';
 import { runningBreakaway } from '../checks/breakaway.ts';
 import { isExamined } from '../checks/check.ts';
 import { whoIsLockedOut } from '../checks/network/clients.ts';
@@ -163,7 +163,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const lock = locks?.lock ?? records.runningRun;
   const keepers = states.filter(node => node.report && ownNodes.includes(node.name)).map(node => node.name);
   const readOnMember = async (host: Probe) => [host.name, await readSchedule(host, name)] as const;
-  const keptByMembers = !platform.traits.has_head_node && platform.procedures.includes('schedule-snapshots');
+  const keptByMembers = !platform.traits.has_head_node && supports(probe.cluster, 'schedule-snapshots');
   const snapshotSchedule = keptByMembers
     ? combineSchedules(new Map(await nodes.onEach(keepers, readOnMember)))
     : (await schedules)[0];

@@ -7,7 +7,7 @@ import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import type { Snapshot } from '../../facts/snapshots/choose.ts';
 import { wayBack } from '../../platforms/kubernetes/way-back.ts';
-import { platformOf } from '../../platforms/registry.ts';
+import { platformOf, supports } from '../../platforms/registry.ts';
 import { certificatesForOthers } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
@@ -153,8 +153,7 @@ function whyNotRestore(snapshot: Snapshot, { nodes, backups, sightings = [] }: C
 
 const SEARCH = `To list the candidates on a host: find / -xdev -type f -mtime -30 '(' -name db -o -name '*.db' -o -name '*snapshot*' ')' -ls`;
 
-const canRestore = ({ site }: ClusterEvidence): boolean =>
-  platformOf(site.cluster).procedures.includes('restore-cluster');
+const canRestore = ({ site }: ClusterEvidence): boolean => supports(site.cluster, 'restore-cluster');
 
 const restoreByHand = ({ site }: ClusterEvidence, source: string): Proposal => ({
   action: 'restore the cluster by hand',

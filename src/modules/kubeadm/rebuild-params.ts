@@ -6,6 +6,7 @@ import { unlessDamaged } from '../../etcd/client/snapshot/pages.ts';
 import { readDatabase } from '../../etcd/model/database/database.ts';
 import { readerOn } from '../../host/read-bytes.ts';
 import { planRebuild, type Rebuild } from '../../platforms/kubeadm/rebuild/plan.ts';
+import { whyUnsupported } from '../../platforms/registry.ts';
 import { type OpenSnapshot, sourceParams, withCopy } from '../etcd/snapshots/snapshot-source.ts';
 
 export const rebuildParams = Type.Object(
@@ -24,14 +25,11 @@ export async function withRebuild<T>(
   given: Static<typeof rebuildParams>,
   work: (rebuild: Rebuild, copy: OpenSnapshot) => Promise<T>,
 ): Promise<T> {
-  if (host.cluster.platform !== 'kubeadm')
-    throw new Failure(
-      'task-failed',
-      `only a control plane of kubeadm can be rebuilt, and the platform is ${host.cluster.platform}`,
-      {
-        hint: 'list the fresh nodes in the group kube_control_plane, and none in the group etcd. On other platforms, set etcd up again, and run restore-cluster with the copy',
-      },
-    );
+  const unsupported = whyUnsupported('rebuild-control-plane', host.cluster.platform);
+  if (unsupported !== undefined)
+    throw new Failure('task-failed', unsupported, {
+      hint: 'list the fresh nodes in the group kube_control_plane, and none in the group etcd. On other platforms, set etcd up again, and run restore-cluster with the copy',
+    });
   return await withCopy(host, given, async copy => {
     const { members } = await unlessDamaged(copy.name, () => readDatabase(readerOn(copy.host, copy.path)));
     return await work(await planRebuild(host, { ...copy, members }, given.lost), copy);

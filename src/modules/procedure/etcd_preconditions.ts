@@ -49,6 +49,12 @@ const flag = (description: string) => Type.Boolean({ default: false, description
 const params = Type.Object(
   {
     of: Type.Enum(procedureNames, { description: 'The shipped playbook.' }),
+    within: Type.Optional(
+      Type.Enum(procedureNames, {
+        description:
+          'The playbook that is running, if it borrows the preconditions of another. The platform must have both.',
+      }),
+    ),
     node: input('playbooks about one node'),
     nodes: nodeList('The input of playbooks about several nodes, also where it is called `node`.'),
     id: input('`remove-member` and `cancel-add`'),
@@ -171,7 +177,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const site =
       given.site ??
       (platformOf(probe.cluster).traits.has_head_node ? siteFromInventory(probe) : await describeCluster(probe));
-    const unsupported = whyUnsupported(given.of, site.platform);
+    const unsupported =
+      whyUnsupported(given.within ?? given.of, site.platform) ?? whyUnsupported(given.of, site.platform);
     if (unsupported !== undefined) throw new Failure('condition-not-met', unsupported);
     const { steps, advice, traits } = platformOf(site);
     if (given.of === 'schedule-snapshots' && !traits.has_head_node && !given.on_members)

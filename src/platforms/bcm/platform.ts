@@ -1,5 +1,4 @@
 import { otherHost } from '../../etcd/client/client.ts';
-import { procedureNames } from '../../etcd/model/preconditions/procedures.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
 import { etcdAsUnit } from '../systemd/unit.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
@@ -16,7 +15,10 @@ export const bcm: Platform = {
   ...etcdAsUnit,
   starter: 'BCM',
   steps: 'bcm',
-  procedures: procedureNames,
+  instead: {
+    'rotate-authority':
+      "BCM owns this authority and issues the members' certificates itself, so it would undo the change at the next installation of a node. Ask the vendor's support for its procedure",
+  },
   traits: {
     starts_members: true,
     has_head_node: true,

@@ -1,4 +1,3 @@
-import { API_ONLY_PROCEDURES } from '../../etcd/model/preconditions/procedures.ts';
 import type { Platform } from '../platform.ts';
 import { systemd } from '../systemd/platform.ts';
 import { readUnitSettings } from '../systemd/read-settings.ts';
@@ -14,6 +13,5 @@ export const external: Platform = {
   starter: 'the platform',
   bootUnit: undefined,
   steps: '',
-  procedures: API_ONLY_PROCEDURES,
   traits: { ...systemd.traits, starts_members: false },
 };

@@ -1,6 +1,5 @@
 // kubeadm's other topology: the members are static pods on hosts that are not nodes of Kubernetes. `kubeadm join` knows
 // nothing of these hosts, and the key of the authority is on at most one of them.
-import { type Procedure, procedureNames } from '../../etcd/model/preconditions/procedures.ts';
 import type { Platform } from '../platform.ts';
 import { systemd } from '../systemd/platform.ts';
 import { kubeadm } from './platform.ts';
@@ -30,7 +29,6 @@ const INSTEAD: Platform['instead'] = {
 
 export const kubeadmExternal: Platform = {
   ...kubeadm,
-  procedures: procedureNames.filter((name: Procedure) => !(name in INSTEAD)),
   instead: INSTEAD,
   traits: systemd.traits,
   advice: {

@@ -1,5 +1,4 @@
 import { onNode } from '../../core/manual-steps.ts';
-import { type Procedure, procedureNames } from '../../etcd/model/preconditions/procedures.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
 import { ETCD_MANIFEST, EXAMINE_POD, READ_POD_DATA } from '../../host/scripts/static-pod.ts';
@@ -31,7 +30,6 @@ export const kubeadm: Platform = {
   starter: 'the kubelet',
   bootUnit: 'kubelet',
   steps: 'kubeadm',
-  procedures: procedureNames.filter((name: Procedure) => !(name in INSTEAD)),
   instead: INSTEAD,
   traits: { ...systemd.traits, stores_options: true, local_api_servers: true },
 

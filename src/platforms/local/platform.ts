@@ -8,6 +8,5 @@ export const local: Platform = {
   ...systemd,
   // These hosts never boot, and have no timers.
   bootUnit: undefined,
-  procedures: systemd.procedures.filter(name => name !== 'schedule-snapshots'),
   mayHaveModules: false,
 };

@@ -1,13 +1,9 @@
 import { CONTROL_PLANE_GROUP, ETCD_GROUP } from '../../core/cluster.ts';
-import { type Procedure, procedureNames } from '../../etcd/model/preconditions/procedures.ts';
 import { BACKUP_DIRECTORY } from '../clusters.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
 import { describeUnits, isRunByOthers } from './describe.ts';
 import { systemdSteps } from './manual-steps.ts';
 import { etcdAsUnit } from './unit.ts';
-
-/** These procedures need a head node that provisions nodes or manages Kubernetes. */
-const UNAVAILABLE: readonly Procedure[] = ['replace-online-member', 'update-api-servers'];
 
 /** The platform on which the systemd unit `etcd` runs each member, without a cluster manager. */
 export const systemd: Platform = {
@@ -15,7 +11,6 @@ export const systemd: Platform = {
   starter: 'systemd',
   bootUnit: 'etcd',
   steps: 'systemd',
-  procedures: procedureNames.filter(name => !UNAVAILABLE.includes(name)),
   traits: {
     starts_members: true,
     has_head_node: false,

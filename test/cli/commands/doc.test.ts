@@ -106,7 +106,7 @@ describe('quorate doc', () => {
     [['preflight', '--snippet'], /^quorate run preflight$/],
     [['mine.yml', '--snippet'], /^# secret, asked for at the terminal: token\nquorate run mine\.yml -e node=NODE$/],
     [['rolling'], /No entry is called rolling.*rolling-restart/s],
-    [['restarts'], /api_server .*Starts, stops or restarts/s],
+    [['restarts'], /reboot .*Restarts the host/s],
   ])('%j', async (words, says) => {
     const { exitCode, stdout, stderr } = await doc(...words);
     expect(stdout).toMatch(says);
@@ -134,4 +134,30 @@ describe('quorate doc', () => {
     expect(stdout).toBe('');
     expect(exitCode).toBe(code);
   });
+});
+
+describe('an internal module', () => {
+  test('has its entry, which says that it is internal', async () => {
+    const { exitCode, stdout } = await doc('etcd_restore_plan');
+    expect(exitCode).toBe(0);
+    expect(stdout).toContain('It is an internal step of the shipped playbooks.');
+  });
+
+  test('is in no list', async () => {
+    const { stdout } = await doc('modules');
+    expect(stdout).toContain('etcdctl_member');
+    expect(stdout).not.toContain('etcd_restore_plan');
+  });
+
+  test('is not suggested for a misspelt name', async () => {
+    await here.write('typo.yml', '- hosts: all\n  tasks:\n    - etcd_defragmnt: {}\n');
+    const { stdout, stderr } = await here.quorate('lint', 'typo.yml');
+    expect(stdout + stderr).toContain('there is no module `etcd_defragmnt`');
+    expect(stdout + stderr).not.toContain('etcd_defragment');
+  });
+});
+
+test('the help of run lists the shipped playbooks by group', async () => {
+  const { stdout } = await here.quorate('run', '--help');
+  expect(stdout).toMatch(/^Change the members:\n {2}extend-to-three +goes from one member to three/m);
 });

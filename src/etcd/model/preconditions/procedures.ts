@@ -1,3 +1,4 @@
+import type { PlaybookName } from '../../../core/shipped-playbooks.ts';
 import * as maintenance from './maintenance.ts';
 import * as membership from './membership.ts';
 import { needsQuorum } from './rules.ts';
@@ -5,8 +6,6 @@ import { type Inputs, NO_INPUTS, type Refusals, type StartingState, type UnmetPr
 
 interface Preconditions {
   readonly rules: (inputs: Inputs, situation: StartingState) => Refusals;
-  /** True if the procedure has no platform-specific steps, and so works on every platform. */
-  readonly apiOnly?: true;
   /** True if the procedure can start even if no member can return the member list. */
   readonly withoutQuorum?: true;
   /** True if the procedure does not query the members, so it can start even if the cluster is gone. */
@@ -23,33 +22,33 @@ const procedures = {
   'add-member': { rules: membership.addMember, comparesData: 'always' },
   'backup-member': { rules: maintenance.backupMember },
   'cancel-add': { rules: membership.cancelAdd, comparesData: 'if possible' },
-  compact: { rules: quorum, apiOnly: true },
-  defragment: { rules: quorum, apiOnly: true },
+  compact: { rules: quorum },
+  defragment: { rules: quorum },
   'extend-to-three': { rules: membership.extendCluster, comparesData: 'always' },
   'migrate-member': { rules: membership.migrateMember, comparesData: 'always' },
-  'move-leader': { rules: maintenance.moveLeader, apiOnly: true },
+  'move-leader': { rules: maintenance.moveLeader },
   preflight: { rules: maintenance.preflight },
   'raise-quota': { rules: quorum },
   'remove-member': { rules: membership.removeMember, comparesData: 'if possible' },
   'renew-certificate': { rules: maintenance.renewCertificate, withoutQuorum: true },
   'replace-failed-member': { rules: membership.replaceFailedMember, comparesData: 'always' },
   'replace-online-member': { rules: membership.replaceOnlineMember, comparesData: 'always' },
-  'restart-api-server': { rules: quorum, apiOnly: true },
+  'restart-api-server': { rules: quorum },
   'restore-cluster': { rules: maintenance.restoreCluster, withoutQuorum: true },
-  'restore-keys': { rules: quorum, apiOnly: true },
+  'restore-keys': { rules: quorum },
   'restore-member': { rules: maintenance.restoreMember },
   'rolling-restart': { rules: maintenance.restartMembers },
   'rotate-authority': { rules: maintenance.restartMembers },
   'schedule-snapshots': { rules: (_inputs: object) => [], withoutQuorum: true, withoutMembers: true },
   'set-options': { rules: maintenance.restartMembers },
-  snapshot: { rules: quorum, apiOnly: true },
-  'start-api-servers': { rules: quorum, apiOnly: true },
+  snapshot: { rules: quorum },
+  'start-api-servers': { rules: quorum },
   'start-cluster': { rules: maintenance.startCluster, withoutQuorum: true },
   'start-member': { rules: maintenance.startMember, withoutQuorum: true },
   'update-api-servers': { rules: quorum },
   'update-etcd': { rules: maintenance.restartMembers },
-  'update-peer-url': { rules: maintenance.updatePeerUrl, apiOnly: true },
-} as const satisfies Readonly<Record<string, Preconditions>>;
+  'update-peer-url': { rules: maintenance.updatePeerUrl },
+} as const satisfies Readonly<Partial<Record<PlaybookName, Preconditions>>>;
 
 /** A shipped playbook that has preconditions. */
 export type Procedure = keyof typeof procedures;
@@ -60,8 +59,6 @@ export type ProcedureInputs<Name extends Procedure> = Parameters<(typeof procedu
 export const isProcedure = (name: string): name is Procedure => Object.hasOwn(procedures, name);
 
 export const procedureNames: readonly Procedure[] = Object.keys(procedures).filter(isProcedure);
-
-export const API_ONLY_PROCEDURES: readonly Procedure[] = procedureNames.filter(name => 'apiOnly' in procedures[name]);
 
 export const beginsWithoutQuorum = (procedure: Procedure): boolean => 'withoutQuorum' in procedures[procedure];
 

@@ -12,6 +12,11 @@ import type { Context } from '../context.ts';
 import { ansibleModuleNames, isAnsibleModule } from './ansible-modules.ts';
 import { absentModule, canWait } from './optional.ts';
 
+/** Returns the names of the modules that a hint may suggest. */
+function offeredModules({ modules }: Analysis): readonly string[] {
+  return [...modules].flatMap(([name, { isInternal }]) => (isInternal ? [] : [name]));
+}
+
 /** Reports an unknown module. The name of an Ansible module is never treated as a typo of one of ours. */
 export function reportUnknownModule(analysis: Analysis, { key, keySpan, value }: Entry): void {
   const name = withoutPrefix(key);
@@ -21,7 +26,7 @@ export function reportUnknownModule(analysis: Analysis, { key, keySpan, value }:
     analysis.error(problem.code, keySpan, problem.why, { hint: problem.hint, doubt });
   }
   if (problem) return;
-  const similar = didYouMean(name, analysis.modules.keys());
+  const similar = didYouMean(name, offeredModules(analysis));
   const isLeftOut = analysis.lacksRoles && similar === undefined;
   const report = isLeftOut ? analysis.warning : analysis.error;
   report.call(analysis, 'unknown-module', keySpan, `there is no module \`${name}\``, {
@@ -62,7 +67,7 @@ export function standInFor(
 
 /** Offers a spelling fix only if the suggested module accepts the task's parameters. */
 function respeltModule(analysis: Analysis, key: string, span: Span, given: Node): Fix | undefined {
-  const fix = spellingFix(span, key, analysis.modules.keys());
+  const fix = spellingFix(span, key, offeredModules(analysis));
   const module = analysis.modules.get(withoutPrefix(fix?.replacement.replaceAll(/['"]/g, '') ?? ''));
   if (!fix || !module) return undefined;
   const params = keysOf(at(module.params, []));
