@@ -13,6 +13,12 @@ const COMMANDS = ['npm start', 'npm test'];
 /** The settings with which npm reaches its registry. */
 const NPM_SETTINGS = ['registry', 'proxy', 'https-proxy', 'noproxy'];
 
+/** The paths of the Node and the npm that have started this script, which itself runs on the Node of node_modules. */
+interface Caller {
+  readonly node: string;
+  readonly npm: string;
+}
+
 async function makeDebian(root: string): Promise<void> {
   const suite = await debianSuite();
   const { stdout: dump } = await execa('apt-config', ['dump', '--format', '%F "%v";%n', 'Acquire']);
@@ -24,18 +30,18 @@ async function makeDebian(root: string): Promise<void> {
   await cp('/etc/hosts', join(root, 'etc/hosts'), { dereference: true });
 }
 
-/** Copies the Node and the npm that have started this script, which itself runs on the Node of node_modules. */
-async function copyNodeAndNpm(root: string, { node, npm }: { node: string; npm: string }): Promise<void> {
+async function copyNodeAndNpm(root: string, { node, npm }: Caller): Promise<void> {
   await cp(node, join(root, 'usr/local/bin/node'), { dereference: true });
   const npmFolder = dirname(dirname(await realpath(npm)));
   await cp(npmFolder, join(root, 'usr/local/lib/node_modules/npm'), { recursive: true, dereference: true });
   await symlink('../lib/node_modules/npm/bin/npm-cli.js', join(root, 'usr/local/bin/npm'));
 }
 
-async function copyNpmSettings(root: string): Promise<void> {
+/** Asks the caller's npm with the caller's Node, because npm finds its global settings by the place of Node. */
+async function copyNpmSettings(root: string, { node, npm }: Caller): Promise<void> {
   const lines: string[] = [];
   for (const name of [...NPM_SETTINGS, 'cafile']) {
-    const { stdout: value } = await execa('npm', ['config', 'get', name]);
+    const { stdout: value } = await execa(node, [npm, 'config', 'get', name]);
     if (value === '' || value === 'null') continue;
     if (name === 'cafile') await cp(value, join(root, 'root/npm-ca.pem'), { dereference: true });
     lines.push(`${name}=${name === 'cafile' ? '/root/npm-ca.pem' : value}\n`);
@@ -67,7 +73,7 @@ for (const command of COMMANDS) {
   console.log(`\n… making a new Debian for: ${command}`);
   await makeDebian(root);
   await copyNodeAndNpm(root, { node, npm });
-  await copyNpmSettings(root);
+  await copyNpmSettings(root, { node, npm });
   await mkdir(join(root, CLONE));
   await execa('git', ['clone', '--quiet', '--no-hardlinks', '.', join(root, CLONE)]);
   if (await runInside(root, command)) await rm(folder, { recursive: true });
