@@ -1,7 +1,7 @@
 import type { FileAccess } from './read-file.ts';
-import { loadScript } from './scripts/load.ts';
+import { namedScript } from './scripts/named-script.ts';
 
-export const INSTALL_FILES = loadScript('install-files');
+export const INSTALL_FILES = namedScript('install-files');
 
 /** A file to create or replace. Without a mode and an owner, it keeps those that it has. */
 export interface Installation extends Partial<FileAccess> {

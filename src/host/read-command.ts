@@ -10,6 +10,7 @@ import { INSPECT_START } from './scripts/inspect-start.ts';
 import { LIST_CERTIFICATES } from './scripts/list-certificates.ts';
 import { LIST_SURROUNDINGS } from './scripts/list-surroundings.ts';
 import { LOOK_CLOSER } from './scripts/look-closer.ts';
+import { namedScript } from './scripts/named-script.ts';
 import { OLD_DATA } from './scripts/old-data.ts';
 import { LIST_OWN_PIDS, LIST_PIDS_OUTSIDE_PODS } from './scripts/own-pids.ts';
 import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
@@ -61,54 +62,71 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
  * needs a login shell, because `module` exists only there. If the host lacks that module, it loads `$2`, if given.
  * Anything before the first NUL is output from the login.
  */
-export const MODULE_ENVIRONMENT =
+export const MODULE_ENVIRONMENT = namedScript(
+  'module-environment',
   '{ module load "$1" || { [ -n "$2" ] && module load "$2" 2>/dev/null; }; } >&2 && ' +
-  'printf "\\0" && exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"';
+    'printf "\\0" && exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"',
+);
 
 /**
  * Prints the size of `$1`, the SHA-256 of all but its last 32 bytes, and these 32 bytes in hex. `snapshot status` does
  * not verify the checksum: etcdctl 3.5 accepted a corrupted file and crashed on a truncated one. openssl uses the
  * processor's instructions for SHA-256, and is five times as fast as sha256sum of coreutils 9.1.
  */
-export const SNAPSHOT_SUMS =
+export const SNAPSHOT_SUMS = namedScript(
+  'snapshot-sums',
   'size=$(stat -c %s -- "$1") && ' +
-  'if openssl dgst -sha256 -r < /dev/null > /dev/null 2>&1; then hash="openssl dgst -sha256 -r"; else hash=sha256sum; fi && ' +
-  'sum=$(head -c "$((size - 32))" -- "$1" | $hash | cut -d " " -f 1) && ' +
-  'end=$(tail -c 32 -- "$1" | od -An -v -tx1 | tr -d " \\n") && ' +
-  'printf "%s %s %s\\n" "$size" "$sum" "$end"';
+    'if openssl dgst -sha256 -r < /dev/null > /dev/null 2>&1; then hash="openssl dgst -sha256 -r"; else hash=sha256sum; fi && ' +
+    'sum=$(head -c "$((size - 32))" -- "$1" | $hash | cut -d " " -f 1) && ' +
+    'end=$(tail -c 32 -- "$1" | od -An -v -tx1 | tr -d " \\n") && ' +
+    'printf "%s %s %s\\n" "$size" "$sum" "$end"',
+);
 
 /** Prints, in base64, `$3` bytes of the file `$1`, from the offset `$2` on. */
-export const FILE_BYTES =
-  'dd if="$1" iflag=skip_bytes,count_bytes,nonblock skip="$2" count="$3" bs=65536 status=none | base64';
+export const FILE_BYTES = namedScript(
+  'file-bytes',
+  'dd if="$1" iflag=skip_bytes,count_bytes,nonblock skip="$2" count="$3" bs=65536 status=none | base64',
+);
 
 /**
  * Prints JSON lines in any order: the members and alarms from endpoint `$1`, the status of endpoints `$2`, and the
  * health of endpoints `$3`. `$3` excludes learners, which would refuse the health check until it times out. The
  * remaining arguments are etcdctl and its flags.
  */
-export const CLUSTER_LOOK = `own=--endpoints=$1 all=--endpoints=$2 voters=--endpoints=$3
+export const CLUSTER_LOOK = namedScript(
+  'cluster-look',
+  `own=--endpoints=$1 all=--endpoints=$2 voters=--endpoints=$3
 shift 3
 "$@" "$own" member list &
 "$@" "$own" alarm list &
 "$@" "$all" endpoint status &
 "$@" "$voters" endpoint health &
-wait`;
+wait`,
+);
 
 /** Prints the certificates in the file `$1`, but not any private key that the file also contains. */
-export const CERTIFICATES_IN = `sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' -- "$1" | head -c 20000`;
+export const CERTIFICATES_IN = namedScript(
+  'certificates-in',
+  `sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' -- "$1" | head -c 20000`,
+);
 
 /** Succeeds if `$1` and `$2` lead to the same file. */
-export const SAME_FILE = 'test "$1" -ef "$2"';
+export const SAME_FILE = namedScript('same-file', 'test "$1" -ef "$2"');
 
 /** Succeeds if a path exists that matches the pattern `$1`. An empty IFS keeps a pattern with blanks in one piece. */
-export const PATTERN_MATCHES = 'IFS=; for path in $1; do [ -e "$path" ] && exit 0; done; exit 1';
+export const PATTERN_MATCHES = namedScript(
+  'pattern-matches',
+  'IFS=; for path in $1; do [ -e "$path" ] && exit 0; done; exit 1',
+);
 
 /**
  * Prints details of the path `$1`, one per line: the current user's permissions (`rw-`), block and device numbers, the
  * checksum from program `$2`, the MIME type if `$3` is set, and the attributes if `$4` is set. Unknown values give
  * empty lines. The targets of a link follow, each terminated by NUL.
  */
-export const FILE_DETAILS = `for right in r w x; do
+export const FILE_DETAILS = namedScript(
+  'file-details',
+  `for right in r w x; do
   if test "-$right" "$1"; then printf %s "$right"; else printf -; fi
 done
 echo
@@ -117,7 +135,8 @@ stat --format='%b %o %t %T' -- "$1" || echo
 { [ -n "$3" ] && file --brief --mime-type --mime-encoding -- "$1"; } || echo
 { [ -n "$4" ] && lsattr -vd -- "$1"; } || echo
 [ -L "$1" ] && readlink -z -- "$1" && readlink -z -m -- "$1"
-exit 0`;
+exit 0`,
+);
 
 /** Succeeds if port $2 of host $1 accepts a TCP connection. Sends nothing. */
 export const PORT_OPEN = 'exec 3<>"/dev/tcp/$1/$2"';

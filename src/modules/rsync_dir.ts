@@ -7,6 +7,7 @@ import { type Change, converge } from '../core/module.ts';
 import type { Static } from '../core/schema.ts';
 import { accessOf, givenAccess } from '../etcd/client/access.ts';
 import { readWalDir } from '../etcd/client/read-settings.ts';
+import { REPLACE_COPY } from '../host/scripts/move-data.ts';
 import { pathRefusal, plainPath } from './common/paths.ts';
 import { runChecked } from './common/run-checked.ts';
 import { serviceNamed } from './common/services.ts';
@@ -230,21 +231,6 @@ function resultOf(given: Params, { stale }: State, marker: Marker | undefined): 
   return { src, dest, stale, member_id: marker?.member_id ?? '', last_index: marker?.last_index ?? 0 };
 }
 
-/**
- * Renames `$1.partial` to `$1`, and an existing `$1` to `$1.previous`, with its marker. If this is interrupted, a copy
- * without a marker is never restored.
- */
-const REPLACE = [
-  'set -e',
-  'sync -f "$1.partial" 2>/dev/null || sync',
-  'if [ -e "$1" ]; then',
-  '  rm -rf -- "$1.previous" "$1.previous.marker.json"',
-  '  [ ! -e "$1.marker.json" ] || mv -T -- "$1.marker.json" "$1.previous.marker.json"',
-  '  mv -T -- "$1" "$1.previous"',
-  'fi',
-  'mv -T -- "$1.partial" "$1"',
-].join('\n');
-
 async function backUp(host: Host, given: Params, { src, dest, walDir, copied }: State): Promise<void> {
   if (!copied) {
     const partial = `${dest}.partial`;
@@ -259,7 +245,7 @@ async function backUp(host: Host, given: Params, { src, dest, walDir, copied }: 
         hint: `something is writing to it; check ssh ${host.name} ${serviceNamed(host, given.unless_active).commands.status}`,
       });
     }
-    await runChecked(host, ['sh', '-c', REPLACE, 'sh', dest]);
+    await runChecked(host, ['sh', '-c', REPLACE_COPY, 'sh', dest]);
   }
   const marker = await createMarker(host, dest);
   await host.writeFile(markerPath(dest), new TextEncoder().encode(`${JSON.stringify(marker, undefined, 2)}\n`), 0o600);

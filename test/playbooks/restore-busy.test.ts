@@ -33,7 +33,7 @@ test('nodes that fetch the snapshot at the same time share no temporary file', a
   cluster.write();
   const inputs = { nodes, snapshot: saveSnapshot(cluster), despite_quorum: true };
   const { commands } = await runOn(cluster, 'restore-cluster', inputs, { allow });
-  const parts = commands.filter(command => command.includes('iflag=fullblock'));
+  const parts = commands.filter(command => command.includes(' copy cut '));
   expect(parts.length).toBeGreaterThan(1);
   expect(new Set(parts).size).toBe(parts.length);
 });

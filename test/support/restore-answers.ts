@@ -1,6 +1,6 @@
 // A host on which the member node001 is restored, for the cases of the modules that do it.
 import { SNAPSHOT_SUMS } from '../../src/host/read-command.ts';
-import { PUT_IN_PLACE } from '../../src/modules/etcd/restore/restore-target.ts';
+import { PUT_IN_PLACE } from '../../src/host/scripts/move-data.ts';
 import type { Answer, ModuleCase, ScriptedHost } from '../../src/sdk/testing/module-case.ts';
 import { fileStateAnswer } from './database-answers.ts';
 import { environment } from './etcd-answers.ts';

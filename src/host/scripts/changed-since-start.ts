@@ -1,3 +1,3 @@
-import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
-export const CHANGED_SINCE_START = loadScript('changed-since-start');
+export const CHANGED_SINCE_START = namedScript('changed-since-start');

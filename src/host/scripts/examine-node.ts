@@ -1,5 +1,6 @@
 import { loadScript, shellVariables } from './load.ts';
 import * as patterns from './log-patterns.ts';
+import { namedScript } from './named-script.ts';
 import { FIRST_START_IN_JOURNAL, memberData } from './read-member-data.ts';
 
 /** The time after which a host ends its examination, and delivers the facts that it has. */
@@ -37,4 +38,7 @@ export function examineScript({ service, firstStart }: PlatformParts): string {
   return shellVariables({ LIMIT_S: String(EXAMINATION_S), EXAMINATION: parts.join('\n') }) + loadScript('examine');
 }
 
-export const EXAMINE_NODE = examineScript({ service: loadScript('examine-unit'), firstStart: FIRST_START_IN_JOURNAL });
+export const EXAMINE_NODE = namedScript(
+  'examine-node',
+  examineScript({ service: loadScript('examine-unit'), firstStart: FIRST_START_IN_JOURNAL }),
+);

@@ -1,5 +1,6 @@
 import { KUBELET_REFUSAL } from './kubelet-refusal.ts';
 import { loadScript, shellVariables } from './load.ts';
+import { namedScript } from './named-script.ts';
 import { OWN_PIDS } from './own-pids.ts';
 import { AS_CRI } from './pod-log.ts';
 
@@ -11,8 +12,10 @@ export const STOPPED_MANIFEST = '/etc/kubernetes/kube-apiserver.yaml.stopped';
 /** The systemd unit of the API server on hosts where the kubelet does not run it. */
 export const UNIT = 'kube-apiserver.service';
 
-export const FIND_API_SERVER =
-  shellVariables({ MANIFEST, STOPPED_MANIFEST, UNIT }) + OWN_PIDS + loadScript('find-api-server');
+export const FIND_API_SERVER = namedScript(
+  'find-api-server',
+  shellVariables({ MANIFEST, STOPPED_MANIFEST, UNIT }) + OWN_PIDS + loadScript('find-api-server'),
+);
 
 /** Matches the errors about a stored object that the API server cannot read, in both awk and JavaScript. */
 export const UNDECODABLE = 'failed to list .*(get version.kind|parse error|proto: |unable to transform|decod)';
@@ -20,10 +23,13 @@ export const UNDECODABLE = 'failed to list .*(get version.kind|parse error|proto
 /** Matches the error that the API server logs if its user in etcd lacks a right. */
 export const DENIED = 'etcdserver: permission denied';
 
-export const API_SERVER_ERROR = [
-  shellVariables({ MANIFEST, UNIT, UNDECODABLE, DENIED }),
-  OWN_PIDS,
-  KUBELET_REFUSAL,
-  AS_CRI,
-  loadScript('api-server-error'),
-].join('');
+export const API_SERVER_ERROR = namedScript(
+  'api-server-error',
+  [
+    shellVariables({ MANIFEST, UNIT, UNDECODABLE, DENIED }),
+    OWN_PIDS,
+    KUBELET_REFUSAL,
+    AS_CRI,
+    loadScript('api-server-error'),
+  ].join(''),
+);

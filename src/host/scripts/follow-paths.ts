@@ -1,3 +1,3 @@
-import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
-export const FOLLOW_PATHS = loadScript('follow-paths');
+export const FOLLOW_PATHS = namedScript('follow-paths');

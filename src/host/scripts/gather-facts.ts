@@ -1,9 +1,13 @@
+import { namedScript } from './named-script.ts';
+
 /**
  * Prints what Ansible's `setup` reports about the host on which it runs, as raw text: sections that begin with `==
  * NAME`. It changes nothing, runs the host's own programs in `facts.d` as Ansible does, and needs neither Python nor
  * root. `parse-facts.ts` parses the output.
  */
-export const GATHER_FACTS = String.raw`
+export const GATHER_FACTS = namedScript(
+  'gather-facts',
+  String.raw`
 export LC_ALL=C
 # A file before it may end without a line break.
 section() { printf '\n== %s\n' "$1"; }
@@ -58,4 +62,5 @@ for file in /etc/ansible/facts.d/*.fact; do
 done
 section env; env -0 | tr '\n\0' '\001\n'
 exit 0
-`;
+`,
+);

@@ -1,3 +1,3 @@
-import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
-export const INSPECT_START = loadScript('inspect-start');
+export const INSPECT_START = namedScript('inspect-start');

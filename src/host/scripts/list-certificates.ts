@@ -1,3 +1,3 @@
-import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
-export const LIST_CERTIFICATES = loadScript('list-certificates');
+export const LIST_CERTIFICATES = namedScript('list-certificates');

@@ -1,3 +1,3 @@
-import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
-export const LIST_SURROUNDINGS = loadScript('list-surroundings');
+export const LIST_SURROUNDINGS = namedScript('list-surroundings');

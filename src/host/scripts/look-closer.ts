@@ -1,3 +1,3 @@
-import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
-export const LOOK_CLOSER = loadScript('look-closer');
+export const LOOK_CLOSER = namedScript('look-closer');

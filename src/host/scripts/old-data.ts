@@ -1,3 +1,3 @@
-import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
-export const OLD_DATA = loadScript('old-data');
+export const OLD_DATA = namedScript('old-data');

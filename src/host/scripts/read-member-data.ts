@@ -1,4 +1,5 @@
 import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
 /** Returns member-data.sh for a platform. The command `firstStart` prints what etcd logged around the time `$created`. */
 export const memberData = (firstStart: string): string =>
@@ -21,4 +22,4 @@ echo end=yes
 export const FIRST_START_IN_JOURNAL =
   'journalctl --unit=etcd --no-pager --since="@$((created - 5))" --until="@$((created + 60))" 2>/dev/null';
 
-export const READ_MEMBER_DATA = memberDataScript(FIRST_START_IN_JOURNAL);
+export const READ_MEMBER_DATA = namedScript('read-member-data', memberDataScript(FIRST_START_IN_JOURNAL));

@@ -1,4 +1,5 @@
 import { loadScript, shellVariables } from './load.ts';
+import { namedScript } from './named-script.ts';
 import { OWN_PIDS } from './own-pids.ts';
 
 /** The properties of a unit that limit its process. */
@@ -22,4 +23,7 @@ export const PROXY_COMMAND = String.raw`^[^\0]*\0(grpc-proxy|gateway)\0`;
 
 const PROPERTIES = [...LIMITING_PROPERTIES, ...PREPARING_PROPERTIES].join(',');
 
-export const READ_SETTINGS = shellVariables({ PROPERTIES, PROXY_COMMAND }) + OWN_PIDS + loadScript('read-settings');
+export const READ_SETTINGS = namedScript(
+  'read-settings',
+  shellVariables({ PROPERTIES, PROXY_COMMAND }) + OWN_PIDS + loadScript('read-settings'),
+);

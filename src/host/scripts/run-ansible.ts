@@ -103,12 +103,16 @@ def comparable(environment):
 run(path)
 `;
 
+import { namedScript } from './named-script.ts';
+
 /**
  * Runs the module in the file `$1` with the Python `$2`, which may be empty. It works with every Python that Ansible's
  * modules support. If a fork server is alive, it runs the module; if that server dies, its unfinished work is killed.
  * The module writes to this shell's descriptors 8 and 9, because a redirection briefly changes 1 and 2.
  */
-export const RUN_ANSIBLE = `
+export const RUN_ANSIBLE = namedScript(
+  'run-ansible',
+  `
 path=$1 wanted=$2
 read -r stat < /proc/self/stat
 set -- \${stat##*) }
@@ -131,4 +135,5 @@ set -- /usr/bin/python3 /usr/libexec/platform-python python3 /usr/bin/python pyt
 for python; do
   command -v "$python" > /dev/null && exec "$python" -c "$code" "$code" "$server" "$wanted" "$path"
 done
-exit ${NO_PYTHON}`;
+exit ${NO_PYTHON}`,
+);

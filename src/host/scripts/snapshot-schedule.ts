@@ -1,3 +1,3 @@
-import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 
-export const SNAPSHOT_SCHEDULE = loadScript('snapshot-schedule');
+export const SNAPSHOT_SCHEDULE = namedScript('snapshot-schedule');

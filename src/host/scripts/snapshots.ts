@@ -1,18 +1,19 @@
 // The scripts that place, open and read snapshots. Each is described at the top of its file.
 import { loadScript } from './load.ts';
+import { namedScript } from './named-script.ts';
 import { ON_EXIT } from './on-exit.ts';
 
 export const CHECK_ROOM = loadScript('check-room');
-export const MAKE_SCRATCH = CHECK_ROOM + loadScript('make-scratch');
-export const UNPACK_SNAPSHOT = CHECK_ROOM + loadScript('unpack-snapshot');
+export const MAKE_SCRATCH = namedScript('make-scratch', CHECK_ROOM + loadScript('make-scratch'));
+export const UNPACK_SNAPSHOT = namedScript('unpack-snapshot', CHECK_ROOM + loadScript('unpack-snapshot'));
 
-export const LIST_COPIES = ON_EXIT + loadScript('list-copies');
-export const OPEN_COPY = loadScript('open-copy');
+export const LIST_COPIES = namedScript('list-copies', ON_EXIT + loadScript('list-copies'));
+export const OPEN_COPY = namedScript('open-copy');
 export const TAKE_FROM_COPY = CHECK_ROOM + loadScript('take-from-copy');
 
 const SCRATCH_ETCD = ON_EXIT + loadScript('scratch-etcd');
-export const TEST_RESTORE = SCRATCH_ETCD + loadScript('test-restore');
-export const EXPORT_OBJECTS = SCRATCH_ETCD + loadScript('export-objects');
+export const TEST_RESTORE = namedScript('test-restore', SCRATCH_ETCD + loadScript('test-restore'));
+export const EXPORT_OBJECTS = namedScript('export-objects', SCRATCH_ETCD + loadScript('export-objects'));
 
 /** The identity with which scratch-etcd.sh starts its member. The peer URL is a Unix socket in its own directory. */
 export const SCRATCH = { name: 'scratch', peerUrl: 'unix://peer:0', dataDir: 'data' } as const;

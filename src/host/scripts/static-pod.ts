@@ -4,6 +4,7 @@ import { examineScript } from './examine-node.ts';
 import { MANIFEST as API_SERVER, STOPPED_MANIFEST as STOPPED_API_SERVER } from './find-api-server.ts';
 import { KUBELET_REFUSAL } from './kubelet-refusal.ts';
 import { loadScript, shellVariables } from './load.ts';
+import { namedScript } from './named-script.ts';
 import { OWN_PIDS, ownPid } from './own-pids.ts';
 import { AS_CRI } from './pod-log.ts';
 import { memberDataScript } from './read-member-data.ts';
@@ -33,24 +34,32 @@ const CONSTANTS = shellVariables({ ...PATHS, API_SERVER, STOPPED_API_SERVER, PRO
 const POD_FUNCTIONS = CONSTANTS + OWN_PIDS + AS_CRI + loadScript('pod-functions');
 
 /** Its argument is the file that marks a node of BCM. */
-export const FIND_PLATFORM = CONSTANTS + loadScript('find-platform');
+export const FIND_PLATFORM = namedScript('find-platform', CONSTANTS + loadScript('find-platform'));
 
-export const READ_STATIC_POD = POD_FUNCTIONS + loadScript('read-static-pod');
+export const READ_STATIC_POD = namedScript('read-static-pod', POD_FUNCTIONS + loadScript('read-static-pod'));
 
 /** Prints the last `$1` lines of the pod's log, each with the time, the stream and a tag before it. */
-export const READ_POD_LOG = `${POD_FUNCTIONS}
-log_files | xargs -r tail -q -n "$1" | tail -n "$1" | as_cri`;
+export const READ_POD_LOG = namedScript(
+  'read-pod-log',
+  `${POD_FUNCTIONS}
+log_files | xargs -r tail -q -n "$1" | tail -n "$1" | as_cri`,
+);
 
 /** Saves the end of the pod's log, if there is one. */
-export const SAVE_POD_LOG = `umask 077
+export const SAVE_POD_LOG = namedScript(
+  'save-pod-log',
+  `umask 077
 logs=$(ls -trL ${POD_LOGS} 2>/dev/null) || exit 0
-tail -q -n 2000 $logs > ${SAVED_LOG}`;
+tail -q -n 2000 $logs > ${SAVED_LOG}`,
+);
 
 /**
  * Restarts the kubelet and prints `restarted`, if it has not reached an API server since its start. Its log shows that,
  * unless the beginning of the log is gone or was not written yet. A kubelet that belongs to no cluster waits for none.
  */
-export const RESTART_WAITING_KUBELET = `${OWN_PIDS}
+export const RESTART_WAITING_KUBELET = namedScript(
+  'restart-waiting-kubelet',
+  `${OWN_PIDS}
 pid=${ownPid('kubelet')}
 [ -n "$pid" ] && [ -e ${KUBELET_CONF} ] || exit 0
 is_young=$(awk 'NR == 1 { up = $1 } NR == 2 { print (up - $22 / 100 < 10) }' /proc/uptime "/proc/$pid/stat")
@@ -58,9 +67,10 @@ journalctl --boot "_PID=$pid" --no-pager --output=cat 2>/dev/null | awk -v waits
   /Waiting for node sync/ { waits = 1 }
   /Watching apiserver/ || (NR > 1000 && !waits) { waits = 0; exit }
   END { exit !waits }' || exit 0
-systemctl restart kubelet && echo restarted`;
+systemctl restart kubelet && echo restarted`,
+);
 
-export const FIND_IMAGE_PROGRAM = loadScript('find-image-program');
+export const FIND_IMAGE_PROGRAM = namedScript('find-image-program');
 
 /** Prints the beginning of the pod logs that were begun around the time `$created`. Every container start has its own. */
 const FIRST_START = `${AS_CRI}
@@ -69,8 +79,8 @@ const FIRST_START = `${AS_CRI}
       [ "$began" -lt "$((created - 60))" ] || [ "$began" -gt "$((created + 60))" ] || head -n 100 -- "$log" | as_cri
     done 2>/dev/null`;
 
-export const READ_POD_DATA = memberDataScript(FIRST_START);
+export const READ_POD_DATA = namedScript('read-pod-data', memberDataScript(FIRST_START));
 
 const POD = POD_FUNCTIONS + KUBELET_REFUSAL + loadScript('examine-pod');
 
-export const EXAMINE_POD = examineScript({ service: POD, firstStart: FIRST_START });
+export const EXAMINE_POD = namedScript('examine-pod', examineScript({ service: POD, firstStart: FIRST_START }));

@@ -1,4 +1,5 @@
 import { loadScript, shellVariables } from './load.ts';
+import { namedScript } from './named-script.ts';
 import { ON_EXIT } from './on-exit.ts';
 
 /**
@@ -27,8 +28,10 @@ const IDENTITY = Object.entries(SCRATCH_IDENTITY)
   .map(([name, value]) => `--${name}=${value}`)
   .join(' ');
 
-export const TRY_SETTINGS =
-  shellVariables({ IDENTITY, SETTINGS_FAIL: String(SETTINGS_FAIL) }) + ON_EXIT + loadScript('try-settings');
+export const TRY_SETTINGS = namedScript(
+  'try-settings',
+  shellVariables({ IDENTITY, SETTINGS_FAIL: String(SETTINGS_FAIL) }) + ON_EXIT + loadScript('try-settings'),
+);
 
 /**
  * True if these arguments and input keep the scratch etcd of `TRY_SETTINGS` isolated, so that it cannot change the

@@ -1,14 +1,6 @@
 // Simulates openssl, and the scripts with which quorate issues certificates, installs files and examines connections.
-import { INSTALL_FILES } from '../../host/install-file.ts';
-import { SAME_FILE } from '../../host/read-command.ts';
-import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
-import {
-  LIST_BACKUPS,
-  LIST_CONNECTIONS,
-  READ_HANDSHAKE,
-  REQUEST_CERTIFICATE,
-  SIGN_CERTIFICATE,
-} from '../../host/scripts/tls.ts';
+
+import type { ScriptName } from '../../host/scripts/named-script.ts';
 import { certificatesIn, isKeyOf } from '../../platforms/pki/authority.ts';
 import { DAY_MS, issueAuthority, issueCertificate, newPrivateKey, publicKeyOf } from '../certificates.ts';
 import { clientsOf } from '../other-clients.ts';
@@ -106,14 +98,14 @@ const listConnections: Program = ([port], { cluster, machine }) => {
   return lines(ends);
 };
 
-export const certificateScripts: readonly (readonly [text: string, Program])[] = [
-  [INSTALL_FILES, installFiles],
-  [LIST_BACKUPS, listBackups],
-  [LIST_CERTIFICATES, listCertificates],
-  [LIST_CONNECTIONS, listConnections],
-  [READ_HANDSHAKE, readHandshake],
-  [REQUEST_CERTIFICATE, requestCertificate],
+export const certificateScripts = {
+  'install-files': installFiles,
+  'list-backups': listBackups,
+  'list-certificates': listCertificates,
+  'list-connections': listConnections,
+  'read-handshake': readHandshake,
+  'request-certificate': requestCertificate,
   // The model has no links.
-  [SAME_FILE, ([a, b]) => succeedsIf(a === b)],
-  [SIGN_CERTIFICATE, signCertificate],
-];
+  'same-file': ([a, b]) => succeedsIf(a === b),
+  'sign-certificate': signCertificate,
+} satisfies Partial<Record<ScriptName, Program>>;

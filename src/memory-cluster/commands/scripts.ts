@@ -1,34 +1,9 @@
-// Simulates the shell scripts that quorate sends. The model has no shell, so it recognizes each script and reproduces
-// its intended effect.
+// Simulates the shell scripts that quorate sends. The model has no shell, so it reproduces the intended effect of
+// each script, which it knows by its name.
 
 import { posix } from 'node:path';
-import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../etcd/client/snapshot/save.ts';
-import {
-  CERTIFICATES_IN,
-  CLUSTER_LOOK,
-  FILE_BYTES,
-  FILE_DETAILS,
-  MODULE_ENVIRONMENT,
-  PATTERN_MATCHES,
-  SNAPSHOT_SUMS,
-} from '../../host/read-command.ts';
-import { CHANGED_SINCE_START } from '../../host/scripts/changed-since-start.ts';
-import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
-import { API_SERVER_ERROR, FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
-import { FOLLOW_PATHS } from '../../host/scripts/follow-paths.ts';
-import { INSPECT_START } from '../../host/scripts/inspect-start.ts';
-import { LIST_SURROUNDINGS } from '../../host/scripts/list-surroundings.ts';
-import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
-import { LIST_PIDS_OUTSIDE_PODS } from '../../host/scripts/own-pids.ts';
-import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
-import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
-import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
-import { TEST_RESTORE } from '../../host/scripts/snapshots.ts';
-import { FIND_PLATFORM } from '../../host/scripts/static-pod.ts';
-import { TRY_SETTINGS } from '../../host/scripts/try-settings.ts';
-import { WATCH_LOAD } from '../../host/scripts/watch-load.ts';
+import { nameOfScript, type ScriptName } from '../../host/scripts/named-script.ts';
 import { MODULE_DIRECTORY } from '../../lab/standin/cmdaemon/environment-module.ts';
-import { PUT_IN_PLACE } from '../../modules/etcd/restore/restore-target.ts';
 import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
@@ -112,89 +87,96 @@ const testRestore: Program = async (_, { wait }) => {
   return '{"header":{"revision":1},"count":0}\n';
 };
 
-/**
- * A snapshot is copied from host to host in parts. In the model, the first part is the whole file, and the others are
- * empty.
- */
-const copyInParts: readonly (readonly [text: string, Program])[] = [
-  ['umask 077; mkdir -p', ([whole = ''], { run }) => run(['mkdir', '-p', '-m', '700', posix.dirname(whole)])],
-  [
-    'skip=0 count=1',
-    ([from = '', to = ''], { machine: { disk } }) => {
-      disk.write(to, disk.get(from));
+/** A snapshot is copied from host to host in parts. In the model, the first part is the whole file. */
+const copyInParts: Program = ([step, from = '', to = '', , part], { run, machine: { disk } }) => {
+  switch (step) {
+    case 'begin':
+      return run(['mkdir', '-p', '-m', '700', posix.dirname(from)]);
+    case 'cut':
+      if (part === '0') disk.write(to, disk.get(from));
+      else disk.writeText(to, '');
       return '';
-    },
-  ],
-  [
-    'count=1 iflag=fullblock',
-    ([, to = ''], { machine: { disk } }) => {
-      disk.writeText(to, '');
-      return '';
-    },
-  ],
-  [
-    'cat -- "$1" >> "$2"',
-    ([part = '', whole = ''], { run, machine: { disk } }) =>
-      run(disk.text(part) === '' ? ['rm', part] : ['mv', part, whole]),
-  ],
-  ['umask 077; rm -f', (words, { run }) => run(['rm', ...words])],
-  ['umask 077; mv -T', (words, { run }) => run(['mv', ...words])],
-];
+    case 'append':
+      return run(disk.text(from) === '' ? ['rm', from] : ['mv', from, to]);
+    case 'discard':
+      return run(['rm', from]);
+    case 'finish':
+      return run(['mv', from, to]);
+    default:
+      return unknown('step of a copy');
+  }
+};
 
-/**
- * The simulated scripts. Each is recognized by its full text, or by a distinctive part if its module does not export
- * it.
- */
-const scripts: readonly (readonly [text: string, Program])[] = [
-  [MODULE_ENVIRONMENT, moduleEnvironment],
-  [CLUSTER_LOOK, clusterLook],
-  [SAVE_SNAPSHOT, saveSnapshot],
-  [SNAPSHOT_SUMS, ([path = ''], { machine }) => sumsOf(machine.disk.get(path))],
-  [
-    FILE_BYTES,
-    ([path = '', position, length], { machine }) =>
-      bytesOf(machine.disk.get(path)).subarray(Number(position)).subarray(0, Number(length)).toString('base64'),
-  ],
-  [COPY_DATABASE, copyDatabase],
-  [EXAMINE_NODE, examineNode],
-  [FOLLOW_PATHS, followPaths],
-  [INSPECT_START, inspectStart],
+const notSimulated: Program = () => unknown('script');
+
+/** `kubeadm/commands.ts` replaces some of these on the hosts of kubeadm. */
+const scripts: Readonly<Record<ScriptName, Program>> = {
+  'module-environment': moduleEnvironment,
+  'cluster-look': clusterLook,
+  'save-snapshot': saveSnapshot,
+  'snapshot-sums': ([path = ''], { machine }) => sumsOf(machine.disk.get(path)),
+  'file-bytes': ([path = '', position, length], { machine }) =>
+    bytesOf(machine.disk.get(path)).subarray(Number(position)).subarray(0, Number(length)).toString('base64'),
+  'copy-database': copyDatabase,
+  'examine-node': examineNode,
+  'follow-paths': followPaths,
+  'inspect-start': inspectStart,
   // The machines have no load, and run no other programs that could log something.
-  [WATCH_LOAD, () => ''],
-  [LOOK_CLOSER, () => ''],
-  [LIST_SURROUNDINGS, () => ''],
-  [READ_MEMBER_DATA, readMemberData],
-  [READ_SETTINGS, readSettings],
-  [LIST_PIDS_OUTSIDE_PODS, (_, { machine }) => (machine.server ? `${machine.pids.get(machine.etcdUnit)}\n` : '')],
-  [FIND_PLATFORM, findPlatform],
-  [CERTIFICATES_IN, ([path = ''], { machine }) => machine.disk.text(path) ?? ''],
-  [SNAPSHOT_SCHEDULE, readSchedule],
+  'watch-load': () => '',
+  'look-closer': () => '',
+  'list-surroundings': () => '',
+  'read-member-data': readMemberData,
+  'read-settings': readSettings,
+  'list-pids-outside-pods': (_, { machine }) => (machine.server ? `${machine.pids.get(machine.etcdUnit)}\n` : ''),
+  'find-platform': findPlatform,
+  'certificates-in': ([path = ''], { machine }) => machine.disk.text(path) ?? '',
+  'snapshot-schedule': readSchedule,
   // The API servers of the model write no log.
-  [API_SERVER_ERROR, () => ''],
-  [
-    FIND_API_SERVER,
-    (_, { machine }) =>
-      `pid=${machine.pids.get(API_SERVER_UNIT) ?? ''}\n${showUnit(machine, API_SERVER_UNIT, 'LoadState,ExecStart')}`,
-  ],
-  [PATTERN_MATCHES, ([path = ''], { machine }) => succeedsIf(machine.disk.find(path) !== undefined)],
-  [
-    FILE_DETAILS,
-    ([path = '', sum], { machine }) =>
-      `rw-\n8 4096 0 0\n${sum && checksumOf(machine.disk.get(path), sum.replace('sum', ''))}\n\n\n`,
-  ],
-  [TEST_RESTORE, testRestore],
+  'api-server-error': () => '',
+  'find-api-server': (_, { machine }) =>
+    `pid=${machine.pids.get(API_SERVER_UNIT) ?? ''}\n${showUnit(machine, API_SERVER_UNIT, 'LoadState,ExecStart')}`,
+  'pattern-matches': ([path = ''], { machine }) => succeedsIf(machine.disk.find(path) !== undefined),
+  'file-details': ([path = '', sum], { machine }) =>
+    `rw-\n8 4096 0 0\n${sum && checksumOf(machine.disk.get(path), sum.replace('sum', ''))}\n\n\n`,
+  'test-restore': testRestore,
   ...certificateScripts,
-  [TRY_SETTINGS, trySettings],
-  [CHANGED_SINCE_START, changedSinceStart],
-  [PUT_IN_PLACE, putRestoredInPlace],
-  ['mv -T -- "$1.partial" "$1"', replaceCopy],
-  ...copyInParts,
-  ['rsync "$@" >"$said"', ([, ...words], { run }) => run(['rsync', ...words])],
-];
+  'try-settings': trySettings,
+  'changed-since-start': changedSinceStart,
+  'put-in-place': putRestoredInPlace,
+  'replace-copy': replaceCopy,
+  'copy-in-parts': copyInParts,
+  'copy-with-progress': ([, ...words], { run }) => run(['rsync', ...words]),
+  'make-private-directory': ([path = ''], { run }) => run(['mkdir', '-p', '-m', '700', path]),
+  // Only the hosts of kubeadm get these.
+  'examine-pod': notSimulated,
+  'failing-kubelet': notSimulated,
+  'find-image-program': notSimulated,
+  'join-control-plane': notSimulated,
+  'list-own-pids': notSimulated,
+  'preview-manifests': notSimulated,
+  'read-control-plane': notSimulated,
+  'read-manifests': notSimulated,
+  'read-pod-data': notSimulated,
+  'read-pod-log': notSimulated,
+  'read-static-pod': notSimulated,
+  'restart-waiting-kubelet': notSimulated,
+  'save-pod-log': notSimulated,
+  'signal-own-process': notSimulated,
+  // These need real programs or real files.
+  'check-export-host': notSimulated,
+  'export-objects': notSimulated,
+  'gather-facts': notSimulated,
+  'link-directory': notSimulated,
+  'list-copies': notSimulated,
+  'make-scratch': notSimulated,
+  'old-data': notSimulated,
+  'open-copy': notSimulated,
+  'run-ansible': notSimulated,
+  'unpack-snapshot': notSimulated,
+};
 
 export const sh: Program = ([, text = '', , ...words], shell) => {
-  const [, script] = scripts.find(([known]) => text.includes(known)) ?? unknown('script');
-  return script(words, shell);
+  return scripts[nameOfScript(text) ?? unknown('script')](words, shell);
 };
 
 /** Simulates the snapshot script that `schedule-snapshots` installs. */

@@ -1,25 +1,8 @@
 // Simulates the commands and scripts that behave differently on kubeadm hosts, or that only kubeadm hosts receive.
 
 import { posix } from 'node:path';
-import {
-  FAILING_KUBELET,
-  PREVIEW_MANIFESTS,
-  READ_CONTROL_PLANE,
-  READ_MANIFESTS,
-} from '../../host/scripts/control-plane.ts';
-import { FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
-import { LIST_OWN_PIDS, SIGNAL_OWN_PROCESS } from '../../host/scripts/own-pids.ts';
-import {
-  EXAMINE_POD,
-  FIND_IMAGE_PROGRAM,
-  FIND_PLATFORM,
-  READ_POD_DATA,
-  READ_POD_LOG,
-  READ_STATIC_POD,
-  RESTART_WAITING_KUBELET,
-  SAVE_POD_LOG,
-  SAVED_LOG,
-} from '../../host/scripts/static-pod.ts';
+import { nameOfScript, type ScriptName } from '../../host/scripts/named-script.ts';
+import { SAVED_LOG } from '../../host/scripts/static-pod.ts';
 import { JOIN_RECORD } from '../../modules/kubeadm/join-record.ts';
 import { examineNode, readMemberData } from '../commands/examine.ts';
 import { failed, lines, type Program, succeedsIf } from '../commands/program.ts';
@@ -103,28 +86,29 @@ const joinAndRecord: Program = (_, shell) => {
   return runJoin(shell, () => disk.writeText(JOIN_RECORD, `${disk.text(JOIN_RECORD) ?? ''}joined\n`, 0o600));
 };
 
-const scripts: readonly (readonly [text: string, Program])[] = [
-  [READ_STATIC_POD, readStaticPod],
-  [FIND_API_SERVER, findApiServer],
-  [FIND_PLATFORM, findPlatform],
-  [FIND_IMAGE_PROGRAM, findImageProgram],
-  [READ_MANIFESTS, readManifests],
-  [PREVIEW_MANIFESTS, previewManifests],
-  [READ_CONTROL_PLANE, readControlPlane],
-  [FAILING_KUBELET, () => failed(1)],
-  [EXAMINE_POD, examineNode],
-  [READ_POD_DATA, readMemberData],
-  [READ_POD_LOG, readPodLog],
-  [SAVE_POD_LOG, savePodLog],
-  [SIGNAL_OWN_PROCESS, signalProcess],
-  [LIST_OWN_PIDS, ([name = ''], { machine }) => lines([machine.pids.get(name) ?? []].flat().map(String))],
+const scripts: Readonly<Partial<Record<ScriptName, Program>>> = {
+  'read-static-pod': readStaticPod,
+  'find-api-server': findApiServer,
+  'find-platform': findPlatform,
+  'find-image-program': findImageProgram,
+  'read-manifests': readManifests,
+  'preview-manifests': previewManifests,
+  'read-control-plane': readControlPlane,
+  'failing-kubelet': () => failed(1),
+  'examine-pod': examineNode,
+  'read-pod-data': readMemberData,
+  'read-pod-log': readPodLog,
+  'save-pod-log': savePodLog,
+  'signal-own-process': signalProcess,
+  'list-own-pids': ([name = ''], { machine }) => lines([machine.pids.get(name) ?? []].flat().map(String)),
   // The simulated kubelet needs no API server to remove a pod.
-  [RESTART_WAITING_KUBELET, () => ''],
-  ['kubeadm join --config', joinAndRecord],
-];
+  'restart-waiting-kubelet': () => '',
+  'join-control-plane': joinAndRecord,
+};
 
 function findScript(text: string): Program | undefined {
-  const [, script] = scripts.find(([known]) => text.includes(known)) ?? [];
+  const name = nameOfScript(text);
+  const script = name && scripts[name];
   return script && ((words, shell) => script(words.slice(3), shell));
 }
 

@@ -4,6 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { within } from '../../core/limits/within.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { COPY_WITH_PROGRESS } from '../../host/scripts/move-data.ts';
 import { transferProgress } from '../../host/transfer.ts';
 import { COPY_FLAGS, exceptFlags, FILES_VANISHED, type Transfer } from './rsync_dir-compare.ts';
 
@@ -36,8 +37,7 @@ export async function copy(
   ];
   const startMs = host.clock.now();
   let ended = false;
-  const script = 'said=$1; shift; rsync "$@" >"$said"; code=$?; rm -f -- "$said"; exit "$code"';
-  const copying = host.run(['sh', '-c', script, 'sh', progressFile, ...words]).finally(() => {
+  const copying = host.run(['sh', '-c', COPY_WITH_PROGRESS, 'sh', progressFile, ...words]).finally(() => {
     ended = true;
   });
   // Errors are handled below, where the promise is awaited.

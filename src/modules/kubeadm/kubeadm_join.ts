@@ -11,6 +11,8 @@ import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { loadScript, shellVariables } from '../../host/scripts/load.ts';
+import { namedScript } from '../../host/scripts/named-script.ts';
 import { LIST_OWN_PIDS } from '../../host/scripts/own-pids.ts';
 import { MANIFESTS, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
@@ -147,14 +149,10 @@ async function settledRecord(probe: Probe): Promise<JoinRecord | undefined> {
   });
 }
 
-/**
- * The join command records its own success, so that the join is not mistaken for a failed one even if quorate is
- * killed. Errors and warnings are held back until the end, so that the phases of kubeadm show as its progress.
- */
-const JOIN = `exec 3>&1
-errors=$(kubeadm join --config "$1" 2>&1 >&3) && echo joined >> ${JOIN_RECORD} && exit
-printf '%s\\n' "$errors" >&2
-exit 1`;
+const JOIN_CONTROL_PLANE = namedScript(
+  'join-control-plane',
+  shellVariables({ JOIN_RECORD }) + loadScript('join-control-plane'),
+);
 
 async function runJoin(
   host: Host,
@@ -166,7 +164,7 @@ async function runJoin(
   await secrets.upload(created, made => writeJoinRecord(host, { secrets: made, hasJoined: false }));
   const input = joinConfiguration(join, created);
   return await watchJoin(host, peerUrl, stop =>
-    host.run(['sh', '-c', JOIN, 'join', INPUT_FILE], { input, stop, showsOutput: true }),
+    host.run(['sh', '-c', JOIN_CONTROL_PLANE, 'join', INPUT_FILE], { input, stop, showsOutput: true }),
   );
 }
 

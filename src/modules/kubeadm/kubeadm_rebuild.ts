@@ -13,6 +13,7 @@ import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
 import { separateWalDir } from '../../etcd/model/settings.ts';
 import { readCommand, WITHOUT_PROXY } from '../../host/read-command.ts';
 import { AGAIN, pollEagerly } from '../../host/retry.ts';
+import { LINK_DIRECTORY, PUT_IN_PLACE } from '../../host/scripts/move-data.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { ADMIN_CONF } from '../../platforms/kubeadm/control-plane.ts';
 import { isManifest, peerUrlOf } from '../../platforms/kubeadm/rebuild/new-node.ts';
@@ -22,7 +23,7 @@ import { timeName } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { buildData, checkSource } from '../etcd/restore/build-data.ts';
 import { newIdentity } from '../etcd/restore/new-member.ts';
-import { PUT_IN_PLACE, TEMPORARY } from '../etcd/restore/restore-target.ts';
+import { TEMPORARY } from '../etcd/restore/restore-target.ts';
 import { type OpenSnapshot, withSnapshotOn } from '../etcd/snapshots/snapshot-source.ts';
 import { rebuildParams, withRebuild } from './rebuild-params.ts';
 
@@ -99,16 +100,13 @@ async function runPhase(host: Host, { configuration }: Rebuild, ...phase: readon
   });
 }
 
-/** Makes `$2` a link to `$1`. A package may have made it an empty directory. */
-const LINK = '[ -L "$2" ] || [ ! -d "$2" ] || rmdir -- "$2" && mkdir -p -- "${2%/*}" && ln -sfT -- "$1" "$2"';
-
 /** Installs all files but the manifests, and has kubeadm issue what is missing. Its checks also pull the images. */
 async function prepareNode(host: Host, rebuild: Rebuild): Promise<void> {
   if (!rebuild.isBegun) await runPhase(host, rebuild, 'preflight');
   await install(host, MARKER, { bytes: Buffer.from(`${rebuild.digest}\n`), mode: 0o600 });
   for (const [path, file] of rebuild.files) if (!isManifest(path)) await install(host, path, file);
   for (const link of rebuild.old.links)
-    await runChecked(host, ['sh', '-c', LINK, 'sh', rebuild.old.certificatesDir, link]);
+    await runChecked(host, ['sh', '-c', LINK_DIRECTORY, 'sh', rebuild.old.certificatesDir, link]);
   await runPhase(host, rebuild, 'certs', 'all');
   await runPhase(host, rebuild, 'kubeconfig', 'all');
 }

@@ -4,6 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { KUBERNETES_PREFIX } from '../../etcd/model/contents/key-names.ts';
+import { namedScript } from '../../host/scripts/named-script.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { findApiServerProgram, findEncryptionConfig } from '../../platforms/kubernetes/api-server-files.ts';
@@ -26,8 +27,11 @@ const SHARED_OPTIONS = [
 ];
 
 /** Prints what the host lacks. */
-const CHECK_HOST = `for program in unshare ip kubectl openssl; do command -v "$program" > /dev/null || echo "$program"; done
-unshare --net true 2> /dev/null || echo 'the right to create a network namespace'`;
+const CHECK_EXPORT_HOST = namedScript(
+  'check-export-host',
+  `for program in unshare ip kubectl openssl; do command -v "$program" > /dev/null || echo "$program"; done
+unshare --net true 2> /dev/null || echo 'the right to create a network namespace'`,
+);
 
 /**
  * Returns the first suitable host: `node`, or else one with an API server. `encryptionConfig` replaces the API server's
@@ -59,7 +63,7 @@ async function tryHost(host: Host, encryptionConfig: string): Promise<ScratchApi
   if (!server) return 'it has no API server';
   const program = await findApiServerProgram(host, server);
   if (program === undefined) return 'its API server does not run, and its program was not found';
-  const lacking = (await host.run(['sh', '-c', CHECK_HOST])).stdout.trim();
+  const lacking = (await host.run(['sh', '-c', CHECK_EXPORT_HOST])).stdout.trim();
   if (lacking !== '') return `it lacks ${lacking.replaceAll('\n', ', ')}`;
   const keys = encryptionConfig || (await findEncryptionConfig(host, server));
   const options = [...server.options].filter(([name]) => SHARED_OPTIONS.includes(name));

@@ -8,6 +8,7 @@ import { convertParameters, ignoredParameters } from '../../core/parameters/conv
 import type { Validate } from '../../core/validate.ts';
 import type { Json } from '../../core/value.ts';
 import { withAbsolutePaths } from '../../host/host-path.ts';
+import { withoutScriptNames } from '../../host/scripts/named-script.ts';
 import { compileParams } from '../custom/params.ts';
 import type { ModuleCase } from './module-case.ts';
 import { type Recording, scriptedHost } from './scripted-host.ts';
@@ -46,7 +47,7 @@ export async function playCase(module: Module, scene: ModuleCase): Promise<void>
     if (result !== undefined) accepted(module.returns, structuredClone(result));
     if (rest.result) includes(result, rest.result, 'result');
   }
-  same(recording.runs, rest.runs ?? [], 'commands that it ran');
+  same(recording.runs, rest.runs?.map(withoutScriptNames) ?? [], 'commands that it ran');
   same(recording.writes, rest.writes ?? {}, 'files that it wrote');
   if (rest.sleptMs !== undefined) assert.equal(recording.sleptMs, rest.sleptMs);
   let from = 0;

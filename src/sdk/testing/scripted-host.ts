@@ -3,6 +3,7 @@ import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../
 import { INPUT_FILE, newClusterCache } from '../../core/host.ts';
 import type { TestedProbe } from '../../etcd/client/tested-probe.ts';
 import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
+import { withoutScriptNames } from '../../host/scripts/named-script.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
@@ -38,7 +39,8 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
   };
 
   const answer = (host: string, text: string): Out => {
-    const scripted = hosts[host]?.answers?.[text] ?? notOfEtcd(text);
+    const answers = Object.entries(hosts[host]?.answers ?? {});
+    const scripted = answers.find(([command]) => withoutScriptNames(command) === text)?.[1] ?? notOfEtcd(text);
     if (scripted === undefined) throw new Error(`no answer is written for ${host}: ${text}`);
     // Commands that differ only in their timeout count as the same command.
     const key = `${host}\0${text.replace(/^timeout [\d.]+ /, '')}`;
@@ -124,7 +126,8 @@ function filesOf({ localFiles = {} }: ModuleCase): LocalFiles {
 
 const moment = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
 
-const loadsEnvironmentModule = (command: string): boolean => command.startsWith(`bash -lc ${MODULE_ENVIRONMENT} `);
+const loadsEnvironmentModule = (command: string): boolean =>
+  withoutScriptNames(command).startsWith(`bash -lc ${withoutScriptNames(MODULE_ENVIRONMENT)} `);
 
 const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTINGS, READ_MEMBER_DATA];
 
@@ -135,7 +138,9 @@ const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTIN
 function notOfEtcd(text: string): Answer | undefined {
   if (loadsEnvironmentModule(text)) return { code: 1, stderr: 'no such module' };
   if (text.startsWith('getent ahosts ')) return { code: 2 };
-  return SILENT_SCRIPTS.some(script => text.startsWith(`sh -c ${script} `)) ? { stdout: '' } : undefined;
+  return SILENT_SCRIPTS.some(script => text.startsWith(`sh -c ${withoutScriptNames(script)} `))
+    ? { stdout: '' }
+    : undefined;
 }
 
 /** Answers the command that reads a part of a file, if the case has that file. */
@@ -152,10 +157,10 @@ function nodeAt(address: string, hosts: object): string | undefined {
 
 /**
  * Formats a command as test cases write it: words joined with spaces, `@input` for its input file, then ` <<< ` and its
- * input.
+ * input. Cases may write quorate's own scripts with or without their names, so the names are left out.
  */
 export function commandText(argv: readonly string[], options: RunOptions): string {
-  const words = argv.map(word => (word === INPUT_FILE ? '@input' : word)).join(' ');
+  const words = argv.map(word => (word === INPUT_FILE ? '@input' : withoutScriptNames(word))).join(' ');
   const place = options.cwd === undefined ? '' : ` (in ${options.cwd})`;
   return options.input === undefined ? words + place : `${words + place} <<< ${options.input}`;
 }

@@ -5,7 +5,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { SAVE_SNAPSHOT } from '../../../src/etcd/client/snapshot/save.ts';
+import { SAVE_SNAPSHOT } from '../../../src/host/scripts/save-snapshot.ts';
 
 let folder: string;
 let directory: string;

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
 import type { Host, Probe } from '../../../core/host.ts';
 import { readCommand } from '../../../host/read-command.ts';
+import { COPY_IN_PARTS, type CopyStep } from '../../../host/scripts/move-data.ts';
 import { describeFailure, lastLine, otherHost } from '../client.ts';
 
 /**
@@ -47,8 +48,8 @@ export async function copySnapshot(
   { host, path: dest }: Place,
   size: number,
 ): Promise<void> {
-  const run = async (on: Host, script: string, ...words: string[]): Promise<string> => {
-    const out = await on.run(['sh', '-ec', `umask 077; ${script}`, 'copy', ...words]);
+  const run = async (on: Host, step: CopyStep, ...words: string[]): Promise<string> => {
+    const out = await on.run(['sh', '-c', COPY_IN_PARTS, 'copy', step, ...words]);
     if (out.code === 0) return out.stdout.trim();
     throw new Failure(
       'command-failed',
@@ -62,16 +63,16 @@ export async function copySnapshot(
   const stem = `.${posix.basename(path)}.${encodeURIComponent(host.name)}`;
   const hidden = (beside: string, ending: string): string => posix.join(posix.dirname(beside), `${stem}.${ending}`);
   const [sent, received, whole] = [hidden(path, 'sent'), hidden(dest, 'received'), hidden(dest, 'partial')];
-  await run(host, 'mkdir -p -- "${1%/*}"; : > "$1"', whole);
+  await run(host, 'begin', whole);
   for (let part = 0; part * PART_BYTES < size; part += 1) {
     host.progress({
       text: `copying the snapshot from ${holder.name} to ${host.name}`,
       fraction: (part * PART_BYTES) / size,
     });
-    await run(holder, `dd if="$1" of="$2" bs=${PART_BYTES} skip=${part} count=1 iflag=fullblock`, path, sent);
+    await run(holder, 'cut', path, sent, String(PART_BYTES), String(part));
     await host.writeFile(received, (await holder.readFile(sent)) ?? new Uint8Array(), 0o600);
-    await run(host, 'cat -- "$1" >> "$2"; rm -- "$1"', received, whole);
+    await run(host, 'append', received, whole);
   }
-  await run(holder, 'rm -f -- "$1"', sent);
-  await run(host, 'mv -T -- "$1" "$2"', whole, dest);
+  await run(holder, 'discard', sent);
+  await run(host, 'finish', whole, dest);
 }

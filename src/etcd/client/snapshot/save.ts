@@ -1,10 +1,10 @@
 import { commandFor } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
-import { SNAPSHOT_SUMS, WITHOUT_PROXY } from '../../../host/read-command.ts';
-import { ON_EXIT } from '../../../host/scripts/on-exit.ts';
-import { CHECK_ROOM } from '../../../host/scripts/snapshots.ts';
+import { WITHOUT_PROXY } from '../../../host/read-command.ts';
+import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../host/scripts/save-snapshot.ts';
 import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
+import { SHARED_STORAGE } from '../../../platforms/bcm/cluster.ts';
 import type { Client } from '../client.ts';
 import { etcdctlArgv, lastLine } from '../client.ts';
 import { readSettings } from '../read-settings.ts';
@@ -12,56 +12,6 @@ import { findDeletedDatabase } from '../restart/next-start.ts';
 import { databaseIn } from '../stored-database.ts';
 import { dataPathsIn } from '../survey/member-data.ts';
 import { parseSnapshotSums, snapshotContents } from './check.ts';
-
-/** The storage that BCM's head nodes share with the nodes. It need not be in /etc/fstab. */
-const SHARED_STORAGE = '/cm/shared';
-
-/**
- * Saves a snapshot as the file `$2` in the directory `$1`, by running the remaining arguments with a temporary name
- * appended. `SNAPSHOT_BYTES` is its expected size, for which there must be room. It prints up to three lines: the sums, the final name if the snapshot is complete, and any file system that
- * should hold it but is not mounted. This is a single job, so it finishes even if quorate is killed, and leaves a
- * complete snapshot or nothing. Partial files of a crashed host are removed by its next snapshot, or by any snapshot
- * after a day. If two snapshots in one second have the same name, the next of `$2-2` … `$2-9` is used. Before coreutils
- * 8.24, `sync` flushes everything instead of one file.
- */
-export const SAVE_SNAPSHOT = [
-  CHECK_ROOM,
-  ON_EXIT,
-  `sums() { ${SNAPSHOT_SUMS}; }`,
-  'directory=$1/; to=$1/$2; here=$(uname -n)',
-  'partial=$1/.$2.$here.$$.partial',
-  'shift 2',
-  // The snapshot contains Kubernetes secrets.
-  'umask 077',
-  'mkdir -p -m 0700 -- "$directory" || exit',
-  'for left in "$directory".etcd-*".$here".*.partial*; do',
-  '  maker=${left%.partial*}; maker=${maker##*.}',
-  '  [ ! -e "$left" ] || [ -d "/proc/$maker" ] || rm -f -- "$left"',
-  'done',
-  'find "$directory" -maxdepth 1 -name ".etcd-*.partial*" -mmin +1440 -exec rm -f -- {} +',
-  'check_room "$directory" "${SNAPSHOT_BYTES:-0}" || exit',
-  'on_exit \'rm -f -- "$partial" "$partial.part"\'',
-  '"$@" "$partial" > /dev/null && measured=$(sums "$partial") || exit',
-  'printf "%s\\n" "$measured"; set -- $measured',
-  '[ "$2" = "$3" ] && [ $(($1 % 512)) -eq 32 ] || exit 0',
-  'sync -- "$partial" || exit',
-  'name=$to; n=1; mv -n -T -- "$partial" "$to"',
-  'while [ -e "$partial" ]; do n=$((n + 1)); [ "$n" -lt 10 ] || exit 1; to=$name-$n; mv -n -T -- "$partial" "$to"; done',
-  'sync -- "$directory" || exit',
-  'printf %s "$to"',
-  `for point in ${SHARED_STORAGE} $(awk '$1 !~ /^#/ && $2 ~ /^\\/./ { print $2 }' /etc/fstab 2> /dev/null); do`,
-  '  case $to in "${point%/}"/*) ! command -v mountpoint > /dev/null || mountpoint -q "$point" || printf "\\n%s" "$point" ;; esac',
-  'done',
-].join('\n');
-
-/**
- * Makes the snapshot `$2` by copying the idle database `$1` and appending its SHA-256, as etcd does. Fails if the
- * database changes meanwhile.
- */
-export const COPY_DATABASE = [
-  'cp -- "$1" "$2" && sum=$(sha256sum < "$2") && [ "$sum" = "$(sha256sum < "$1")" ] || exit',
-  `printf "$(printf %s "\${sum%% *}" | sed 's/../\\\\x&/g')" >> "$2"`,
-].join('\n');
 
 /** The source of a snapshot: the client URL of a responsive member, or the database file of an unresponsive one. */
 type SnapshotSource = { readonly endpoint: string } | { readonly database: string };

@@ -9,6 +9,7 @@ import { withModule } from '../../../etcd/client/manual-steps.ts';
 import { forgetLastLooks } from '../../../etcd/client/read-cluster.ts';
 import { readWalDir } from '../../../etcd/client/read-settings.ts';
 import { recordRestore } from '../../../etcd/client/survey/evidence.ts';
+import { PUT_IN_PLACE } from '../../../host/scripts/move-data.ts';
 import { plainPath, timeName } from '../../common/paths.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { whyInUse } from '../../files/rsync_dir-compare.ts';
@@ -16,7 +17,7 @@ import { walDirParam } from '../wal-dir-param.ts';
 import { buildData, checkSource, isPrepared, type RestoreSource } from './build-data.ts';
 import { identityIn, lintNewMember, newIdentity, newMemberParams } from './new-member.ts';
 import { restoreWords } from './restore-command.ts';
-import { PUT_IN_PLACE, readTarget, TEMPORARY } from './restore-target.ts';
+import { readTarget, TEMPORARY } from './restore-target.ts';
 
 const params = Type.Object(
   {

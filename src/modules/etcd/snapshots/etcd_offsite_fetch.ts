@@ -6,6 +6,7 @@ import { findCopy, isOffsite, snapshotNameOf } from '../../../etcd/client/offsit
 import { copySnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { withScratch } from '../../../etcd/client/snapshot/scratch.ts';
 import { readCommand } from '../../../host/read-command.ts';
+import { MAKE_PRIVATE_DIRECTORY } from '../../../host/scripts/move-data.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { controlHostOf, passedOverField, sourceParams, withCopy } from './snapshot-source.ts';
 
@@ -46,7 +47,7 @@ export const etcdOffsiteFetch = act<typeof params, typeof returns>({
     const result = { changed: false, path, passed_over: passedOver } as const;
     if ((await host.read(readCommand(['test', '-f', path]))).code === 0) return result;
     await withCopy(host, { ...given, snapshot }, async copy => {
-      await runChecked(host, ['sh', '-c', 'umask 077; mkdir -p -- "$1"', 'sh', parent]);
+      await runChecked(host, ['sh', '-c', MAKE_PRIVATE_DIRECTORY, 'sh', parent]);
       await withScratch(host, { parent, bytes: copy.size }, async directory => {
         const partial = posix.join(directory, 'snapshot');
         await copySnapshot(copy, { host, path: partial }, copy.size);
