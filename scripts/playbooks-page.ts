@@ -1,4 +1,9 @@
-import { EVERYWHERE, type PlaybookName, playbooksByGroup, shippedPlaybooks } from '../src/core/shipped-playbooks.ts';
+import {
+  EVERYWHERE,
+  type PlaybookName,
+  playbooksByGroup,
+  shippedPlaybooks,
+} from '../src/platforms/shipped-playbooks.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');

@@ -6,7 +6,7 @@ export type { MembershipRisk, OpaqueRisk, Risk, ServiceRisk } from './core/guard
 export { noRisks } from './core/guard.ts';
 export type { Clock, Host, LocalFiles, Out, Probe, RunOptions } from './core/host.ts';
 export type { Change, Module, ModuleFinding, Observation } from './core/module.ts';
-export type { RunEffect } from './core/run-effect.ts';
+export type { RunEffect } from './core/modules/run-effect.ts';
 export type { Json } from './core/value.ts';
 export { readCommand } from './host/read-command.ts';
 export { defineModule } from './sdk/custom/define.ts';

@@ -1,4 +1,4 @@
-import { playbookNames, playbooksByGroup, shippedPlaybooks } from '../core/shipped-playbooks.ts';
+import { playbookNames, playbooksByGroup, shippedPlaybooks } from '../platforms/shipped-playbooks.ts';
 
 /** Lists the shipped playbooks by group, for the help of `quorate run`. */
 export function shippedPlaybooksHelp(): string {

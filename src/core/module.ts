@@ -1,15 +1,15 @@
 // A module is its schemas, its documentation and the functions of its kind. What only some modules can do is in
-// `module-abilities.ts`.
+// `modules/abilities.ts`.
 
 import type { Change } from './events/change.ts';
 import type { Risk } from './guard.ts';
 import type { Host, LocalFiles, Probe } from './host.ts';
-import type * as can from './module-abilities.ts';
-import type { RunEffect } from './run-effect.ts';
+import type * as can from './modules/abilities.ts';
+import type { RunEffect } from './modules/run-effect.ts';
 import type { Static, TObject, TSchema } from './schema.ts';
 import type { Json } from './value.ts';
 
-export type { ModuleFinding } from './module-abilities.ts';
+export type { ModuleFinding } from './modules/abilities.ts';
 export type { Change };
 
 /** The desired state exists. */

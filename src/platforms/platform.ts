@@ -1,10 +1,10 @@
 import type { EtcdCluster, PlatformName } from '../core/cluster.ts';
 import type { MemberPlatform, Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
-import type { PlaybookName } from '../core/shipped-playbooks.ts';
 import type { EffectiveRole } from './bcm/devices.ts';
 import type { Layout, Overrides, Traits } from './description.ts';
 import type { EtcdRoleSource, ManualSteps } from './manual-steps.ts';
+import type { PlaybookName } from './shipped-playbooks.ts';
 
 /**
  * Everything that differs between the systems that run the members of a cluster. Code reads a platform only through

@@ -1,7 +1,6 @@
 // The platforms by name. No code outside this folder branches on the platform.
 
 import { type EtcdCluster, PLATFORM_NAMES, type PlatformName, type PlatformVariant } from '../core/cluster.ts';
-import { type PlaybookName, shippedPlaybooks } from '../core/shipped-playbooks.ts';
 import { BCM_DIRECTORIES } from './bcm/cluster.ts';
 import { bcm } from './bcm/platform.ts';
 import { external } from './external/platform.ts';
@@ -9,6 +8,7 @@ import { kubeadmExternal } from './kubeadm/external-etcd.ts';
 import { kubeadm } from './kubeadm/platform.ts';
 import { local } from './local/platform.ts';
 import type { Platform } from './platform.ts';
+import { type PlaybookName, shippedPlaybooks } from './shipped-playbooks.ts';
 import { systemd } from './systemd/platform.ts';
 
 const platforms: Readonly<Record<PlatformVariant, Platform>> = {

@@ -1,8 +1,8 @@
 // A test can name several platforms and sizes. Each combination is a case.
 import { posix } from 'node:path';
 import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
-import { isPlaybookName } from '../core/shipped-playbooks.ts';
 import { supports } from '../platforms/registry.ts';
+import { isPlaybookName } from '../platforms/shipped-playbooks.ts';
 import { type NamedFault, namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
 import type { PlaybookTest } from './schema.ts';

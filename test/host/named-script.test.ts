@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { PUT_IN_PLACE } from '../../src/host/scripts/move-data.ts';
+import { PUT_IN_PLACE, SAVE_SNAPSHOT } from '../../src/host/scripts/move-data.ts';
 import { nameOfScript, withoutScriptNames } from '../../src/host/scripts/named-script.ts';
-import { SAVE_SNAPSHOT } from '../../src/host/scripts/save-snapshot.ts';
 
 test('a script is known by its first line, also if it contains another script', () => {
   expect(nameOfScript(PUT_IN_PLACE)).toBe('put-in-place');

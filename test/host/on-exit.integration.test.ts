@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { PREVIEW_MANIFESTS } from '../../src/host/scripts/control-plane.ts';
-import { SAVE_SNAPSHOT } from '../../src/host/scripts/save-snapshot.ts';
+import { SAVE_SNAPSHOT } from '../../src/host/scripts/move-data.ts';
 import { EXPORT_OBJECTS, TEST_RESTORE } from '../../src/host/scripts/snapshots.ts';
 import { SIGN_CERTIFICATE } from '../../src/host/scripts/tls.ts';
 import { TRY_SETTINGS } from '../../src/host/scripts/try-settings.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { EVERYWHERE, playbookNames, shippedPlaybooks } from '../../src/core/shipped-playbooks.ts';
 import { platformOf, supports, whyUnsupported } from '../../src/platforms/registry.ts';
+import { EVERYWHERE, playbookNames, shippedPlaybooks } from '../../src/platforms/shipped-playbooks.ts';
 
 test('the table has every file in playbooks, and no other name', () => {
   const files = readdirSync('playbooks').filter(file => file.endsWith('.yml'));

@@ -1,7 +1,7 @@
 // Finds problems that would prevent another etcd version from running on a member, without starting it.
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { OLD_DATA } from '../../host/scripts/old-data.ts';
+import { OLD_DATA } from '../../host/scripts/read-member-data.ts';
 import { displayName, type Member } from '../model/cluster.ts';
 import type { EtcdSettings } from '../model/settings.ts';
 import { lastLine } from './client.ts';

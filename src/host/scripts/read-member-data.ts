@@ -23,3 +23,5 @@ export const FIRST_START_IN_JOURNAL =
   'journalctl --unit=etcd --no-pager --since="@$((created - 5))" --until="@$((created + 60))" 2>/dev/null';
 
 export const READ_MEMBER_DATA = namedScript('read-member-data', memberDataScript(FIRST_START_IN_JOURNAL));
+
+export const OLD_DATA = namedScript('old-data');

@@ -1,5 +1,5 @@
 import { control } from '../../core/module.ts';
-import type { RunEffect } from '../../core/run-effect.ts';
+import type { RunEffect } from '../../core/modules/run-effect.ts';
 import { Type } from '../../core/schema.ts';
 import { nextCommandOf, nextParam } from './next-param.ts';
 

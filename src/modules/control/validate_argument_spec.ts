@@ -1,7 +1,7 @@
 import { switchOf } from '../../core/ansible/connection-vars.ts';
 import { secretArguments } from '../../core/commands/secret-arguments.ts';
 import { control } from '../../core/module.ts';
-import type { RunEffect } from '../../core/run-effect.ts';
+import type { RunEffect } from '../../core/modules/run-effect.ts';
 import { Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 

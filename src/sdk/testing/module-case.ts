@@ -2,7 +2,7 @@ import type { Evidence, Risk } from '../../core/guard.ts';
 import type { Out } from '../../core/host.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
 import type { Change, ModuleFinding } from '../../core/module.ts';
-import type { RunEffect } from '../../core/run-effect.ts';
+import type { RunEffect } from '../../core/modules/run-effect.ts';
 import type { Json } from '../../core/value.ts';
 
 /** A host's answer to one command. The default is status 0 and no output. */

@@ -13,6 +13,7 @@ const running = podOutput({ pid: 40 });
 const stopped = podOutput({ path: STOPPED_ETCD_MANIFEST });
 const MOVE_AWAY = `mv -- ${ETCD_MANIFEST} ${STOPPED_ETCD_MANIFEST}`;
 const MOVE_BACK = `mv -- ${STOPPED_ETCD_MANIFEST} ${ETCD_MANIFEST}`;
+const DELETE_LOG = 'rm -f -- /var/log/etcd-stopped.log';
 const WAKE = `sh -c ${RESTART_WAITING_KUBELET}`;
 const TERMINATE = signalArgv('etcd', 40, 'TERM').join(' ');
 
@@ -72,7 +73,9 @@ export const cases: readonly ModuleCase[] = [
     name: 'a start shows the annotation that it writes',
     params: { state: 'started' },
     hosts: {
-      node001: { answers: { ...node(stopped, stopped, stopped, running).node001.answers, [WRITE_MARKED]: '' } },
+      node001: {
+        answers: { ...node(stopped, stopped, stopped, running).node001.answers, [WRITE_MARKED]: '', [DELETE_LOG]: '' },
+      },
     },
     expect: {
       changes: [
@@ -80,7 +83,7 @@ export const cases: readonly ModuleCase[] = [
         { what: `${ETCD_MANIFEST}: annotation quorate/started-at`, after: 'the time of this start' },
       ],
       risks: [{ kind: 'start', hosts: ['node001'] }],
-      runs: [WRITE_MARKED, WAKE, MOVE_BACK].map(command => `node001: ${command}`),
+      runs: [WRITE_MARKED, WAKE, MOVE_BACK, DELETE_LOG].map(command => `node001: ${command}`),
     },
   },
   {

@@ -1,4 +1,4 @@
-import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../src/host/scripts/save-snapshot.ts';
+import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../src/host/scripts/move-data.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { databaseAnswers, databaseAt } from '../../support/database-answers.ts';
 import type { FakeCluster } from '../../support/etcd-answers.ts';

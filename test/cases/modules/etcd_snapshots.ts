@@ -1,4 +1,4 @@
-import { SAVE_SNAPSHOT } from '../../../src/host/scripts/save-snapshot.ts';
+import { SAVE_SNAPSHOT } from '../../../src/host/scripts/move-data.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { answersOn, etcdctl, type FakeCluster, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 

@@ -1,4 +1,4 @@
-import { OLD_DATA } from '../../../src/host/scripts/old-data.ts';
+import { OLD_DATA } from '../../../src/host/scripts/read-member-data.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { answersOn, NODE1, NODE2 } from '../../support/etcd-answers.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';

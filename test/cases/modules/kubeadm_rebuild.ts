@@ -5,6 +5,8 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'another platform is refused, and pointed to restore-cluster',
     params: { snapshot: 'offsite:etcd', offsite_key: '/root/key', digest: '0' },
-    expect: { failure: { code: 'task-failed', message: /the platform is bcm/, hint: /restore-cluster/ } },
+    expect: {
+      failure: { code: 'task-failed', message: /on the platform bcm, only on kubeadm/, hint: /restore-cluster/ },
+    },
   },
 ];

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { readCluster } from '../../../src/etcd/client/read-cluster.ts';
 import { CLUSTER_LOOK } from '../../../src/host/read-command.ts';
+import { withoutScriptNames } from '../../../src/host/scripts/named-script.ts';
 import { commandText, scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 import { answersOn, clientUrlOf, etcdctl, type FakeCluster, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 
@@ -27,7 +28,7 @@ function shortLook({ members }: FakeCluster): string {
   const up = members.filter(({ down }) => !down);
   const urls = [up, up.filter(({ learner }) => !learner)].map(some => some.map(({ name }) => clientUrlOf(name)).join());
   const tls = '--cacert=/etc/ca.pem --cert=/etc/client.pem --key=/etc/client.key';
-  return `sh -c ${CLUSTER_LOOK} look ${clientUrlOf('node001')} ${urls.join(' ')} /cm/etcdctl ${tls} --command-timeout=1s --write-out=json`;
+  return `sh -c ${withoutScriptNames(CLUSTER_LOOK)} look ${clientUrlOf('node001')} ${urls.join(' ')} /cm/etcdctl ${tls} --command-timeout=1s --write-out=json`;
 }
 
 /** A host whose answers can be replaced, also by promises. `asked` has the commands of the last look. */

@@ -5,7 +5,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { SAVE_SNAPSHOT } from '../../../src/host/scripts/save-snapshot.ts';
+import { SAVE_SNAPSHOT } from '../../../src/host/scripts/move-data.ts';
 
 let folder: string;
 let directory: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunEffect } from '../../../src/core/run-effect.ts';
+import type { RunEffect } from '../../../src/core/modules/run-effect.ts';
 import { eventsOf, runSteps, says, task } from '../../support/world.ts';
 
 const pauses = (effect: RunEffect) => ({ ...says, name: 'pause', control: () => [effect] });

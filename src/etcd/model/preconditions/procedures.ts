@@ -1,4 +1,3 @@
-import type { PlaybookName } from '../../../core/shipped-playbooks.ts';
 import * as maintenance from './maintenance.ts';
 import * as membership from './membership.ts';
 import { needsQuorum } from './rules.ts';
@@ -48,7 +47,7 @@ const procedures = {
   'update-api-servers': { rules: quorum },
   'update-etcd': { rules: maintenance.restartMembers },
   'update-peer-url': { rules: maintenance.updatePeerUrl },
-} as const satisfies Readonly<Partial<Record<PlaybookName, Preconditions>>>;
+} as const satisfies Readonly<Record<string, Preconditions>>;
 
 /** A shipped playbook that has preconditions. */
 export type Procedure = keyof typeof procedures;

@@ -1,5 +1,5 @@
 import { formOf, isForm, mapWithForm } from '../../../core/ansible/forms.ts';
-import type { RunEffect } from '../../../core/run-effect.ts';
+import type { RunEffect } from '../../../core/modules/run-effect.ts';
 import { isMap, type Value, type ValueMap } from '../../../core/value.ts';
 import type { Pass } from '../state/pass.ts';
 import type { RunInventory } from '../variables/run-inventory.ts';

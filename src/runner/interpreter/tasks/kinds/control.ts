@@ -3,7 +3,7 @@ import { commandFor, type NextCommand, SITE_INPUTS } from '../../../../core/comm
 import { unreachable } from '../../../../core/event.ts';
 import { Cancelled, Failure } from '../../../../core/failure.ts';
 import type { ControlModule } from '../../../../core/module.ts';
-import type { RunEffect } from '../../../../core/run-effect.ts';
+import type { RunEffect } from '../../../../core/modules/run-effect.ts';
 import { type Json, mergedMaps, type ValueMap } from '../../../../core/value.ts';
 import { pause } from '../../../../host/retry.ts';
 import type { ModuleOutcome } from '../../result.ts';

@@ -1,6 +1,6 @@
 // Every shipped playbook. Refusals by platform, the help of `quorate run` and the tables of the manual follow from this.
 
-import type { PlatformVariant } from './cluster.ts';
+import type { PlatformVariant } from '../core/cluster.ts';
 
 /** The groups of playbooks with their titles, in the order in which they are shown. */
 export const playbookGroups = {

@@ -1,5 +1,5 @@
-import type { NextCommand } from './commands/next-command.ts';
-import type { Json } from './value.ts';
+import type { NextCommand } from '../commands/next-command.ts';
+import type { Json } from '../value.ts';
 
 /** An effect that the runner carries out itself, without a host. */
 export type RunEffect =

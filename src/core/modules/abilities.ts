@@ -1,15 +1,15 @@
 // What a module can do besides the functions of its kind. Each ability is a small interface that one part of quorate
-// asks about, and most modules have none of them. `module.ts` says which abilities each kind may have.
+// asks about, and most modules have none of them. `../module.ts` says which abilities each kind may have.
 
-import type { LeftFile } from './event.ts';
-import type { Risk } from './guard.ts';
-import type { Probe } from './host.ts';
-import type { ManualStep, ManualStepContext } from './manual-steps.ts';
-import type { Validate } from './parameters/schema-error.ts';
-import type { KeptFile } from './platform/provisioning.ts';
-import type { Static, TObject, TSchema } from './schema.ts';
-import type { Evidence } from './survey/evidence.ts';
-import type { Json } from './value.ts';
+import type { LeftFile } from '../event.ts';
+import type { Risk } from '../guard.ts';
+import type { Probe } from '../host.ts';
+import type { ManualStep, ManualStepContext } from '../manual-steps.ts';
+import type { Validate } from '../parameters/schema-error.ts';
+import type { KeptFile } from '../platform/provisioning.ts';
+import type { Static, TObject, TSchema } from '../schema.ts';
+import type { Evidence } from '../survey/evidence.ts';
+import type { Json } from '../value.ts';
 
 /** A module's own finding about its parameters; `at` is the path of the parameter. */
 export interface ModuleFinding {

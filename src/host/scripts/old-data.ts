@@ -1,3 +1,0 @@
-import { namedScript } from './named-script.ts';
-
-export const OLD_DATA = namedScript('old-data');
