@@ -96,6 +96,8 @@ const STATE: readonly ClusterRule[] = [
     kinds: ['cluster-apart', 'stray-etcd'],
     when: "An etcd that is not a member runs on one of the cluster's hosts.",
     needs: ['strangers'],
+    // The members log an error for each message that it sends them.
+    explains: { kinds: ['errors-logged'], anywhere: true },
     find: separateClusters,
   },
   {
