@@ -36,6 +36,8 @@ export function presumedCluster(
       return [];
     // A node may be set up to run etcd without having been added.
     if (isForeign && report && peerId === undefined && peers.every(({ node }) => node !== undefined)) return [];
+    const isDropped = storedCluster?.members.every(({ id }) => id !== owner?.memberId) === true;
+    if (owner && isDropped && report?.signs.has('removed')) return [];
     const urls = report?.settings.get('initial-advertise-peer-urls')?.split(',');
     // Up to 3.5.19, etcd does not store that a member which joined later has started, and a blank host cannot show it.
     const wasReinstalled = report?.host?.conditions?.isBlank && lastHosts.includes(name);

@@ -83,7 +83,9 @@ export class Witness {
   get isRefoundedUnseen(): boolean {
     const { nodes, healthyVoters } = this.#cluster;
     return (
-      healthyVoters.length > 0 && !nodes.some(({ name, data }) => data && this.#isOwn(data) && this.#roles().has(name))
+      healthyVoters.length > 0 &&
+      this.#voters.length === 0 &&
+      !nodes.some(({ name, data }) => data && this.#isOwn(data) && this.#roles().has(name))
     );
   }
 
