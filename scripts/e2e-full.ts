@@ -19,7 +19,7 @@ interface TestFile {
   readonly path: string;
 }
 
-interface Outcome extends TestFile {
+interface FileResult extends TestFile {
   readonly durationMs: number;
   readonly tests: readonly TestResult[];
   readonly restarted: readonly string[];
@@ -44,7 +44,7 @@ function counts(tests: readonly TestResult[]): string {
 
 const duration = (ms: number): string => prettyMs(ms, { secondsDecimalDigits: 0 }).padStart(8);
 
-async function run(file: TestFile): Promise<Outcome> {
+async function run(file: TestFile): Promise<FileResult> {
   const stem = join(KEPT, file.part, basename(file.path, '.test.ts'));
   const log = `${stem}.log`;
   const reporters = ['--reporter=verbose', '--reporter=json', `--outputFile.json=${stem}.json`];
@@ -65,9 +65,9 @@ async function run(file: TestFile): Promise<Outcome> {
 }
 
 /** Runs the files, each of which has at most one practice cluster at a time. */
-async function runTogether(files: readonly TestFile[], jobs: number): Promise<Outcome[]> {
+async function runTogether(files: readonly TestFile[], jobs: number): Promise<FileResult[]> {
   const waiting = new Set(files);
-  const outcomes: Outcome[] = [];
+  const outcomes: FileResult[] = [];
   async function work(job: number): Promise<void> {
     for (const file of waiting) {
       if (job >= MOST_CONTROL_PLANES && hasControlPlane(file.part)) continue;

@@ -250,6 +250,13 @@ describe('layers', () => {
     expect(cyclesIn(imports)).toEqual([]);
   });
 
+  test.each(['Risk', 'Check', 'Outcome', 'Fault', 'Answer', 'Evidence'])('%s has at most one meaning', async name => {
+    const declaration = new RegExp(`^(export )?(interface|type|class) ${name}\\b`, 'm');
+    const declaring = [];
+    for (const file of files) if (declaration.test(await readFile(join(root, file), 'utf8'))) declaring.push(file);
+    expect(declaring.slice(1)).toEqual([]);
+  });
+
   test('no folder has more files than a reader can take in', () => {
     const sizes = Map.groupBy(files, dirname);
     const large = [...sizes].filter(([, inside]) => inside.length > 27).map(([folder]) => folder);

@@ -3,10 +3,10 @@ import type { Change } from './events/change.ts';
 import type { membershipView, plannedChange, quorumStatus, Risk, RiskOf, refusal, verdict } from './events/risks.ts';
 import type { Host, Probe } from './host.ts';
 import type { Static } from './schema.ts';
-import type { Check, ExaminationScope } from './survey/checks.ts';
-import type { Evidence } from './survey/evidence.ts';
+import type { ExaminationScope, Measurement } from './survey/checks.ts';
+import type { SnapshotEvidence } from './survey/evidence.ts';
 
-export type { ClusterAccess, Evidence, Risk };
+export type { ClusterAccess, Risk, SnapshotEvidence };
 
 // These types are defined and documented in `events/risks.ts`.
 export type MembershipRisk = RiskOf<'membership'>;
@@ -65,7 +65,7 @@ export function refusalsOf({ refusals, allowName, reason, next = '' }: Verdict):
 export interface GuardContext {
   /** The host on which the change is about to be made. */
   readonly probe: Probe;
-  readonly evidence: readonly Evidence[];
+  readonly evidence: readonly SnapshotEvidence[];
   readonly nowMs: number;
   /** The IDs of the clusters that the run has restored, or whose restore it completes. */
   readonly restoredClusters?: ReadonlySet<string>;
@@ -119,7 +119,7 @@ export interface Guard {
    */
   locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>;
   /** Measures a cluster without changing a key. Returns undefined if it has no quorum or cannot be read. */
-  examine(host: Host, access: ClusterAccess, scope: ExaminationScope): Promise<readonly Check[] | undefined>;
+  examine(host: Host, access: ClusterAccess, scope: ExaminationScope): Promise<readonly Measurement[] | undefined>;
   /** Lists the files and folders that a host's etcd reads. Returns undefined if they cannot be determined. */
   filesOfEtcd(probe: Probe): Promise<readonly string[] | undefined>;
   /** Describes any other etcd clusters that are serving on the hosts of the cluster that `access` reaches. */

@@ -7,7 +7,7 @@ import type { BootObstacle } from './platform/provisioning.ts';
 import type { LogRange, ServiceCommands, ServiceProcess } from './platform/service.ts';
 import type { HostSettings } from './platform/settings.ts';
 import type { ClusterMemory } from './survey/cluster-memory.ts';
-import type { Evidence } from './survey/evidence.ts';
+import type { SnapshotEvidence } from './survey/evidence.ts';
 
 /** The result of a command. Output is UTF-8 text; `code` is the exit status, 128 + n if signal n ended it. */
 export interface Out {
@@ -199,7 +199,7 @@ export interface Probe {
   /** In check mode: the risks of all earlier changes that a real run would have made, in order. Empty in a real run. */
   readonly assumed: readonly Risk[];
   /** The facts that earlier tasks of the run have proved. */
-  readonly evidence?: readonly Evidence[];
+  readonly evidence?: readonly SnapshotEvidence[];
   read(command: ReadCommand): Promise<Out>;
   /** Reads a file. Returns undefined if it does not exist. */
   readFile(path: string): Promise<Uint8Array | undefined>;

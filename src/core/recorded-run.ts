@@ -8,7 +8,7 @@ import {
   type Where,
 } from './event.ts';
 import type { Change } from './events/change.ts';
-import type { Evidence } from './survey/evidence.ts';
+import type { SnapshotEvidence } from './survey/evidence.ts';
 import type { JobRecord } from './transport.ts';
 import type { Json, Value } from './value.ts';
 
@@ -31,7 +31,7 @@ export interface RecordedResult {
    * In a simulation, the evidence that the task is assumed to have produced. In a real run, the evidence is part of the
    * result.
    */
-  readonly proved?: readonly Evidence[] | undefined;
+  readonly proved?: readonly SnapshotEvidence[] | undefined;
 }
 
 /** A change that was announced and whose outcome is unknown. */

@@ -6,7 +6,7 @@ import { allFollowOneLeader, votersOf } from '../etcd/model/cluster.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { CHECKS, type CheckName } from './checks/all.ts';
 import { withoutHearsay } from './checks/breakaway.ts';
-import type { Outcome } from './checks/check.ts';
+import type { CheckOutput } from './checks/check.ts';
 import { type ClusterEvidence, examinedMembers } from './checks/check.ts';
 import { ownClockOffset } from './checks/clocks.ts';
 import { differencesOf } from './checks/clues/differences.ts';
@@ -79,7 +79,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   };
 }
 
-const runCheck = (name: CheckName, evidence: ClusterEvidence): Outcome => CHECKS[name](evidence);
+const runCheck = (name: CheckName, evidence: ClusterEvidence): CheckOutput => CHECKS[name](evidence);
 
 export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): ClusterEvidence {
   const site = withActualPlatform(given, situation);

@@ -1,7 +1,7 @@
 // Collects the observations that need no action, and decides which of them belong on the first screen.
 
 import { describeExposedKeys } from './checks/backups.ts';
-import type { ClusterEvidence, HostNote, Outcome } from './checks/check.ts';
+import type { CheckOutput, ClusterEvidence, HostNote } from './checks/check.ts';
 import { changesSinceHealth } from './checks/clues/changes.ts';
 import { otherPrograms } from './checks/clues/other-programs.ts';
 import { nearbyData } from './checks/nearby-data.ts';
@@ -15,7 +15,7 @@ export interface Note {
 
 export function notesOn(
   findings: readonly Finding[],
-  outcomes: readonly Outcome[],
+  outcomes: readonly CheckOutput[],
   evidence: ClusterEvidence,
 ): readonly Note[] {
   const malfunctions = findings.filter(isMalfunction);

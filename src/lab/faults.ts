@@ -26,12 +26,12 @@ export const faults = [
   'drop-ssh',
   'skew-clock',
 ] as const;
-export type Fault = (typeof faults)[number];
+export type LabFaultName = (typeof faults)[number];
 
-const faultsOfEtcd: readonly Fault[] = ['kill-etcd', 'freeze-etcd', 'thaw-etcd'];
+const faultsOfEtcd: readonly LabFaultName[] = ['kill-etcd', 'freeze-etcd', 'thaw-etcd'];
 
 /** Applies the fault and returns a line about the new state. */
-export async function inflict(lab: Lab, fault: Fault, hostName: string): Promise<string> {
+export async function inflict(lab: Lab, fault: LabFaultName, hostName: string): Promise<string> {
   const { machine, record, paths } = lab;
   // A head node cannot be wiped, because the lab depends on its disk.
   const isForNodes = fault === 'wipe' || (faultsOfEtcd.includes(fault) && !record.members.includes(hostName));
@@ -114,7 +114,7 @@ async function setSwitch(lab: Lab, assignment: string): Promise<void> {
   if (exitCode !== 0) throw new LabProblem('usage', (stderr || stdout).trim().split('\n').at(-1) ?? assignment);
 }
 
-export function isFault(word: string): word is Fault {
+export function isFault(word: string): word is LabFaultName {
   return faults.some(fault => fault === word);
 }
 

@@ -12,7 +12,7 @@ import { inSync, type LearnerProgress, readProgress, whyNotInSync } from '../etc
 import { type ClusterView, readCluster } from '../etcd/client/read-cluster.ts';
 import { accessParams } from '../etcd/client/schemas.ts';
 import { Arrival, leaderBytes } from '../etcd/client/snapshot/arrival.ts';
-import type { Answer } from '../etcd/model/answer.ts';
+import type { ValueOrReason } from '../etcd/model/answer.ts';
 import { displayName, isStarted, type ObservedMember } from '../etcd/model/cluster.ts';
 import { AGAIN, AgainIn, pollEagerly } from '../host/retry.ts';
 import { platformOf } from '../platforms/registry.ts';
@@ -155,7 +155,7 @@ interface Found extends ClusterView {
 }
 
 type Look =
-  | { readonly kind: 'found'; readonly found: Found; readonly progress?: Answer<LearnerProgress> }
+  | { readonly kind: 'found'; readonly found: Found; readonly progress?: ValueOrReason<LearnerProgress> }
   | { readonly kind: 'blind'; readonly why: string };
 
 async function lookAt(probe: Probe, p: Params, known: Found | undefined): Promise<Look> {

@@ -1,10 +1,10 @@
-import type { Answer } from './schema.ts';
+import type { WrittenAnswer } from './schema.ts';
 
 /** A command, module or lookup that the test has no answer for. */
 export interface Question {
   readonly text: string;
   /** An answer that would fit, with a neutral result. */
-  readonly example: Answer;
+  readonly example: WrittenAnswer;
 }
 
 /** A reason why a trial has failed. */

@@ -172,6 +172,6 @@ export const testFileSchema = Type.Array(test, {
 });
 
 export type PlaybookTest = Static<typeof test>;
-export type Answer = Static<typeof answer>;
+export type WrittenAnswer = Static<typeof answer>;
 export type Expectations = Static<typeof expect>;
 export type ExpectedFile = Static<typeof expectedFile>;

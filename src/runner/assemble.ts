@@ -3,7 +3,7 @@
 import type { RunEvent } from '../core/event.ts';
 import { Consent } from './dry-run/consent.ts';
 import { DryRunState } from './dry-run/dry-run-state.ts';
-import { type Fault, faultOf } from './interpreter/fault.ts';
+import { faultOf, type TaskFault } from './interpreter/fault.ts';
 import type { RunContext } from './interpreter/run-context.ts';
 import { Halting } from './interpreter/state/halting.ts';
 import { HiddenTasks } from './interpreter/state/no-log.ts';
@@ -21,7 +21,7 @@ import { newSafetyState } from './safety/safety-state.ts';
 export function assemble(deps: RunDeps, options: PassOptions): Assembly {
   const { check, connections, recorder } = options;
   const hiddenTasks = new HiddenTasks();
-  const failedHosts = new Map<string, Fault>();
+  const failedHosts = new Map<string, TaskFault>();
   const { halt, halted, waitSignal } = new Halting(deps, emit, () => undo.inProgress);
   const run: RunContext = {
     deps,

@@ -8,7 +8,7 @@ import { assemble } from './assemble.ts';
 import { showPlannedChanges } from './dry-run/confirm.ts';
 import { needsConfirmation } from './dry-run/dry-run.ts';
 import { endRun } from './end-run.ts';
-import { type Fault, faultOf } from './interpreter/fault.ts';
+import { faultOf, type TaskFault } from './interpreter/fault.ts';
 import { Connections } from './interpreter/hosts/connections.ts';
 import { loginOfRun } from './interpreter/hosts/login.ts';
 import type { Pass } from './interpreter/state/pass.ts';
@@ -41,7 +41,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   const isUndo = deps.recordedRun?.undoes === true;
   // The pass that determines the result. It is the dry run if that leaves nothing to do.
   let decisive = own;
-  let fault: Fault | undefined;
+  let fault: TaskFault | undefined;
   const ended = new AbortController();
   try {
     Object.assign(pass.connections, await deps.detectPlatform?.(probeForRun('localhost', pass)));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hashOf, keysOf, votersOf } from '../../src/lab/writer/answers.ts';
 import { CannotCheck, check, readAcknowledgements } from '../../src/lab/writer/check.ts';
-import { fromBase64, type Gateway, type Outcome } from '../../src/lab/writer/gateway.ts';
+import { fromBase64, type Gateway, type WriteResult } from '../../src/lab/writer/gateway.ts';
 import { write } from '../../src/lab/writer/write.ts';
 
 const members = {
@@ -21,11 +21,11 @@ test('voters are the members that are no learners and were started', () => {
 test.each([
   [
     'no member lists the members (https://10.141.0.1:2379: connect ECONNREFUSED)',
-    (): Outcome => ({ kind: 'refused', why: 'connect ECONNREFUSED' }),
+    (): WriteResult => ({ kind: 'refused', why: 'connect ECONNREFUSED' }),
   ],
   [
     'the keys of node001 cannot be read: etcdserver: request timed out, as when there is no quorum',
-    (path: string): Outcome =>
+    (path: string): WriteResult =>
       path.endsWith('/list')
         ? { kind: 'answer', body: members }
         : { kind: 'unknown', why: '503 {"error":"x","message":"etcdserver: request timed out","code":14}' },
@@ -56,7 +56,7 @@ test('a line that was not finished is no acknowledgement', () => {
 });
 
 /** Writes against answers that are made up, in a time that passes only by waiting: 100 ms a put. */
-async function writeAgainst(answers: readonly Outcome[]) {
+async function writeAgainst(answers: readonly WriteResult[]) {
   const stop = new AbortController();
   const asked: string[] = [];
   const acknowledged: string[] = [];
@@ -88,9 +88,9 @@ async function writeAgainst(answers: readonly Outcome[]) {
   return { report, asked, acknowledged };
 }
 
-const put = (revision: string): Outcome => ({ kind: 'answer', body: { header: { revision } } });
-const refused: Outcome = { kind: 'refused', why: 'ECONNREFUSED' };
-const unknown: Outcome = { kind: 'unknown', why: 'no answer within 1000 ms' };
+const put = (revision: string): WriteResult => ({ kind: 'answer', body: { header: { revision } } });
+const refused: WriteResult = { kind: 'refused', why: 'ECONNREFUSED' };
+const unknown: WriteResult = { kind: 'unknown', why: 'no answer within 1000 ms' };
 
 test('each key is put once, at the endpoints in turn; only what was acknowledged is noted', async () => {
   const { report, asked, acknowledged } = await writeAgainst([put('2'), refused, unknown, put('3')]);
@@ -100,7 +100,7 @@ test('each key is put once, at the endpoints in turn; only what was acknowledged
 });
 
 test('the longest gap counts from the start and to the end', async () => {
-  const gap = async (...answers: Outcome[]) => {
+  const gap = async (...answers: WriteResult[]) => {
     const { report } = await writeAgainst(answers);
     return `${report.longestGapMs} from ${report.longestGapAt.slice(17, 23)}`;
   };

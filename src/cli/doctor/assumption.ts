@@ -15,7 +15,7 @@ export interface ExaminedSite {
   ask(commands: readonly string[]): Promise<CmshOutput>;
 }
 
-export interface Answer {
+export interface AssumptionResult {
   /** Whether the assumption holds. Absent if it can't be checked, for example because the site lacks the feature. */
   readonly asExpected?: boolean | undefined;
   /** The site's response, verbatim. */
@@ -28,7 +28,7 @@ export interface Assumption {
   readonly text: string;
   /** The source of the assumption, as one of the letters defined in docs/develop/cmsh.md. */
   readonly source: 'S' | 'D' | 'C' | 'I';
-  check(site: ExaminedSite): Promise<Answer>;
+  check(site: ExaminedSite): Promise<AssumptionResult>;
 }
 
 /** Formats a cmsh result for the report: stdout, then stderr, then the exit status unless it is 0. */
@@ -37,7 +37,10 @@ export function shown({ code, stdout, stderr }: CmshOutput): string {
 }
 
 /** Checks each host on which BCM runs etcd, in any cluster. Hosts with an inconclusive result do not count. */
-export async function onEachMember(site: ExaminedSite, check: (host: Probe) => Promise<Answer>): Promise<Answer> {
+export async function onEachMember(
+  site: ExaminedSite,
+  check: (host: Probe) => Promise<AssumptionResult>,
+): Promise<AssumptionResult> {
   const hosts = [...site.bcm.clusters.keys()];
   if (hosts.length === 0) return { said: 'BCM runs etcd on no node' };
   const answers = await Promise.all(hosts.map(host => check(otherHost(site.head, host))));

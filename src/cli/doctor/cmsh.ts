@@ -10,7 +10,7 @@ import { cleanLines, problemIn } from '../../platforms/bcm/output.ts';
 import { overlayPath, parseTogether, readTogether } from '../../platforms/bcm/reading.ts';
 import { RELEASE_FILE, versionInRelease, versionQuestion } from '../../platforms/bcm/version.ts';
 import type { EtcdRoleSource } from '../../platforms/manual-steps.ts';
-import { type Answer, type Assumption, type ExaminedSite, shown } from './assumption.ts';
+import { type Assumption, type AssumptionResult, type ExaminedSite, shown } from './assumption.ts';
 import { TRIAL_OVERLAY } from './trial.ts';
 
 const NO_OVERLAY = 'quorate-doctor';
@@ -115,7 +115,7 @@ export const etcdSource = (roles: ReadonlyMap<string, EtcdRoleSource | null>): E
   [...roles.values()].find(role => role !== null) ?? undefined;
 
 /** Sends one of quorate's queries to cmsh and checks that the output can be parsed. */
-async function isUnderstood<T>({ ask }: ExaminedSite, { commands, parse }: Question<T>): Promise<Answer> {
+async function isUnderstood<T>({ ask }: ExaminedSite, { commands, parse }: Question<T>): Promise<AssumptionResult> {
   const out = await ask(commands);
   const asExpected = !problemIn(out) && parse(out.stdout) !== undefined;
   return { asExpected, said: asExpected ? cleanLines(out.stdout).join('\n') : shown(out) };

@@ -7,13 +7,13 @@ import { CLUSTER_FLAGS, readEtcdClusterObject } from '../../platforms/bcm/etcd-c
 import { isExcluded } from '../../platforms/bcm/exclude-list.ts';
 import { harmOfMode, readBootList, readNextBoot, readSiteLists } from '../../platforms/bcm/provisioning.ts';
 import { readDevices } from '../../platforms/bcm/session.ts';
-import { type Answer, type Assumption, type ExaminedSite, onEachMember } from './assumption.ts';
+import { type Assumption, type AssumptionResult, type ExaminedSite, onEachMember } from './assumption.ts';
 
 /** Checks each member's node that BCM provisions. */
 async function onEachNode(
   site: ExaminedSite,
-  check: (host: Probe, device: Device) => Promise<Answer>,
-): Promise<Answer> {
+  check: (host: Probe, device: Device) => Promise<AssumptionResult>,
+): Promise<AssumptionResult> {
   const devices = await readDevices(site.head, site.cmsh);
   return await onEachMember(site, async host => {
     const device = devices.find(({ name, kind }) => name === host.name && kind === 'node');

@@ -1,6 +1,6 @@
 import { Cancelled } from '../../core/failure.ts';
 import { countOf } from '../output/text/format.ts';
-import type { Answer, Assumption, ExaminedSite } from './assumption.ts';
+import type { Assumption, AssumptionResult, ExaminedSite } from './assumption.ts';
 import { aboutCmsh } from './cmsh.ts';
 import { aboutEtcd } from './etcd.ts';
 import { aboutKubernetes } from './kubernetes.ts';
@@ -63,7 +63,7 @@ const SIGNS = { expected: '✔', unexpected: '✖', untold: '?' } as const;
 /**
  * Checks an assumption and reports an exception as an unexpected answer, since output that breaks quorate matters most.
  */
-async function checkOrTell(assumption: Assumption, site: ExaminedSite): Promise<Answer> {
+async function checkOrTell(assumption: Assumption, site: ExaminedSite): Promise<AssumptionResult> {
   try {
     return await assumption.check(site);
   } catch (error) {

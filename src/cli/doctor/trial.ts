@@ -9,7 +9,7 @@ import { overlayPath, parseTogether, readTogether } from '../../platforms/bcm/re
 import { invocation, scriptText } from '../../platforms/bcm/script.ts';
 import { change, readDevices, readEffectiveRoles } from '../../platforms/bcm/session.ts';
 import { readInteger, readYesNo } from '../../platforms/bcm/values.ts';
-import { type Answer, type Assumption, shown } from './assumption.ts';
+import { type Assumption, type AssumptionResult, shown } from './assumption.ts';
 
 export const TRIAL_OVERLAY = 'quorate-doctor-trial';
 
@@ -56,7 +56,7 @@ export class Trial {
   }
 
   /** Removes the clone if it may have been committed. This must also be called after an interruption. */
-  async remove(): Promise<Answer> {
+  async remove(): Promise<AssumptionResult> {
     if (!this.#mayExist) return { said: 'no clone was committed' };
     const before = await this.#read(TRIAL_OVERLAY);
     if (before)
@@ -75,7 +75,7 @@ export class Trial {
   }
 
   /** Runs the commands without their commit, and reads the clone in the same process. */
-  async #prepare(): Promise<Answer> {
+  async #prepare(): Promise<AssumptionResult> {
     const leftover = await this.#removeLeftover();
     if (leftover) return leftover;
     const source = await this.#read(this.#source);
@@ -101,7 +101,7 @@ export class Trial {
   }
 
   /** Removes the clone of a trial that was killed. Returns an answer if the name stays taken. */
-  async #removeLeftover(): Promise<Answer | undefined> {
+  async #removeLeftover(): Promise<AssumptionResult | undefined> {
     const found = await this.#read(TRIAL_OVERLAY);
     if (!found) return undefined;
     if (found.priority !== DISABLED || found.allHeadNodes || found.nodes.length + found.categories.length > 0)
@@ -114,7 +114,7 @@ export class Trial {
     return removal.asExpected ? undefined : { ...removal, said: `the clone of an earlier trial: ${removal.said}` };
   }
 
-  async #commit(): Promise<Answer> {
+  async #commit(): Promise<AssumptionResult> {
     if (!this.#prepared) return { said: 'not tried' };
     this.#mayExist = true;
     await change(this.#head, this.#cmsh, this.#prepared.commands);
@@ -123,7 +123,7 @@ export class Trial {
     return { asExpected: said === summarizeOverlay(this.#prepared.clone), said };
   }
 
-  async #checkRoles(): Promise<Answer> {
+  async #checkRoles(): Promise<AssumptionResult> {
     if (!this.#prepared) return { said: 'not tried' };
     const names = (await readDevices(this.#head, this.#cmsh)).map(({ name }) => name);
     const roles = await readEffectiveRoles(this.#head, this.#cmsh, names);

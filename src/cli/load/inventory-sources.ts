@@ -4,7 +4,7 @@ import { posix, resolve } from 'node:path';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Source } from '../../core/source.ts';
-import { Fault } from '../../language/runtime/fault.ts';
+import { OperandError } from '../../language/runtime/operand-error.ts';
 import { matchWithTimeout, readPattern } from '../../language/runtime/pattern.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
 import type { Io } from '../io.ts';
@@ -75,7 +75,7 @@ function isIgnored(io: Io, name: string): boolean {
       items(config.reading('inventory_ignore_patterns')).some(matches)
     );
   } catch (error) {
-    if (!(error instanceof Fault)) throw error;
+    if (!(error instanceof OperandError)) throw error;
     throw new Failure('invalid-setting', `Ansible's setting \`ignore_patterns\`: ${error.message}`);
   }
 }

@@ -4,7 +4,7 @@ import { parseDocument, type Scalar, visit } from 'yaml';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { PlaybookOptions } from '../../core/run-options.ts';
-import { Fault } from '../../language/runtime/fault.ts';
+import { OperandError } from '../../language/runtime/operand-error.ts';
 import { decryptVaultBytes, encryptVault, isVaulted } from '../../language/runtime/vault.ts';
 import { ask, canAsk } from '../ask.ts';
 import type { Io } from '../io.ts';
@@ -84,7 +84,7 @@ function vaultOf(passwords: readonly string[]): Vault {
       try {
         return { plain: decryptVaultBytes(text, password), password };
       } catch (error) {
-        if (!(error instanceof Fault)) throw error;
+        if (!(error instanceof OperandError)) throw error;
       }
     }
     return undefined;

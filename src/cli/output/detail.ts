@@ -32,7 +32,7 @@ export function foldedInto({ phase }: InPhase, { verbose = 0 }: Detail): string 
   return verbose === 0 ? phase : undefined;
 }
 
-interface Outcome {
+interface ShownResult {
   readonly status: ShownStatus;
   readonly changes: readonly Change[];
   readonly text?: string | undefined;
@@ -42,13 +42,13 @@ interface Outcome {
  * True if a step of a collapsed phase must be shown anyway, because it has a message for the user or a failure that was
  * not ignored.
  */
-export function needsAttention({ status, text }: Outcome): boolean {
+export function needsAttention({ status, text }: ShownResult): boolean {
   if (status === 'unknown') return false;
   return text !== undefined || ['failed', 'unreachable', 'rescued', 'stopped'].includes(status);
 }
 
 /** True if a step has changed something, or in check mode would. */
-export function isChange({ status, changes }: Outcome): boolean {
+export function isChange({ status, changes }: ShownResult): boolean {
   return status === 'changed' || (status === 'unknown' && changes.length > 0);
 }
 

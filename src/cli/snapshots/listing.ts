@@ -5,7 +5,7 @@ import { isOfHosts, newestFirst, ownerInName } from '../../facts/snapshots/choos
 import type { ClusterLineage } from '../../facts/snapshots/lineage.ts';
 import type { PlacedSnapshot } from '../../facts/snapshots/on-hosts.ts';
 
-export interface Check {
+export interface SnapshotVerification {
   /** `restore` means that `test-restore` has started etcd from the snapshot. */
   readonly kind: 'checksum' | 'restore';
   readonly atMs: number;
@@ -24,7 +24,7 @@ export interface ListedSnapshot {
   readonly sizeBytes: number;
   /** The hosts on which the file is visible. */
   readonly hosts: readonly string[];
-  readonly lastCheck: Check | null;
+  readonly lastCheck: SnapshotVerification | null;
   /** The reason why the snapshot cannot be restored. */
   readonly damage: string | null;
 }
@@ -33,7 +33,7 @@ export interface ListedSnapshot {
 export function listSnapshots(
   snapshots: readonly PlacedSnapshot[],
   lineages: readonly ClusterLineage[],
-  checks: ReadonlyMap<string, Check>,
+  checks: ReadonlyMap<string, SnapshotVerification>,
 ): readonly ListedSnapshot[] {
   const listed = snapshots.toSorted(newestFirst).map((snapshot): ListedSnapshot => {
     const { path, revision, takenMs, sizeBytes, hosts, memberIds, damage = null } = snapshot;
@@ -61,7 +61,11 @@ const CLOCKS_MS = 2000;
  * Returns the last check of a snapshot, unless the file was written after it. Scheduled snapshots have no journal, but
  * count as checked because they get their name only after verification.
  */
-function lastCheckOf(snapshot: PlacedSnapshot, cluster: string | null, recorded: Check | undefined): Check | null {
+function lastCheckOf(
+  snapshot: PlacedSnapshot,
+  cluster: string | null,
+  recorded: SnapshotVerification | undefined,
+): SnapshotVerification | null {
   const { path, takenMs, writtenMs, damage } = snapshot;
   if (recorded && recorded.atMs + CLOCKS_MS >= writtenMs) return recorded;
   const isAsScheduled = ownerInName(path) === cluster && Math.abs(writtenMs - takenMs) < LONGEST_SAVE_MS;
@@ -69,19 +73,23 @@ function lastCheckOf(snapshot: PlacedSnapshot, cluster: string | null, recorded:
 }
 
 /** The kind of snapshot check that each module performs. */
-const CHECK_KINDS: ReadonlyMap<string, Check['kind']> = new Map([
+const CHECK_KINDS: ReadonlyMap<string, SnapshotVerification['kind']> = new Map([
   ['etcd_snapshot', 'checksum'],
   ['etcd_snapshots', 'checksum'],
   ['etcd_test_restore', 'restore'],
 ]);
 
 /** Returns the last check of each snapshot in these events, keyed by path. */
-export function recordedChecks(events: readonly StampedEvent[]): ReadonlyMap<string, Check> {
+export function recordedChecks(events: readonly StampedEvent[]): ReadonlyMap<string, SnapshotVerification> {
   const checks = events.flatMap(event => {
     if (event.type !== 'ended') return [];
     const kind = CHECK_KINDS.get(event.where.module);
     if (kind === undefined) return [];
-    const check: Check = { kind, atMs: event.atMs, passed: event.status === 'ok' || event.status === 'changed' };
+    const check: SnapshotVerification = {
+      kind,
+      atMs: event.atMs,
+      passed: event.status === 'ok' || event.status === 'changed',
+    };
     return pathsIn(event.result).map(path => [path, check] as const);
   });
   return new Map(checks.toSorted(([, a], [, b]) => a.atMs - b.atMs));

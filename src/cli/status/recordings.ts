@@ -13,7 +13,7 @@ import {
   recordingText,
 } from '../../diagnosis/recording/recording.ts';
 import { type StatusReport, statusReport } from '../../diagnosis/report.ts';
-import type { Answer } from '../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../etcd/model/answer.ts';
 import type { Io } from '../io.ts';
 import { packageVersion } from '../package.ts';
 import { renderStatus } from './status-report.ts';
@@ -41,12 +41,12 @@ export async function writeRecording(
 }
 
 /** Diagnoses a recording, or returns why that is not possible. */
-export async function replay(io: Io, file: string): Promise<Answer<Replay>> {
+export async function replay(io: Io, file: string): Promise<ValueOrReason<Replay>> {
   const text = await readLimited(resolve(io.cwd, file));
   return 'why' in text ? text : replayText(text.value);
 }
 
-export function replayText(text: string): Answer<Replay> {
+export function replayText(text: string): ValueOrReason<Replay> {
   try {
     const parsed = parseRecording(text);
     if ('why' in parsed) return parsed;
@@ -62,7 +62,7 @@ export function replayText(text: string): Answer<Replay> {
 }
 
 /** Reads no more than the limit, because the size of a pipe is not known in advance. */
-async function readLimited(path: string): Promise<Answer<string>> {
+async function readLimited(path: string): Promise<ValueOrReason<string>> {
   try {
     const bytes = await buffer(createReadStream(path, { end: LARGEST_RECORDING_BYTES }));
     if (bytes.length > LARGEST_RECORDING_BYTES)

@@ -8,7 +8,7 @@ import type { ManualStep, ManualStepContext } from '../manual-steps.ts';
 import type { Validate } from '../parameters/schema-error.ts';
 import type { KeptFile } from '../platform/provisioning.ts';
 import type { Static, TObject, TSchema } from '../schema.ts';
-import type { Evidence } from '../survey/evidence.ts';
+import type { SnapshotEvidence } from '../survey/evidence.ts';
 import type { Json } from '../value.ts';
 
 /** A module's own finding about its parameters; `at` is the path of the parameter. */
@@ -248,7 +248,7 @@ export interface ReadsMembers {
 /** Produces something that a guard asks for, such as a snapshot. */
 export interface GivesEvidence<R extends TSchema> {
   /** Returns what the result proves to later guards. */
-  proves?(result: Static<R>, nowMs: number): readonly Evidence[];
+  proves?(result: Static<R>, nowMs: number): readonly SnapshotEvidence[];
 }
 
 // Abilities that a resume asks about.

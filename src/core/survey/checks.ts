@@ -1,7 +1,7 @@
 // The measurements by which a run proves that its changes have not harmed a cluster.
 
 /** One measurement of a cluster. */
-export interface Check {
+export interface Measurement {
   /**
    * - `serves`: a member is healthy.
    * - `client`, `peer`: a member accepts a new connection.
@@ -17,7 +17,7 @@ export interface Check {
 }
 
 /** Identifies a check across examinations. */
-export const checkKey = ({ kind, subjects }: Check): string => [kind, ...subjects].join(' ');
+export const checkKey = ({ kind, subjects }: Measurement): string => [kind, ...subjects].join(' ');
 
 /** Chooses the costly checks of an examination. The members' health and the alarms are always checked. */
 export interface ExaminationScope {

@@ -1,5 +1,5 @@
 /** Something a task has proved and guards rely on later: a verified snapshot. */
-export interface Evidence {
+export interface SnapshotEvidence {
   readonly kind: 'snapshot';
   readonly takenAtMs: number;
   readonly path: string;

@@ -14,7 +14,7 @@ export interface ClusterEvidence extends Situation {
 }
 
 /** What a check says besides the findings of its rules. It has passed if there are neither findings nor gaps. */
-export interface Outcome {
+export interface CheckOutput {
   /** The things that the check could not examine, with the reasons. */
   readonly gaps?: readonly string[];
   /** Observations that need no action. */
@@ -31,7 +31,7 @@ export interface HostNote {
   readonly text: string;
 }
 
-export type Check = (evidence: ClusterEvidence) => Outcome;
+export type Check = (evidence: ClusterEvidence) => CheckOutput;
 
 export type ExaminedNode = NodeState & { readonly report: NodeReport };
 

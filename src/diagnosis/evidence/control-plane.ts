@@ -4,7 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { attempt } from '../../etcd/client/reads.ts';
 import { findRestoreTool, needsEtcdutl } from '../../etcd/client/snapshot/restore-tool.ts';
-import type { Answer } from '../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../etcd/model/answer.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { readControlPlaneCertificates } from '../../platforms/kubernetes/certificates.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -20,7 +20,7 @@ export interface KubernetesCertificate {
 export interface Provisions {
   readonly node: string;
   /** Absent if the platform does not run a control plane beside each member. */
-  readonly certificates?: Answer<readonly KubernetesCertificate[]> | undefined;
+  readonly certificates?: ValueOrReason<readonly KubernetesCertificate[]> | undefined;
   /** The copies of the API server's manifest in the kubelet's folder. */
   readonly manifestCopies?: readonly string[] | undefined;
   /** Set if a restore on this node would lack its program. */
@@ -38,7 +38,7 @@ export async function readProvisions(host: Probe, version: string | undefined): 
   return { node: host.name, certificates, manifestCopies: server?.copies, missingRestoreTool };
 }
 
-async function readCertificates(host: Probe): Promise<Answer<readonly KubernetesCertificate[]>> {
+async function readCertificates(host: Probe): Promise<ValueOrReason<readonly KubernetesCertificate[]>> {
   const { certificates } = await readControlPlaneCertificates(host);
   return {
     value: certificates.map(({ name, signingKey, validFromMs, validToMs }) => ({

@@ -4,7 +4,7 @@
 // that the file lacks counts as not read, so a later release can add facts without a new version of the format.
 
 import { PLATFORM_NAMES } from '../../core/cluster.ts';
-import type { Answer } from '../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../etcd/model/answer.ts';
 import { factsOf, type HostFacts, REPORT_FACTS, reportFrom } from '../../facts/host/host-facts.ts';
 import type { SiteInputs } from '../commands.ts';
 import { CLUSTER_FACTS, keysOf, NODE_FACTS } from '../facts.ts';
@@ -63,7 +63,7 @@ const isRead = (answer: unknown): boolean => isFields(answer) && !('why' in answ
  * Parses a recording. Only its outline is checked here. The values of the facts are taken as they are, so the caller
  * must expect that the diagnosis of a damaged file throws.
  */
-export function parseRecording(text: string): Answer<Recording> {
+export function parseRecording(text: string): ValueOrReason<Recording> {
   let file: Fields;
   try {
     file = fieldsIn(decode(text));

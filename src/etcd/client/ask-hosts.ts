@@ -3,7 +3,7 @@ import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../core/limits/within.ts';
-import type { Answer } from '../model/answer.ts';
+import type { ValueOrReason } from '../model/answer.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { describeFailure, openClient, otherHost } from './client.ts';
@@ -64,7 +64,7 @@ export function noteLeaderless({ probe, endpoints }: Client): void {
  * Makes a linearizable read. If the member has no leader, an election may be under way, so the first call waits for the
  * read. Later calls fail at once until the member has had a leader again.
  */
-async function readWithQuorum(client: Client, status: MemberStatus): Promise<Answer<true>> {
+async function readWithQuorum(client: Client, status: MemberStatus): Promise<ValueOrReason<true>> {
   const { unresponsive, lastClient } = client.probe.clusterCache;
   const key = `leader of ${client.endpoints.join()}`;
   const isLeaderless = status.leaderId === undefined;
@@ -78,7 +78,7 @@ async function readWithQuorum(client: Client, status: MemberStatus): Promise<Ans
 }
 
 /** Makes a linearizable read, but stops waiting for it once it is clear that no leader can be elected. */
-function readUnlessHopeless(client: Client, status: MemberStatus): Promise<Answer<true>> {
+function readUnlessHopeless(client: Client, status: MemberStatus): Promise<ValueOrReason<true>> {
   const read = readLinearizable(client);
   const impossible = orNothing(() => isElectionImpossible(client.probe, status));
   return Promise.race([read, impossible.then(isImpossible => (isImpossible ? NO_LEADER : read))]);

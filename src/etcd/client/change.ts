@@ -29,7 +29,7 @@ const AFTER_REMOVE_MS = 2000;
 const removals = new WeakMap<ClusterCache, number>();
 
 /** The outcome of a change. After a timeout, a crash or a lost answer, it is unknown until the members are listed. */
-export type Outcome = { readonly kind: 'done' } | { readonly kind: 'refused' | 'unknown'; readonly why: string };
+export type ChangeResult = { readonly kind: 'done' } | { readonly kind: 'refused' | 'unknown'; readonly why: string };
 
 /**
  * Adds a learner. The member list decides the outcome, not the response: an add that timed out may have succeeded, and
@@ -135,7 +135,7 @@ export async function runChange(
   client: Client,
   words: readonly string[],
   endpoints: readonly string[],
-): Promise<Outcome> {
+): Promise<ChangeResult> {
   const argv = etcdctlArgv(client, words, { endpoints, timeoutS: CHANGE_TIMEOUT_S });
   try {
     const out = await otherHost(host, client.probe.name).run(argv, {
@@ -157,7 +157,7 @@ export async function runChange(
  * Tests that a member accepts writes, by deleting a key that never exists. Raft commits that like any write, but no key
  * changes, and neither does the revision.
  */
-export async function writeThrough(host: Host, client: Client, { clientUrls }: Member): Promise<Outcome> {
+export async function writeThrough(host: Host, client: Client, { clientUrls }: Member): Promise<ChangeResult> {
   return await runChange(host, client, ['del', 'quorate/written-through'], clientUrls);
 }
 

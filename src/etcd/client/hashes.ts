@@ -1,5 +1,5 @@
 import { Failure } from '../../core/failure.ts';
-import { type Answer, valueIfRead } from '../model/answer.ts';
+import { type ValueOrReason, valueIfRead } from '../model/answer.ts';
 import type { Cluster, Member, MemberHash, MemberStatus, ObservedMember } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
@@ -97,7 +97,7 @@ const revisionOf = ({ status }: Voter): number => status?.revision ?? 0;
  * Finds the voters that have skipped committed writes. A linearizable read waits until the member has applied every
  * committed write, so a member that is still behind afterwards has skipped some.
  */
-async function findLackingWrites(client: Client, voters: readonly Voter[]): Promise<Answer<readonly Voter[]>> {
+async function findLackingWrites(client: Client, voters: readonly Voter[]): Promise<ValueOrReason<readonly Voter[]>> {
   const newest = Math.max(...voters.map(revisionOf));
   const behind = voters.filter(voter => voter.status && revisionOf(voter) < newest);
   const lacking: Voter[] = [];

@@ -1,6 +1,6 @@
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { Answer } from '../model/answer.ts';
+import type { ValueOrReason } from '../model/answer.ts';
 import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { curlArgv, describeFailure, lastLine } from './client.ts';
@@ -57,7 +57,7 @@ export async function readProgress(
   client: Client,
   cluster: Cluster,
   learner: Member,
-): Promise<Answer<LearnerProgress>> {
+): Promise<ValueOrReason<LearnerProgress>> {
   const leader = cluster.members.find(m => m.id === cluster.leaderId);
   if (!leader) return { why: 'there is no leader' };
   const [own, learnerStatus] = await Promise.all([
@@ -91,7 +91,7 @@ export async function readProgress(
 
 type OwnProgress = Pick<LearnerProgress, 'lag' | 'match' | 'commit' | 'replicating'>;
 
-async function readOwnProgress(client: Client, leader: Member, learner: Member): Promise<Answer<OwnProgress>> {
+async function readOwnProgress(client: Client, leader: Member, learner: Member): Promise<ValueOrReason<OwnProgress>> {
   try {
     const out = await client.probe.read(
       readCommand(curlArgv(client, leader.clientUrls[0], 'debug/vars'), { timeoutMs: 10_000 }),

@@ -1,7 +1,7 @@
 import { Unreachable } from '../../core/failure.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { Answer } from '../model/answer.ts';
+import type { ValueOrReason } from '../model/answer.ts';
 import type { Alarm, Member, MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { describeFailure, lastLine, readEtcdctl } from './client.ts';
@@ -30,7 +30,7 @@ export function readEtcdctlVersion({ probe, etcdctl }: Client): Promise<string> 
  * Tests for quorum by reading the key that etcd's own health check uses. The key need not exist, and "permission
  * denied" also proves a quorum. Do not use this on learners: etcdctl retries their refusal a hundred times.
  */
-export async function readLinearizable(client: Client): Promise<Answer<true>> {
+export async function readLinearizable(client: Client): Promise<ValueOrReason<true>> {
   return attempt(async () => {
     const out = await readEtcdctl(client, ['get', 'health'], { timeoutS: 3 });
     if (out.code === 0 || /permission denied/.test(out.stderr)) return { value: true };
@@ -44,7 +44,7 @@ export async function readLinearizable(client: Client): Promise<Answer<true>> {
 export async function listMembers(
   client: Client,
   o: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
-): Promise<Answer<{ clusterId: string; members: readonly Member[] }>> {
+): Promise<ValueOrReason<{ clusterId: string; members: readonly Member[] }>> {
   return attempt(async () => {
     const out = await readEtcdctl(client, ['member', 'list'], o);
     if (out.code !== 0) return { why: lastLine(out.stderr) };
@@ -75,7 +75,7 @@ export async function readStatus(
   client: Client,
   endpoints: readonly string[],
   { isPatient = false } = {},
-): Promise<Answer<MemberStatus>> {
+): Promise<ValueOrReason<MemberStatus>> {
   return attempt(async () => {
     const open = await reachableEndpoints(client.probe, endpoints);
     if (open.length === 0) return { why: `nothing listens at ${endpoints.join(', ')}`, isClosed: true };
@@ -84,7 +84,7 @@ export async function readStatus(
   });
 }
 
-async function askStatus(client: Client, open: readonly string[]): Promise<Answer<MemberStatus>> {
+async function askStatus(client: Client, open: readonly string[]): Promise<ValueOrReason<MemberStatus>> {
   const out = await readEtcdctl(client, ['endpoint', 'status'], { endpoints: open, timeoutS: 3 });
   // If only some of the URLs answer, etcdctl exits with 1 but still prints their results.
   const [first] = listIn(parseEtcdJson(out.stdout));
@@ -98,7 +98,10 @@ async function askStatus(client: Client, open: readonly string[]): Promise<Answe
  * A learner rejects logins. From 3.5.28 on, it also refuses `endpoint status` without a login, so only its HTTP pages
  * report its status.
  */
-async function readLearnerStatus(client: Client, urls: readonly string[]): Promise<Answer<MemberStatus> | undefined> {
+async function readLearnerStatus(
+  client: Client,
+  urls: readonly string[],
+): Promise<ValueOrReason<MemberStatus> | undefined> {
   const { login: _, ...anonymous } = client;
   const told = await readStatus(anonymous, urls);
   if ('value' in told) return told;
@@ -132,7 +135,7 @@ export function statusIn(value: Json | undefined): MemberStatus {
  * Reads the alarms from the errors in the member's status. This is the fallback for a user who may not run `alarm
  * list`.
  */
-async function readAlarmsInStatus(client: Client): Promise<Answer<readonly Alarm[]>> {
+async function readAlarmsInStatus(client: Client): Promise<ValueOrReason<readonly Alarm[]>> {
   const out = await readEtcdctl(client, ['endpoint', 'status'], { timeoutS: 3 });
   const [first] = listIn(parseEtcdJson(out.stdout));
   if (first === undefined) return { why: lastLine(out.stderr) };
@@ -164,7 +167,7 @@ export const isHealthy = ({ health, error }: Readonly<Record<string, Json>>): bo
 
 const ALARMS: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
 
-export async function readAlarms(client: Client): Promise<Answer<readonly Alarm[]>> {
+export async function readAlarms(client: Client): Promise<ValueOrReason<readonly Alarm[]>> {
   return attempt(async () => {
     const out = await readEtcdctl(client, ['alarm', 'list']);
     if (out.code !== 0) return await readAlarmsInStatus(client);
@@ -188,7 +191,7 @@ export async function readHash(
   client: Client,
   endpoints: readonly string[],
   revision: number,
-): Promise<Answer<DataHash>> {
+): Promise<ValueOrReason<DataHash>> {
   return attempt(async () => {
     const out = await readEtcdctl(client, ['endpoint', 'hashkv', `--rev=${revision}`], { endpoints, timeoutS: 60 });
     const [first] = listIn(parseEtcdJson(out.stdout));
@@ -199,7 +202,10 @@ export async function readHash(
 }
 
 /** The revision of one member, once it has applied everything that the cluster has committed. */
-export async function readCommittedRevision(client: Client, endpoints: readonly string[]): Promise<Answer<number>> {
+export async function readCommittedRevision(
+  client: Client,
+  endpoints: readonly string[],
+): Promise<ValueOrReason<number>> {
   return attempt(async () => {
     const out = await readEtcdctl(client, ['get', 'health'], { endpoints });
     const answer = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
@@ -210,7 +216,7 @@ export async function readCommittedRevision(client: Client, endpoints: readonly 
 }
 
 /** Runs a read, and returns the reason instead of throwing if it fails, for example because the host is unreachable. */
-export async function attempt<T>(read: () => Promise<Answer<T>>): Promise<Answer<T>> {
+export async function attempt<T>(read: () => Promise<ValueOrReason<T>>): Promise<ValueOrReason<T>> {
   try {
     return await read();
   } catch (error) {

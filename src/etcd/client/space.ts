@@ -1,5 +1,5 @@
 import { readCommand } from '../../host/read-command.ts';
-import type { Answer } from '../model/answer.ts';
+import type { ValueOrReason } from '../model/answer.ts';
 import type { ObservedMember } from '../model/cluster.ts';
 import { metricIn } from '../model/metric.ts';
 import type { Client } from './client.ts';
@@ -23,7 +23,7 @@ export interface Space {
 }
 
 /** Reads the sizes from the member's metrics, because `endpoint status` reports the quota only from 3.6 on. */
-export async function readSpace(client: Client, member: ObservedMember): Promise<Answer<Space>> {
+export async function readSpace(client: Client, member: ObservedMember): Promise<ValueOrReason<Space>> {
   try {
     const out = await client.probe.read(
       readCommand(curlArgv(client, member.clientUrls[0], 'metrics'), { timeoutMs: 10_000 }),
@@ -44,7 +44,7 @@ export async function readSpace(client: Client, member: ObservedMember): Promise
  * Reads the sizes from the member's status and settings, because with `--listen-client-http-urls` the client URL serves
  * no metrics. Returns undefined if they are unavailable.
  */
-async function spaceBySettings({ probe }: Client, member: ObservedMember): Promise<Answer<Space> | undefined> {
+async function spaceBySettings({ probe }: Client, member: ObservedMember): Promise<ValueOrReason<Space> | undefined> {
   const { dbSizeBytes: size = 0, dbInUseBytes: inUse } = member.status ?? {};
   const { running } = await readSettings(otherHost(probe, nodeOf(probe, member) ?? probe.name));
   if (inUse === undefined || running?.name !== member.name) return undefined;

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { Probe } from '../../core/host.ts';
 import { readerOn } from '../../host/read-bytes.ts';
-import type { Answer } from '../model/answer.ts';
+import type { ValueOrReason } from '../model/answer.ts';
 import { newerAccounts } from '../model/database/accounts.ts';
 import { type Coverage, coverageOf, type KnownKinship } from '../model/database/compare.ts';
 import { type Database, readDatabase } from '../model/database/database.ts';
@@ -11,20 +11,20 @@ import { attempt } from './reads.ts';
 export const databaseIn = (dataDir: string): string => posix.join(dataDir, 'member/snap/db');
 
 /** Reads a snapshot or a member's database file on the probe's host. */
-export function readDatabaseOn(probe: Probe, path: string): Promise<Answer<Database>> {
+export function readDatabaseOn(probe: Probe, path: string): Promise<ValueOrReason<Database>> {
   return attemptToRead(path, () => readDatabase(readerOn(probe, path)));
 }
 
-export function readCoverage(data: Database, copy: Database, known?: KnownKinship): Promise<Answer<Coverage>> {
+export function readCoverage(data: Database, copy: Database, known?: KnownKinship): Promise<ValueOrReason<Coverage>> {
   return attemptToRead('a database', () => coverageOf(data, copy, known));
 }
 
 /** Reads which users and roles are newer in `data` than in `copy`. */
-export function readNewerAccounts(data: Database, copy: Database): Promise<Answer<readonly string[]>> {
+export function readNewerAccounts(data: Database, copy: Database): Promise<ValueOrReason<readonly string[]>> {
   return attemptToRead('a database', async () => newerAccounts(await data.accounts(), await copy.accounts()));
 }
 
-function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<Answer<T>> {
+function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<ValueOrReason<T>> {
   return attempt(async () => {
     try {
       return { value: await read() };

@@ -2,7 +2,7 @@
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
-import type { Check, ExaminationScope } from '../../core/survey/checks.ts';
+import type { ExaminationScope, Measurement } from '../../core/survey/checks.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { writeThrough } from '../client/change.ts';
 import type { Client } from '../client/client.ts';
@@ -19,7 +19,7 @@ export async function examine(
   host: Host,
   access: ClusterAccess,
   { connections, writesThrough }: ExaminationScope,
-): Promise<readonly Check[] | undefined> {
+): Promise<readonly Measurement[] | undefined> {
   const view = await orNothing(() => readCluster(host, access));
   if (!view?.cluster.linearizable) return undefined;
   const { cluster, client } = view;
@@ -37,11 +37,11 @@ export async function examine(
   return [...serving, ...tried, ...writes, ...ALARMS.map(alarm => checkAlarm(alarm, cluster))];
 }
 
-function checkOf(kind: Check['kind'], subject: string, failure: string | undefined): Check {
+function checkOf(kind: Measurement['kind'], subject: string, failure: string | undefined): Measurement {
   return { kind, subjects: [subject], result: failure === undefined ? 'passed' : 'failed', why: failure ?? '' };
 }
 
-function checkAlarm(alarm: string, { alarms }: Cluster): Check {
+function checkAlarm(alarm: string, { alarms }: Cluster): Measurement {
   return checkOf(
     'alarm',
     alarm,
@@ -50,7 +50,7 @@ function checkAlarm(alarm: string, { alarms }: Cluster): Check {
 }
 
 /** etcd applies its quota only to requests that add data, so the room is read from the member's metrics. */
-async function checkWrite(host: Host, client: Client, member: ObservedMember, on: string): Promise<Check> {
+async function checkWrite(host: Host, client: Client, member: ObservedMember, on: string): Promise<Measurement> {
   const [written, space] = await Promise.all([
     orNothing(() => writeThrough(host, client, member)),
     readSpace(client, member),

@@ -9,7 +9,7 @@ import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
 import { chosenCluster, surveyCluster, surveyHosts } from '../client/survey/survey.ts';
-import type { Answer } from '../model/answer.ts';
+import type { ValueOrReason } from '../model/answer.ts';
 import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
 import { initialMember } from '../model/initial-ids.ts';
 import type { EtcdSettings } from '../model/settings.ts';
@@ -46,7 +46,7 @@ export async function strangerRefusals(
 }
 
 /** Reads the settings of the etcd that runs on a host. If that fails, it is enough to know that no etcd runs there. */
-async function runningOn(probe: Probe, host: string): Promise<Answer<EtcdSettings | undefined>> {
+async function runningOn(probe: Probe, host: string): Promise<ValueOrReason<EtcdSettings | undefined>> {
   const answer = await attempt(async () => ({ value: (await readSettings(otherHost(probe, host))).running }));
   if ('value' in answer || answer.isUnreachable) return answer;
   return await attempt(async () => ((await mayRunEtcd(probe, [host])) ? answer : { value: undefined }));

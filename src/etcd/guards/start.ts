@@ -9,7 +9,7 @@ import { otherHost } from '../client/client.ts';
 import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { readInstallationWith, startSettings } from '../client/survey/member-data.ts';
-import { type Answer, valueIfRead } from '../model/answer.ts';
+import { type ValueOrReason, valueIfRead } from '../model/answer.ts';
 import { describeForcing, forcingSettings, isTrue, removeForcing } from '../model/new-cluster.ts';
 import { type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
 import type { Installation } from '../model/survey/host.ts';
@@ -122,7 +122,7 @@ async function readStartDirectory(
   probe: Probe,
   { host, roleOptions }: Start,
   settings: HostSettings,
-): Promise<Answer<Installation>> {
+): Promise<ValueOrReason<Installation>> {
   const found = await readInstallationWith(otherHost(probe, host), settings);
   // A node that was just installed may have the unit of the distribution's package, or one whose settings file is
   // missing. BCM replaces both.

@@ -2,7 +2,7 @@
  * The result of a read: its value, or the reason why there is none. Callers must handle the second case, so that
  * "could not be read" never turns into "down", "none" or "passed".
  */
-export type Answer<T> = { readonly value: T } | NoAnswer;
+export type ValueOrReason<T> = { readonly value: T } | NoAnswer;
 
 export interface NoAnswer {
   readonly why: string;
@@ -15,6 +15,6 @@ export interface NoAnswer {
 }
 
 /** Returns the value, or undefined if the read failed. Use it only if no conclusion is drawn from a missing value. */
-export function valueIfRead<T>(answer: Answer<T>): T | undefined {
+export function valueIfRead<T>(answer: ValueOrReason<T>): T | undefined {
   return 'value' in answer ? answer.value : undefined;
 }

@@ -1,6 +1,6 @@
 // The facts of which the examination of a host consists. A host may deliver only some of them.
 
-import type { Answer } from '../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../etcd/model/answer.ts';
 import { readLog } from './log/node-log.ts';
 import type { NodeReport } from './node-report.ts';
 
@@ -38,7 +38,7 @@ export const LATER_FACTS: readonly ReportFact[] = ['certificates', 'log', 'prope
 
 type ValueOf<Fact extends ReportFact> = Pick<NodeReport, (typeof FIELDS)[Fact][number]>;
 
-export type HostFacts = { readonly [Fact in ReportFact]: Answer<ValueOf<Fact>> };
+export type HostFacts = { readonly [Fact in ReportFact]: ValueOrReason<ValueOf<Fact>> };
 
 /** A report, and the facts that it lacks. Their fields are empty, so nothing may be concluded from them. */
 export interface PartialReport {
@@ -48,7 +48,7 @@ export interface PartialReport {
 
 /** Splits a report into its facts. `whyUnread` returns the reason for each fact that the host has not delivered. */
 export function factsOf(report: NodeReport, whyUnread: (fact: ReportFact) => string | undefined): HostFacts {
-  const answer = <Fact extends ReportFact>(fact: Fact): Answer<ValueOf<Fact>> => {
+  const answer = <Fact extends ReportFact>(fact: Fact): ValueOrReason<ValueOf<Fact>> => {
     const why = whyUnread(fact);
     return why === undefined ? { value: pick(report, FIELDS[fact]) } : { why };
   };
@@ -86,4 +86,4 @@ export function reportFrom(facts: HostFacts): PartialReport | undefined {
   return { report, unread };
 }
 
-const valueOr = <T>(answer: Answer<T>, empty: T): T => ('value' in answer ? answer.value : empty);
+const valueOr = <T>(answer: ValueOrReason<T>, empty: T): T => ('value' in answer ? answer.value : empty);

@@ -6,14 +6,14 @@ import { after } from '../../core/timer.ts';
 /**
  * The outcome of a request: `answer` if etcd replied, `refused` if it certainly had no effect, and otherwise `unknown`.
  */
-export type Outcome =
+export type WriteResult =
   | { readonly kind: 'answer'; readonly body: unknown }
   | { readonly kind: 'refused'; readonly why: string }
   | { readonly kind: 'unknown'; readonly why: string };
 
 /** etcd's JSON gateway (/v3/…): bytes are base64, 64-bit numbers are strings, zero fields are left out. */
 export interface Gateway {
-  post(endpoint: string, path: string, body: object, timeoutMs: number): Promise<Outcome>;
+  post(endpoint: string, path: string, body: object, timeoutMs: number): Promise<WriteResult>;
   close(): void;
 }
 
@@ -30,7 +30,7 @@ export async function openGateway(paths: { ca: string; cert: string; key: string
   };
 }
 
-function post(agent: Agent, url: URL, body: string, timeoutMs: number): Promise<Outcome> {
+function post(agent: Agent, url: URL, body: string, timeoutMs: number): Promise<WriteResult> {
   return new Promise(resolve => {
     // The request cannot have had an effect unless a connection was established.
     let connected = false;
@@ -66,7 +66,7 @@ function post(agent: Agent, url: URL, body: string, timeoutMs: number): Promise<
   });
 }
 
-function parsed(text: string): Outcome {
+function parsed(text: string): WriteResult {
   try {
     return { kind: 'answer', body: JSON.parse(text) };
   } catch {

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { Scope } from '../../core/template.ts';
 import { OMIT, type Value } from '../../core/value.ts';
-import { Fault } from '../runtime/fault.ts';
+import { OperandError } from '../runtime/operand-error.ts';
 import { backtrackingRisk, readPattern } from '../runtime/pattern.ts';
 import type { Files } from '../syntax/files.ts';
 import type { Findings } from '../syntax/findings.ts';
@@ -43,7 +43,7 @@ function patternOf(findings: Findings, pattern: string, template: TypedTemplate 
     if (risk) throw risk;
     return readPattern(pattern, { ignorecase: false, multiline: false });
   } catch (error) {
-    if (!(error instanceof Fault) || !template) throw error;
+    if (!(error instanceof OperandError) || !template) throw error;
     findings.error('invalid-value', template.span, error.message);
     return undefined;
   }

@@ -1,5 +1,5 @@
 import { passwordHashNamed } from '../runtime/crypt.ts';
-import { Fault } from '../runtime/fault.ts';
+import { OperandError } from '../runtime/operand-error.ts';
 import { entry, type MapNode, type Node } from '../syntax/document.ts';
 import { checkIdentifier } from '../syntax/identifiers.ts';
 import { varsPromptKeywords } from '../syntax/keywords.ts';
@@ -63,7 +63,7 @@ function hashIn(analysis: Analysis, item: MapNode): Pick<Prompt, 'hash'> {
     const given = salt?.kind === 'scalar' && salt.value !== null ? { salt: String(salt.value) } : {};
     return { hash: { name, ...given, ...size } };
   } catch (error) {
-    if (!(error instanceof Fault)) throw error;
+    if (!(error instanceof OperandError)) throw error;
     analysis.error('invalid-value', encrypt.span, error.message, { hint: error.hint });
     return {};
   }

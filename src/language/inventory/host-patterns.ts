@@ -1,7 +1,7 @@
 import type { Semantics } from '../../core/ansible/semantics.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
-import { Fault } from '../runtime/fault.ts';
+import { OperandError } from '../runtime/operand-error.ts';
 import { backtrackingRisk, readPattern } from '../runtime/pattern.ts';
 import { expandRange } from './ranges.ts';
 
@@ -46,7 +46,7 @@ export function selectHosts(
       }
       return new Set(hosts);
     } catch (error) {
-      if (!(error instanceof Fault)) throw error;
+      if (!(error instanceof OperandError)) throw error;
       unmatched.push({ part, hint: error.hint === undefined ? error.message : `${error.message}: ${error.hint}` });
       return new Set();
     }
@@ -125,7 +125,7 @@ function matchedBy(
 }
 
 /**
- * Builds a matcher anchored only at the start, like Python's `match`. Throws `Fault` if the pattern risks unbounded
+ * Builds a matcher anchored only at the start, like Python's `match`. Throws `OperandError` if the pattern risks unbounded
  * backtracking.
  */
 function startingWith(pattern: string): (name: string) => boolean {

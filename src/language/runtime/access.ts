@@ -1,7 +1,7 @@
 import { ExactNumber, isList, isMap, Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
-import { Fault } from './fault.ts';
 import { Missing, type Slot } from './missing.ts';
+import { OperandError } from './operand-error.ts';
 import { readDateText } from './python/date-format.ts';
 import { readDurationText } from './python/duration.ts';
 import { readLiteral } from './python/literal.ts';
@@ -43,30 +43,31 @@ export const undefinedMessage = (why: string): string =>
   `The task includes an option with an undefined variable. The error was: ${why}`;
 
 /** Builds the error that explains why `lookUp` found nothing. `written` is the source text of the expression. */
-export function whyMissing(value: Value, key: Value, written?: string): Fault {
+export function whyMissing(value: Value, key: Value, written?: string): OperandError {
   const { message, hint } = explainMissing(value, key);
   let object = 'str object';
   if (isMap(value)) object = 'dict object';
   else if (isList(value)) object = 'list object';
   else if (value === null) object = 'None';
   const why = typeof key === 'number' ? `${object} has no element ${key}` : `'${object}' has no attribute '${key}'`;
-  return new Fault(message, hint, undefinedMessage(written === undefined ? why : `{{ ${written} }}: ${why}`));
+  return new OperandError(message, hint, undefinedMessage(written === undefined ? why : `{{ ${written} }}: ${why}`));
 }
 
-function explainMissing(value: Value, key: Value): Fault {
+function explainMissing(value: Value, key: Value): OperandError {
   const shown = typeof key === 'string' || typeof key === 'number' ? `\`${key}\`` : kindOf(key);
   if (isMap(value)) {
     const ended = howItEnded(value);
-    if (ended) return new Fault(`the task that registered this ${ended}, so its result has no ${shown}`, testFirst);
+    if (ended)
+      return new OperandError(`the task that registered this ${ended}, so its result has no ${shown}`, testFirst);
     const hint = typeof key === 'string' ? (didYouMean(key, Object.keys(value)) ?? methodHint(key)) : undefined;
-    return new Fault(`the map has no ${shown}`, hint);
+    return new OperandError(`the map has no ${shown}`, hint);
   }
-  if (value === null) return new Fault(`the value is none, so it has no ${shown}`);
+  if (value === null) return new OperandError(`the value is none, so it has no ${shown}`);
   if ((isList(value) || typeof value === 'string') && typeof key === 'number') {
     const size = isList(value) ? `${value.length} items` : `${value.length} characters`;
-    return new Fault(`there is no item ${key}: ${kindOf(value)} of ${size}`);
+    return new OperandError(`there is no item ${key}: ${kindOf(value)} of ${size}`);
   }
-  return new Fault(`${kindOf(value)} has no attribute ${shown}`);
+  return new OperandError(`${kindOf(value)} has no attribute ${shown}`);
 }
 
 /** Supplies false for a missing `skipped` field. As in Ansible, only a skipped task's result has it. */
@@ -103,15 +104,15 @@ export function followPath(value: Value, path: Value): Slot {
 }
 
 /**
- * Slices a list or string like Python's `value[from:to:step]`, including omitted and negative bounds. Throws `Fault`.
+ * Slices a list or string like Python's `value[from:to:step]`, including omitted and negative bounds. Throws `OperandError`.
  */
 export function slice(value: Value, from: Value, to: Value, step: Value): Value {
   if (typeof value !== 'string' && !isList(value)) {
-    throw new Fault(`only a list or a string has parts, not ${kindOf(value)}`);
+    throw new OperandError(`only a list or a string has parts, not ${kindOf(value)}`);
   }
   const items: readonly Value[] = typeof value === 'string' ? charactersOf(value) : value;
   const by = bound(step) ?? 1;
-  if (by === 0) throw new Fault('the step of a slice cannot be zero');
+  if (by === 0) throw new OperandError('the step of a slice cannot be zero');
   const first = by > 0 ? 0 : -1;
   const last = by > 0 ? items.length : items.length - 1;
   const clamp = (at: number) => Math.min(Math.max(at < 0 ? at + items.length : at, first), last);
@@ -129,5 +130,5 @@ export function slice(value: Value, from: Value, to: Value, step: Value): Value 
 function bound(value: Value): number | undefined {
   if (value === null) return undefined;
   if (typeof value === 'number' && Number.isInteger(value)) return value;
-  throw new Fault(`the bounds of a slice are whole numbers, not ${kindOf(value)}`);
+  throw new OperandError(`the bounds of a slice are whole numbers, not ${kindOf(value)}`);
 }

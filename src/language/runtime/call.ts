@@ -3,9 +3,9 @@ import type { Source } from '../../core/source.ts';
 import type { Machine, Scope, Template } from '../../core/template.ts';
 import { ExactNumber, isList, isMap, keysOfMap, type Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import type { TemplateOptions } from '../syntax/expressions/statements/syntax.ts';
-import { Fault } from './fault.ts';
 import { ListWithGaps, need, type Slot } from './missing.ts';
 import { plainFloat } from './numbers.ts';
+import { OperandError } from './operand-error.ts';
 import { charactersOf, kindOf, pythonText, textOf, truthy } from './text.ts';
 
 /** A call's arguments by parameter name, evaluated lazily. */
@@ -67,13 +67,13 @@ export class Call {
   /** Returns the machine that runs quorate. Only specs that set `usesMachine` may call this. */
   machine(): Machine {
     const { machine } = this.context.scope;
-    if (!machine) throw new Fault(`\`${this.name}\` cannot look at this machine here`);
+    if (!machine) throw new OperandError(`\`${this.name}\` cannot look at this machine here`);
     return machine;
   }
 
   #refuse(value: Value, wanted: string, parameter?: string, hint?: string): never {
     const what = parameter === undefined ? `\`${this.name}\` wants` : `\`${parameter}\` of \`${this.name}\` must be`;
-    throw new Fault(`${what} ${wanted}, not ${kindOf(value)}`, hint);
+    throw new OperandError(`${what} ${wanted}, not ${kindOf(value)}`, hint);
   }
 
   /** Returns the input as a string. As in Python, any value can be converted. */
@@ -105,7 +105,7 @@ export class Call {
 
   argumentSlot(name: string): Slot {
     const slot = this.#args.get(name);
-    if (slot === undefined) throw new Fault(`\`${this.name}\` needs \`${name}\``);
+    if (slot === undefined) throw new OperandError(`\`${this.name}\` needs \`${name}\``);
     return slot;
   }
 

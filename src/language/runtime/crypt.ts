@@ -1,5 +1,5 @@
 import { digest } from '../../core/digest.ts';
-import { Fault } from './fault.ts';
+import { OperandError } from './operand-error.ts';
 
 const letters = './0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 
@@ -14,11 +14,11 @@ export type PasswordHash = keyof typeof kinds;
 
 export const passwordHashes = ['sha512', 'sha256', 'md5', 'sha512_crypt', 'sha256_crypt', 'md5_crypt'];
 
-/** Resolves a password hash name. Throws `Fault` if it is unsupported. */
+/** Resolves a password hash name. Throws `OperandError` if it is unsupported. */
 export function passwordHashNamed(name: string): PasswordHash {
   const plain = name.replace(/_crypt$/, '');
   if (plain === 'md5' || plain === 'sha256' || plain === 'sha512') return plain;
-  throw new Fault(`passwords are not hashed with \`${name}\` here`, `take one of ${passwordHashes.join(', ')}`);
+  throw new OperandError(`passwords are not hashed with \`${name}\` here`, `take one of ${passwordHashes.join(', ')}`);
 }
 
 /** Generates a salt. By default, it has the maximum length that the hash allows. */
@@ -30,15 +30,15 @@ export function saltOf(
   return [...bytes(size)].map(byte => letters[byte % 64]).join('');
 }
 
-/** Hashes a password in the format of /etc/shadow. Throws `Fault`. */
+/** Hashes a password in the format of /etc/shadow. Throws `OperandError`. */
 export function crypt(password: string, hash: PasswordHash, salt: string, rounds?: number): string {
   const { id, saltSize } = kinds[hash];
-  if (!/^[./0-9A-Za-z]*$/.test(salt)) throw new Fault('a salt has letters, digits, `.` and `/` only');
-  if (salt.length > saltSize) throw new Fault(`the salt of ${hash} has at most ${saltSize} characters`);
+  if (!/^[./0-9A-Za-z]*$/.test(salt)) throw new OperandError('a salt has letters, digits, `.` and `/` only');
+  if (salt.length > saltSize) throw new OperandError(`the salt of ${hash} has at most ${saltSize} characters`);
   const key = Buffer.from(password);
   if (hash === 'md5') return `$${id}$${salt}$${md5Crypt(key, Buffer.from(salt))}`;
   const times = rounds ?? kinds[hash].rounds;
-  if (times < 1000 || times > 999_999_999) throw new Fault('`rounds` is a number from 1000 on');
+  if (times < 1000 || times > 999_999_999) throw new OperandError('`rounds` is a number from 1000 on');
   const shown = times === 5000 ? '' : `rounds=${times}$`;
   return `$${id}$${shown}${salt}$${shaCrypt(hash, key, Buffer.from(salt), times)}`;
 }

@@ -13,9 +13,9 @@ import {
 import { alternatives, describe } from '../types/types.ts';
 import { bind } from './bind.ts';
 import { type BoundArguments, Call, type CallContext, type CompileTemplate, itemsOf } from './call.ts';
-import { Fault } from './fault.ts';
 import { privateCopy } from './methods/changes.ts';
 import { type Evaluate, ListWithGaps, listOfSlots, Missing, need, withOrigin, withoutGaps } from './missing.ts';
+import { OperandError } from './operand-error.ts';
 import { not } from './operators.ts';
 import { type Place, PlacedFailures } from './placed-failures.ts';
 import { pluginFilter, pluginTest } from './plugins.ts';
@@ -35,7 +35,7 @@ import {
 /** The macros that a template defines, which can be called like functions. */
 export interface OwnFunctions {
   get(name: string): Callable | undefined;
-  /** Calls a macro. Throws `Fault`, or a `Failure` raised in the macro's body. */
+  /** Calls a macro. Throws `OperandError`, or a `Failure` raised in the macro's body. */
   call(name: string, scope: Scope, args: BoundArguments): Value;
 }
 
@@ -207,5 +207,5 @@ function refuseOtherKind({ name, input }: MethodSpec, value: Value): void {
     map: isMap(value),
   };
   if (!alternatives(input).some(type => kinds[type.kind]))
-    throw new Fault(`\`${name}\` wants ${describe(input)}, not ${kindOf(value)}`);
+    throw new OperandError(`\`${name}\` wants ${describe(input)}, not ${kindOf(value)}`);
 }

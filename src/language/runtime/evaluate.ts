@@ -15,9 +15,9 @@ import type {
 import { impliedValue, lookUp, slice, undefinedMessage, whyMissing } from './access.ts';
 import type { CompileTemplate } from './call.ts';
 import { CallEvaluator, type OwnFunctions } from './evaluate-calls.ts';
-import { Fault } from './fault.ts';
 import { type Evaluate, Missing, need, withOrigin } from './missing.ts';
 import { floatOf, integerOf, keepsTypes } from './numbers.ts';
+import { OperandError } from './operand-error.ts';
 import { arithmetic, compare } from './operators.ts';
 import { type Place, PlacedFailures } from './placed-failures.ts';
 import { kindOf, pythonText, truthy } from './text.ts';
@@ -121,7 +121,7 @@ export class Evaluator {
           if (slot instanceof ExactNumber) return arithmetic(node.operator, 0, slot, scope);
           const value = typeof slot === 'boolean' ? Number(slot) : slot;
           if (typeof value === 'number') return node.operator === '-' && value !== 0 ? -value : value;
-          throw this.#failures.of(node, new Fault(`\`${node.operator}\` wants a number, not ${kindOf(value)}`));
+          throw this.#failures.of(node, new OperandError(`\`${node.operator}\` wants a number, not ${kindOf(value)}`));
         };
       }
       case 'not': {
@@ -165,7 +165,7 @@ export class Evaluator {
         const key = need(entry.key(scope));
         if (key instanceof Unknown) return key;
         if (typeof key !== 'string' && !Number.isInteger(key)) {
-          throw this.#failures.of(entry.node, new Fault(`a key must be a string, not ${kindOf(key)}`));
+          throw this.#failures.of(entry.node, new OperandError(`a key must be a string, not ${kindOf(key)}`));
         }
         made.push([typeof key === 'number' && keepsTypes(scope) ? key : String(key), need(entry.value(scope))]);
       }
@@ -230,7 +230,7 @@ export class Evaluator {
 
   #ternary(node: TernaryNode, value: Evaluate, otherwise: Evaluate | undefined): Evaluate {
     const condition = this.value(node.condition);
-    const fault = new Fault('the condition is false and there is no `else`', 'add `else` and a value');
+    const fault = new OperandError('the condition is false and there is no `else`', 'add `else` and a value');
     const missing = new Missing(() => this.#failures.ofUndefined(node, fault), { silent: true });
     return scope => {
       const decided = need(condition(scope));

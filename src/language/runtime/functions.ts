@@ -11,20 +11,20 @@ import {
   stringType,
   union,
 } from '../types/types.ts';
-import { Fault } from './fault.ts';
 import { Missing } from './missing.ts';
 import { keyOf } from './numbers.ts';
+import { OperandError } from './operand-error.ts';
 import { dateText, partsOf, strftime } from './python/date-format.ts';
 import type { FunctionSpec } from './signature.ts';
 
 const longestRange = 100_000;
 
-/** Validates a list of key-value pairs. Throws `Fault`. */
+/** Validates a list of key-value pairs. Throws `OperandError`. */
 export function pairsOf(items: readonly Value[], scope: Scope): readonly (readonly [string | number, Value])[] {
   return items.map(pair => {
     const [key = null, value] = isList(pair) ? pair : [];
     if (value === undefined || isList(key) || isMap(key))
-      throw new Fault('`dict` wants a map, or pairs of a key and a value');
+      throw new OperandError('`dict` wants a map, or pairs of a key and a value');
     return [keyOf(key, scope), value];
   });
 }
@@ -48,9 +48,9 @@ export const functions: readonly FunctionSpec[] = [
       const first = call.wholeArgument('start');
       const [from, to] = call.argument('stop') === null ? [0, first] : [first, call.wholeArgument('stop')];
       const step = call.wholeArgument('step');
-      if (step === 0) throw new Fault('the step of a range cannot be zero');
+      if (step === 0) throw new OperandError('the step of a range cannot be zero');
       const length = Math.max(0, Math.ceil((to - from) / step));
-      if (length > longestRange) throw new Fault(`a range has at most ${longestRange} numbers`);
+      if (length > longestRange) throw new OperandError(`a range has at most ${longestRange} numbers`);
       return Array.from({ length }, (_, i) => from + i * step);
     },
   },
@@ -107,7 +107,7 @@ export const functions: readonly FunctionSpec[] = [
     returns: () => anything,
     apply: call => {
       const hint = call.optionalText('hint');
-      return new Missing(() => new Fault(hint ?? 'the value is undefined'));
+      return new Missing(() => new OperandError(hint ?? 'the value is undefined'));
     },
   },
 ];

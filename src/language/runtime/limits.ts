@@ -1,4 +1,4 @@
-import { Fault } from './fault.ts';
+import { OperandError } from './operand-error.ts';
 
 /** The maximum length of a string or list that one operator or filter may produce, in characters or items. */
 export const MAX_LENGTH = 1_000_000;
@@ -9,6 +9,8 @@ export const MAX_LENGTH = 1_000_000;
  */
 export const longestFrom = (text: string): number => text.length + MAX_LENGTH;
 
-export const textTooLong = (): Fault => new Fault(`the string would have more than ${MAX_LENGTH} characters`);
+export const textTooLong = (): OperandError =>
+  new OperandError(`the string would have more than ${MAX_LENGTH} characters`);
 
-export const listTooLong = (most = MAX_LENGTH): Fault => new Fault(`the list would have more than ${most} items`);
+export const listTooLong = (most = MAX_LENGTH): OperandError =>
+  new OperandError(`the list would have more than ${most} items`);

@@ -1,10 +1,10 @@
 import type { Scope } from '../../core/template.ts';
 import { ExactNumber, isList, isMap, keysOfMap, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import type { ArithmeticOperator, CompareOperator } from '../syntax/expressions/syntax.ts';
-import { Fault } from './fault.ts';
 import { listTooLong, MAX_LENGTH, textTooLong } from './limits.ts';
 import { timeBetween } from './methods/dates.ts';
 import { floatOf, integerOf, largeWholeOf, wholeOf } from './numbers.ts';
+import { OperandError } from './operand-error.ts';
 import { placesIn, sprintf } from './python/printf.ts';
 import { kindOf } from './text.ts';
 
@@ -23,7 +23,7 @@ function filledIn(text: string, values: Value): string {
   return sprintf(text, fillsOne ? [values] : values, new Map());
 }
 
-/** Arithmetic on known values. Throws `Fault`. */
+/** Arithmetic on known values. Throws `OperandError`. */
 export function arithmetic(operator: ArithmeticOperator, a: Value, b: Value, scope?: Scope): Value {
   if (operator === '%' && typeof a === 'string') return filledIn(a, b);
   const [left, right] = [asNumber(a), asNumber(b)];
@@ -46,7 +46,10 @@ export function arithmetic(operator: ArithmeticOperator, a: Value, b: Value, sco
     if (typeof right === 'number') return repeated(left, right);
     if (typeof left === 'number') return repeated(right, left);
   }
-  throw new Fault(`\`${operator}\` cannot take ${kindOf(left)} and ${kindOf(right)}`, mixHint(operator, left, right));
+  throw new OperandError(
+    `\`${operator}\` cannot take ${kindOf(left)} and ${kindOf(right)}`,
+    mixHint(operator, left, right),
+  );
 }
 
 function mixHint(operator: ArithmeticOperator, left: Value, right: Value): string | undefined {
@@ -59,9 +62,11 @@ function mixHint(operator: ArithmeticOperator, left: Value, right: Value): strin
 }
 
 function ofNumbers(operator: ArithmeticOperator, left: number, right: number): number {
-  if (right === 0 && (operator === '/' || operator === '//' || operator === '%')) throw new Fault('division by zero');
+  if (right === 0 && (operator === '/' || operator === '//' || operator === '%'))
+    throw new OperandError('division by zero');
   const result = compute(operator, left, right);
-  if (!Number.isFinite(result)) throw new Fault(`the result of \`${operator}\` is not a number that can be written`);
+  if (!Number.isFinite(result))
+    throw new OperandError(`the result of \`${operator}\` is not a number that can be written`);
   return result === 0 ? 0 : result;
 }
 
@@ -114,9 +119,9 @@ function modulo(left: number, right: number): number {
 
 function repeated(value: Value, times: number): Value {
   if (typeof value !== 'string' && !isList(value)) {
-    throw new Fault(`\`*\` cannot take ${kindOf(value)} and a number`);
+    throw new OperandError(`\`*\` cannot take ${kindOf(value)} and a number`);
   }
-  if (!Number.isInteger(times)) throw new Fault('only a whole number can say how often something is repeated');
+  if (!Number.isInteger(times)) throw new OperandError('only a whole number can say how often something is repeated');
   const count = Math.max(0, times);
   if (sizeOf(value) * count > MAX_LENGTH) throw typeof value === 'string' ? textTooLong() : listTooLong();
   return typeof value === 'string' ? value.repeat(count) : Array.from({ length: count }, () => value).flat();
@@ -167,7 +172,7 @@ function every(pairs: readonly (readonly [Value, Value])[]): boolean | Unknown {
   return unknown ?? true;
 }
 
-/** Comparator for two numbers or booleans, two strings, or two lists. Throws `Fault` for other pairs. */
+/** Comparator for two numbers or booleans, two strings, or two lists. Throws `OperandError` for other pairs. */
 export function order(a: Value, b: Value): number {
   const large = orderOfLarge(a, b);
   if (large !== undefined) return large;
@@ -184,10 +189,10 @@ export function order(a: Value, b: Value): number {
   }
   const text = typeof left === 'string' || typeof right === 'string';
   const hint = text ? 'convert a string to a number with `| int`; compare versions with `is version`' : undefined;
-  throw new Fault(`${kindOf(left)} and ${kindOf(right)} have no order`, hint);
+  throw new OperandError(`${kindOf(left)} and ${kindOf(right)} have no order`, hint);
 }
 
-/** Evaluates `item in container`, which tests for a substring, a list item or a map key. Throws `Fault`. */
+/** Evaluates `item in container`, which tests for a substring, a list item or a map key. Throws `OperandError`. */
 function isIn(item: Value, container: Value): boolean | Unknown {
   if (container instanceof Unknown) return container;
   if (isList(container)) {
@@ -202,14 +207,14 @@ function isIn(item: Value, container: Value): boolean | Unknown {
   if (item instanceof Unknown) return item;
   if (typeof container === 'string') {
     if (typeof item === 'string') return container.includes(item);
-    throw new Fault(`${kindOf(item)} cannot be part of a string`, 'convert it to a string with `| string`');
+    throw new OperandError(`${kindOf(item)} cannot be part of a string`, 'convert it to a string with `| string`');
   }
   if (isMap(container) && typeof item === 'number') return keysOfMap(container).includes(item);
   if (isMap(container)) return typeof item === 'string' && Object.hasOwn(container, item);
-  throw new Fault(`\`in\` looks into a list, a map or a string, not into ${kindOf(container)}`);
+  throw new OperandError(`\`in\` looks into a list, a map or a string, not into ${kindOf(container)}`);
 }
 
-/** Applies a comparison operator to two values. Throws `Fault`. */
+/** Applies a comparison operator to two values. Throws `OperandError`. */
 export function compare(operator: CompareOperator, left: Value, right: Value): boolean | Unknown {
   switch (operator) {
     case '==':

@@ -1,5 +1,5 @@
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
-import { Fault } from './fault.ts';
+import { OperandError } from './operand-error.ts';
 import { atomOf, ESCAPE, type Mode } from './python/pattern-atoms.ts';
 
 /** The longest pattern, in characters. Joining the names of a few thousand hosts with `|` stays below it. */
@@ -23,10 +23,11 @@ interface Group {
 /**
  * Translates a Python regular expression to JavaScript. It handles the differences that matter in playbooks:
  * `(?P<name>…)`, `(?i)`, `\A`, `\Z`, line endings, and Unicode in `\w`, `\d`, `\s` and `\b`. Matching can take
- * exponential time, so use the result inside `matchWithTimeout`. Throws `Fault`.
+ * exponential time, so use the result inside `matchWithTimeout`. Throws `OperandError`.
  */
 export function readPattern(pattern: string, flags: PatternFlags): RegExp {
-  if (pattern.length > longestPattern) throw new Fault(`the pattern is longer than ${longestPattern} characters`);
+  if (pattern.length > longestPattern)
+    throw new OperandError(`the pattern is longer than ${longestPattern} characters`);
   const inline = /^\(\?([aimsu]+)\)/.exec(pattern);
   const letters = inline?.[1] ?? '';
   const mode: Mode = {
@@ -40,12 +41,12 @@ export function readPattern(pattern: string, flags: PatternFlags): RegExp {
   } catch (error) {
     // Keep only the end of the error message, because it begins with the translated pattern, which the user did not
     // write.
-    throw new Fault(`the pattern \`${pattern}\` cannot be read: ${String(error).split(': ').at(-1)}`);
+    throw new OperandError(`the pattern \`${pattern}\` cannot be read: ${String(error).split(': ').at(-1)}`);
   }
 }
 
 /** Returns an error if the pattern shows signs of catastrophic backtracking. */
-export function backtrackingRisk(pattern: string): Fault | undefined {
+export function backtrackingRisk(pattern: string): OperandError | undefined {
   try {
     translate(pattern, { multiline: false, dotAll: false, ascii: false }, refuseExplosive);
   } catch (error) {
@@ -54,7 +55,7 @@ export function backtrackingRisk(pattern: string): Fault | undefined {
   return undefined;
 }
 
-class Explosion extends Fault {}
+class Explosion extends OperandError {}
 
 /** The time limit for a match. A few stars can backtrack for hours on the wrong input. */
 const MATCHING_MS = 10_000;
@@ -66,7 +67,7 @@ export function matchWithTimeout<T>(text: string, work: (text: string) => T, lim
   } catch (error) {
     if (!(error instanceof OutOfTime)) throw error;
     const message = `the pattern takes too long on this text: more than ${limitMs / 1000} s`;
-    throw new Fault(message, 'write a simpler one, with fewer `*` and `+`');
+    throw new OperandError(message, 'write a simpler one, with fewer `*` and `+`');
   }
 }
 
@@ -81,7 +82,7 @@ function translate(pattern: string, mode: Mode, repeatsGroup: (group: Group) => 
   let result = '';
   for (const [piece] of pattern.matchAll(part)) {
     const group = groups.at(-1);
-    if (!group) throw new Fault('the pattern has a `)` too many');
+    if (!group) throw new OperandError('the pattern has a `)` too many');
     const repeat = repetition(piece);
     if (repeat !== undefined) {
       if (repeat === 'unbounded' && closed) repeatsGroup(closed);
@@ -143,14 +144,15 @@ function refuseExplosive(group: Group): void {
 function opening(piece: string): string {
   if (piece.startsWith('(?P<')) return `(?<${piece.slice(4)}`;
   if (/^\(\?<[^=!]/.test(piece))
-    throw new Fault('the pattern has `(?<`, which is not supported', 'name a group by (?P<name>…)');
-  if (/^\(\?[^:=!<]/.test(piece)) throw new Fault(`the pattern has \`${piece.slice(0, 4)}\`, which is not supported`);
+    throw new OperandError('the pattern has `(?<`, which is not supported', 'name a group by (?P<name>…)');
+  if (/^\(\?[^:=!<]/.test(piece))
+    throw new OperandError(`the pattern has \`${piece.slice(0, 4)}\`, which is not supported`);
   return piece;
 }
 
 /**
  * Expands a replacement string as Python does: the group references `\1`, `\g<1>` and `\g<name>`, and the escapes `\n`,
- * `\t` and `\\`. Throws `Fault`.
+ * `\t` and `\\`. Throws `OperandError`.
  */
 export function expandReplacement(
   replacement: string,
@@ -170,7 +172,7 @@ export function expandReplacement(
 }
 
 /**
- * Returns a captured group by number or name, or an empty string if it did not participate in the match. Throws `Fault`
+ * Returns a captured group by number or name, or an empty string if it did not participate in the match. Throws `OperandError`
  * if there is no such group.
  */
 export function groupOf(
@@ -184,5 +186,5 @@ export function groupOf(
   } else if (Object.hasOwn(groups, reference)) {
     return groups[reference] ?? '';
   }
-  throw new Fault(`the pattern has no group \`${reference}\``);
+  throw new OperandError(`the pattern has no group \`${reference}\``);
 }

@@ -1,8 +1,8 @@
 import { Failure, Undefined } from '../../core/failure.ts';
 import type { Locate } from '../../core/source.ts';
 import type { Word } from '../syntax/expressions/syntax.ts';
-import { Fault, NotFound } from './fault.ts';
 import { type Evaluate, Missing, type Slot } from './missing.ts';
+import { NotFound, OperandError } from './operand-error.ts';
 
 export interface Place {
   readonly start: number;
@@ -17,21 +17,21 @@ export class PlacedFailures {
     this.#locate = locate;
   }
 
-  /** Converts a `Fault` to a `Failure` at the given source location. Other errors are returned unchanged. */
+  /** Converts a `OperandError` to a `Failure` at the given source location. Other errors are returned unchanged. */
   of(place: Place, error: unknown): unknown {
-    if (!(error instanceof Fault)) return error;
+    if (!(error instanceof OperandError)) return error;
     return new Failure('evaluation-failed', error.message, this.#details(place, error));
   }
 
   /** Adds a source location to the error caused by using an undefined value. */
   ofUndefined(place: Place, error: unknown): Error {
-    if (error instanceof Fault && !(error instanceof NotFound))
+    if (error instanceof OperandError && !(error instanceof NotFound))
       return new Undefined('evaluation-failed', error.message, this.#details(place, error));
     const failure = this.of(place, error);
     return failure instanceof Error ? failure : new Error(String(failure));
   }
 
-  #details({ start, end }: Place, { hint, msg }: Fault): ConstructorParameters<typeof Failure>[2] {
+  #details({ start, end }: Place, { hint, msg }: OperandError): ConstructorParameters<typeof Failure>[2] {
     return { span: this.#locate(start, end), hint, ...(msg ? { result: { msg } } : {}) };
   }
 

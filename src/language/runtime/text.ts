@@ -1,5 +1,5 @@
 import { ExactNumber, entriesOf, isList, isMap, Unknown, type Value } from '../../core/value.ts';
-import { Fault } from './fault.ts';
+import { OperandError } from './operand-error.ts';
 import { durationNotation, durationText, isDuration } from './python/duration.ts';
 
 /** The maximum length of a printed list or map. A shared value is printed once per reference. */
@@ -23,7 +23,7 @@ export function pythonText(value: Value): string {
 /** Formats a value like Python's `repr`. `room` tracks the remaining character budget. */
 function notation(value: Value, room: { left: number }): string {
   room.left -= typeof value === 'string' ? value.length : 1;
-  if (room.left < 0) throw new Fault(`the string becomes longer than ${longestNotation} characters`);
+  if (room.left < 0) throw new OperandError(`the string becomes longer than ${longestNotation} characters`);
   if (value === null) return 'None';
   if (value === true) return 'True';
   if (value === false) return 'False';

@@ -1,4 +1,4 @@
-import { Fault } from './fault.ts';
+import { OperandError } from './operand-error.ts';
 
 const HEADER = '$ANSIBLE_VAULT;1.';
 const SALT_BYTES = 32;
@@ -39,7 +39,7 @@ export function encryptVault(text: string, secret: string, salt: Uint8Array, id?
   return `${[header, ...(body.match(/.{1,80}/g) ?? [])].join('\n')}\n`;
 }
 
-/** Decrypts a vault to a string. Throws `Fault` if the format or password is wrong. */
+/** Decrypts a vault to a string. Throws `OperandError` if the format or password is wrong. */
 export const decryptVault = (text: string, secret: string): string => decryptVaultBytes(text, secret).toString();
 
 /** Decrypts a vault to bytes, so that binary files work too. */
@@ -49,16 +49,16 @@ export function decryptVaultBytes(text: string, secret: string): Buffer {
     .split('\n')
     .map(line => line.trim());
   if (!header.startsWith(HEADER) || header.split(';')[2] !== 'AES256')
-    throw new Fault('the string is not an Ansible vault');
+    throw new OperandError('the string is not an Ansible vault');
   const [salt, hmac, encrypted] = Buffer.from(lines.join(''), 'hex')
     .toString()
     .split('\n')
     .map(part => Buffer.from(part, 'hex'));
-  if (!salt || salt.length < SALT_BYTES / 2 || !hmac || !encrypted) throw new Fault('the vault is damaged');
+  if (!salt || salt.length < SALT_BYTES / 2 || !hmac || !encrypted) throw new OperandError('the vault is damaged');
   const keys = keysOf(secret, salt);
   const signature = sign(keys.hmac, encrypted);
   if (hmac.length !== signature.length || !crypto().timingSafeEqual(hmac, signature))
-    throw new Fault('the secret does not open the vault');
+    throw new OperandError('the secret does not open the vault');
   const decipher = crypto().createDecipheriv('aes-256-ctr', keys.cipher, keys.iv);
   const padded = Buffer.concat([decipher.update(encrypted), decipher.final()]);
   return padded.subarray(0, padded.length - (padded.at(-1) ?? 0));

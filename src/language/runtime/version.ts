@@ -1,5 +1,5 @@
 import type { Call } from './call.ts';
-import { Fault } from './fault.ts';
+import { OperandError } from './operand-error.ts';
 
 const semantic = /^v?(\d+)\.(\d+)\.(\d+)(?:-([0-9A-Za-z.-]+))?(?:\+[0-9A-Za-z.-]+)?$/;
 
@@ -79,15 +79,15 @@ function lacksOrder(left: string, right: string): boolean {
 
 const beginsWithNumber = (version: string): boolean => isNumber(withoutPrefix(version));
 
-/** Compares two versions for the test `version`. Throws `Fault` if they have no order. */
+/** Compares two versions for the test `version`. Throws `OperandError` if they have no order. */
 function compareGiven(left: string, right: string, isLoose: boolean): number {
   if (left.trim() === '' || right.trim() === '')
-    throw new Fault('an empty string is not a version', 'give one with `| default(…, true)`');
+    throw new OperandError('an empty string is not a version', 'give one with `| default(…, true)`');
   const sign = isLoose ? undefined : compareReleases(left, right);
   if (sign !== undefined) return sign;
   if (!lacksOrder(left, right) && (isLoose || [left, right].every(beginsWithNumber)))
     return compareVersions(left, right);
-  throw new Fault(
+  throw new OperandError(
     'the strings cannot be compared as versions, because one has a word where a number is needed',
     "take the version out of a longer text with `| regex_search('[0-9][0-9.]*')`; for a pre-release, add `version_type='pep440'`",
   );
@@ -96,7 +96,7 @@ function compareGiven(left: string, right: string, isLoose: boolean): number {
 export const versionOperators = ['==', '=', 'eq', '!=', '<>', 'ne', '<', 'lt', '<=', 'le', '>', 'gt', '>=', 'ge'];
 
 /**
- * Compares the input with a version, using the call's operator. Throws `Fault` if the operator is not in
+ * Compares the input with a version, using the call's operator. Throws `OperandError` if the operator is not in
  * `versionOperators`.
  */
 export function matchesVersion(call: Call): boolean {
@@ -125,6 +125,6 @@ export function matchesVersion(call: Call): boolean {
     case 'ge':
       return sign >= 0;
     default:
-      throw new Fault(`versions cannot be compared by \`${operator}\``, versionOperators.join(' '));
+      throw new OperandError(`versions cannot be compared by \`${operator}\``, versionOperators.join(' '));
   }
 }

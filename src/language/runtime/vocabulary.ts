@@ -1,12 +1,12 @@
 import { Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { bind } from './bind.ts';
 import { type BoundArguments, Call, type CallContext, type Vocabulary } from './call.ts';
-import { Fault } from './fault.ts';
 import { filters } from './filters/all.ts';
 import { functions } from './functions.ts';
 import { lookupFunctions } from './lookups/lookup-functions.ts';
 import { methods } from './methods/all.ts';
 import { ListWithGaps, Missing, need, type Slot } from './missing.ts';
+import { OperandError } from './operand-error.ts';
 import { pluginFilter, pluginTest } from './plugins.ts';
 import type { FilterSpec, FunctionSpec, MethodSpec, ParameterSpec, TestSpec } from './signature.ts';
 import { tests } from './tests/all.ts';
@@ -59,14 +59,14 @@ function withoutMachine({ usesMachine }: FilterSpec | TestSpec, call: Call): Unk
   return usesMachine && !call.context.scope.machine && usesMachine(call) ? new Unknown('the run') : undefined;
 }
 
-/** Applies a filter. Throws `Fault`, or a `Failure` if the input or an argument is undefined. */
+/** Applies a filter. Throws `OperandError`, or a `Failure` if the input or an argument is undefined. */
 export function applyFilter(spec: FilterSpec, slot: Slot, args: BoundArguments, context: CallContext): Slot {
   if (!spec.takesUndefined && !(spec.takesGaps && slot instanceof ListWithGaps)) need(slot);
   const call = new Call(spec.name, slot, args, context, vocabulary);
   return unknownAmong(spec, slot, args) ?? withoutMachine(spec, call) ?? spec.apply(call);
 }
 
-/** Evaluates a test. Throws `Fault`, or a `Failure` if the input or an argument is undefined. */
+/** Evaluates a test. Throws `OperandError`, or a `Failure` if the input or an argument is undefined. */
 export function applyTest(spec: TestSpec, slot: Slot, args: BoundArguments, context: CallContext): boolean | Unknown {
   if (!spec.takesUndefined) need(slot);
   const call = new Call(spec.name, slot, args, context, vocabulary);
@@ -74,7 +74,7 @@ export function applyTest(spec: TestSpec, slot: Slot, args: BoundArguments, cont
 }
 
 /**
- * Binds arguments that are already evaluated, as when one filter passes them to another. Throws `Fault` if they do not
+ * Binds arguments that are already evaluated, as when one filter passes them to another. Throws `OperandError` if they do not
  * match the parameters.
  */
 export function boundValues(
@@ -84,7 +84,7 @@ export function boundValues(
   named: ReadonlyMap<string, Value>,
 ): BoundArguments {
   const { byName: given, rest, restNamed, problem } = bind(name, parameters, { positional, named });
-  if (problem) throw new Fault(problem.message, problem.hint);
+  if (problem) throw new OperandError(problem.message, problem.hint);
   return {
     get: key => (given.has(key) ? given.get(key) : parameters.find(p => p.name === key)?.default),
     rest: () => rest,

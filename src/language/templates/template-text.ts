@@ -4,8 +4,8 @@ import type { Locate, Source } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import { checkStatements } from '../analysis/expressions/check-statements.ts';
-import { Fault } from '../runtime/fault.ts';
 import { keepsTypes } from '../runtime/numbers.ts';
+import { OperandError } from '../runtime/operand-error.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { Renderer } from '../runtime/statements/renderer.ts';
 import { withStandardMarkers } from '../syntax/expressions/statements/markers.ts';
@@ -122,7 +122,7 @@ class Loader implements TemplateLoader {
     if (typeof known === 'object') return known;
     const source = this.#options.find?.(file, true);
     if (!source && mayBeMissing) return undefined;
-    if (!source) throw new Fault(`there is no template ${file} that can be read`);
+    if (!source) throw new OperandError(`there is no template ${file} that can be read`);
     const before = this.diagnostics.length;
     const parsed = this.#parseOther(source);
     const [error] = this.diagnostics.splice(before);

@@ -6,11 +6,11 @@ import { EXPECTED_FILE, type Standing } from './doubts.ts';
 import type { Project } from './project.ts';
 import { isMistypedVariable, isNearMiss } from './slips.ts';
 
-type Evidence = (finding: Diagnostic, project: Project) => boolean;
+type FindingTest = (finding: Diagnostic, project: Project) => boolean;
 
-const never: Evidence = () => false;
+const never: FindingTest = () => false;
 
-const evidenceFor: Partial<Record<Code, Evidence>> = {
+const evidenceFor: Partial<Record<Code, FindingTest>> = {
   // The project supplies encrypted and missing content from outside, so there is nothing to correct. The summary still
   // counts these findings.
   'encrypted-value': never,

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
-import { type Evidence, noRisks } from '../../core/guard.ts';
+import { noRisks, type SnapshotEvidence } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -66,14 +66,14 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
   },
   proves(result) {
     const { taken_at_ms: takenAtMs, path, membership } = result;
-    const evidence: Evidence = { kind: 'snapshot', takenAtMs, path, membership };
+    const evidence: SnapshotEvidence = { kind: 'snapshot', takenAtMs, path, membership };
     results.set(evidence, result);
     return membership === '' ? [] : [evidence];
   },
 });
 
 /** Maps each piece of snapshot evidence that this process recorded to the result of the task that took the snapshot. */
-const results = new WeakMap<Evidence, Static<typeof returns>>();
+const results = new WeakMap<SnapshotEvidence, Static<typeof returns>>();
 
 /** A snapshot may be reused for this long, which is half the maximum age that the guards accept. */
 const REUSABLE_MS = 5 * 60_000;

@@ -36,9 +36,9 @@ export type MeasuredGoals = Static<typeof measuredGoals>;
 type Goals = Required<MeasuredGoals>;
 
 /** Returns a sentence for each way in which the cluster falls short of the goal. */
-type Check<Goal> = (goal: Goal, seen: ClusterView) => readonly string[] | Promise<readonly string[]>;
+type GoalTest<Goal> = (goal: Goal, seen: ClusterView) => readonly string[] | Promise<readonly string[]>;
 
-const CHECKS: { readonly [Name in keyof Goals]: Check<Goals[Name]> } = {
+const CHECKS: { readonly [Name in keyof Goals]: GoalTest<Goals[Name]> } = {
   healthy: (nodes, seen) =>
     nodes.filter(node => memberCalled(node, seen)?.health !== 'healthy').map(node => `${node} has no healthy member`),
 

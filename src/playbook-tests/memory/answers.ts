@@ -5,7 +5,7 @@ import type { StampedEvent } from '../../core/event.ts';
 import type { Json } from '../../core/value.ts';
 import type { Assumption } from '../assumptions.ts';
 import { type Problem, type Question, TestFailure } from '../problem.ts';
-import type { Answer } from '../schema.ts';
+import type { WrittenAnswer } from '../schema.ts';
 import { matches } from '../wildcards.ts';
 
 export type Params = Readonly<Record<string, Json>>;
@@ -22,17 +22,17 @@ export class Answers {
   /** A task of this trial that failed in a way that may only be due to the limits of the model. */
   doubt: Question | undefined;
   /** Answers that count after the test's own, while a trial is repeated to find further missing ones. */
-  provisional: readonly Answer[] = [];
-  readonly #own: readonly Answer[];
+  provisional: readonly WrittenAnswer[] = [];
+  readonly #own: readonly WrittenAnswer[];
   readonly #uses = new Map<string, number>();
   /** The answers that any trial has used, each with the hosts on which it was used. A lookup has no host. */
-  readonly #used = new Map<Answer, Set<string>>();
+  readonly #used = new Map<WrittenAnswer, Set<string>>();
 
-  constructor(answers: readonly Answer[]) {
+  constructor(answers: readonly WrittenAnswer[]) {
     this.#own = answers;
   }
 
-  get #answers(): readonly Answer[] {
+  get #answers(): readonly WrittenAnswer[] {
     return [...this.#own, ...this.provisional];
   }
 
@@ -63,13 +63,13 @@ export class Answers {
   }
 
   /** Finds the stubbed answer for a command. `forms` are the alternative spellings of that command. */
-  forCommand(host: string, forms: readonly string[]): Answer | undefined {
-    const fits = ({ command }: Answer): boolean =>
+  forCommand(host: string, forms: readonly string[]): WrittenAnswer | undefined {
+    const fits = ({ command }: WrittenAnswer): boolean =>
       command !== undefined && forms.some(form => matches(command.trim(), form.trim()));
     return this.#take(host, `\`${forms[0]}\``, fits);
   }
 
-  forModule(host: string, name: string, given: Params): Answer {
+  forModule(host: string, name: string, given: Params): WrittenAnswer {
     const answer = this.#take(host, `the module ${name}`, one => isForTask(one, name, given));
     return answer ?? this.fail(`the module ${name} on ${host}`, { module: name, result: { changed: true } });
   }
@@ -84,12 +84,12 @@ export class Answers {
   }
 
   /** Fails the trial because an answer is missing, and shows the YAML to add to the test. */
-  fail(text: string, example: Answer): never {
+  fail(text: string, example: WrittenAnswer): never {
     this.missing ??= new TestFailure(missingAnswers([{ text, example }]));
     throw this.missing;
   }
 
-  #take(host: string, question: string, fits: (answer: Answer) => boolean): Answer | undefined {
+  #take(host: string, question: string, fits: (answer: WrittenAnswer) => boolean): WrittenAnswer | undefined {
     const fitting = [...this.#answers.entries()].filter(([, one]) => fits(one) && isForHost(one, host));
     for (const [index, answer] of fitting) {
       const uses = this.#uses.get(`${index} ${host}`) ?? 0;
@@ -130,7 +130,7 @@ export function withHintOnEffects(problems: readonly Problem[], events: readonly
   return problems.with(-1, { ...last, hint });
 }
 
-function describe({ command, module, lookup = '' }: Answer): Pick<Assumption, 'name' | 'text'> {
+function describe({ command, module, lookup = '' }: WrittenAnswer): Pick<Assumption, 'name' | 'text'> {
   if (command !== undefined) return { name: command, text: `\`${command.trim().replace(/\n.*/s, ' …')}\`` };
   return module === undefined
     ? { name: lookup, text: `the lookup ${lookup}` }
@@ -139,10 +139,10 @@ function describe({ command, module, lookup = '' }: Answer): Pick<Assumption, 'n
 
 const onHosts = (hosts: readonly string[]): string => (hosts.length === 0 ? '' : ` on ${hosts.join(' and ')}`);
 
-const isForHost = ({ host: wanted = '*' }: Answer, host: string): boolean =>
+const isForHost = ({ host: wanted = '*' }: WrittenAnswer, host: string): boolean =>
   matches(wanted === 'localhost' ? 'headnode' : wanted, host);
 
-function isForTask({ module = '', params = {} }: Answer, name: string, given: Params): boolean {
+function isForTask({ module = '', params = {} }: WrittenAnswer, name: string, given: Params): boolean {
   const hasParams = Object.entries(params).every(([key, wanted]) => isLike(wanted, given[key]));
   return shortName(module) === shortName(name) && hasParams;
 }

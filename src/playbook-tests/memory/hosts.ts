@@ -15,7 +15,7 @@ import { factsOf } from '../../memory-cluster/typed/facts.ts';
 import { runTyped, scriptIn } from '../../memory-cluster/typed/shell.ts';
 import { type Terminal, UnknownCommand } from '../../memory-cluster/typed/terminal.ts';
 import { TestFailure } from '../problem.ts';
-import type { Answer } from '../schema.ts';
+import type { WrittenAnswer } from '../schema.ts';
 import type { Answers } from './answers.ts';
 import { ANSWERED, IS_ANSWERED, MADE_UP, TYPED } from './markers.ts';
 
@@ -130,12 +130,12 @@ export class TestHosts {
       const message = `the in-memory cluster lacks something that quorate needs on ${error.host}`;
       throw new TestFailure({ message, hint: 'run this test with --lab' });
     }
-    const example: Answer = JSON.parse(suggestion);
+    const example: WrittenAnswer = JSON.parse(suggestion);
     const subject = Object.values(example.params ?? {}).map(value => ` for ${value}`);
     return this.#answers.fail(`the module ${example.module}${subject.join('')} on ${error.host}`, example);
   }
 
-  async #applyEffect(terminal: Terminal, { does }: Answer): Promise<void> {
+  async #applyEffect(terminal: Terminal, { does }: WrittenAnswer): Promise<void> {
     if (does === undefined) return;
     try {
       const { code, stderr } = await runTyped({ ...terminal, answer: async () => undefined }, ['sh', '-c', does]);

@@ -4,7 +4,7 @@ import type { Host, Probe, ReadCommand } from '../../core/host.ts';
 import type { ActModule, ConvergeModule, Module, ObserveModule } from '../../core/module.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { Answer } from '../schema.ts';
+import type { WrittenAnswer } from '../schema.ts';
 import type { Answers, Params } from './answers.ts';
 import { ANSWERED, IS_ANSWERED, type Marking, markedHost, markedProbe } from './markers.ts';
 
@@ -142,7 +142,7 @@ function blankOf({ required = [], properties = {} }: Shape): Params {
   return Object.fromEntries(required.map(name => [name, blank(properties[name])]));
 }
 
-function exampleFor({ name, kind }: Module, given: Given): Answer {
+function exampleFor({ name, kind }: Module, given: Given): WrittenAnswer {
   const params = paramsOf(given);
   const subject = SUBJECTS.find(key => params[key] !== undefined);
   const example = { module: name, ...(subject && { params: { [subject]: params[subject] ?? null } }) };

@@ -1,5 +1,5 @@
 import type { Where } from '../../core/event.ts';
-import type { Evidence, Risk } from '../../core/guard.ts';
+import type { Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { SkippedChange } from '../interpreter/parts.ts';
 
 /** Receives the assumptions of a pass, which its events lack. The simulation uses them to construct journals. */
@@ -7,7 +7,7 @@ export interface DryRunRecorder {
   changeSkipped(change: SkippedChange): void;
   /** From now on, added members count as started. */
   membersStarted(): void;
-  evidenceAssumed(where: Where, evidence: Evidence): void;
+  evidenceAssumed(where: Where, evidence: SnapshotEvidence): void;
 }
 
 /** Returns the risks with every learner that the simulation added marked as started. */

@@ -1,5 +1,5 @@
 import { executionKey, type ManualTask, type Status, type Where } from '../../core/event.ts';
-import type { Evidence, PlannedChange, Risk } from '../../core/guard.ts';
+import type { PlannedChange, Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Clock, Probe } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
@@ -80,7 +80,7 @@ export class DryRunState implements DryRun {
     this.#surroundings.recorder?.changeSkipped(change);
   }
 
-  assumeEvidence(where: Where): Evidence {
+  assumeEvidence(where: Where): SnapshotEvidence {
     const { clock, recorder } = this.#surroundings;
     const assumedAfter = this.assumed.length;
     const evidence = { kind: 'snapshot', takenAtMs: clock.now(), path: '', membership: '', assumedAfter } as const;

@@ -4,7 +4,7 @@ import type { ActModule } from '../../core/module.ts';
 import { type Plan, type Step, sectionsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
-import type { Fault } from '../interpreter/fault.ts';
+import type { TaskFault } from '../interpreter/fault.ts';
 import type { Pass } from '../interpreter/state/pass.ts';
 import { runPlays } from '../interpreter/steps/run-plays.ts';
 import type { RunDeps } from '../run-deps.ts';
@@ -115,7 +115,7 @@ export async function runDry<P extends CheckPass>(
  * Throws if the dry run found a host unreachable. It will probably stay unreachable, and stopping before the first
  * change is better than stopping between two.
  */
-function throwUnreachable(faults: readonly Fault[]): void {
+function throwUnreachable(faults: readonly TaskFault[]): void {
   const fault = faults.find(({ kind }) => kind === 'unreachable');
   if (!fault) return;
   const { message, hint } = fault.failure;

@@ -2,7 +2,7 @@
 import { executionKey, type RunEvent, type Where } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
-import type { Fault } from '../interpreter/fault.ts';
+import type { TaskFault } from '../interpreter/fault.ts';
 import type { DryRunState } from './dry-run-state.ts';
 
 /** The `--allow` name for beginning a procedure although its dry run fails. */
@@ -15,7 +15,7 @@ interface FailedDryRun {
   readonly dryRun: DryRunState;
   readonly recordedRun: RecordedRun | undefined;
   readonly events: readonly RunEvent[];
-  readonly fault: Fault;
+  readonly fault: TaskFault;
   /** The IDs of the tasks that cannot change the cluster. */
   readonly harmlessTasks: ReadonlySet<string>;
 }

@@ -4,7 +4,7 @@ import { positionOf, type Span } from '../../core/source.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 
 /** The reason why a host stopped running tasks. */
-export interface Fault {
+export interface TaskFault {
   readonly kind: 'failed' | 'unreachable' | 'refused' | 'locked' | 'interrupted' | 'defect';
   readonly failure: Failure;
   /** The name of the task in which the fault occurred. */
@@ -14,10 +14,10 @@ export interface Fault {
 }
 
 /** Maps each host to the fault that stopped it. */
-export type Faults = Map<string, Fault>;
+export type Faults = Map<string, TaskFault>;
 
 /** Classifies a thrown error. Anything but a `Failure` is a bug in quorate. */
-export function faultOf(error: unknown): Fault {
+export function faultOf(error: unknown): TaskFault {
   if (!(error instanceof Failure)) {
     const message = error instanceof Error ? error.message : String(error);
     return { kind: 'defect', failure: new Failure('defect', message, { cause: error }) };
@@ -40,10 +40,10 @@ export function faultOf(error: unknown): Fault {
   }
 }
 
-const order: readonly Fault['kind'][] = ['defect', 'refused', 'locked', 'interrupted', 'failed', 'unreachable'];
+const order: readonly TaskFault['kind'][] = ['defect', 'refused', 'locked', 'interrupted', 'failed', 'unreachable'];
 
 /** Returns the most serious fault, which determines the result of the run. `unreachable` ranks lowest. */
-export function worstOf(faults: readonly Fault[]): Fault | undefined {
+export function worstOf(faults: readonly TaskFault[]): TaskFault | undefined {
   const kind = order.find(wanted => faults.some(fault => fault.kind === wanted));
   return faults.find(fault => fault.kind === kind);
 }
@@ -52,12 +52,12 @@ export function worstOf(faults: readonly Fault[]): Fault | undefined {
  * True if `rescue`, `ignore_errors` and `failed_when` may handle the fault. They never handle refusals, unreachable
  * hosts or lost answers: the state is then unknown, and a playbook cannot know it either.
  */
-export function isCatchable(fault: Fault): boolean {
+export function isCatchable(fault: TaskFault): boolean {
   return fault.kind === 'failed' && fault.failure.code !== 'answer-lost' && fault.failure.code !== 'journal-failed';
 }
 
 /** True if no new task may start on any host. Other faults affect only their own host. */
-export function haltsRun(fault: Fault): boolean {
+export function haltsRun(fault: TaskFault): boolean {
   if (['refused', 'locked', 'interrupted', 'defect'].includes(fault.kind)) return true;
   return fault.failure.code === 'journal-failed' || fault.failure.code === 'too-many-failed';
 }

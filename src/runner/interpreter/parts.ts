@@ -2,7 +2,7 @@
 // they get none of its state. test/runner/interpreter/alone.test.ts implements each in a few lines.
 
 import type { ErrorReport, RunEvent, Status, UndoableBlock, Where } from '../../core/event.ts';
-import type { Evidence, Risk } from '../../core/guard.ts';
+import type { Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Out, Probe } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
@@ -10,7 +10,7 @@ import type { Play, Task } from '../../core/plan.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
 import type { InterruptedChange, RecordedResult } from '../../core/recorded-run.ts';
 import type { Json, Value } from '../../core/value.ts';
-import type { Fault, Faults } from './fault.ts';
+import type { Faults, TaskFault } from './fault.ts';
 import type { ConnectionOptions } from './hosts/host.ts';
 
 /** One attempt of a task on one host, with valid parameters. */
@@ -52,7 +52,7 @@ export interface DryRun {
   readonly allowed: readonly string[];
   assumeChange(change: SkippedChange): void;
   /** Returns the evidence that a skipped task would have provided. */
-  assumeEvidence(where: Where): Evidence;
+  assumeEvidence(where: Where): SnapshotEvidence;
   /** Assumes that a task has waited until the members that were added have started. */
   assumeStarted(): void;
   /** Notes the files that a change with these risks would keep on hosts. */
@@ -145,7 +145,7 @@ export interface Resume {
 export interface UndoSection {
   readonly block: UndoableBlock;
   /** Runs the section, and returns its fault if it fails. */
-  takeBack(): Promise<Fault | undefined>;
+  takeBack(): Promise<TaskFault | undefined>;
 }
 
 /** Decides when the `undo` sections of blocks run. */

@@ -5,7 +5,7 @@ import type { Change, Module } from '../../core/module.ts';
 import type { Task } from '../../core/plan.ts';
 import type { Scope } from '../../core/template.ts';
 import { isMap, Unknown, type Value, type ValueMap } from '../../core/value.ts';
-import { type Fault, isCatchable } from './fault.ts';
+import { isCatchable, type TaskFault } from './fault.ts';
 
 /** The result of a module that ran. */
 export interface Done {
@@ -54,7 +54,7 @@ export type ModuleOutcome = Done | NotRun;
 /** The result of one execution of a task. */
 export interface ExecutionResult {
   readonly status: Status;
-  readonly fault?: Fault;
+  readonly fault?: TaskFault;
   /** The host on which the task ran. Absent if it ended before a host was determined. */
   readonly on?: string;
   /** The user and connection settings that override the inventory's. */
@@ -101,7 +101,7 @@ export function skippedRegister(): ValueMap {
 }
 
 /** The registered value after a failure: the message, and the part of the result that is known. */
-export function failedRegister(fault: Fault): ValueMap {
+export function failedRegister(fault: TaskFault): ValueMap {
   const { code, message, result } = fault.failure;
   // In Ansible, `exception` holds the Python traceback.
   const exception = code === 'evaluation-failed' && !(fault.failure instanceof Undefined) ? { exception: message } : {};
@@ -131,7 +131,7 @@ function isSecret(schema: unknown): boolean {
 }
 
 /** The status for a fault; handled faults are not failures. */
-export function statusOf(fault: Fault, caught: { ignored: boolean; rescued: boolean }): Status {
+export function statusOf(fault: TaskFault, caught: { ignored: boolean; rescued: boolean }): Status {
   if (fault.kind === 'unreachable') return caught.ignored ? 'ignored' : 'unreachable';
   if (fault.kind === 'interrupted') return 'stopped';
   if (!isCatchable(fault)) return 'failed';

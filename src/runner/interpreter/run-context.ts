@@ -1,6 +1,6 @@
 import type { RunEvent } from '../../core/event.ts';
 import type { RunDeps } from '../run-deps.ts';
-import type { Fault } from './fault.ts';
+import type { TaskFault } from './fault.ts';
 import type { Connections } from './hosts/connections.ts';
 import type { RunInventory } from './variables/run-inventory.ts';
 
@@ -13,14 +13,14 @@ export interface RunContext {
   /** The inventory, including the hosts and groups that tasks have added. */
   readonly inventory: RunInventory;
   /** The hosts that failed or were unreachable. Later plays skip them. */
-  readonly failedHosts: ReadonlyMap<string, Fault>;
+  readonly failedHosts: ReadonlyMap<string, TaskFault>;
   /** Throws only if the journal cannot record a `changing` event. Other failures of the journal halt the run. */
   emit(event: RunEvent): void;
   /** Halts the run if the fault concerns all hosts. The first such fault remains the reason. */
-  halt(fault: Fault): void;
+  halt(fault: TaskFault): void;
   /**
    * Returns the fault that prevents new tasks from starting, if any. `cleaning` is true for `always` sections, which
    * still run after most faults.
    */
-  halted(cleaning: boolean): Fault | undefined;
+  halted(cleaning: boolean): TaskFault | undefined;
 }

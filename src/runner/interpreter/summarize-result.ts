@@ -2,7 +2,7 @@ import { type Caller, formatCommand, hostOptions, type NextCommand } from '../..
 import type { ErrorReport, RunResult, Where } from '../../core/event.ts';
 import { Refused, type Trouble } from '../../core/failure.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
-import { type Fault, reportOf, worstOf } from './fault.ts';
+import { reportOf, type TaskFault, worstOf } from './fault.ts';
 import type { Pass } from './state/pass.ts';
 import type { Progress } from './state/progress.ts';
 
@@ -15,7 +15,7 @@ export interface RunSummary {
 }
 
 /** Summarizes a pass. The worst fault determines the result. */
-export function summarizeResult(pass: Pass, startFault?: Fault): RunSummary {
+export function summarizeResult(pass: Pass, startFault?: TaskFault): RunSummary {
   const halted = startFault ?? pass.halted(false);
   const faults = [...(halted ? [halted] : []), ...pass.failedHosts.values()];
   const fault = worstOf(faults);
@@ -76,7 +76,7 @@ const INPUT_CODES: ReadonlySet<string> = new Set(['condition-not-met', 'invalid-
  * The next commands, in order. A run that changed something is resumed, any other is run again. After an interruption
  * without changes there is nothing to suggest: the user knows why the run was stopped.
  */
-function nextCommands({ kind, failure }: Fault, { deps, progress }: Pass): readonly string[] {
+function nextCommands({ kind, failure }: TaskFault, { deps, progress }: Pass): readonly string[] {
   const { changed, unfinishedChanges } = progress;
   const { again, status } = deps.suggestions;
   const caller = { ...deps.caller, cluster: deps.clusters[0] };

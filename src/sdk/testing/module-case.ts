@@ -1,4 +1,4 @@
-import type { Evidence, Risk } from '../../core/guard.ts';
+import type { Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Out } from '../../core/host.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
 import type { Change, ModuleFinding } from '../../core/module.ts';
@@ -68,7 +68,7 @@ export interface ModuleCase {
      * act module, and from the `observe` after `apply` for a converge module.
      */
     readonly result?: Readonly<Record<string, Json>>;
-    readonly evidence?: readonly Partial<Evidence>[];
+    readonly evidence?: readonly Partial<SnapshotEvidence>[];
     readonly failure?: { readonly code: string; readonly message?: RegExp; readonly hint?: RegExp };
     /** The progress messages, which must all appear in this order. */
     readonly progress?: readonly RegExp[];

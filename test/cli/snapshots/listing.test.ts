@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { painter } from '../../../src/cli/output/text/paint.ts';
-import { type Check, listSnapshots } from '../../../src/cli/snapshots/listing.ts';
+import { listSnapshots, type SnapshotVerification } from '../../../src/cli/snapshots/listing.ts';
 import { renderSnapshots } from '../../../src/cli/snapshots/render.ts';
 import type { PlacedSnapshot } from '../../../src/facts/snapshots/on-hosts.ts';
 
@@ -28,7 +28,9 @@ test('snapshots are listed by cluster and revision, with those of former members
     snapshot('other', 6, { memberIds: ['c3'] }),
     tested,
   ];
-  const checks = new Map<string, Check>([[tested.path, { kind: 'restore', atMs: NOW_MS - 60_000, passed: true }]]);
+  const checks = new Map<string, SnapshotVerification>([
+    [tested.path, { kind: 'restore', atMs: NOW_MS - 60_000, passed: true }],
+  ]);
   const style = { paint: painter(false), columns: 80, nowMs: NOW_MS };
   const text = renderSnapshots(listSnapshots(snapshots, lineages, checks), style);
   expect(text.replaceAll('\u00a0', ' ')).toBe(`blue: /backups
@@ -57,7 +59,7 @@ test.each([
   ['a scheduled one that was copied back', snapshot('blue', 3, { writtenMs: NOW_MS }), undefined],
   ['one that was written after its test', snapshot('node001', 3, { writtenMs: NOW_MS }), NOW_MS - HOUR_MS],
 ])('%s has no last check', (_, file, atMs) => {
-  const checks = new Map<string, Check>(
+  const checks = new Map<string, SnapshotVerification>(
     atMs === undefined ? [] : [[file.path, { kind: 'restore', atMs, passed: true }]],
   );
   expect(listSnapshots([file], lineages, checks)).toMatchObject([{ lastCheck: null }]);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Unreachable } from '../../../src/core/failure.ts';
-import type { Evidence, KnownMembership, MembershipRisk, Risk, ServiceRisk } from '../../../src/core/guard.ts';
+import type { KnownMembership, MembershipRisk, Risk, ServiceRisk, SnapshotEvidence } from '../../../src/core/guard.ts';
 import type { Host } from '../../../src/core/host.ts';
 import { membershipGuard } from '../../../src/etcd/guards/membership.ts';
 import { LIST_PIDS_OUTSIDE_PODS } from '../../../src/host/scripts/own-pids.ts';
@@ -56,7 +56,7 @@ interface Scene {
   readonly risk: Risk;
   readonly phases: readonly (readonly [number, FakeCluster])[];
   readonly others?: Readonly<Record<string, ScriptedHost>>;
-  readonly evidence?: readonly Evidence[];
+  readonly evidence?: readonly SnapshotEvidence[];
   readonly assumed?: readonly Risk[];
   readonly check?: boolean;
   readonly known?: KnownMembership;
@@ -106,7 +106,7 @@ function cutOff(host: Host, unreachable: readonly string[]): Host {
   };
 }
 
-const snapshot = (membership: string, ageMs = 0): Evidence => ({
+const snapshot = (membership: string, ageMs = 0): SnapshotEvidence => ({
   kind: 'snapshot',
   takenAtMs: NOW_MS - ageMs,
   path: '/cm/shared/backup/etcd/x',

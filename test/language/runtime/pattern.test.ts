@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Fault } from '../../../src/language/runtime/fault.ts';
+import { OperandError } from '../../../src/language/runtime/operand-error.ts';
 import { backtrackingRisk, matchWithTimeout, readPattern } from '../../../src/language/runtime/pattern.ts';
 
 const plain = { ignorecase: false, multiline: false };
@@ -84,7 +84,7 @@ describe('what is refused', () => {
     ['*', 'cannot be read'],
     ['a'.repeat(100_001), 'longer than'],
   ])('%s', (pattern, message) => {
-    expect(() => readPattern(pattern, plain)).toThrow(Fault);
+    expect(() => readPattern(pattern, plain)).toThrow(OperandError);
     expect(() => readPattern(pattern, plain)).toThrow(message);
   });
 });

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
 import type { Scope } from '../../../src/core/template.ts';
 import { Unknown, type Value } from '../../../src/core/value.ts';
-import { Fault } from '../../../src/language/runtime/fault.ts';
 import { filters } from '../../../src/language/runtime/filters/all.ts';
+import { OperandError } from '../../../src/language/runtime/operand-error.ts';
 import { readPattern } from '../../../src/language/runtime/pattern.ts';
 import { tests } from '../../../src/language/runtime/tests/all.ts';
 import { compareVersions } from '../../../src/language/runtime/version.ts';
@@ -184,7 +184,7 @@ describe('patterns and versions', () => {
         try {
           readPattern(pattern, { ignorecase: flag, multiline: flag });
         } catch (error) {
-          if (!(error instanceof Fault)) throw error;
+          if (!(error instanceof OperandError)) throw error;
         }
       }),
       { numRuns: 500 },

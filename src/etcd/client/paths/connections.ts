@@ -3,7 +3,7 @@
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
-import type { Check } from '../../../core/survey/checks.ts';
+import type { Measurement } from '../../../core/survey/checks.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import { certificateForPeers } from '../../model/settings.ts';
 import { openClient, otherHost } from '../client.ts';
@@ -13,7 +13,7 @@ import { readSettings } from '../read-settings.ts';
 import { followRoutes, type Path, type Route } from './follow.ts';
 
 /** A tested connection, with the hosts at its ends. */
-export interface Connection extends Check {
+export interface Connection extends Measurement {
   readonly end: Path['end'];
 }
 

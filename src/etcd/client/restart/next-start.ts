@@ -4,7 +4,7 @@ import type { Probe } from '../../../core/host.ts';
 import type { CertificateFiles, EtcdSettings, HostSettings } from '../../../core/platform/settings.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { INSPECT_START } from '../../../host/scripts/inspect-start.ts';
-import { type Answer, valueIfRead } from '../../model/answer.ts';
+import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { parseStartFacts, type StartFacts } from '../../model/restart/facts.ts';
 import {
   certainSettings,
@@ -27,7 +27,7 @@ export interface StartOutlook {
  * Finds anything that would keep etcd from starting again. If nothing has changed since the process started, this takes
  * one command. Otherwise the settings are tried with the installed etcd. Passes on errors from `read`.
  */
-export async function readNextStart(probe: Probe, host: HostSettings): Promise<Answer<StartOutlook>> {
+export async function readNextStart(probe: Probe, host: HostSettings): Promise<ValueOrReason<StartOutlook>> {
   const inspection = await inspectStart(probe, host);
   if ('why' in inspection) return inspection;
   const facts = inspection.value;
@@ -45,7 +45,7 @@ function runsWith({ values }: EtcdSettings, { running }: HostSettings, facts: St
   return names.every(name => values.get(name)?.value === running.values.get(name)?.value);
 }
 
-export async function inspectStart(probe: Probe, host: HostSettings): Promise<Answer<StartFacts>> {
+export async function inspectStart(probe: Probe, host: HostSettings): Promise<ValueOrReason<StartFacts>> {
   const argv = ['sh', '-c', INSPECT_START, 'inspect', ...inspectionArguments(host)];
   const value = parseStartFacts((await probe.read(readCommand(argv, { timeoutMs: 10_000 }))).stdout);
   return value ? { value } : { why: 'only root can inspect its files' };

@@ -1,7 +1,7 @@
 // Finds out whether a host holds data that a snapshot lacks. A restore and the plan of `status` both ask this.
 
 import type { Probe } from '../../../core/host.ts';
-import type { Answer } from '../../model/answer.ts';
+import type { ValueOrReason } from '../../model/answer.ts';
 import type { Database } from '../../model/database/database.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import { findDeletedDatabase } from '../restart/next-start.ts';
@@ -25,10 +25,10 @@ interface Circumstances {
 /** Compares the database of the probe's host with the snapshot `copy`, by their contents. */
 export async function findSurplus(
   host: Probe,
-  data: Answer<Database>,
-  copy: Answer<Database>,
+  data: ValueOrReason<Database>,
+  copy: ValueOrReason<Database>,
   { reportedRevision, snapshotRevision, isRestored }: Circumstances,
-): Promise<Answer<Surplus>> {
+): Promise<ValueOrReason<Surplus>> {
   if ('why' in data) return data;
   if ('why' in copy) return copy;
   const { identity } = await readKnownCluster(host, host.cluster.access);
@@ -46,7 +46,7 @@ export async function findSurplus(
 }
 
 /** Reads a member's database, also if it was deleted while its etcd runs. */
-export async function readDataOn(host: Probe, dataDir: string): Promise<Answer<Database>> {
+export async function readDataOn(host: Probe, dataDir: string): Promise<ValueOrReason<Database>> {
   const inPlace = await readDatabaseOn(host, databaseIn(dataDir));
   const isMissing = 'why' in inPlace && inPlace.why.includes('No such file');
   const deleted = isMissing ? await findDeletedDatabase(host) : undefined;

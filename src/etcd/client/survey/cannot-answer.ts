@@ -2,7 +2,7 @@
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { within } from '../../../core/limits/within.ts';
-import type { Answer } from '../../model/answer.ts';
+import type { ValueOrReason } from '../../model/answer.ts';
 import { otherHost } from '../client.ts';
 import { addressOf, refusesConnections } from '../reachable-endpoints.ts';
 
@@ -13,15 +13,15 @@ const USUAL_MS = 500;
 export async function unlessUnable<T>(
   probe: Probe,
   urls: readonly string[],
-  asking: Promise<Answer<T>>,
-): Promise<Answer<T>> {
+  asking: Promise<ValueOrReason<T>>,
+): Promise<ValueOrReason<T>> {
   const early = await within(probe, USUAL_MS, asking);
   if (early) return early;
   const reason = orNothing(() => whyUnable(probe, urls));
   return await Promise.race([asking, reason.then(found => found ?? asking)]);
 }
 
-async function whyUnable(probe: Probe, urls: readonly string[]): Promise<Answer<never> | undefined> {
+async function whyUnable(probe: Probe, urls: readonly string[]): Promise<ValueOrReason<never> | undefined> {
   // An etcd that keeps crashing has its port open for moments.
   const refusals = await Promise.all(urls.map(url => refusesConnections(probe, url)));
   if (!refusals.includes(false)) return { why: `nothing listens at ${urls.join(', ')}`, isClosed: true };

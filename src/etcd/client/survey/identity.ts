@@ -5,7 +5,7 @@ import type { Host, Probe } from '../../../core/host.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import type { DataIdentity } from '../../../core/survey/cluster-memory.ts';
 import type { IdentityWriter } from '../../../core/survey/identity-writer.ts';
-import { type Answer, valueIfRead } from '../../model/answer.ts';
+import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { type Client, lastLine, readEtcdctl } from '../client.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
 import { runEtcdctl } from '../lock/key.ts';
@@ -19,7 +19,7 @@ export const IDENTITY_KEY = 'quorate/identity';
 const LONGEST_VALUE = 64;
 
 /** Reads the identity key, optionally at a past `revision`. The value is undefined if the key does not exist. */
-export function readIdentity(client: Client, revision?: number): Promise<Answer<DataIdentity | undefined>> {
+export function readIdentity(client: Client, revision?: number): Promise<ValueOrReason<DataIdentity | undefined>> {
   return attempt(async () => {
     const out = await readEtcdctl(client, ['get', IDENTITY_KEY, ...(revision ? [`--rev=${revision}`] : [])]);
     const answer = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
@@ -35,7 +35,7 @@ export function readIdentity(client: Client, revision?: number): Promise<Answer<
 export type Continuity = 'same' | 'other' | 'unknown';
 
 export interface IdentityReading {
-  readonly identity: Answer<DataIdentity | undefined>;
+  readonly identity: ValueOrReason<DataIdentity | undefined>;
   readonly continuity: Continuity;
 }
 
@@ -76,14 +76,14 @@ export function identityWriter(value: string): IdentityWriter {
  * Checks whether the cluster needs an identity key. A cluster that has lost a recorded identity gets no new one until
  * `status` has found the cause.
  */
-async function lacksIdentity(probe: Probe, access: ClusterAccess): Promise<Answer<boolean>> {
+async function lacksIdentity(probe: Probe, access: ClusterAccess): Promise<ValueOrReason<boolean>> {
   const [{ client, cluster }, known] = await Promise.all([readCluster(probe, access), readKnownCluster(probe, access)]);
   if (!cluster.linearizable || cluster.alarms.length > 0 || known.identity || known.loss) return { value: false };
   const present = await readIdentity(client);
   return 'value' in present ? { value: present.value === undefined } : present;
 }
 
-async function writeIdentity(host: Host, access: ClusterAccess, value: string): Promise<Answer<unknown>> {
+async function writeIdentity(host: Host, access: ClusterAccess, value: string): Promise<ValueOrReason<unknown>> {
   const { client } = await readCluster(host, access);
   const onlyIfAbsent = `mod("${IDENTITY_KEY}") = "0"\n\nput ${IDENTITY_KEY} "${value}"\n\n\n`;
   await runEtcdctl(host, client, ['txn', '--write-out=json'], onlyIfAbsent);

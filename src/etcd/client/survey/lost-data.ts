@@ -2,7 +2,7 @@ import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
-import { type Answer, valueIfRead } from '../../model/answer.ts';
+import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { Installation } from '../../model/survey/host.ts';
 import { initialNames } from '../../model/survey/next-start.ts';
@@ -31,7 +31,7 @@ export async function readRefounding(
   probe: Probe,
   access: ClusterAccess,
   moreHosts: readonly string[],
-  justRead: ReadonlyMap<string, Promise<Answer<Installation>>> = new Map(),
+  justRead: ReadonlyMap<string, Promise<ValueOrReason<Installation>>> = new Map(),
 ): Promise<Refounding | undefined> {
   const hosts = [...new Set([...etcdctlHosts(probe, access), ...moreHosts])];
   const reads = new Map(hosts.map(host => [host, justRead.get(host) ?? readInstallation(otherHost(probe, host))]));
@@ -51,7 +51,7 @@ export async function readRefounding(
   return refoundingsAmong(installations, { known, voters, emptyHosts: empty })[0];
 }
 
-async function holdsNothing(host: Probe, installation: Answer<Installation> | undefined): Promise<boolean> {
+async function holdsNothing(host: Probe, installation: ValueOrReason<Installation> | undefined): Promise<boolean> {
   const dataDir = installation && valueIfRead(installation)?.dataDir;
   const database = dataDir === undefined ? undefined : valueIfRead(await readDatabaseOn(host, databaseIn(dataDir)));
   return database !== undefined && database.revision <= EMPTY_REVISION;
@@ -59,7 +59,7 @@ async function holdsNothing(host: Probe, installation: Answer<Installation> | un
 
 interface HostInstallation {
   readonly name: string;
-  readonly answer: Answer<Installation>;
+  readonly answer: ValueOrReason<Installation>;
 }
 
 interface Circumstances {

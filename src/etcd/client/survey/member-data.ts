@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { DataPaths, Probe } from '../../../core/host.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../../host/shell-analysis/data-directory.ts';
-import type { Answer } from '../../model/answer.ts';
+import type { ValueOrReason } from '../../model/answer.ts';
 import type { EtcdSettings, HostSettings } from '../../model/settings.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
 import { foundingIds } from '../../model/survey/next-start.ts';
@@ -26,7 +26,7 @@ export function dataPathsIn(settings: EtcdSettings | undefined): DataPaths {
  * Reads a host's etcd settings and identifies the member that owns its data. `paths` overrides the configured
  * directories.
  */
-export function readInstallation(probe: Probe, paths?: DataPaths): Promise<Answer<Installation>> {
+export function readInstallation(probe: Probe, paths?: DataPaths): Promise<ValueOrReason<Installation>> {
   return attempt(async () => await readInstallationWith(probe, await readSettings(probe), paths));
 }
 
@@ -35,7 +35,7 @@ export function readInstallationWith(
   probe: Probe,
   settings: HostSettings,
   paths?: DataPaths,
-): Promise<Answer<Installation>> {
+): Promise<ValueOrReason<Installation>> {
   return attempt(async () => {
     if (settings.unreadable.length > 0) return { why: `the user may not read ${settings.unreadable.join(', ')}` };
     const { dataDir, walDir } = paths ?? dataPathsIn(startSettings(settings));

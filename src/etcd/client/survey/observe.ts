@@ -1,6 +1,6 @@
 // Reads the state of whichever cluster a given client is connected to.
 import { Failure } from '../../../core/failure.ts';
-import type { Answer } from '../../model/answer.ts';
+import type { ValueOrReason } from '../../model/answer.ts';
 import type { Alarm, Cluster, Health, Member, MemberStatus, ObservedMember } from '../../model/cluster.ts';
 import { isStarted, votersOf } from '../../model/cluster.ts';
 import type { Client } from '../client.ts';
@@ -64,7 +64,7 @@ async function observeMembers(
   members: readonly Member[],
   { clusterId, own, linearizable }: OwnAnswers & { readonly clusterId: string },
 ): Promise<readonly ObservedMember[]> {
-  const ask = async (m: Member): Promise<Answer<MemberStatus> | undefined> => {
+  const ask = async (m: Member): Promise<ValueOrReason<MemberStatus> | undefined> => {
     if (!isStarted(m)) return undefined;
     return own?.memberId === m.id ? { value: own } : await readStatus(client, m.clientUrls);
   };

@@ -8,7 +8,7 @@ import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { sharedRead } from '../../../host/shared-reads.ts';
-import { type Answer, valueIfRead } from '../../model/answer.ts';
+import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import type { Cluster, Member } from '../../model/cluster.ts';
 import { type Choice, chooseCluster } from '../../model/survey/choose.ts';
 import { describeCandidate, type FoundCluster, groupClusters, storedCluster } from '../../model/survey/clusters.ts';
@@ -118,7 +118,7 @@ function statusIn(asked: Attempt): SurveyedHost['status'] {
   return asked.kind === 'no-read' && asked.status ? { value: asked.status } : { why: asked.why };
 }
 
-async function membersListedBy(asked: Attempt): Promise<Answer<readonly Member[]>> {
+async function membersListedBy(asked: Attempt): Promise<ValueOrReason<readonly Member[]>> {
   if (asked.kind !== 'answers') return { why: asked.why };
   const listed = await listMembers(asked.client);
   return 'value' in listed ? { value: listed.value.members } : listed;

@@ -3,7 +3,7 @@ import { needsQuorum } from './rules.ts';
 import { listOf, memberLabels, refusal, SEE_STATUS, type StartingState, type UnmetPrecondition } from './situation.ts';
 
 /** The state in which a procedure is meant to leave the cluster. */
-export interface Outcome {
+export interface IntendedState {
   /** The nodes that must have a fully added voter. */
   readonly voters: readonly string[];
   /** The nodes and member IDs that must be gone from the cluster. Such a node must not run etcd either. */
@@ -13,7 +13,7 @@ export interface Outcome {
 }
 
 /** Describes how the cluster's state differs from the intended outcome. Returns undefined if the outcome is reached. */
-export function shortfallOf(outcome: Outcome, situation: StartingState): UnmetPrecondition | undefined {
+export function shortfallOf(outcome: IntendedState, situation: StartingState): UnmetPrecondition | undefined {
   const [withoutQuorum] = needsQuorum(situation);
   const [difference] = differences(outcome, situation);
   if (withoutQuorum || difference === undefined) return withoutQuorum;
@@ -22,7 +22,7 @@ export function shortfallOf(outcome: Outcome, situation: StartingState): UnmetPr
   return refusal(`${difference}: members are ${listOf(memberLabels(situation))}; ${setUp}`, SEE_STATUS);
 }
 
-function* differences({ voters, gone, settled }: Outcome, situation: StartingState): Iterable<string> {
+function* differences({ voters, gone, settled }: IntendedState, situation: StartingState): Iterable<string> {
   const { members, site } = situation;
   for (const node of voters) if (!isFinishedVoter(node, situation)) yield `${node} has not been fully added as a voter`;
   for (const name of gone) {

@@ -1,5 +1,5 @@
 // The results of surveying one host.
-import type { Answer } from '../answer.ts';
+import type { ValueOrReason } from '../answer.ts';
 import type { Member, MemberStatus } from '../cluster.ts';
 import type { Database } from '../database/database.ts';
 import { effectiveSettings, type HostSettings } from '../settings.ts';
@@ -30,13 +30,13 @@ export interface Installation {
 
 export interface SurveyedHost {
   readonly name: string;
-  readonly installation: Answer<Installation>;
+  readonly installation: ValueOrReason<Installation>;
   /** The status that the host's etcd reports. Reading it needs no quorum. */
-  readonly status: Answer<MemberStatus>;
+  readonly status: ValueOrReason<MemberStatus>;
   /** The member list from the host's etcd. It is read only if that etcd has a quorum and so serves clients. */
-  readonly members: Answer<readonly Member[]>;
+  readonly members: ValueOrReason<readonly Member[]>;
   /** The host's database file, which is read only if its etcd is not serving clients. */
-  readonly database: Answer<Database>;
+  readonly database: ValueOrReason<Database>;
 }
 
 export const isServing = (host: SurveyedHost): boolean => 'value' in host.members;

@@ -1,6 +1,6 @@
 // Members that start without data can bootstrap their cluster again ("refounding"). It gets the same IDs as before and
 // appears healthy, so only the age of the data reveals the loss.
-import type { Answer } from '../answer.ts';
+import type { ValueOrReason } from '../answer.ts';
 import { quorumOf } from '../quorum-status.ts';
 import type { MemberData } from './host.ts';
 
@@ -10,7 +10,7 @@ const INSTALLATION_MS = 10 * 60_000;
 export interface HostData {
   readonly name: string;
   /** The result of reading the host's member data. Its value is undefined if the data directory is empty. */
-  readonly data: Answer<MemberData | undefined>;
+  readonly data: ValueOrReason<MemberData | undefined>;
   /** True if these data are proven to hold no keys. */
   readonly holdsNothing: boolean;
   /** True if these data have a later revision than the serving cluster, which a slow installation does not explain. */

@@ -4,7 +4,7 @@
 import { newEvents, printableEvents } from './event-output.ts';
 import { execute } from './execute.ts';
 import type { Invocation } from './invocation.ts';
-import { type Answer, answer, type Session } from './session.ts';
+import { answer, type CommandOutput, type Session } from './session.ts';
 import type { Command } from './tokens.ts';
 
 export interface Output {
@@ -41,11 +41,13 @@ export async function runBatch(
   return bad ? 1 : 0;
 }
 
-function print(session: Session, { text, failed }: Answer, output: Output): void {
+function print(session: Session, { text, failed }: CommandOutput, output: Output): void {
   if (text === '') return;
   if (failed && session.state.profile === 'strict') output.err(text);
   else output.out(text);
 }
 
 /** The message that cmsh prints if CMDaemon doesn't respond. cmsh then continues without modes. */
-export const NOT_CONNECTED: Answer = answer("CMMain::verifyAPI, rpc: Couldn't resolve host name.\nNot connected!");
+export const NOT_CONNECTED: CommandOutput = answer(
+  "CMMain::verifyAPI, rpc: Couldn't resolve host name.\nNot connected!",
+);

@@ -10,7 +10,7 @@ import { otherCommands } from './commands/other.ts';
 import { powerCommands } from './commands/power.ts';
 import { propertyCommands } from './commands/properties.ts';
 import { levelOf } from './location.ts';
-import { type Answer, answer, failure, type Session } from './session.ts';
+import { answer, type CommandOutput, failure, type Session } from './session.ts';
 import { type Command, parseCommands, type Word } from './tokens.ts';
 
 const MODES: readonly ObjectKind[] = ['category', 'configurationoverlay', 'device', 'etcd'];
@@ -26,7 +26,7 @@ const COMMANDS: readonly CommandDescription[] = [
 ];
 
 /** Runs one command on the latest state. Rejects only if the state can't be read or written. */
-export async function execute(session: Session, command: Command): Promise<Answer> {
+export async function execute(session: Session, command: Command): Promise<CommandOutput> {
   if (command.problem !== undefined) return failure(command.problem);
   session.state = await session.store.load();
   return dispatch(session, command.words);
@@ -38,7 +38,7 @@ export function availableNames(session: Session): string[] {
   return [...available(session).flatMap(command => command.names), 'help', ...modes].sort();
 }
 
-async function dispatch(session: Session, words: readonly Word[]): Promise<Answer> {
+async function dispatch(session: Session, words: readonly Word[]): Promise<CommandOutput> {
   const [head, ...rest] = words;
   const name = head?.text ?? '';
   if (name === 'help' || name === '?') return answer(help(session));
@@ -56,8 +56,8 @@ async function dispatch(session: Session, words: readonly Word[]): Promise<Answe
   return result;
 }
 
-async function executeAll(session: Session, source: string): Promise<Answer> {
-  const answers: Answer[] = [];
+async function executeAll(session: Session, source: string): Promise<CommandOutput> {
+  const answers: CommandOutput[] = [];
   for (const command of parseCommands(source)) {
     const { problem, words } = command;
     answers.push(problem === undefined ? await dispatch(session, words) : failure(problem));

@@ -25,7 +25,7 @@ export interface Session {
   ended: boolean;
 }
 
-export interface Answer {
+export interface CommandOutput {
   /** The output, without a trailing newline. An empty string prints nothing. */
   readonly text: string;
   readonly failed: boolean;
@@ -40,15 +40,15 @@ export function openSession(
   return { store, drafts: new Drafts(), state, location: {}, eventsSeen, ended: false, ...options };
 }
 
-export function answer(text = ''): Answer {
+export function answer(text = ''): CommandOutput {
   return { text, failed: false };
 }
 
-export function failure(text: string): Answer {
+export function failure(text: string): CommandOutput {
   return { text, failed: true };
 }
 
-export function notFound(kind: Kind, name: string): Answer {
+export function notFound(kind: Kind, name: string): CommandOutput {
   return failure(`Unable to find ${KINDS[kind].typeName} '${name}' (type 'list' to get a list)`);
 }
 
@@ -68,7 +68,7 @@ export interface Target {
 /**
  * Resolves a command's target: the session's current object or, at mode level, the object that the first word names.
  */
-export function findTarget(session: Session, words: readonly string[]): Target | Answer {
+export function findTarget(session: Session, words: readonly string[]): Target | CommandOutput {
   const { mode, object: here, role: roleHere } = session.location;
   if (mode === undefined) return failure('No object selected');
   const level = levelOf(session.location);
@@ -85,7 +85,7 @@ export function findTarget(session: Session, words: readonly string[]): Target |
   return { kind: kindOfRole(role), mode, objectName, object, role, rest: level === 'roles' ? words.slice(1) : words };
 }
 
-export function isAnswer(value: Target | Answer): value is Answer {
+export function isAnswer(value: Target | CommandOutput): value is CommandOutput {
   return 'failed' in value;
 }
 

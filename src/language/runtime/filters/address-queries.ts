@@ -1,5 +1,4 @@
 import { isList, type Value } from '../../../core/value.ts';
-import { Fault } from '../fault.ts';
 import {
   addressText,
   bitsOf,
@@ -17,6 +16,7 @@ import {
   usableRange,
   wholeNetwork,
 } from '../ip-network.ts';
+import { OperandError } from '../operand-error.ts';
 import { pythonText } from '../text.ts';
 
 /** The subject of an `ipaddr` query: an address, or a network if it has a prefix. */
@@ -46,7 +46,8 @@ const isHost = (network: IpNetwork): boolean => sizeOf(network) === 1n || networ
 const isNetwork = (network: IpNetwork): boolean => !isHost(network);
 
 function onlyNetwork({ given }: Subject): void {
-  if (given === 'address') throw new Fault('an address without a prefix is no network', 'write it as 10.0.0.1/24');
+  if (given === 'address')
+    throw new OperandError('an address without a prefix is no network', 'write it as 10.0.0.1/24');
 }
 
 export function neighbour({ network }: Subject, offset: bigint): Value {
@@ -55,14 +56,14 @@ export function neighbour({ network }: Subject, offset: bigint): Value {
   return sizeOf(network) > 1n && address >= first && address <= last ? addressTextIn(network, address) : null;
 }
 
-type Answer = (subject: Subject) => Value;
+type AddressQuery = (subject: Subject) => Value;
 
 const ifTrue =
-  (holds: (network: IpNetwork) => boolean): Answer =>
+  (holds: (network: IpNetwork) => boolean): AddressQuery =>
   ({ network, text }) =>
     holds(network) ? text : null;
 
-const hostWithPrefix: Answer = ({ network }) => {
+const hostWithPrefix: AddressQuery = ({ network }) => {
   const isEdge = network.address === firstOf(network) || network.address === lastOf(network);
   return sizeOf(network) > 2n && isEdge ? false : networkText(network);
 };
@@ -73,7 +74,7 @@ const reversed = ({ network: { address, version } }: Subject): string => {
 };
 
 /** The supported `ipaddr` queries. */
-const answers: Readonly<Record<string, Answer>> = {
+const answers: Readonly<Record<string, AddressQuery>> = {
   '': ({ network, given }) => (given === 'address' ? addressTextIn(network, network.address) : networkText(network)),
   address: ({ network }) =>
     isHost(network) || network.version === 6 || sizeOf(network) === 2n ? addressTextIn(network, network.address) : null,
@@ -124,7 +125,7 @@ const answers: Readonly<Record<string, Answer>> = {
     const { network } = subject;
     if (sizeOf(network) === 2n) return addressTextIn(network, network.address ^ 1n);
     if (sizeOf(network) !== 4n || !isHost(network) || network.address === lastOf(network))
-      throw new Fault('only a host of a network with two hosts has a peer');
+      throw new OperandError('only a host of a network with two hosts has a peer');
     return addressTextIn(network, network.address ^ 3n);
   },
   prefix: ({ network }) => network.prefix,
@@ -191,7 +192,10 @@ export function ask(value: Value, query: string, version?: 4 | 6): Value {
       : nth(subject.network, BigInt(query), true);
   const outer = readNetwork(query);
   if (outer) return holds(outer, subject.network) ? subject.text : null;
-  throw new Fault(`\`${query}\` cannot be asked about an address`, Object.keys(answers).filter(Boolean).join(', '));
+  throw new OperandError(
+    `\`${query}\` cannot be asked about an address`,
+    Object.keys(answers).filter(Boolean).join(', '),
+  );
 }
 
 /** Returns the address at an index within a network. A negative index counts from the end. */
@@ -201,9 +205,9 @@ export function nth(network: IpNetwork, index: bigint, withPrefix: boolean): Val
   return addressTextIn(network, address) + (withPrefix ? `/${network.prefix}` : '');
 }
 
-/** Parses a value as an address or network. Throws `Fault` if it is neither. */
+/** Parses a value as an address or network. Throws `OperandError` if it is neither. */
 export function networkOf(value: Value): IpNetwork {
   const found = subjectOf(value);
-  if (!found) throw new Fault('the value is neither an address nor a network');
+  if (!found) throw new OperandError('the value is neither an address nor a network');
   return found.network;
 }

@@ -11,7 +11,6 @@ import {
   union,
 } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import {
   bitsOf,
   enclosingNetwork,
@@ -25,6 +24,7 @@ import {
   usableRange,
   wholeNetwork,
 } from '../ip-network.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { pythonText } from '../text.ts';
 import { addressTextIn, ask, neighbour, networkOf, nth, subjectOf } from './address-queries.ts';
@@ -47,7 +47,7 @@ function subnet(call: Call): Value {
     return networkText(wholeNetwork({ ...value, prefix: wanted ?? bitsOf(value.version) + Number(index) }));
   }
   if (prefix < value.prefix && index !== undefined) return false;
-  if (prefix < value.prefix) throw new Fault(`a network /${value.prefix} has no subnets of /${prefix}`);
+  if (prefix < value.prefix) throw new OperandError(`a network /${value.prefix} has no subnets of /${prefix}`);
   const count = 1n << BigInt(prefix - value.prefix);
   if (index === undefined) return String(count);
   const at = index < 0n ? index + count : index;
@@ -56,7 +56,7 @@ function subnet(call: Call): Value {
 }
 
 function rankIn(outer: IpNetwork, inner: IpNetwork): Value {
-  if (!holds(outer, inner)) throw new Fault(`${networkText(inner)} is not in ${networkText(outer)}`);
+  if (!holds(outer, inner)) throw new OperandError(`${networkText(inner)} is not in ${networkText(outer)}`);
   return String((inner.address - firstOf(outer)) / sizeOf(inner) + 1n);
 }
 
@@ -77,7 +77,8 @@ function hardware(call: Call): Value {
   const query = call.textArgument('query');
   if (!/^[0-9a-f]{12}$/.test(digits)) return false;
   const style = Object.hasOwn(hardwareStyles, query) ? hardwareStyles[query] : undefined;
-  if (!style) throw new Fault(`there is no form \`${query}\``, Object.keys(hardwareStyles).filter(Boolean).join(', '));
+  if (!style)
+    throw new OperandError(`there is no form \`${query}\``, Object.keys(hardwareStyles).filter(Boolean).join(', '));
   return style(digits);
 }
 

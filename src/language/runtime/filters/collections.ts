@@ -14,10 +14,10 @@ import {
 } from '../../types/types.ts';
 import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { pairsOf } from '../functions.ts';
 import { need } from '../missing.ts';
 import { isFloat } from '../numbers.ts';
+import { OperandError } from '../operand-error.ts';
 import { equal } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf, pythonText } from '../text.ts';
@@ -46,7 +46,10 @@ function query(call: Call): Value {
     return asValue(search(withoutPrototypes(call.input), expression));
   } catch (error) {
     // The library's message is safe to show: it quotes the query, not the value.
-    throw new Fault(`the query fails: ${error instanceof Error ? error.message : String(error)}`, 'see jmespath.org');
+    throw new OperandError(
+      `the query fails: ${error instanceof Error ? error.message : String(error)}`,
+      'see jmespath.org',
+    );
   }
 }
 
@@ -102,7 +105,7 @@ function grouped(call: Call): ValueMap {
   const found = new Map<string, Value>();
   for (const item of call.items()) {
     const key = pythonText(need(followPath(item, attribute)));
-    if (found.has(key)) throw new Fault('two items have the same value there', 'group them with `groupby`');
+    if (found.has(key)) throw new OperandError('two items have the same value there', 'group them with `groupby`');
     found.set(key, item);
   }
   return mapFrom(found);
@@ -113,7 +116,7 @@ function mergedBy(call: Call): Value {
   const lists = [call.items(), ...others.toReversed().map(list => (isList(list) ? list : []))];
   const merged = new Map<string, ValueMap>();
   for (const item of lists.flat()) {
-    if (!isMap(item)) throw new Fault(`\`lists_mergeby\` wants lists of maps, not of ${kindOf(item)}`);
+    if (!isMap(item)) throw new OperandError(`\`lists_mergeby\` wants lists of maps, not of ${kindOf(item)}`);
     const key = pythonText(need(followPath(item, index)));
     merged.set(key, mapFrom([...Object.entries(merged.get(key) ?? {}), ...Object.entries(item)]));
   }

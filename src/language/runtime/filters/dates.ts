@@ -1,6 +1,6 @@
 import { anything, booleanType, nullType, numberType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { dateText, partsOf, strftime, strptime } from '../python/date-format.ts';
 import type { FilterSpec } from '../signature.ts';
 
@@ -34,7 +34,8 @@ function lengthOf(unit: string): number {
   const singular = unit.replace(/(?<=.)s$/, '');
   const name = (Object.hasOwn(longNames, singular) ? longNames[singular] : undefined) ?? unit;
   const length = Object.hasOwn(units, name) ? units[name] : undefined;
-  if (length === undefined) throw new Fault(`there is no unit of time \`${unit}\``, Object.keys(units).join(', '));
+  if (length === undefined)
+    throw new OperandError(`there is no unit of time \`${unit}\``, Object.keys(units).join(', '));
   return length;
 }
 
@@ -42,7 +43,7 @@ function duration(call: Call, unit: string): number {
   const parts = call.text().trim().split(/\s+/);
   const ms = parts.reduce((sum, part) => {
     const [, count, of = 'ms'] = /^(-?\d+)([a-z]*)$/.exec(part) ?? [];
-    if (count === undefined) throw new Fault('the string is not a duration', "write it as '2d 4h 30min'");
+    if (count === undefined) throw new OperandError('the string is not a duration', "write it as '2d 4h 30min'");
     return sum + Number(count) * (of === '' ? 1 : lengthOf(of));
   }, 0);
   return Number((ms / lengthOf(unit)).toFixed(12));
@@ -91,7 +92,7 @@ export const dateFilters: readonly FilterSpec[] = [
     apply: call => {
       const given = call.argument('second');
       const ms = given === null ? call.machine().now() : Number(given) * 1000;
-      if (!Number.isFinite(ms)) throw new Fault('`second` of `strftime` is a number of seconds');
+      if (!Number.isFinite(ms)) throw new OperandError('`second` of `strftime` is a number of seconds');
       return strftime(call.text(), partsOf(ms, call.flag('utc')));
     },
   },

@@ -9,8 +9,8 @@ import {
   type Type,
   union,
 } from '../../types/types.ts';
-import { Fault } from '../fault.ts';
 import { Missing } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
 
@@ -60,7 +60,7 @@ export const defaultFilters: readonly FilterSpec[] = [
       const { slot } = call;
       if (!(slot instanceof Missing)) return slot;
       const message = call.optionalText('msg');
-      return message === undefined ? slot : new Missing(() => new Fault(message));
+      return message === undefined ? slot : new Missing(() => new OperandError(message));
     },
   },
   {

@@ -2,7 +2,7 @@ import { bytesOfText, textOfBytes } from '../../../core/ansible/bytes.ts';
 import { digest } from '../../../core/digest.ts';
 import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anyList, anyMap, integerType, numberType, oneOf, stringType, union } from '../../types/types.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf, textOf } from '../text.ts';
 
@@ -11,7 +11,7 @@ const encodings = ['utf-8', 'utf8', 'ascii', 'latin-1', 'utf-16-le'];
 const encoding: ParameterSpec = { name: 'encoding', type: oneOf(...encodings), default: 'utf-8' };
 
 function bufferEncoding(name: string): BufferEncoding {
-  if (!encodings.includes(name)) throw new Fault(`there is no encoding \`${name}\``, encodings.join(', '));
+  if (!encodings.includes(name)) throw new OperandError(`there is no encoding \`${name}\``, encodings.join(', '));
   if (name === 'latin-1') return 'latin1';
   return name === 'utf-16-le' ? 'utf16le' : 'utf8';
 }
@@ -19,16 +19,16 @@ function bufferEncoding(name: string): BufferEncoding {
 function decode(text: string, as: string): string {
   const spaceless = text.replace(/\s+/g, '');
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(spaceless) || spaceless.length % 4 !== 0)
-    throw new Fault('the string is not base64');
+    throw new OperandError('the string is not base64');
   const bytes = Buffer.from(spaceless, 'base64');
   if (bufferEncoding(as) === 'utf8') return textOfBytes(bytes);
   const decoded = bytes.toString(bufferEncoding(as));
   if (Buffer.from(decoded, bufferEncoding(as)).equals(bytes)) return decoded;
-  throw new Fault(`what the base64 stands for is no text in ${as}`);
+  throw new OperandError(`what the base64 stands for is no text in ${as}`);
 }
 
 function hash(text: string, kind: string): string {
-  if (!hashes.includes(kind)) throw new Fault(`there is no hash \`${kind}\``, hashes.join(', '));
+  if (!hashes.includes(kind)) throw new OperandError(`there is no hash \`${kind}\``, hashes.join(', '));
   return digest(kind, bytesOfText(text)).toString('hex');
 }
 
@@ -48,7 +48,7 @@ function urlEncoded(value: Value): string {
   if (!pairs) return percent(textOf(value));
   return pairs
     .map(pair => {
-      if (!isList(pair) || pair.length !== 2) throw new Fault(`\`urlencode\` wants pairs, not ${kindOf(pair)}`);
+      if (!isList(pair) || pair.length !== 2) throw new OperandError(`\`urlencode\` wants pairs, not ${kindOf(pair)}`);
       return pair.map(queryPart).join('=');
     })
     .join('&');

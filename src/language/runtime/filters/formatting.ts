@@ -1,8 +1,8 @@
 import type { Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, nullType, oneOf, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { longestFrom, MAX_LENGTH, textTooLong } from '../limits.ts';
+import { OperandError } from '../operand-error.ts';
 import { sprintf } from '../python/printf.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { charactersOf } from '../text.ts';
@@ -48,7 +48,8 @@ function indented(text: string, by: string, first: boolean, blank: boolean): str
 
 function truncated(text: string, length: number, killwords: boolean, end: string, leeway: number): string {
   const characters = charactersOf(text);
-  if (length < end.length) throw new Fault(`\`length\` must be at least the ${end.length} characters of \`end\``);
+  if (length < end.length)
+    throw new OperandError(`\`length\` must be at least the ${end.length} characters of \`end\``);
   if (characters.length <= length + leeway) return text;
   const kept = characters.slice(0, length - end.length).join('');
   const space = kept.lastIndexOf(' ');
@@ -83,7 +84,7 @@ const commentOptions: readonly ParameterSpec[] = [
 function commented(call: Call): string {
   const style = call.textArgument('style');
   const found = Object.hasOwn(styles, style) ? styles[style] : undefined;
-  if (!found) throw new Fault(`there is no style of comment \`${style}\``, Object.keys(styles).join(', '));
+  if (!found) throw new OperandError(`there is no style of comment \`${style}\``, Object.keys(styles).join(', '));
   const [beginning, usual, end] = found;
   const newline = call.textArgument('newline');
   const decoration = call.optionalText('decoration') ?? usual;

@@ -12,8 +12,8 @@ import {
 } from '../../types/types.ts';
 import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { listOfSlots, Missing, need, type Slot } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
 
@@ -28,7 +28,10 @@ function mapped(call: Call): Slot {
   const fallback = call.argument('default');
   const filter = call.optionalText('filter');
   if ((path === null) === (filter === undefined)) {
-    throw new Fault('`map` wants the name of a filter or `attribute=`', "| map('upper') or | map(attribute='name')");
+    throw new OperandError(
+      '`map` wants the name of a filter or `attribute=`',
+      "| map('upper') or | map(attribute='name')",
+    );
   }
   // If `map` applies a filter, the `default=` argument is passed on to that filter.
   const named = fallback === null ? call.named() : new Map([...call.named(), ['default', fallback] as const]);

@@ -14,9 +14,9 @@ import {
 } from '../../types/types.ts';
 import { followPath, lookUp, whyMissing } from '../access.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { listTooLong, MAX_LENGTH } from '../limits.ts';
 import { Missing, need } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import { equal, order } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf, pythonText } from '../text.ts';
@@ -50,7 +50,7 @@ function grouped(call: Call): Value {
 
 function batches(call: Call): Value {
   const size = call.wholeArgument('linecount');
-  if (size < 1) throw new Fault('`linecount` is a whole number from 1 on');
+  if (size < 1) throw new OperandError('`linecount` is a whole number from 1 on');
   const items = call.items();
   const filling = call.argument('fill_with');
   return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => {
@@ -64,7 +64,7 @@ function batches(call: Call): Value {
 /** Splits a list into `slices` nearly equal lists. The first ones get any extra items. */
 function slices(call: Call): Value {
   const count = call.wholeArgument('slices');
-  if (count < 1 || count > MAX_LENGTH) throw new Fault('`slices` is a whole number from 1 on');
+  if (count < 1 || count > MAX_LENGTH) throw new OperandError('`slices` is a whole number from 1 on');
   const items = call.items();
   const filling = call.argument('fill_with');
   const size = Math.floor(items.length / count);
@@ -78,7 +78,7 @@ function slices(call: Call): Value {
 
 function sortedEntries(call: Call): Value {
   const by = call.textArgument('by');
-  if (by !== 'key' && by !== 'value') throw new Fault('`by` is key or value');
+  if (by !== 'key' && by !== 'value') throw new OperandError('`by` is key or value');
   const folds = !call.flag('case_sensitive');
   const sign = call.flag('reverse') ? -1 : 1;
   const keyOf = ([key, value]: readonly [string | number, Value]): Value => {
@@ -98,7 +98,7 @@ function longestZip(call: Call): Value {
 function othersOf(call: Call): readonly (readonly Value[])[] {
   return call.rest().map(other => {
     if (isList(other)) return other;
-    throw new Fault(`\`${call.name}\` wants lists, not ${kindOf(other)}`);
+    throw new OperandError(`\`${call.name}\` wants lists, not ${kindOf(other)}`);
   });
 }
 
@@ -113,7 +113,7 @@ function product(call: Call): Value {
 }
 
 function chosen(items: readonly Value[], size: number, ordered: boolean): readonly (readonly Value[])[] {
-  if (size < 0) throw new Fault('the number of items cannot be negative');
+  if (size < 0) throw new OperandError('the number of items cannot be negative');
   let count = 1;
   for (let i = 0; i < size; i += 1) count *= ordered ? items.length - i : (items.length - i) / (i + 1);
   if (count > MOST_CHOICES) throw listTooLong(MOST_CHOICES);
@@ -136,7 +136,7 @@ function subelements(call: Call): Value {
     const found = followPath(item, keys);
     if (found instanceof Missing && call.flag('skip_missing')) return [];
     const list = need(found);
-    if (!isList(list)) throw new Fault(`\`subelements\` wants a list there, not ${kindOf(list)}`);
+    if (!isList(list)) throw new OperandError(`\`subelements\` wants a list there, not ${kindOf(list)}`);
     return list.map(inner => [item, inner]);
   });
 }
@@ -148,10 +148,10 @@ function rekeyed(call: Call): Value {
   const found = new Map<string, ValueMap>();
   for (const item of items) {
     const value = isMap(item) ? lookUp(item, key) : undefined;
-    if (!isMap(item) || value === undefined || isMap(value)) throw new Fault(`an item has no \`${key}\``);
+    if (!isMap(item) || value === undefined || isMap(value)) throw new OperandError(`an item has no \`${key}\``);
     const name = pythonText(value);
     if (found.has(name) && !kept)
-      throw new Fault(`two items have the same \`${key}\``, "duplicates='overwrite' takes the last");
+      throw new OperandError(`two items have the same \`${key}\``, "duplicates='overwrite' takes the last");
     found.set(name, item);
   }
   return mapFrom(found);

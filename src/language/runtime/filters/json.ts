@@ -2,8 +2,8 @@ import type { Scope } from '../../../core/template.ts';
 import { isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { floatOf, integerOf, keepsTypes } from '../numbers.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { numberText } from '../text.ts';
 
@@ -43,7 +43,7 @@ function framed(braces: string, lines: readonly string[], { indent }: Layout, le
 
 function layoutOf(call: Call): Layout {
   const indent = call.argument('indent') === null ? undefined : call.wholeArgument('indent');
-  if (indent !== undefined && (indent < 0 || indent > 16)) throw new Fault('`indent` is a number from 0 to 16');
+  if (indent !== undefined && (indent < 0 || indent > 16)) throw new OperandError('`indent` is a number from 0 to 16');
   const ascii = call.flag('ensure_ascii');
   return { sorted: call.flag('sort_keys'), ascii, indent };
 }
@@ -68,7 +68,7 @@ export const DEEPEST = 100;
 
 /** Converts parsed JSON, whose strings and numbers carry the type prefixes added by `marked`, to a runtime value. */
 function asValue(parsed: unknown, scope: Scope, depth = 0): Value {
-  if (depth > DEEPEST) throw new Fault(`the JSON has more than ${DEEPEST} lists and maps within each other`);
+  if (depth > DEEPEST) throw new OperandError(`the JSON has more than ${DEEPEST} lists and maps within each other`);
   if (typeof parsed === 'string') return parsed.startsWith('t') ? parsed.slice(1) : numberOf(parsed.slice(1), scope);
   if (typeof parsed !== 'object' || parsed === null) return parsed === null ? null : parsed === true;
   if (Array.isArray(parsed)) return parsed.map(item => asValue(item, scope, depth + 1));
@@ -89,7 +89,9 @@ function fromJson(text: string, scope: Scope): Value {
     if (!(error instanceof SyntaxError)) throw error;
     // Report only the position, because JSON.parse's message quotes the text, which may be secret.
     const place = /position (\d+)/.exec(error.message)?.[1];
-    throw new Fault(`the string is not JSON${place === undefined ? '' : ` (from character ${Number(place) + 1} on)`}`);
+    throw new OperandError(
+      `the string is not JSON${place === undefined ? '' : ` (from character ${Number(place) + 1} on)`}`,
+    );
   }
   return asValue(JSON.parse(marked(text)), scope);
 }

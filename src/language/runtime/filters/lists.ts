@@ -17,9 +17,9 @@ import {
 } from '../../types/types.ts';
 import { followPath } from '../access.ts';
 import { type Call, itemsOf as partsOf } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { MAX_LENGTH } from '../limits.ts';
 import { ListWithGaps, listOfSlots, Missing, need, type Slot } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import { arithmetic, order } from '../operators.ts';
 import type { FilterSpec } from '../signature.ts';
 import { charactersOf, kindOf, pythonText } from '../text.ts';
@@ -45,7 +45,7 @@ function extreme(call: Call, sign: 1 | -1): Value | Missing {
     const k = key(item);
     if (!best || sign * order(k, best.key) < 0) best = { item, key: k };
   }
-  return best ? best.item : new Missing(() => new Fault(`\`${call.name}\` of an empty list is undefined`));
+  return best ? best.item : new Missing(() => new OperandError(`\`${call.name}\` of an empty list is undefined`));
 }
 
 /** Adds numbers, or concatenates lists if `start` is a list. */
@@ -74,13 +74,13 @@ function joined(call: Call): Value {
 function end(call: Call, at: 0 | -1): Slot {
   const found = call.slots().at(at);
   if (found !== undefined) return found;
-  return new Missing(() => new Fault(`\`${call.name}\` of ${kindOf(call.input)} that is empty is undefined`));
+  return new Missing(() => new OperandError(`\`${call.name}\` of ${kindOf(call.input)} that is empty is undefined`));
 }
 
 function zipped(call: Call): Value {
   const others = call.rest().map(value => {
     const items = partsOf(value);
-    if (!items) throw new Fault(`\`zip\` wants lists, not ${kindOf(value)}`);
+    if (!items) throw new OperandError(`\`zip\` wants lists, not ${kindOf(value)}`);
     return items;
   });
   const lists = [call.items(), ...others];
@@ -105,7 +105,7 @@ export const listFilters: readonly FilterSpec[] = [
       if (typeof input === 'string') return charactersOf(input).length;
       if (isList(input)) return input.length;
       if (isMap(input)) return Object.keys(input).length;
-      throw new Fault(`\`${call.name}\` wants a list, a map or a string, not ${kindOf(input)}`);
+      throw new OperandError(`\`${call.name}\` wants a list, a map or a string, not ${kindOf(input)}`);
     },
   },
   {

@@ -14,8 +14,8 @@ import {
 } from '../../types/types.ts';
 import { lookUp } from '../access.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { keyOf } from '../numbers.ts';
+import { OperandError } from '../operand-error.ts';
 import { equal } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf } from '../text.ts';
@@ -57,11 +57,12 @@ function combineLists(old: readonly Value[], value: readonly Value[], how: strin
 function combined(call: Call): Value {
   const recursive = call.flag('recursive');
   const how = call.textArgument('list_merge');
-  if (!listMerges.includes(how)) throw new Fault(`\`list_merge\` of \`combine\` is one of ${listMerges.join(', ')}`);
+  if (!listMerges.includes(how))
+    throw new OperandError(`\`list_merge\` of \`combine\` is one of ${listMerges.join(', ')}`);
   // As in Ansible, null arguments are skipped.
   const maps = [call.input, ...call.rest()].flat().filter(map => map !== null);
   return maps.reduce<ValueMap>((merged, map) => {
-    if (!isMap(map)) throw new Fault(`\`combine\` wants maps, not ${kindOf(map)}`);
+    if (!isMap(map)) throw new OperandError(`\`combine\` wants maps, not ${kindOf(map)}`);
     return combine(merged, map, recursive, how);
   }, {});
 }
@@ -74,8 +75,8 @@ function toMap(call: Call): Value {
     const k = lookUp(item, key);
     const v = lookUp(item, value);
     if (k === undefined || v === undefined)
-      throw new Fault(`an item of \`items2dict\` has no \`${k === undefined ? key : value}\``);
-    if (isList(k) || isMap(k)) throw new Fault(`a key must be a string, not ${kindOf(k)}`);
+      throw new OperandError(`an item of \`items2dict\` has no \`${k === undefined ? key : value}\``);
+    if (isList(k) || isMap(k)) throw new OperandError(`a key must be a string, not ${kindOf(k)}`);
     return [keyOf(k, call.context.scope), v];
   });
   return mapFrom(entries);

@@ -1,8 +1,8 @@
 import { isMap, type Value } from '../../../core/value.ts';
 import { anyMap, anything, booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
 import { lookUp, whyMissing } from '../access.ts';
-import { Fault } from '../fault.ts';
 import { Missing } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec } from '../signature.ts';
 import { pythonText } from '../text.ts';
 import { toJson } from './json.ts';
@@ -141,7 +141,7 @@ export const markupFilters: readonly FilterSpec[] = [
     returns: () => stringType,
     apply: call => {
       const width = call.wholeArgument('width');
-      if (width < 1) throw new Fault('`width` is a number from 1 on');
+      if (width < 1) throw new OperandError('`width` is a number from 1 on');
       return wrapped(call.text(), width, call.flag('break_long_words'), call.optionalText('wrapstring') ?? '\n');
     },
   },

@@ -1,8 +1,8 @@
 import { ExactNumber, type Value } from '../../../core/value.ts';
 import { alternatives, anything, booleanType, fits, integerType, numberType, oneOf, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { floatOf, integerOf, isFloat } from '../numbers.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 
 const fallback: ParameterSpec = { name: 'default', type: anything, default: 0 };
@@ -17,7 +17,7 @@ function readInteger(text: string, base: number): Value | undefined {
   const own = prefix ? { x: 16, o: 8, b: 2 }[prefix[1]?.toLowerCase() ?? ''] : undefined;
   if (prefix && own !== base && base !== 0) return undefined;
   const radix = own ?? (base === 0 ? 10 : base);
-  if (digits.length > MOST_DIGITS) throw new Fault(`the number has more than ${MOST_DIGITS} digits`);
+  if (digits.length > MOST_DIGITS) throw new OperandError(`the number has more than ${MOST_DIGITS} digits`);
   let value = 0n;
   for (const digit of digits.replaceAll('_', '').toLowerCase()) {
     const worth = Number.parseInt(digit, 36);
@@ -72,7 +72,7 @@ function round(value: number, digits: number, method: string): number {
   const unit = 10 ** digits;
   if (method === 'ceil') return Math.ceil(value * unit) / unit || 0;
   if (method === 'floor') return Math.floor(value * unit) / unit || 0;
-  throw new Fault(`there is no way of rounding called \`${method}\``, 'common, ceil or floor');
+  throw new OperandError(`there is no way of rounding called \`${method}\``, 'common, ceil or floor');
 }
 
 /** Returns the result as a float if the input was a float. */

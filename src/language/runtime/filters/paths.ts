@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { Value } from '../../../core/value.ts';
 import { anyMap, integerType, listOf, nullType, oneOf, stringType, union } from '../../types/types.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec } from '../signature.ts';
 import { kindOf } from '../text.ts';
 
@@ -10,7 +10,7 @@ const texts = listOf(stringType);
 function textsOf(items: readonly Value[], name: string): readonly string[] {
   return items.map(item => {
     if (typeof item === 'string') return item;
-    throw new Fault(`\`${name}\` wants paths, not ${kindOf(item)}`);
+    throw new OperandError(`\`${name}\` wants paths, not ${kindOf(item)}`);
   });
 }
 
@@ -38,13 +38,13 @@ function split(path: string): readonly [string, string] {
 
 function absolute(path: string, what: string): string {
   if (path.startsWith('/')) return path;
-  throw new Fault(`\`relpath\` wants absolute paths; ${what} is none`);
+  throw new OperandError(`\`relpath\` wants absolute paths; ${what} is none`);
 }
 
 function common(paths: readonly string[]): string {
-  if (paths.length === 0) throw new Fault('`commonpath` of an empty list is undefined');
+  if (paths.length === 0) throw new OperandError('`commonpath` of an empty list is undefined');
   const rooted = paths.map(path => path.startsWith('/'));
-  if (new Set(rooted).size > 1) throw new Fault('`commonpath` wants all paths absolute, or all relative');
+  if (new Set(rooted).size > 1) throw new OperandError('`commonpath` wants all paths absolute, or all relative');
   const split = paths.map(path => path.split('/').filter(part => part !== '' && part !== '.'));
   const [first = []] = split;
   const differs = first.findIndex((part, i) => split.some(other => other[i] !== part));
@@ -62,7 +62,7 @@ function urlParts(url: string): Readonly<Record<string, Value>> {
     /^(?:([^:@]*)(?::([^@]*))?@)?(\[[^\]]*\]|[^:]*)(?::(\d*))?$/.exec(netloc) ?? [];
   const hostname = host === '' ? null : host.replace(/^\[|\]$/g, '').toLowerCase();
   const number = port === '' ? null : Number(port);
-  if (number !== null && number > 65_535) throw new Fault('the port of the URL is no port');
+  if (number !== null && number > 65_535) throw new OperandError('the port of the URL is no port');
   return { fragment, hostname, netloc, password, path, port: number, query, scheme: scheme.toLowerCase(), username };
 }
 
@@ -157,7 +157,11 @@ export const pathFilters: readonly FilterSpec[] = [
       if (component === '') return all;
       const part = Object.hasOwn(all, component) ? all[component] : undefined;
       if (part === undefined)
-        throw new Fault(`a URL has no \`${component}\``, parts.join(', '), `unknown URL component: ${component}`);
+        throw new OperandError(
+          `a URL has no \`${component}\``,
+          parts.join(', '),
+          `unknown URL component: ${component}`,
+        );
       return part;
     },
   },

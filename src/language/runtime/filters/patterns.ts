@@ -1,8 +1,8 @@
 import type { Value } from '../../../core/value.ts';
 import { anyList, booleanType, integerType, listOf, nullType, oneOf, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { longestFrom, textTooLong } from '../limits.ts';
+import { OperandError } from '../operand-error.ts';
 import { expandReplacement, groupOf, matchWithTimeout, readPattern } from '../pattern.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 
@@ -24,7 +24,7 @@ function search(call: Call): Value {
   const wanted = call.rest().map(group => {
     const reference = typeof group === 'string' ? /^\\(?:(\d+)|g<(\w+)>)$/.exec(group) : undefined;
     const name = reference?.[1] ?? reference?.[2];
-    if (name === undefined) throw new Fault("a group is given as '\\1' or '\\g<name>'");
+    if (name === undefined) throw new OperandError("a group is given as '\\1' or '\\g<name>'");
     return name;
   });
   if (!found) return null;

@@ -3,7 +3,7 @@ import type { Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, itemsOf, listOf, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { crypt, passwordHashes, passwordHashNamed, saltOf } from '../crypt.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { PythonRandom } from '../python/random.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { pythonText } from '../text.ts';
@@ -34,13 +34,13 @@ function chosen(call: Call): Value {
   const { input } = call;
   if (typeof input !== 'number') {
     const items = call.items();
-    if (items.length === 0) throw new Fault('there is nothing to choose from');
+    if (items.length === 0) throw new OperandError('there is nothing to choose from');
     return items[Number(random.below(BigInt(items.length)))] ?? null;
   }
   const start = call.argument('start') === null ? 0n : BigInt(call.wholeArgument('start'));
   const step = call.argument('step') === null ? 1n : BigInt(call.wholeArgument('step') || 1);
   const count = (BigInt(Math.trunc(input)) - start + step - (step > 0n ? 1n : -1n)) / step;
-  if (count <= 0n) throw new Fault('there is no number to choose');
+  if (count <= 0n) throw new OperandError('there is no number to choose');
   return asValue(start + step * random.below(count));
 }
 
@@ -49,7 +49,7 @@ const ansibleNamespace = '361E6D51-FAEC-444A-9079-341386DA8E2E';
 /** Generates a version 5 UUID, which depends only on the namespace and the string. */
 function uuidOf(text: string, namespace: string): string {
   const space = namespace.replace(/[-{}]/g, '');
-  if (!/^[0-9a-f]{32}$/i.test(space)) throw new Fault('`namespace` is no UUID');
+  if (!/^[0-9a-f]{32}$/i.test(space)) throw new OperandError('`namespace` is no UUID');
   const hash = digest('sha1', Buffer.concat([Buffer.from(space, 'hex'), Buffer.from(text)])).subarray(0, 16);
   hash.writeUInt8((hash.readUInt8(6) & 0x0f) | 0x50, 6);
   hash.writeUInt8((hash.readUInt8(8) & 0x3f) | 0x80, 8);

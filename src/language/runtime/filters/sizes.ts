@@ -1,6 +1,6 @@
 import { booleanType, integerType, nullType, numberType, stringType, union } from '../../types/types.ts';
-import { Fault } from '../fault.ts';
 import { floatOf } from '../numbers.ts';
+import { OperandError } from '../operand-error.ts';
 import { arithmetic } from '../operators.ts';
 import { shortNumber } from '../python/printf.ts';
 import type { FilterSpec } from '../signature.ts';
@@ -28,7 +28,8 @@ function humanReadable(size: number, bits: boolean, unit: string | undefined): s
   const fitting = [...units].findLastIndex((letter, i) =>
     wanted === undefined ? size >= 1024 ** (i + 1) : wanted === letter || wanted === `${letter}B`,
   );
-  if (wanted !== undefined && fitting < 0 && wanted !== 'B') throw new Fault(`there is no unit \`${unit}\``, 'K M G T');
+  if (wanted !== undefined && fitting < 0 && wanted !== 'B')
+    throw new OperandError(`there is no unit \`${unit}\``, 'K M G T');
   const [word, letter] = bits ? ['bits', 'b'] : ['Bytes', 'B'];
   const name = fitting < 0 ? word : letter;
   return `${(size / 1024 ** (fitting + 1)).toFixed(2)} ${units[fitting] ?? ''}${name}`;
@@ -40,15 +41,15 @@ function bytesOf(text: string, usual: string | undefined, isBits: boolean): numb
   const unit = isBits ? written.replace(/b(its?)?$/i, 'B') : written;
   const at = units.indexOf(unit[0]?.toUpperCase() ?? '');
   const known = at >= 0 ? /^.(B|BYTES?)?$/i.test(unit) : /^B(YTES?)?$/i.test(unit);
-  if (!found || !known) throw new Fault('the string is not a size', "a number and a unit: '20M', '1.5 GB'");
+  if (!found || !known) throw new OperandError('the string is not a size', "a number and a unit: '20M', '1.5 GB'");
   const bytes = Math.round(Number(found[1]) * 1024 ** (at + 1));
   if (Number.isSafeInteger(bytes)) return bytes;
-  throw new Fault('the size is too large to be kept exactly');
+  throw new OperandError('the size is too large to be kept exactly');
 }
 
 function finite(value: number, name: string): number {
   if (Number.isFinite(value)) return value;
-  throw new Fault(`\`${name}\` of these numbers is no number`);
+  throw new OperandError(`\`${name}\` of these numbers is no number`);
 }
 
 export const sizeFilters: readonly FilterSpec[] = [

@@ -1,8 +1,8 @@
 import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, listOf, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { longestFrom, textTooLong } from '../limits.ts';
+import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { textOf } from '../text.ts';
 
@@ -28,7 +28,7 @@ export function strip(text: string, characters: string | undefined, ends: 'both'
  * the number of splits, and −1 means no limit.
  */
 export function split(text: string, separator: string | undefined, most: number): readonly string[] {
-  if (separator === '') throw new Fault('the separator of a split cannot be empty');
+  if (separator === '') throw new OperandError('the separator of a split cannot be empty');
   const parts: string[] = [];
   let rest = separator === undefined ? text.trimStart() : text;
   const pattern = separator === undefined ? /\s+/ : undefined;
@@ -59,7 +59,7 @@ function shellWord(text: string): string {
 }
 
 function scalarText(value: Value): string {
-  if (isList(value) || isMap(value)) throw new Fault('only a single value can be quoted, not a list or a map');
+  if (isList(value) || isMap(value)) throw new OperandError('only a single value can be quoted, not a list or a map');
   return textOf(value);
 }
 

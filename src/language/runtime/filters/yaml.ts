@@ -12,9 +12,9 @@ import {
   union,
 } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { MAX_LENGTH, textTooLong } from '../limits.ts';
 import { exactFloat, integerOf, keepsTypes } from '../numbers.ts';
+import { OperandError } from '../operand-error.ts';
 import { booleanWord, plainNumber } from '../python/plain-scalars.ts';
 import { pythonYaml } from '../python/yaml.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
@@ -41,7 +41,7 @@ const options: readonly ParameterSpec[] = [
 /** Serializes the input as PyYAML does. Ambiguous words are quoted, so that Ansible still reads `'no'` as a string. */
 function write(call: Call, compact: boolean): string {
   const indent = call.wholeArgument('indent');
-  if (indent < 1 || indent > 16) throw new Fault('`indent` is a number from 1 to 16');
+  if (indent < 1 || indent > 16) throw new OperandError('`indent` is a number from 1 to 16');
   const style = call.argument('default_flow_style');
   const text = pythonYaml(call.exactInput, {
     indent,
@@ -58,7 +58,7 @@ function read(call: Call): readonly Value[] {
   const text = call.text();
   const isTyped = keepsTypes(call.context.scope);
   const why = whyUnreadable({ name: '', text });
-  if (why) throw new Fault(`the string cannot be read as YAML: ${why.message}`);
+  if (why) throw new OperandError(`the string cannot be read as YAML: ${why.message}`);
   const documents = parseAllDocuments(text, { version: '1.2', merge: true, intAsBigInt: true, prettyErrors: false });
   const found = Array.isArray(documents) ? documents : [];
   return found.map(document => {
@@ -76,19 +76,19 @@ function read(call: Call): readonly Value[] {
     try {
       return asValue(document.toJS({ mapAsMap: true, maxAliasCount: 100 }), isTyped);
     } catch (thrown) {
-      if (thrown instanceof Fault) throw thrown;
-      throw new Fault('the YAML has aliases to nothing, or too many of them');
+      if (thrown instanceof OperandError) throw thrown;
+      throw new OperandError('the YAML has aliases to nothing, or too many of them');
     }
   });
 }
 
-function notYaml(error: unknown): Fault {
+function notYaml(error: unknown): OperandError {
   const place = error instanceof YAMLParseError ? ` (from character ${error.pos[0] + 1} on)` : '';
-  return new Fault(`the string is not YAML${place}`);
+  return new OperandError(`the string is not YAML${place}`);
 }
 
 function asValue(parsed: unknown, isTyped: boolean, depth = 0): Value {
-  if (depth > DEEPEST) throw new Fault(`the YAML has more than ${DEEPEST} lists and maps within each other`);
+  if (depth > DEEPEST) throw new OperandError(`the YAML has more than ${DEEPEST} lists and maps within each other`);
   if (parsed === null || parsed === undefined) return null;
   if (typeof parsed === 'bigint') {
     const whole = integerOf(parsed);
@@ -97,14 +97,14 @@ function asValue(parsed: unknown, isTyped: boolean, depth = 0): Value {
   if (parsed instanceof ExactNumber) return parsed;
   if (typeof parsed === 'boolean' || typeof parsed === 'number' || typeof parsed === 'string') return parsed;
   if (Array.isArray(parsed)) return parsed.map(item => asValue(item, isTyped, depth + 1));
-  if (!(parsed instanceof Map)) throw new Fault('the YAML has a value that cannot stand here');
+  if (!(parsed instanceof Map)) throw new OperandError('the YAML has a value that cannot stand here');
   return mapFrom(
     [...parsed].map(([key, inner]) => [keyOf(asValue(key, isTyped), isTyped), asValue(inner, isTyped, depth + 1)]),
   );
 }
 
 function keyOf(key: Value, isTyped: boolean): string | number {
-  if (isList(key) || isMap(key)) throw new Fault(`a key of the YAML is ${kindOf(key)}`);
+  if (isList(key) || isMap(key)) throw new OperandError(`a key of the YAML is ${kindOf(key)}`);
   return isTyped && typeof key === 'number' ? key : String(key);
 }
 
@@ -144,7 +144,8 @@ export const yamlFilters: readonly FilterSpec[] = [
       // As in Ansible, a value that is not a string is returned unchanged.
       if (typeof call.input !== 'string') return call.input;
       const documents = read(call);
-      if (documents.length > 1) throw new Fault('the string has several documents', 'read them with `| from_yaml_all`');
+      if (documents.length > 1)
+        throw new OperandError('the string has several documents', 'read them with `| from_yaml_all`');
       return documents[0] ?? null;
     },
   },

@@ -5,10 +5,10 @@ import { isList, isMap, type Value } from '../../../core/value.ts';
 import { type Markers, markerNames } from '../../syntax/expressions/statements/markers.ts';
 import { anyMap, anything, booleanType, stringType } from '../../types/types.ts';
 import type { Call, CallContext } from '../call.ts';
-import { Fault, NotFound } from '../fault.ts';
 import { expandHome } from '../filters/local-files.ts';
 import { Missing, type Slot } from '../missing.ts';
 import { keepsTypes } from '../numbers.ts';
+import { NotFound, OperandError } from '../operand-error.ts';
 import { matchWithTimeout, readPattern } from '../pattern.ts';
 import { readLiteral } from '../python/literal.ts';
 import { readPairs } from '../python/pairs.ts';
@@ -38,7 +38,7 @@ function opened(call: Call, name: string, text: string): string {
   if (!isVaulted(text)) return text;
   const plain = call.machine().openVault(text);
   if (plain !== undefined) return plain;
-  throw new Fault(
+  throw new OperandError(
     `${name} is encrypted with Ansible Vault, and no given password opens it`,
     '--vault-password-file FILE',
   );
@@ -175,9 +175,9 @@ function settingsIn(call: Call, term: string, names: readonly string[]) {
   const { rest: key, pairs } = readPairs(term);
   const unknown = [...pairs.keys()].find(name => !names.includes(name));
   if (unknown !== undefined)
-    throw new Fault(`${unknown} is not a valid option`, undefined, `${unknown} is not a valid option`);
+    throw new OperandError(`${unknown} is not a valid option`, undefined, `${unknown} is not a valid option`);
   if (key === '')
-    throw new Fault('there is nothing to look for', undefined, 'Search key is required but was not found');
+    throw new OperandError('there is nothing to look for', undefined, 'Search key is required but was not found');
   const setting = (name: string): string => pairs.get(name) ?? pythonText(call.argument(name));
   return { key, setting, fallback: pairs.get('default') ?? call.given('default') };
 }

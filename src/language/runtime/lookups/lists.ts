@@ -1,8 +1,8 @@
 import { entriesOf, isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { randomFor } from '../filters/random.ts';
+import { OperandError } from '../operand-error.ts';
 import { kindOf } from '../text.ts';
 import { flatTerms, type LookupSpec, option } from './lookup.ts';
 import { sequence } from './sequence.ts';
@@ -29,7 +29,8 @@ function subelements(call: Call): readonly Value[] {
 }
 
 /** Builds an error with Ansible's wording. */
-const refused = (name: string, why: string): Fault => new Fault(`\`${name}\` ${why}`, undefined, `with_${name} ${why}`);
+const refused = (name: string, why: string): OperandError =>
+  new OperandError(`\`${name}\` ${why}`, undefined, `with_${name} ${why}`);
 
 const listOf = (value: unknown): readonly Value[] => (Array.isArray(value) ? value : []);
 
@@ -65,7 +66,7 @@ export const listLookups: readonly LookupSpec[] = [
     example: "query('dict', {'a': 1})  →  [{'key': 'a', 'value': 1}]",
     find: call =>
       flatTerms(call).flatMap(term => {
-        if (!isMap(term)) throw new Fault(`\`dict\` wants a map, not ${kindOf(term)}`);
+        if (!isMap(term)) throw new OperandError(`\`dict\` wants a map, not ${kindOf(term)}`);
         return entriesOf(term).map(([key, value]) => ({ key, value }));
       }),
   },

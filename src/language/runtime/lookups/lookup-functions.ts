@@ -3,8 +3,8 @@ import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
 import { anyList, anything, booleanType, oneOf, stringType } from '../../types/types.ts';
 import { bind } from '../bind.ts';
 import { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { Missing, need, type Slot } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import { pluginLookup } from '../plugins.ts';
 import type { FunctionSpec, ParameterSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
@@ -56,7 +56,7 @@ function found(call: Call, nothing: readonly Slot[] = []): readonly Slot[] | Val
     positional: terms,
     named: [...call.named()].filter(([option]) => !isIdleOption(lookup, option)),
   });
-  if (problem) throw new Fault(problem.message, problem.hint);
+  if (problem) throw new OperandError(problem.message, problem.hint);
   const args = {
     get: (key: string) => (byName.has(key) ? byName.get(key) : parameters.find(p => p.name === key)?.default),
     rest: () => rest,

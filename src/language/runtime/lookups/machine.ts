@@ -1,8 +1,8 @@
 import { isList, type Value } from '../../../core/value.ts';
 import { anyMap, anything, booleanType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import type { Slot } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import { pythonText } from '../text.ts';
 import { flatTerms, type LookupSpec, option, textTerms } from './lookup.ts';
 import { password } from './password.ts';
@@ -86,7 +86,7 @@ export const machineLookups: readonly LookupSpec[] = [
       textTerms(call).map(text => {
         const plain = call.machine().openVault(text);
         if (plain !== undefined) return plain;
-        throw new Fault('no given password opens what Ansible Vault encrypted', '--vault-password-file FILE');
+        throw new OperandError('no given password opens what Ansible Vault encrypted', '--vault-password-file FILE');
       }),
   },
   {

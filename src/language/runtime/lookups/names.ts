@@ -1,8 +1,8 @@
 import { isMap, type Value } from '../../../core/value.ts';
 import { undefinedMessage } from '../access.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { Missing } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import { matchWithTimeout, readPattern } from '../pattern.ts';
 import { kindOf, pythonText } from '../text.ts';
 import { flatTerms, type LookupSpec, textTerms } from './lookup.ts';
@@ -34,8 +34,8 @@ function hostsOf(call: Call): readonly Value[] {
   return [...found];
 }
 
-const notAName = (term: Value): Fault =>
-  new Fault(
+const notAName = (term: Value): OperandError =>
+  new OperandError(
     `${kindOf(term)} is no name of a variable`,
     undefined,
     `Invalid setting identifier, "${pythonText(term)}" is not a string`,
@@ -45,9 +45,9 @@ function patternOf(term: string): RegExp {
   try {
     return readPattern(term, { ignorecase: false, multiline: false });
   } catch (error) {
-    if (!(error instanceof Fault)) throw error;
+    if (!(error instanceof OperandError)) throw error;
     const why = error.message.replace(/^.*: /, '').toLowerCase();
-    throw new Fault(error.message, error.hint, `Unable to use "${term}" as a search parameter: ${why}`);
+    throw new OperandError(error.message, error.hint, `Unable to use "${term}" as a search parameter: ${why}`);
   }
 }
 
@@ -64,7 +64,7 @@ export const nameLookups: readonly LookupSpec[] = [
         return value === undefined
           ? new Missing(
               () =>
-                new Fault(
+                new OperandError(
                   `\`${term}\` is not defined`,
                   undefined,
                   undefinedMessage(`No variable found with this name: ${term}`),

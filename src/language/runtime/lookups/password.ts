@@ -1,7 +1,7 @@
 import type { Value } from '../../../core/value.ts';
 import type { Call } from '../call.ts';
 import { crypt, passwordHashNamed, saltOf } from '../crypt.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { readPairs } from '../python/pairs.ts';
 import { PythonRandom } from '../python/random.ts';
 import { pythonText } from '../text.ts';
@@ -33,7 +33,7 @@ function charactersFrom(given: Value): readonly string[] {
 }
 
 function newPassword(call: Call, length: number, characters: readonly string[], seed: Value): string {
-  if (characters.length === 0) throw new Fault('`chars` has no characters');
+  if (characters.length === 0) throw new OperandError('`chars` has no characters');
   const random = seed === null ? undefined : new PythonRandom(seed);
   const next = () => {
     if (random) return Number(random.below(BigInt(characters.length)));

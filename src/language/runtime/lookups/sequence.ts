@@ -1,6 +1,6 @@
 import type { Value } from '../../../core/value.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { readPairs } from '../python/pairs.ts';
 import { sprintf } from '../python/printf.ts';
 import { pythonText } from '../text.ts';
@@ -16,7 +16,7 @@ const SHORT = /^(?:([\da-fx]+)-)?([\da-fx]+)(?:\/([\da-fx]+))?(?::(.+))?$/i;
 const WHOLE = /^\s*([-+]?)(0x[\da-f]+|0o[0-7]+|0b[01]+|[1-9]\d*|0+)\s*$/i;
 
 /** Builds an error whose message, in Ansible's wording, is also the result's `msg`. */
-const fault = (message: string, hint?: string): Fault => new Fault(message, hint, message);
+const fault = (message: string, hint?: string): OperandError => new OperandError(message, hint, message);
 
 /**
  * Generates a sequence from terms such as `start=1 end=5 format=node%03d` or the short form `1-5/2:node%03d`. Named

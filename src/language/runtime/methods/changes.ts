@@ -1,7 +1,7 @@
 import { entriesOf, isMap, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
 import { anyList, anyMap, anything, booleanType, integerType, nullType, type Type, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { equal, order } from '../operators.ts';
 import { isDuration } from '../python/duration.ts';
 import type { MethodSpec, ParameterSpec } from '../signature.ts';
@@ -9,7 +9,7 @@ import type { MethodSpec, ParameterSpec } from '../signature.ts';
 /** Returns the list to mutate. The evaluator ensures that it is not shared. */
 function listOf({ input }: Call): Value[] {
   if (Array.isArray(input)) return input;
-  throw new Fault('only a list can be changed so');
+  throw new OperandError('only a list can be changed so');
 }
 
 function setEntry(map: ValueMap, key: string, value: Value): void {
@@ -17,7 +17,7 @@ function setEntry(map: ValueMap, key: string, value: Value): void {
 }
 
 function putAll(map: ValueMap, others: Value): void {
-  if (!isMap(others)) throw new Fault('`update` wants a map');
+  if (!isMap(others)) throw new OperandError('`update` wants a map');
   for (const [key, value] of Object.entries(others)) setEntry(map, key, value);
 }
 
@@ -76,7 +76,7 @@ const changes: readonly Change[] = [
     parameters: [item],
     apply: call => {
       const at = listOf(call).findIndex(one => equal(one, call.argument('item')) === true);
-      if (at < 0) throw new Fault('the list has no such item');
+      if (at < 0) throw new OperandError('the list has no such item');
       listOf(call).splice(at, 1);
       return null;
     },
@@ -120,7 +120,7 @@ const changes: readonly Change[] = [
       const key = call.argument('key');
       if (!isMap(input)) return listOf(call).splice(Number(key), 1)[0] ?? null;
       const value = Object.hasOwn(input, String(key)) ? input[String(key)] : call.given('default');
-      if (value === undefined) throw new Fault('the map has no such key');
+      if (value === undefined) throw new OperandError('the map has no such key');
       Reflect.deleteProperty(input, String(key));
       return value;
     },

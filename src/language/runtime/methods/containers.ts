@@ -2,7 +2,7 @@ import { entriesOf, isList, isMap, keysOfMap, mapFrom, type Value } from '../../
 import { anyList, anyMap, anything, integerType, listOf, stringType, union } from '../../types/types.ts';
 import { lookUp } from '../access.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { equal } from '../operators.ts';
 import type { MethodSpec } from '../signature.ts';
 import { charactersOf } from '../text.ts';
@@ -50,7 +50,7 @@ export const containerMethods: readonly MethodSpec[] = [
     returns: () => integerType,
     apply: call => {
       const at = indexOf(call);
-      if (at < 0) throw new Fault('there is no such item', 'ask with `in` first');
+      if (at < 0) throw new OperandError('there is no such item', 'ask with `in` first');
       return at;
     },
   },
@@ -105,7 +105,7 @@ export const containerMethods: readonly MethodSpec[] = [
       const round = lookUp(call.input, 'index0');
       const items = call.rest();
       if (typeof round !== 'number' || items.length === 0)
-        throw new Fault('`cycle` is asked of a `loop`, about some items');
+        throw new OperandError('`cycle` is asked of a `loop`, about some items');
       return items[round % items.length] ?? null;
     },
   },

@@ -1,14 +1,14 @@
 import type { Value, ValueMap } from '../../../core/value.ts';
 import { numberType, recordOf, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { type DateParts, msOf, readDateText, strftime } from '../python/date-format.ts';
 import { durationOf, readDurationText } from '../python/duration.ts';
 import type { MethodSpec } from '../signature.ts';
 
 function dateOf(call: Call): DateParts {
   const date = readDateText(call.text());
-  if (!date) throw new Fault(`\`${call.name}\` wants a time`, 'convert a string with `| to_datetime`');
+  if (!date) throw new OperandError(`\`${call.name}\` wants a time`, 'convert a string with `| to_datetime`');
   return date;
 }
 
@@ -16,7 +16,7 @@ function dateOf(call: Call): DateParts {
 function readDuration(call: Call): ValueMap {
   if (typeof call.input !== 'string') return call.map();
   const duration = readDurationText(call.input);
-  if (!duration) throw new Fault(`\`${call.name}\` wants the difference of two times`);
+  if (!duration) throw new OperandError(`\`${call.name}\` wants the difference of two times`);
   return duration;
 }
 

@@ -1,8 +1,8 @@
 import type { Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, listOf, nullType, stringType, union } from '../../types/types.ts';
-import { Fault } from '../fault.ts';
 import { capitalized, centered, padded, toTitleCase } from '../filters/formatting.ts';
 import { replace, split, strip } from '../filters/text.ts';
+import { OperandError } from '../operand-error.ts';
 import { formatText } from '../python/format-text.ts';
 import type { MethodSpec, ParameterSpec } from '../signature.ts';
 import { charactersOf } from '../text.ts';
@@ -78,7 +78,7 @@ function filling(name: string, side: 'left' | 'right', example: string, value: s
     returns: () => stringType,
     apply: call => {
       const filler = call.textArgument('fillchar');
-      if (charactersOf(filler).length !== 1) throw new Fault('`fillchar` is one character');
+      if (charactersOf(filler).length !== 1) throw new OperandError('`fillchar` is one character');
       return padded(call.text(), call.wholeArgument('width'), side, filler);
     },
   };
@@ -103,7 +103,7 @@ function without(name: string, end: 'startsWith' | 'endsWith', example: string, 
 
 function atEnd(name: 'startswith' | 'endswith', example: string): MethodSpec {
   const holds = (text: string, piece: Value): boolean => {
-    if (typeof piece !== 'string') throw new Fault(`\`${name}\` wants a string or a list of strings`);
+    if (typeof piece !== 'string') throw new OperandError(`\`${name}\` wants a string or a list of strings`);
     return name === 'startswith' ? text.startsWith(piece) : text.endsWith(piece);
   };
   return {
@@ -283,7 +283,7 @@ export const textMethods: readonly MethodSpec[] = [
     apply: call => {
       const items = call.listArgument('items');
       if (!items.every(item => typeof item === 'string'))
-        throw new Fault('`join` wants a list of strings', "| join(',') takes any values");
+        throw new OperandError('`join` wants a list of strings', "| join(',') takes any values");
       return items.join(call.text());
     },
   },

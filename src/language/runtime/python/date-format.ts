@@ -1,4 +1,4 @@
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 
 const days = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
 const months = [
@@ -176,7 +176,7 @@ const fields: Readonly<Record<string, Field>> = {
 };
 const shorthands: Readonly<Record<string, string>> = { T: '%H:%M:%S', D: '%m/%d/%y', F: '%Y-%m-%d', R: '%H:%M' };
 
-/** Parses a date as Python's `strptime` does. Throws `Fault`. */
+/** Parses a date as Python's `strptime` does. Throws `OperandError`. */
 export function strptime(text: string, format: string): DateParts {
   const written = format.replace(/%([TDFR])/g, (all: string, letter: string) => shorthands[letter] ?? all);
   const readers: Field[] = [];
@@ -184,19 +184,19 @@ export function strptime(text: string, format: string): DateParts {
     if (letter === '%') return '%';
     if (letter === undefined) return all.trim() === '' ? '\\s+' : `\\${all}`;
     const field = Object.hasOwn(fields, letter) ? fields[letter] : undefined;
-    if (!field) throw new Fault(`a time cannot be read by \`${all}\``);
+    if (!field) throw new OperandError(`a time cannot be read by \`${all}\``);
     readers.push(field);
     return `(${field.pattern})`;
   });
   const found = new RegExp(`^${pattern}$`, 'i').exec(text);
   if (!found)
-    throw new Fault(`the string is not a time in the form ${format}`, "say its form: | to_datetime('%Y-%m-%d')");
+    throw new OperandError(`the string is not a time in the form ${format}`, "say its form: | to_datetime('%Y-%m-%d')");
   const read = Object.assign({}, ...readers.map((field, i) => field.read(found[i + 1] ?? '')));
   const { pm, ...parts } = { year: 1900, month: 1, day: 1, hour: 0, minute: 0, second: 0, microsecond: 0, ...read };
   const hour = pm === undefined ? parts.hour : (parts.hour % 12) + 12 * pm;
   const date = new Date(Date.UTC(parts.year, parts.month - 1, parts.day));
   if (date.getUTCMonth() !== parts.month - 1 || hour > 23 || parts.minute > 59 || parts.second > 61)
-    throw new Fault('there is no such time');
+    throw new OperandError('there is no such time');
   return { ...parts, hour };
 }
 

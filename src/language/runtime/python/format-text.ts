@@ -1,7 +1,7 @@
 import { ExactNumber, type Value } from '../../../core/value.ts';
 import { followPath } from '../access.ts';
-import { Fault } from '../fault.ts';
 import { need } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import { charactersOf, pythonText } from '../text.ts';
 import { sprintf } from './printf.ts';
 
@@ -11,7 +11,7 @@ const layout = /^(?:(.)?([<>^=]))?([-+ ]?)(#?)(0?)(\d*)(,?)(?:\.(\d+))?([a-zA-Z%
 /** The maximum width of a format field, in characters. */
 const WIDEST = 1000;
 
-/** Formats a string like Python's `str.format`, filling the fields in order, by number or by name. Throws `Fault`. */
+/** Formats a string like Python's `str.format`, filling the fields in order, by number or by name. Throws `OperandError`. */
 export function formatText(text: string, values: readonly Value[], named: ReadonlyMap<string, Value>): string {
   let next = 0;
   return text.replace(field, (all: string, path?: string, conversion?: string, how = '') => {
@@ -25,7 +25,7 @@ export function formatText(text: string, values: readonly Value[], named: Readon
     const byKey = /^\d+$/.test(key) ? values[Number(key)] : named.get(key);
     const value = key === '' ? values[next] : byKey;
     if (key === '') next += 1;
-    if (value === undefined) throw new Fault(`there is no value for \`${all}\``);
+    if (value === undefined) throw new OperandError(`there is no value for \`${all}\``);
     const held = rest === '' ? value : need(followPath(value, rest));
     return laidOut(conversion === 'r' ? pythonText([held]).slice(1, -1) : held, how, all);
   });
@@ -41,7 +41,7 @@ function inThousands(text: string): string {
 
 function laidOut(value: Value, how: string, all: string): string {
   const found = layout.exec(how);
-  if (!found || Number(found[6]) > WIDEST) throw new Fault(`\`${all}\` cannot be filled in`);
+  if (!found || Number(found[6]) > WIDEST) throw new OperandError(`\`${all}\` cannot be filled in`);
   const [, fill = ' ', align = '', sign = '', alternate = '', zero = '', width = '', comma = '', precision, kind = ''] =
     found;
   const isNumber = typeof value === 'number' || value instanceof ExactNumber;

@@ -1,7 +1,7 @@
 import { ExactNumber, type Value } from '../../../core/value.ts';
-import { Fault } from '../fault.ts';
 import { MAX_LENGTH, textTooLong } from '../limits.ts';
 import { largeWholeOf } from '../numbers.ts';
+import { OperandError } from '../operand-error.ts';
 import { charactersOf, kindOf, numberText, textOf } from '../text.ts';
 
 const directive = /%(?:\((\w+)\))?([-+ 0#]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])|%/g;
@@ -16,7 +16,7 @@ const mostDigits = 100;
 
 /**
  * Formats a string like Python's `%` operator. It supports `%s %r %d %i %u %x %X %o %e %E %f %F %g %G %c %%` with
- * flags, width and precision. The number of positional values must match the placeholders. Throws `Fault`.
+ * flags, width and precision. The number of positional values must match the placeholders. Throws `OperandError`.
  */
 export function sprintf(text: string, values: readonly Value[], named: ReadonlyMap<string, Value>): string {
   let next = 0;
@@ -24,16 +24,19 @@ export function sprintf(text: string, values: readonly Value[], named: ReadonlyM
     directive,
     (all: string, name?: string, flags = '', width = '', precision?: string, kind?: string) => {
       if (kind === '%') return '%';
-      if (kind === undefined) throw new Fault('a `%` is followed by nothing that can be filled in', 'write %% for one');
-      if (Number(width) > widest || Number(precision ?? 0) > mostDigits) throw new Fault(`\`${all}\` is too wide`);
+      if (kind === undefined)
+        throw new OperandError('a `%` is followed by nothing that can be filled in', 'write %% for one');
+      if (Number(width) > widest || Number(precision ?? 0) > mostDigits)
+        throw new OperandError(`\`${all}\` is too wide`);
       const value = name === undefined ? values[next] : named.get(name);
       if (name === undefined) next += 1;
-      if (value === undefined) throw new Fault(`there is no value for \`${all}\``);
+      if (value === undefined) throw new OperandError(`there is no value for \`${all}\``);
       const digits = precision === undefined ? undefined : Number(precision);
       return fitted(converted(kind, value, flags, digits, all), flags, Number(width), !'scr'.includes(kind));
     },
   );
-  if (named.size === 0 && next < values.length) throw new Fault('there are more values than the string has places for');
+  if (named.size === 0 && next < values.length)
+    throw new OperandError('there are more values than the string has places for');
   if (result.length > MAX_LENGTH) throw textTooLong();
   return result;
 }
@@ -58,7 +61,7 @@ function converted(kind: string, value: Value, flags: string, precision: number 
   if (large !== undefined && large > 0n && 'diuxXo'.includes(kind))
     return wholeText(kind, large, flags.includes('#'), precision);
   if (value instanceof ExactNumber) return converted(kind, Number(value), flags, precision, all);
-  if (typeof value !== 'number') throw new Fault(`\`${all}\` wants a number, not ${kindOf(value)}`);
+  if (typeof value !== 'number') throw new OperandError(`\`${all}\` wants a number, not ${kindOf(value)}`);
   if (kind === 'c') return String.fromCodePoint(Math.min(Math.max(0, Math.trunc(value)), 0x10ffff));
   let sign = '';
   if (value < 0 || Object.is(value, -0)) sign = '-';
@@ -82,7 +85,7 @@ function magnitude(
     case 'x':
     case 'X':
     case 'o':
-      if (!Number.isInteger(value)) throw new Fault(`\`${all}\` wants a whole number`);
+      if (!Number.isInteger(value)) throw new OperandError(`\`${all}\` wants a whole number`);
       return wholeText(kind, BigInt(value), alternate, precision);
     case 'f':
     case 'F':
@@ -94,7 +97,7 @@ function magnitude(
     case 'G':
       return cased(general(value, precision ?? 6), kind === 'G');
     default:
-      throw new Fault(`\`${all}\` cannot be filled in`, '%s %d %f %e %g %x %o');
+      throw new OperandError(`\`${all}\` cannot be filled in`, '%s %d %f %e %g %x %o');
   }
 }
 

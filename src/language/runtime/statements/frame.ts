@@ -1,15 +1,15 @@
 import type { Derived, Machine, Scope } from '../../../core/template.ts';
 import type { Value } from '../../../core/value.ts';
 import type { BoundArguments } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { MAX_LENGTH } from '../limits.ts';
 import { privateCopy } from '../methods/changes.ts';
+import { OperandError } from '../operand-error.ts';
 
 /** Limits on a template's total loop iterations and macro call depth. */
 const mostRounds = 100_000;
 const deepestCalls = 50;
 
-/** The resource limits for one rendering of a template. Its methods throw `Fault`. */
+/** The resource limits for one rendering of a template. Its methods throw `OperandError`. */
 export class Budget {
   #rounds = 0;
   #characters = 0;
@@ -17,17 +17,19 @@ export class Budget {
 
   round(): void {
     this.#rounds += 1;
-    if (this.#rounds > mostRounds) throw new Fault(`the loops of the template have more than ${mostRounds} rounds`);
+    if (this.#rounds > mostRounds)
+      throw new OperandError(`the loops of the template have more than ${mostRounds} rounds`);
   }
 
   text(length: number): void {
     this.#characters += length;
-    if (this.#characters > MAX_LENGTH) throw new Fault(`the string becomes longer than ${MAX_LENGTH} characters`);
+    if (this.#characters > MAX_LENGTH)
+      throw new OperandError(`the string becomes longer than ${MAX_LENGTH} characters`);
   }
 
   call<T>(work: () => T): T {
     this.#calls += 1;
-    if (this.#calls > deepestCalls) throw new Fault(`the macros call each other more than ${deepestCalls} deep`);
+    if (this.#calls > deepestCalls) throw new OperandError(`the macros call each other more than ${deepestCalls} deep`);
     try {
       return work();
     } finally {

@@ -14,8 +14,8 @@ import type { Node, Word } from '../../syntax/expressions/syntax.ts';
 import { type BoundArguments, type CompileTemplate, itemsOf } from '../call.ts';
 import { Evaluator } from '../evaluate.ts';
 import type { OwnFunctions } from '../evaluate-calls.ts';
-import { Fault } from '../fault.ts';
 import { type Evaluate, Missing, need, needInText } from '../missing.ts';
+import { OperandError } from '../operand-error.ts';
 import type { Callable } from '../signature.ts';
 import { kindOf, textOf, truthy } from '../text.ts';
 import { Frame } from './frame.ts';
@@ -85,14 +85,15 @@ export class Writer implements OwnFunctions {
   }
 
   call(name: string, scope: Scope, args: BoundArguments): Value {
-    if (!(scope instanceof Frame)) throw new Fault(`\`${name}\` cannot be called here`);
+    if (!(scope instanceof Frame)) throw new OperandError(`\`${name}\` cannot be called here`);
     const macro = this.#macros.get(name);
     // A macro sees the template's top-level variables, not its caller's.
     if (macro) return scope.budget.call(() => macro(this.#macroFrame(scope), args));
     const other = this.#imported.get(name);
     if (other) return scope.budget.call(() => this.#other(other.template).call(other.name, scope, args));
     const work = scope.functionNamed(name);
-    if (!work) throw new Fault(name === 'caller' ? 'no `call` called this macro' : `\`${name}\` cannot be called here`);
+    if (!work)
+      throw new OperandError(name === 'caller' ? 'no `call` called this macro' : `\`${name}\` cannot be called here`);
     return scope.budget.call(() => work(args));
   }
 
@@ -243,7 +244,7 @@ export class Writer implements OwnFunctions {
     try {
       return work();
     } catch (error) {
-      if (!(error instanceof Fault)) throw error;
+      if (!(error instanceof OperandError)) throw error;
       const span = this.#locate(node.start, node.end);
       throw new Failure('evaluation-failed', error.message, error.hint ? { span, hint: error.hint } : { span });
     }
@@ -260,7 +261,7 @@ export class Writer implements OwnFunctions {
     this.#at(node, () => {
       if (isList(items) && items.length === targets.length) return;
       const what = isList(items) ? `a list of ${items.length}` : kindOf(items);
-      throw new Fault(`${targets.length} names are set by a list of as many, not by ${what}`);
+      throw new OperandError(`${targets.length} names are set by a list of as many, not by ${what}`);
     });
     if (isList(items)) for (const [i, target] of targets.entries()) frame.set(target.text, items[i] ?? null);
   }
@@ -352,10 +353,10 @@ function finished(write: () => string): { readonly text: string; readonly ends: 
   }
 }
 
-/** Returns the items that a loop iterates over. Throws `Fault` if the value is not iterable. */
+/** Returns the items that a loop iterates over. Throws `OperandError` if the value is not iterable. */
 function iterated(value: Value): readonly Value[] {
   const items = itemsOf(value);
-  if (!items) throw new Fault(`a loop goes through a list or a map, not ${kindOf(value)}`);
+  if (!items) throw new OperandError(`a loop goes through a list or a map, not ${kindOf(value)}`);
   return items;
 }
 

@@ -1,7 +1,7 @@
 import type { Value } from '../../../core/value.ts';
 import type { CompareOperator } from '../../syntax/expressions/syntax.ts';
 import { anyList, anything, mapOf, numberType, stringType, union } from '../../types/types.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { compare, equal } from '../operators.ts';
 import type { ParameterSpec, TestSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
@@ -128,7 +128,7 @@ export const comparisonTests: readonly TestSpec[] = [
     parameters: [{ name: 'num', type: numberType }],
     holds: call => {
       const by = call.numberArgument('num');
-      if (by === 0) throw new Fault('division by zero');
+      if (by === 0) throw new OperandError('division by zero');
       return call.number() % by === 0;
     },
   },

@@ -2,8 +2,8 @@ import { posix } from 'node:path';
 import type { FoundFile } from '../../../core/template.ts';
 import { anything, listOf, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
 import { readNetwork } from '../ip-network.ts';
+import { OperandError } from '../operand-error.ts';
 import type { TestSpec } from '../signature.ts';
 import { isVaulted } from '../vault.ts';
 
@@ -69,7 +69,7 @@ export const fileTests: readonly TestSpec[] = [
     holds: call => {
       if (call.text() === call.textArgument('other')) return true;
       const [one, other] = [call.text(), call.textArgument('other')].map(path => call.machine().look(path)?.realPath);
-      if (one === undefined || other === undefined) throw new Fault('there is no file at one of the paths');
+      if (one === undefined || other === undefined) throw new OperandError('there is no file at one of the paths');
       return one === other;
     },
   },

@@ -1,6 +1,6 @@
 import { booleanType, oneOf, stringType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { matchWithTimeout, readPattern } from '../pattern.ts';
 import type { ParameterSpec, TestSpec } from '../signature.ts';
 
@@ -66,7 +66,7 @@ export const patternTests: readonly TestSpec[] = [
       if (how === 'search') return found(call) !== null;
       if (how === 'match') return anchored(call);
       if (how === 'fullmatch') return whole(call);
-      throw new Fault(`there is no \`match_type\` \`${how}\``, matchTypes.join(', '));
+      throw new OperandError(`there is no \`match_type\` \`${how}\``, matchTypes.join(', '));
     },
   },
 ];

@@ -1,13 +1,14 @@
 import { isList, isMap, Unknown, type Value } from '../../../core/value.ts';
 import { anyMap } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { Fault } from '../fault.ts';
+import { OperandError } from '../operand-error.ts';
 import { not } from '../operators.ts';
 import type { TestSpec } from '../signature.ts';
 
 /** Reads a status flag of a result. A loop result without its own flag has it if any iteration does. */
 function marked(value: Value, mark: 'changed' | 'failed' | 'skipped' | 'unreachable', call: Call): boolean | Unknown {
-  if (!isMap(value)) throw new Fault(`\`${call.name}\` asks about a registered result`, 'name what a task registers');
+  if (!isMap(value))
+    throw new OperandError(`\`${call.name}\` asks about a registered result`, 'name what a task registers');
   const own = Object.hasOwn(value, mark) ? value[mark] : undefined;
   if (own instanceof Unknown || typeof own === 'boolean') return own;
   const rounds = Object.hasOwn(value, 'results') ? value.results : undefined;

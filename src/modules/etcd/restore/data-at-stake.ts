@@ -5,7 +5,7 @@ import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
 import { findSurplus, readDataOn } from '../../../etcd/client/snapshot/surplus.ts';
 import { readDatabaseOn } from '../../../etcd/client/stored-database.ts';
-import type { Answer } from '../../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
@@ -30,7 +30,7 @@ export async function findDataAtStake(probe: Probe, given: Compared, held: reado
 async function compareHost(
   host: Probe,
   held: HeldData,
-  readingCopy: Promise<Answer<Database>>,
+  readingCopy: Promise<ValueOrReason<Database>>,
   given: Compared,
 ): Promise<DataAtStake | undefined> {
   const { site, snapshot, earlier } = given;
@@ -65,7 +65,7 @@ function firstFew(labels: readonly string[]): string {
   return labels.length > MOST_NAMED ? `${named} and ${labels.length - MOST_NAMED} more` : named;
 }
 
-function membersIn(database: Answer<Database>): string {
+function membersIn(database: ValueOrReason<Database>): string {
   const members = 'value' in database ? database.value.members : [];
   return members.length === 0
     ? ''

@@ -1,6 +1,6 @@
 import type { Form } from '../../../core/ansible/forms.ts';
 import { Cancelled } from '../../../core/failure.ts';
-import type { Evidence, Risk } from '../../../core/guard.ts';
+import type { Risk, SnapshotEvidence } from '../../../core/guard.ts';
 import {
   type Clock,
   type Host,
@@ -52,7 +52,7 @@ export interface ConnectionOptions {
   /** Sets `Job.isPipelined` on read-only jobs. */
   readonly isPipelined?: true;
   readonly assumed: readonly Risk[];
-  readonly evidence?: readonly Evidence[];
+  readonly evidence?: readonly SnapshotEvidence[];
   /** The user and connection settings. If absent, the inventory's are used. */
   readonly login?: Login | undefined;
   /**

@@ -1,6 +1,6 @@
 import { Failure } from '../../../core/failure.ts';
 import type { BatchSize, Play } from '../../../core/plan.ts';
-import { type Fault, worstOf } from '../fault.ts';
+import { type TaskFault, worstOf } from '../fault.ts';
 
 /**
  * Divides the hosts into the batches of `serial`; the last size is repeated. Without `serial`, all hosts form one
@@ -27,7 +27,7 @@ export class Batch {
   readonly hosts: readonly string[];
   readonly #play: Play;
   readonly #isLast: boolean;
-  readonly #lost = new Map<string, Fault>();
+  readonly #lost = new Map<string, TaskFault>();
   readonly #over = new Set<string>();
   readonly #forgiven = new Set<string>();
   #endsPlay = false;
@@ -71,7 +71,7 @@ export class Batch {
    * Records a failed host. `fatal`: the task or the play sets `any_errors_fatal`. Only the first fault of a host
    * counts: it comes from the innermost step, whose task may override the play.
    */
-  recordFault(host: string, fault: Fault, fatal: boolean): void {
+  recordFault(host: string, fault: TaskFault, fatal: boolean): void {
     if (fatal && !this.#lost.has(host)) this.#isFatal = true;
     this.#lost.set(host, fault);
   }
@@ -86,7 +86,7 @@ export class Batch {
   }
 
   /** Returns the fault that halts the whole run if too many hosts have failed, and otherwise undefined. */
-  get excessFailures(): Fault | undefined {
+  get excessFailures(): TaskFault | undefined {
     const { maxFailPercentage: most, serial } = this.#play;
     const failed = this.#lost.size;
     const total = this.hosts.length;
@@ -98,7 +98,7 @@ export class Batch {
     return undefined;
   }
 
-  #fault(why: string): Fault {
+  #fault(why: string): TaskFault {
     const faults = [...this.#lost.values()];
     const { kind, failure } = worstOf(faults) ?? { kind: 'failed' as const, failure: undefined };
     const hosts = [...this.#lost.keys()].join(', ');

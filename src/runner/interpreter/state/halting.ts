@@ -1,14 +1,14 @@
 import type { RunEvent, UndoableBlock } from '../../../core/event.ts';
 import { Cancelled } from '../../../core/failure.ts';
 import type { RunDeps } from '../../run-deps.ts';
-import { type Fault, faultOf, haltsRun } from '../fault.ts';
+import { faultOf, haltsRun, type TaskFault } from '../fault.ts';
 
 /** Decides whether new tasks may start, from the faults of the run and the user's signals. */
 export class Halting {
   readonly #signals: Pick<RunDeps, 'stop' | 'abort'>;
   readonly #emit: (event: RunEvent) => void;
   readonly #unfinishedBlock: () => UndoableBlock | undefined;
-  #fault: Fault | undefined;
+  #fault: TaskFault | undefined;
   #hasAnnouncedStop = false;
 
   /** `unfinishedBlock` returns the block with an `undo` section that a request to stop has to wait for, if there is one. */
@@ -22,11 +22,11 @@ export class Halting {
     this.#unfinishedBlock = unfinishedBlock;
   }
 
-  readonly halt = (fault: Fault): void => {
+  readonly halt = (fault: TaskFault): void => {
     if (haltsRun(fault)) this.#fault ??= fault;
   };
 
-  readonly halted = (cleaning: boolean): Fault | undefined => {
+  readonly halted = (cleaning: boolean): TaskFault | undefined => {
     const { stop, abort } = this.#signals;
     if (abort.aborted) this.halt(faultOf(new Cancelled('interrupted at once by the user')));
     else if (stop.aborted) this.#stop();

@@ -1,6 +1,6 @@
 import type { RunEvent } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
-import type { Fault } from '../fault.ts';
+import type { TaskFault } from '../fault.ts';
 
 const HIDDEN = '(hidden by no_log)';
 
@@ -54,7 +54,7 @@ export function hiddenLabel(index: number): string {
  * Hides a fault's message for `no_log`, but keeps its code. Messages from guards and connections are kept, because they
  * contain no task parameters.
  */
-export function hiddenFault(fault: Fault): Fault {
+export function hiddenFault(fault: TaskFault): TaskFault {
   const { kind, failure } = fault;
   if (kind !== 'failed' && kind !== 'defect') return fault;
   const { code, span } = failure;

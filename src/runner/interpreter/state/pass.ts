@@ -1,5 +1,5 @@
-import type { Evidence } from '../../../core/guard.ts';
-import type { Fault } from '../fault.ts';
+import type { SnapshotEvidence } from '../../../core/guard.ts';
+import type { TaskFault } from '../fault.ts';
 import type { Semaphore } from '../parallel.ts';
 import type { LaterParts } from '../parts.ts';
 import type { ExecutionResult } from '../result.ts';
@@ -28,7 +28,7 @@ interface Shared {
 
 /** What the interpreter is given for a pass. */
 export interface PassSurroundings extends RunContext, LaterParts {
-  readonly failedHosts: Map<string, Fault>;
+  readonly failedHosts: Map<string, TaskFault>;
   readonly hiddenTasks: HiddenTasks;
   /**
    * Returns the signal that cancels a wait. The second Ctrl-C always cancels it, and the first does so except in
@@ -46,7 +46,7 @@ export interface Pass extends PassSurroundings {
   readonly readAhead: ReadAhead;
   readonly shared: Shared;
   /** What tasks have proven, such as that a snapshot exists. Probes get this list. */
-  readonly evidence: Evidence[];
+  readonly evidence: SnapshotEvidence[];
 }
 
 export function newPass(surroundings: PassSurroundings, hosts: Iterable<string>): Pass {

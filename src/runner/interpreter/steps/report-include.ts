@@ -3,7 +3,7 @@
 import type { Where } from '../../../core/event.ts';
 import { type Include, keywordOf, tasksOf } from '../../../core/plan.ts';
 import type { Unknown } from '../../../core/value.ts';
-import { type Fault, faultOf, isCatchable, reportOf } from '../fault.ts';
+import { faultOf, isCatchable, reportOf, type TaskFault } from '../fault.ts';
 import { skippedRegister, statusOf } from '../result.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import { reportRecollection, reportTaskEnd } from '../state/report.ts';
@@ -52,7 +52,7 @@ export function reportFailure(
   context: HostContext,
   stepContext: StepContext,
   error: unknown,
-): { readonly fault: Fault; readonly isIgnored: boolean } {
+): { readonly fault: TaskFault; readonly isIgnored: boolean } {
   const { pass } = stepContext;
   const fault = faultOf(error);
   const where = whereOf(include, context, stepContext);

@@ -3,7 +3,7 @@ import { Failure } from '../../../core/failure.ts';
 import type { Flush, NestedPlay, Play } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { Unknown, type Value } from '../../../core/value.ts';
-import { type Fault, type Faults, faultOf } from '../fault.ts';
+import { type Faults, faultOf, type TaskFault } from '../fault.ts';
 import { Batch } from '../state/batch.ts';
 import { type HostContext, hostContexts, type RunSteps, type StepContext } from '../state/host-context.ts';
 import type { Names } from '../variables/scope.ts';
@@ -34,7 +34,7 @@ async function runFor(
   nested: Nested,
   outer: StepContext,
   runSteps: RunSteps,
-): Promise<Fault | undefined> {
+): Promise<TaskFault | undefined> {
   const { pass } = outer;
   const noteEnd = (end: Value) => pass.variables.hostVarsOf(caller.host).set(END_VARIABLE, end);
   const host = nested.host.render(caller.names);

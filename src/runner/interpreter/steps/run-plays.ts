@@ -1,6 +1,6 @@
 import type { Plan, Play } from '../../../core/plan.ts';
 import { Unknown } from '../../../core/value.ts';
-import { type Fault, type Faults, isCatchable } from '../fault.ts';
+import { type Faults, isCatchable, type TaskFault } from '../fault.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
 import { Batch, batchesOf } from '../state/batch.ts';
 import { type HostContext, hostContexts, hostvarsOf, type StepContext } from '../state/host-context.ts';
@@ -92,7 +92,7 @@ async function runFinalHandlers(hosts: readonly string[], faults: Faults, stepCo
   const forced = stepContext.play.forceHandlers === true;
   const halted = stepContext.pass.halted(false);
   if (halted && !(forced && halted.failure.code === 'too-many-failed')) return new Map();
-  const isRemaining = (fault: Fault | undefined) => fault === undefined || (forced && isCatchable(fault));
+  const isRemaining = (fault: TaskFault | undefined) => fault === undefined || (forced && isCatchable(fault));
   const isDiscarded = (host: string) => stepContext.play.semantics === 'ansible' && stepContext.batch.isOver(host);
   for (const host of hosts.filter(isDiscarded))
     for (const handler of stepContext.play.handlers) stepContext.pass.notifiedHandlers.done(handler, host);

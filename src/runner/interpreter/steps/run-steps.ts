@@ -1,7 +1,7 @@
 import { unreachable } from '../../../core/event.ts';
 import type { Block, Clear, End, Flush, Step } from '../../../core/plan.ts';
 import { Unknown } from '../../../core/value.ts';
-import { type Fault, type Faults, faultOf, isCatchable } from '../fault.ts';
+import { type Faults, faultOf, isCatchable, type TaskFault } from '../fault.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import { refreshInventory } from '../tasks/grow-inventory.ts';
 import { phaseOf } from '../tasks/phase.ts';
@@ -169,7 +169,7 @@ async function runSections(block: Block, inner: readonly HostContext[], inside: 
 }
 
 /** Adds the variables with which Ansible describes the failure to a `rescue` section. */
-function rescueContext(context: HostContext, { failure, task = '', module = '' }: Fault): HostContext {
+function rescueContext(context: HostContext, { failure, task = '', module = '' }: TaskFault): HostContext {
   const result = { ...failure.result, failed: true, changed: false, skipped: false, message: failure.message };
   const ansible_failed_result = { msg: failure.message, ...result };
   const failureVars = valuesLayer('handed', {

@@ -1,6 +1,6 @@
 import type { Block } from '../../../core/plan.ts';
 import type { Value } from '../../../core/value.ts';
-import type { Fault, Faults } from '../fault.ts';
+import type { Faults, TaskFault } from '../fault.ts';
 import type { UndoSection } from '../parts.ts';
 import { Batch } from '../state/batch.ts';
 import type { HostContext, RunSteps, StepContext } from '../state/host-context.ts';
@@ -36,7 +36,7 @@ async function runUndoSection(
   { block, stepContext, runSteps }: BlockRun,
   context: HostContext,
   results: ReadonlyMap<string, Value>,
-): Promise<Fault | undefined> {
+): Promise<TaskFault | undefined> {
   const { pass, play, within, forks } = stepContext;
   const { host } = context;
   const live = pass.variables.hostVarsOf(host);

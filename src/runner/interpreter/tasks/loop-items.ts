@@ -1,6 +1,6 @@
 import type { Loop } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
-import { type Fault, isCatchable, worstOf } from '../fault.ts';
+import { isCatchable, type TaskFault, worstOf } from '../fault.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
 import { type ExecutionResult, loopResult, loopStatus, withItem } from '../result.ts';
 import { hiddenLabel } from '../state/no-log.ts';
@@ -39,7 +39,7 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
 /** The results of the items that were started, in their order, and the reason why the others were not. */
 interface ItemResults {
   readonly results: readonly ExecutionResult[];
-  readonly halted: Fault | undefined;
+  readonly halted: TaskFault | undefined;
 }
 
 async function runIterations(
@@ -101,7 +101,7 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
   const { cleaning, pass, forks } = execution;
   const live = isLive(execution);
   const turns = new Semaphore(forks);
-  let halted: Fault | undefined;
+  let halted: TaskFault | undefined;
   let isEnded = false;
   const runs = iterations.map(async (iteration, index): Promise<readonly ExecutionResult[]> => {
     const turn = await turns.acquire();

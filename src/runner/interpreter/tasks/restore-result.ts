@@ -2,7 +2,7 @@ import type { Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import { isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
 import { isMap, type Value } from '../../../core/value.ts';
-import type { Fault } from '../fault.ts';
+import type { TaskFault } from '../fault.ts';
 import { type ExecutionResult, skippedRegister } from '../result.ts';
 import type { Pass } from '../state/pass.ts';
 import { reportRecollection } from '../state/report.ts';
@@ -53,7 +53,7 @@ function restoreJob(where: Where, started: Value, { jobs, resume }: Pass): void 
 }
 
 /** The recorded failure, if it was ignored or rescued. */
-function recordedFault({ error, result, where }: RecordedResult): Fault | undefined {
+function recordedFault({ error, result, where }: RecordedResult): TaskFault | undefined {
   if (!error) return undefined;
   const { code, message, hint } = error;
   const knownResult = isMap(result) ? Object.fromEntries(Object.entries(result).map(([k, v]) => [k, jsonOf(v)])) : {};

@@ -1,5 +1,5 @@
 import type { Task } from '../../../core/plan.ts';
-import type { Fault, Faults } from '../fault.ts';
+import type { Faults, TaskFault } from '../fault.ts';
 import { loginNamesOfKeywords } from '../hosts/login.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
 import type { ExecutionResult } from '../result.ts';
@@ -91,7 +91,7 @@ function turnsOf(task: Task, [context]: readonly HostContext[], { forks, play, p
  */
 async function runOnce(task: Task, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const { pass, batch, within, cleaning } = stepContext;
-  const onAllHosts = (fault: Fault | undefined): Faults =>
+  const onAllHosts = (fault: TaskFault | undefined): Faults =>
     new Map(fault ? contexts.map(({ host }) => [host, fault]) : []);
   const key = JSON.stringify([task.id, within]);
   const isAsInAnsible = stepContext.play.semantics === 'ansible';
@@ -160,6 +160,6 @@ function registerResult({ register }: Task, host: string, result: ExecutionResul
   if (register !== undefined) pass.variables.hostVarsOf(host).set(register, result.register);
 }
 
-function unignoredFault({ status, fault }: ExecutionResult): Fault | undefined {
+function unignoredFault({ status, fault }: ExecutionResult): TaskFault | undefined {
   return status === 'ignored' ? undefined : fault;
 }

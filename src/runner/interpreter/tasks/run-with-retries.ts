@@ -1,7 +1,7 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Template } from '../../../core/template.ts';
 import { type RetryOptions, retry } from '../../../host/retry.ts';
-import { type Fault, faultOf, isCatchable } from '../fault.ts';
+import { faultOf, isCatchable, type TaskFault } from '../fault.ts';
 import { failedRegister, type ModuleOutcome } from '../result.ts';
 import { allHold, numberIfKnown, withRegister } from '../variables/values.ts';
 import type { Retry } from './attempt-context.ts';
@@ -90,7 +90,7 @@ function attemptsOf({ task, names, pass }: Execution): number {
  * True if the task may be retried after this fault. A lost answer may be retried, because the next attempt checks the
  * state first. As in Ansible, a failure that makes `until` true is not.
  */
-function isRepeatable({ task, names }: Execution, fault: Fault): boolean {
+function isRepeatable({ task, names }: Execution, fault: TaskFault): boolean {
   if (!isCatchable(fault) && fault.failure.code !== 'answer-lost') return false;
   return task.until.length === 0 || !allSurelyTrue(task.until, withRegister(task, names, failedRegister(fault)));
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { executionKey, type RunEvent, type Where } from '../../../core/event.ts';
-import type { Evidence } from '../../../core/guard.ts';
+import type { SnapshotEvidence } from '../../../core/guard.ts';
 import type { RecordedResult } from '../../../core/recorded-run.ts';
 import type { Value } from '../../../core/value.ts';
 import type { DryRunRecorder } from '../../dry-run/dry-run-recorder.ts';
@@ -26,7 +26,7 @@ export type Entry =
 export class PassLog implements DryRunRecorder, TaskRecorder {
   readonly entries: Entry[] = [];
   readonly #deps: Pick<RunDeps, 'clock' | 'mask'>;
-  readonly #proved = new Map<string, Evidence[]>();
+  readonly #proved = new Map<string, SnapshotEvidence[]>();
   readonly #facts = new Map<string, Record<string, Value>>();
 
   constructor(deps: Pick<RunDeps, 'clock' | 'mask'>) {
@@ -50,7 +50,7 @@ export class PassLog implements DryRunRecorder, TaskRecorder {
     this.entries.push({ kind: 'started' });
   }
 
-  evidenceAssumed(where: Where, evidence: Evidence): void {
+  evidenceAssumed(where: Where, evidence: SnapshotEvidence): void {
     const key = executionKey(where);
     this.#proved.set(key, [...(this.#proved.get(key) ?? []), evidence]);
   }

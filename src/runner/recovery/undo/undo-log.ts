@@ -1,5 +1,5 @@
 import { blockKey, type RunEvent, type UndoableBlock } from '../../../core/event.ts';
-import type { Fault } from '../../interpreter/fault.ts';
+import type { TaskFault } from '../../interpreter/fault.ts';
 import type { UndoSection } from '../../interpreter/parts.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 
@@ -21,7 +21,7 @@ export class UndoLog {
   readonly entered: Undoable[] = [];
   readonly takenBack: UndoableBlock[] = [];
   /** The first fault of an `undo` section. */
-  fault: Fault | undefined;
+  fault: TaskFault | undefined;
   /** True while `quorate undo` replays the journal to find the blocks and their variables. No task runs meanwhile. */
   isReplaying = false;
   readonly #armed: Map<string, UndoableBlock>;

@@ -1,6 +1,6 @@
 // The calls that the interpreter makes around blocks with an `undo` section, and around procedures.
 
-import { type Fault, faultOf, worstOf } from '../../interpreter/fault.ts';
+import { faultOf, type TaskFault, worstOf } from '../../interpreter/fault.ts';
 import type { Resume, Undo } from '../../interpreter/parts.ts';
 import { proveTouchedMembers } from '../../safety/proof/prove-members.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
@@ -58,7 +58,7 @@ export function undoOf(undoing: Undoing, resume: Pick<Resume, 'isLive'>): Undo {
   };
 }
 
-async function proofFault(safety: SafetyState): Promise<Fault | undefined> {
+async function proofFault(safety: SafetyState): Promise<TaskFault | undefined> {
   try {
     await proveTouchedMembers(safety);
     return undefined;

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { clusterKey } from '../../../core/cluster.ts';
 import type { RunEvent } from '../../../core/event.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
-import { type Check, checkKey } from '../../../core/survey/checks.ts';
+import { checkKey, type Measurement } from '../../../core/survey/checks.ts';
 
 /** What the run has measured of one cluster. */
 export class ClusterProof {
@@ -10,7 +10,7 @@ export class ClusterProof {
   /** The hosts whose connections this process has tested. */
   readonly connectedHosts = new Set<string>();
   /** The last examination of the connections, until the next change. */
-  latest: { readonly checks: readonly Check[]; readonly atMs: number } | undefined;
+  latest: { readonly checks: readonly Measurement[]; readonly atMs: number } | undefined;
   readonly #passed: Set<string>;
   #recorded: RunEvent | undefined;
 
@@ -25,12 +25,12 @@ export class ClusterProof {
   }
 
   /** Returns the checks that fail although they passed before. */
-  worseAmong(checks: readonly Check[]): readonly Check[] {
+  worseAmong(checks: readonly Measurement[]): readonly Measurement[] {
     return checks.filter(check => check.result === 'failed' && this.#passed.has(checkKey(check)));
   }
 
   /** Makes these results the ones with which later results are compared. */
-  accept(checks: readonly Check[]): void {
+  accept(checks: readonly Measurement[]): void {
     for (const check of checks) {
       if (check.result === 'passed') this.#passed.add(checkKey(check));
       if (check.result === 'failed') this.#passed.delete(checkKey(check));

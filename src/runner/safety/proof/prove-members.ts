@@ -1,7 +1,7 @@
 // Measures a cluster before a run changes it, and proves each member that was touched before the run goes on.
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
-import type { Check, ExaminationScope } from '../../../core/survey/checks.ts';
+import type { ExaminationScope, Measurement } from '../../../core/survey/checks.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { clusterAt, hostForRun, watchMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
@@ -60,7 +60,7 @@ export function recordProof(proof: ClusterProof, safety: SafetyState): void {
   if (event) safety.emit(event);
 }
 
-const isAbout = ({ subjects }: Check, hosts: ReadonlyMap<string, string>): boolean =>
+const isAbout = ({ subjects }: Measurement, hosts: ReadonlyMap<string, string>): boolean =>
   subjects.some(one => hosts.has(one));
 
 /** Proves all members that the run has touched since their last proof. Throws `Refused` if one is harmed. */
@@ -111,12 +111,12 @@ export async function proveMembers(
 }
 
 /** A command can reach other hosts, so every connection counts, except those of members that are still being changed. */
-function concerns(check: Check, hosts: readonly string[], touched: ReadonlyMap<string, string>): boolean {
+function concerns(check: Measurement, hosts: readonly string[], touched: ReadonlyMap<string, string>): boolean {
   if (check.subjects.some(host => hosts.includes(host))) return true;
   return (check.kind === 'peer' || check.kind === 'client') && !isAbout(check, touched);
 }
 
-const withoutQuorum = (host: string): Check => ({
+const withoutQuorum = (host: string): Measurement => ({
   kind: 'serves',
   subjects: [host],
   result: 'failed',
@@ -124,7 +124,7 @@ const withoutQuorum = (host: string): Check => ({
 });
 
 function refuseUnlessAllowed(
-  worse: readonly Check[],
+  worse: readonly Measurement[],
   hosts: readonly string[],
   proof: ClusterProof,
   safety: SafetyState,
@@ -147,7 +147,7 @@ export async function examine(
   proof: ClusterProof,
   scope: ExaminationScope,
   safety: SafetyState,
-): Promise<readonly Check[] | undefined> {
+): Promise<readonly Measurement[] | undefined> {
   const { deps, proofs } = safety;
   const { access, hosts } = clusterAt(proof.access, safety);
   const [host] = hosts;

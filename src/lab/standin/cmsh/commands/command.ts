@@ -1,6 +1,6 @@
 import type { ObjectKind } from '../../state.ts';
 import type { Level } from '../location.ts';
-import type { Answer, Session } from '../session.ts';
+import type { CommandOutput, Session } from '../session.ts';
 import type { Word } from '../tokens.ts';
 
 /** A cmsh command. Outside its levels and modes, cmsh reports that there is no such command. */
@@ -12,11 +12,11 @@ export interface CommandDescription {
   readonly levels?: readonly Level[];
   /** The modes in which the command is available; all by default. */
   readonly modes?: readonly ObjectKind[];
-  run(session: Session, words: readonly Word[], execute: Execute): Answer | Promise<Answer>;
+  run(session: Session, words: readonly Word[], execute: Execute): CommandOutput | Promise<CommandOutput>;
 }
 
 /** Runs further commands in the same session: for `foreach`. */
-type Execute = (session: Session, source: string) => Promise<Answer>;
+type Execute = (session: Session, source: string) => Promise<CommandOutput>;
 
 export function texts(words: readonly Word[]): string[] {
   return words.map(word => word.text);

@@ -2,7 +2,7 @@ import type { State } from '../../state.ts';
 import { type Draft, mergeDraft } from '../drafts.ts';
 import { levelOf } from '../location.ts';
 import { findProperty, KINDS, propertyKey, readValue } from '../properties.ts';
-import { type Answer, answer, failure, notFound, type Session } from '../session.ts';
+import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
 import { listTable, problemTable } from '../tables.ts';
 import { type Problem, validateObject } from '../validate.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
@@ -68,7 +68,7 @@ function inScope(session: Session): Draft[] {
   return session.drafts.dirty(session.location.mode, session.location.object);
 }
 
-async function commit(session: Session): Promise<Answer> {
+async function commit(session: Session): Promise<CommandOutput> {
   const drafts = inScope(session);
   if (drafts.length === 0) return answer();
   if (session.passiveHost !== undefined)
@@ -89,7 +89,7 @@ async function commit(session: Session): Promise<Answer> {
   return level === 'mode' || level === 'main' ? answer(summarise(drafts)) : answer();
 }
 
-function mergeAndValidate(state: State, drafts: readonly Draft[], loseOne: boolean): Answer {
+function mergeAndValidate(state: State, drafts: readonly Draft[], loseOne: boolean): CommandOutput {
   for (const draft of drafts) if (!mergeDraft(state, draft, loseOne)) return notFound(draft.kind, draft.object.name);
   const problems: Problem[] = drafts
     .filter(draft => !draft.removed)

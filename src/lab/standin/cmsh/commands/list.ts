@@ -3,7 +3,7 @@ import { effectiveRoles } from '../../cmdaemon/effective-roles.ts';
 import type { CmObject, Role } from '../../state.ts';
 import { levelOf } from '../location.ts';
 import { findProperty, isNameKey, KINDS, type Kind, valueLines } from '../properties.ts';
-import { type Answer, answer, failure, notFound, type Session } from '../session.ts';
+import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
 import { type Column, delimitedList, listTable } from '../tables.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 
@@ -51,7 +51,7 @@ export const listCommands: readonly CommandDescription[] = [
   },
 ];
 
-function listed(session: Session): { kind: Kind; objects: readonly (CmObject | Role)[] } | Answer {
+function listed(session: Session): { kind: Kind; objects: readonly (CmObject | Role)[] } | CommandOutput {
   const { mode, object: name } = session.location;
   if (mode === undefined) return failure('No mode selected');
   const level = levelOf(session.location);
@@ -94,7 +94,7 @@ export function formatStatus(device: CmObject | Role): string {
   return `[${status.padStart(status.length + Math.max(left, 1)).padEnd(Math.max(8, status.length + 2))}]`;
 }
 
-function listEffective(session: Session): Answer {
+function listEffective(session: Session): CommandOutput {
   const { mode, object: name } = session.location;
   const device = mode === 'device' && name !== undefined ? session.drafts.find(session.state, mode, name) : undefined;
   if (device === undefined) return failure('Illegal option: p');

@@ -2,7 +2,7 @@ import { parseNodeList } from '../../../../host/node-list.ts';
 import { formatEvent } from '../../events.ts';
 import type { CmObject, ObjectKind, Role } from '../../state.ts';
 import { KINDS, type Kind, kindOfRole, readProperty } from '../properties.ts';
-import { type Answer, answer, failure, notFound, type Session } from '../session.ts';
+import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
 import { listTable } from '../tables.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 import { formatStatus } from './list.ts';
@@ -56,7 +56,7 @@ export const otherCommands: readonly CommandDescription[] = [
       const all = session.drafts.list(session.state, mode).map(object => object.name);
       const names = rest.includes('*') ? all : parseNodeList([options.get('-n') ?? '', ...rest].join(' ')).nodes;
       const before = session.location;
-      const answers: Answer[] = [];
+      const answers: CommandOutput[] = [];
       for (const name of names) {
         if (!all.includes(name)) answers.push(notFound(mode, name));
         else {

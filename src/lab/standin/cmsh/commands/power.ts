@@ -4,7 +4,7 @@ import { parseNodeList } from '../../../../host/node-list.ts';
 import { excludeListOf } from '../../cmdaemon/exclude-lists.ts';
 import { bootOf } from '../../cmdaemon/provisioning.ts';
 import type { BootRecord } from '../../state.ts';
-import { type Answer, answer, failure, notFound, type Session } from '../session.ts';
+import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 
 export const powerCommands: readonly CommandDescription[] = [
@@ -93,7 +93,7 @@ export const powerCommands: readonly CommandDescription[] = [
 ];
 
 /** Returns the nodes given with `-n` or by name, or else the session's current node. Head nodes are not accepted. */
-function nodesOf(session: Session, words: readonly string[]): { names: readonly string[] } | Answer {
+function nodesOf(session: Session, words: readonly string[]): { names: readonly string[] } | CommandOutput {
   const { options, rest, illegal } = takeOptions(words, [], ['-n', '--nodes']);
   if (illegal !== undefined) return failure(`Illegal option: ${illegal}`);
   const asked = parseNodeList([options.get('-n') ?? options.get('--nodes') ?? '', ...rest].join(' ')).nodes;

@@ -10,7 +10,7 @@ import {
   readValue,
   valueLines,
 } from '../properties.ts';
-import { type Answer, answer, failure, findTarget, isAnswer, type Session, type Target } from '../session.ts';
+import { answer, type CommandOutput, failure, findTarget, isAnswer, type Session, type Target } from '../session.ts';
 import { parameterTable } from '../tables.ts';
 import { type CommandDescription, texts } from './command.ts';
 
@@ -80,7 +80,7 @@ function notList(property: Property, read: ReturnType<Change>): ReturnType<Chang
   return 'problem' in read ? read : { problem: `${property.label} is not a list` };
 }
 
-function noProperty(key: string): Answer {
+function noProperty(key: string): CommandOutput {
   return failure(`No such property: ${key}`);
 }
 
@@ -119,7 +119,7 @@ function write(session: Session, target: Target, key: string, value: Value): voi
   draft.touched.add(`roles/${roleName}/${key}`);
 }
 
-function rename(session: Session, target: Target, name: string | undefined): Answer {
+function rename(session: Session, target: Target, name: string | undefined): CommandOutput {
   if (target.role !== undefined || name === undefined) return failure(`Invalid name: ${name ?? ''}`);
   const draft = session.drafts.open(session.state, target.mode, target.objectName);
   if (draft === undefined) return failure('No object selected');

@@ -2,7 +2,7 @@
  * Thrown by an operator, filter or test for invalid values. The calling expression adds the source span by converting
  * it to a `Failure`.
  */
-export class Fault extends Error {
+export class OperandError extends Error {
   readonly hint: string | undefined;
   /** Ansible's wording of the error, used as the result's `msg` because playbooks may match on it. */
   readonly msg: string | undefined;
@@ -14,4 +14,4 @@ export class Fault extends Error {
 }
 
 /** Thrown if a lookup finds nothing. `default(…)` handles it only within the same expression. */
-export class NotFound extends Fault {}
+export class NotFound extends OperandError {}
