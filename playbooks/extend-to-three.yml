@@ -38,8 +38,8 @@
 
     - include_tasks: steps/clean-up.yml
       loop: "{{ plan.to_clean }}"
-      loop_control: { loop_var: attempt, label: "{{ attempt.node }}" }
-      vars: { node: "{{ attempt.node }}" }
+      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
+      vars: { node: "{{ failed_attempt.node }}" }
 
     - include_tasks: steps/add-member.yml
       loop: "{{ plan.to_add }}"

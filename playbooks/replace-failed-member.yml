@@ -54,8 +54,8 @@
 
     - include_tasks: steps/clean-up.yml
       loop: "{{ plan.to_clean }}"
-      loop_control: { loop_var: attempt, label: "{{ attempt.node }}" }
-      vars: { node: "{{ attempt.node }}" }
+      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
+      vars: { node: "{{ failed_attempt.node }}" }
 
     - include_tasks: steps/remove-member.yml
       when: node in plan.to_remove

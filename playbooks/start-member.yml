@@ -25,8 +25,8 @@
 
     - include_tasks: steps/join-voter.yml
       loop: "{{ plan.to_join }}"
-      loop_control: { loop_var: attempt, label: "{{ attempt.node }}" }
-      vars: { node: "{{ attempt.node }}" }
+      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
+      vars: { node: "{{ failed_attempt.node }}" }
 
     - name: Start {{ node | join(', ') }}
       when: plan.to_join == []

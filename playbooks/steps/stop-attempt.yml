@@ -1,6 +1,6 @@
-# Stops the etcd on `node` that has not become a member. `attempt` is an entry of `to_clean` or `to_join` of etcd_preconditions.
+# Stops the etcd on `node` that has not become a member. `failed_attempt` is an entry of `to_clean` or `to_join` of etcd_preconditions.
 - name: Say why {{ node }} is cleaned up
-  debug: { msg: "{{ attempt.text }}. So etcd is stopped there first, and its data are moved aside", in_plan: true }
+  debug: { msg: "{{ failed_attempt.text }}. So etcd is stopped there first, and its data are moved aside", in_plan: true }
 
 - include_tasks: platforms/{{ site.steps }}/stop-member.yml
 

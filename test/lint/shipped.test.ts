@@ -55,11 +55,11 @@ describe('shipped playbooks', () => {
   test.each<[playbook: string, files: readonly string[], by: (text: string) => string, finding: string]>([
     ['extend-to-three.yml', [add, finish], withoutWait, `${add} unwatched-promotion`],
     ['migrate-member.yml', [add, finish], withoutWait, `${add} unwatched-promotion`],
-    ['add-member.yml', ['add-member.yml'], withoutSnapshot, `${start} late-snapshot`],
+    ['add-member.yml', ['add-member.yml', finish], withoutSnapshot, `${start} late-snapshot`],
     [
       'add-member.yml',
       [finish],
-      instead(/ +- \{ name: "\{\{ site.learners_overlay .*\n/g, ''),
+      instead(/ +- \{ name: .*, nodes_absent: .*\n/g, ''),
       `${start} overlay-left`,
     ],
     [

@@ -98,6 +98,7 @@ export function answersOn(node: string, cluster: FakeCluster): Answers {
     ),
     [etcdctl([node], 'member list --write-out=json', 1)]: `{${own ? header(own) : ''},"members":[${list}]}`,
     [etcdctl([node], 'get health --write-out=json', 3)]: read,
+    [etcdctl([node], 'get  --from-key --keys-only --limit=1 --write-out=json', 5)]: '{"count":42}',
     [etcdctl([node], 'member list --write-out=json', 5)]: `{${own ? header(own) : ''},"members":[${list}]}`,
     [etcdctl([node], 'alarm list --write-out=json', 5)]:
       alarms.length === 0

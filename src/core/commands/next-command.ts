@@ -64,7 +64,7 @@ const COPYING_DATA = ['backup-member', 'restore-member', 'snapshot-without-quoru
  */
 export const SITE_INPUTS: Readonly<Record<string, readonly string[]>> = {
   overlay: [...CHANGING_MEMBERS, ...COPYING_DATA, 'raise-quota', 'set-options', 'start-member', 'verify'],
-  learners_overlay: [...CHANGING_MEMBERS, 'verify'],
+  learners_overlay: [...CHANGING_MEMBERS, 'start-member', 'verify'],
   spool: [...CHANGING_MEMBERS, ...COPYING_DATA],
 };
 

@@ -91,9 +91,11 @@ export function leftStopped(evidence: ClusterEvidence): readonly Finding[] {
   return [{ kind: 'api-server-stopped', text, command: { playbook: 'start-api-servers' } }];
 }
 
-export function missing({ apiServersMissing = [], lock, unfinishedRun }: ClusterEvidence): readonly Finding[] {
+export function missing(evidence: ClusterEvidence): readonly Finding[] {
+  const { apiServersMissing = [], lock, unfinishedRun } = evidence;
   if (lock || unfinishedRun) return [];
-  return apiServersMissing.map(node => ({
+  const hosts = apiServersMissing.filter(host => hasEtcd(host, evidence));
+  return hosts.map(node => ({
     kind: 'api-server-missing',
     node,
     text: `${node} belongs to the control plane, but no API server of Kubernetes runs there, and none would be started`,

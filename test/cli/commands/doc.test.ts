@@ -150,10 +150,10 @@ describe('an internal module', () => {
   });
 
   test('is not suggested for a misspelt name', async () => {
-    await here.write('typo.yml', '- hosts: all\n  tasks:\n    - etcd_defragmnt: {}\n');
+    await here.write('typo.yml', '- hosts: all\n  tasks:\n    - etcd_save_dta: {}\n');
     const { stdout, stderr } = await here.quorate('lint', 'typo.yml');
-    expect(stdout + stderr).toContain('there is no module `etcd_defragmnt`');
-    expect(stdout + stderr).not.toContain('etcd_defragment');
+    expect(stdout + stderr).toContain('there is no module `etcd_save_dta`');
+    expect(stdout + stderr).not.toContain('etcd_save_data');
   });
 });
 
