@@ -32,12 +32,12 @@
         # Another cluster may use the directory, so a new schedule leaves it to the script to judge the snapshots there.
         # The service takes it, because a login has other variables, such as a proxy, and would prove nothing.
         - name: Take a snapshot
-          command: { argv: [systemctl, start, "{{ unit }}.service"], repeatable: true }
+          systemd_service: { name: "{{ unit }}.service", state: started }
           when: recent.stdout == '' or failure.stat.exists or command_set is changed or options_set is changed or rclone_config != '' or service_written is changed
           register: first
-          failed_when: false
+          ignore_errors: true
         # The other hosts still get their schedule.
-        - when: not check_mode and first.rc | default(0) != 0
+        - when: not check_mode and first is failed
           block:
             - name: Read why the service has failed
               command: { argv: [journalctl, "--unit={{ unit }}", "--identifier={{ unit }}", --lines=1, --output=cat] }
@@ -45,5 +45,5 @@
               failed_when: false
               register: log
             - name: Note that the service has failed
-              vars: { why: "{{ (log.stdout or first.stderr | default('')) | regex_replace('<[0-9]>([A-Z]+ *: )?', '') }}" }
+              vars: { why: "{{ (log.stdout or first.message) | regex_replace('<[0-9]>([A-Z]+ *: )?', '') }}" }
               set_fact: { not_taken: "{{ not_taken | default([]) + ['on ' ~ host ~ ': ' ~ why] }}" }

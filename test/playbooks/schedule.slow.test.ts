@@ -96,7 +96,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
       return undefined;
     };
     const { error, commands } = await runOn(cluster, 'schedule-snapshots', { keep: 300 }, { at });
-    expect(commands).toContainEqual(expect.stringContaining(`systemctl start etcd-snapshot-${name}.service`));
+    expect(commands).toContainEqual(expect.stringContaining(`systemctl start -- etcd-snapshot-${name}.service`));
     expect(error?.message).toContain('no snapshot from any node');
   });
 

@@ -74,9 +74,6 @@ function ofSystemd(words: readonly string[], { task }: TaskOccurrence): Replacem
   else if (program === 'systemctl' && plain.length === 2) verb = plain[0];
   if (verb === undefined) return undefined;
   const command = `${program} ${verb}`;
-  // systemd_service waits until the unit is active. A task that judges a start itself may run a oneshot unit instead.
-  if (verb === 'start' && task.failedWhen !== undefined && !plain.some(word => /^etcd(\.service)?$/.test(word)))
-    return undefined;
   if (/^(start|stop|restart|reload|enable|disable)$/.test(verb)) return { command, module: 'systemd_service' };
   // systemd_check fails if the unit is not in the expected state, so it cannot replace a task that accepts any state.
   const acceptsAnyState = task.failedWhen !== undefined || task.ignoreErrors !== undefined;
