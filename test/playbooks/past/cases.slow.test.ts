@@ -156,13 +156,14 @@ describe('a node that dies in the trial overlay', () => {
       takeAway(cluster, dead);
       return then;
     };
-    await runOn(cluster, 'set-options', { options: { 'max-wals': 9 } }, { at });
+    const run = await runOn(cluster, 'set-options', { options: { 'max-wals': 9 } }, { at });
     await cluster.pass(130);
-    return { cluster, dead };
+    return { cluster, dead, run };
   }
 
   test('is taken out of it by the undo', async () => {
-    const { cluster } = await setOptions(undefined);
+    const { cluster, dead, run } = await setOptions(undefined);
+    expect(run.events.at(-1)).toMatchObject({ undo: { done: [`Set the options on ${dead}`], left: [] } });
     expect(cluster.bcm.state.objects.configurationoverlay.map(({ name }) => name)).toEqual(['kube-default-etcd']);
   });
 

@@ -2,7 +2,7 @@
 
 import { faultOf, type TaskFault, worstOf } from '../../interpreter/fault.ts';
 import type { Resume, Undo } from '../../interpreter/parts.ts';
-import { proveTouchedMembers } from '../../safety/proof/prove-members.ts';
+import { proveAfterUndo, proveTouchedMembers } from '../../safety/proof/prove-members.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
 import { takeBackAfter, type Undoing } from './take-back.ts';
 import type { Undoable } from './undo-log.ts';
@@ -20,7 +20,7 @@ export function undoOf(undoing: Undoing, resume: Pick<Resume, 'isLive'>): Undo {
       const undoables = sections.map(
         ({ block, takeBack }): Undoable => ({
           block,
-          takeBack: async () => (await takeBack()) ?? (await proofFault(safety)),
+          takeBack: async () => (await takeBack()) ?? (await proofFault(safety, proveAfterUndo)),
           progress: 'running',
           wasTried: false,
         }),
@@ -29,7 +29,7 @@ export function undoOf(undoing: Undoing, resume: Pick<Resume, 'isLive'>): Undo {
       const faults = await run();
       const isChangedNow = ({ block }: Undoable): boolean => undo.isArmed(block) && resume.isLive(block.host);
       const needsProof = faults.size === 0 && !undo.isReplaying && undoables.some(isChangedNow);
-      const harm = needsProof ? await proofFault(safety) : undefined;
+      const harm = needsProof ? await proofFault(safety, proveTouchedMembers) : undefined;
       for (const undoable of undoables) {
         const { host } = undoable.block;
         if (harm) faults.set(host, harm);
@@ -58,9 +58,9 @@ export function undoOf(undoing: Undoing, resume: Pick<Resume, 'isLive'>): Undo {
   };
 }
 
-async function proofFault(safety: SafetyState): Promise<TaskFault | undefined> {
+async function proofFault(safety: SafetyState, prove: (safety: SafetyState) => Promise<void>): Promise<TaskFault | undefined> {
   try {
-    await proveTouchedMembers(safety);
+    await prove(safety);
     return undefined;
   } catch (error) {
     const fault = faultOf(error);

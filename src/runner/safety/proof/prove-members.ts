@@ -1,11 +1,12 @@
 // Measures a cluster before a run changes it, and proves each member that was touched before the run goes on.
 import type { ClusterHosts } from '../../../core/cluster.ts';
-import { Failure, Refused } from '../../../core/failure.ts';
+import { Failure, Refused, Unreachable } from '../../../core/failure.ts';
 import type { ExaminationScope, Measurement } from '../../../core/survey/checks.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { clusterAt, hostForRun, watchMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import type { ClusterProof } from './proof-log.ts';
+import { readCommand } from '../../../host/read-command.ts';
 
 /** The `--allow` name for going on although a change has harmed a member. */
 export const MEMBER_HARMED = 'member-harmed';
@@ -68,6 +69,32 @@ export async function proveTouchedMembers(safety: SafetyState): Promise<void> {
   await safety.commandWatch.compare();
   for (const proof of safety.proofs.clusters)
     await proveMembers(proof, [...safety.members.touchedIn(proof.access).keys()], safety);
+}
+
+/**
+ * Proves the members whose change has been taken back. No undo can bring back a host that does not answer, so such a
+ * member is left to the guards, which count it as down.
+ */
+export async function proveAfterUndo(safety: SafetyState): Promise<void> {
+  for (const { access } of safety.proofs.clusters) {
+    for (const host of [...safety.members.touchedIn(access).keys()]) {
+      if (await answers(host, safety)) continue;
+      safety.emit({ type: 'warning', message: `${host} does not answer, so its member is not checked after the undo` });
+      safety.members.untouch(access, host);
+    }
+  }
+  await proveTouchedMembers(safety);
+}
+
+/** A host that is busy, or that keeps ssh out, still counts as answering. */
+async function answers(host: string, safety: SafetyState): Promise<boolean> {
+  try {
+    await hostForRun(host, safety).read(readCommand(['true']));
+    return true;
+  } catch (error) {
+    if (error instanceof Unreachable) return error.presence !== 'unknown';
+    throw error;
+  }
 }
 
 /** Finishes the proof of the member in progress after the first Ctrl-C. A resume repeats it if it fails. */
