@@ -56,12 +56,7 @@ describe('shipped playbooks', () => {
     ['extend-to-three.yml', [add, finish], withoutWait, `${add} unwatched-promotion`],
     ['migrate-member.yml', [add, finish], withoutWait, `${add} unwatched-promotion`],
     ['add-member.yml', ['add-member.yml', finish], withoutSnapshot, `${start} late-snapshot`],
-    [
-      'add-member.yml',
-      [finish],
-      instead(/ +- \{ name: .*, nodes_absent: .*\n/g, ''),
-      `${start} overlay-left`,
-    ],
+    ['add-member.yml', [finish], instead(/ +- \{ name: .*, nodes_absent: .*\n/g, ''), `${start} overlay-left`],
     [
       'remove-member.yml',
       [remove],

@@ -58,7 +58,10 @@ export function undoOf(undoing: Undoing, resume: Pick<Resume, 'isLive'>): Undo {
   };
 }
 
-async function proofFault(safety: SafetyState, prove: (safety: SafetyState) => Promise<void>): Promise<TaskFault | undefined> {
+async function proofFault(
+  safety: SafetyState,
+  prove: (safety: SafetyState) => Promise<void>,
+): Promise<TaskFault | undefined> {
   try {
     await prove(safety);
     return undefined;

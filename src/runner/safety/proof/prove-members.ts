@@ -2,11 +2,11 @@
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import { Failure, Refused, Unreachable } from '../../../core/failure.ts';
 import type { ExaminationScope, Measurement } from '../../../core/survey/checks.ts';
+import { readCommand } from '../../../host/read-command.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { clusterAt, hostForRun, watchMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import type { ClusterProof } from './proof-log.ts';
-import { readCommand } from '../../../host/read-command.ts';
 
 /** The `--allow` name for going on although a change has harmed a member. */
 export const MEMBER_HARMED = 'member-harmed';
