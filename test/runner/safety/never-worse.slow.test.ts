@@ -126,6 +126,7 @@ interface Facts {
   readonly members: readonly string[];
   readonly voters: readonly string[];
   readonly healthy: readonly string[];
+  readonly withData: readonly string[];
 }
 
 /** The reasons for which a playbook may refuse to begin, each with what must be true then. */
@@ -136,6 +137,10 @@ const REASONS: readonly (readonly [RegExp, (facts: Facts) => boolean])[] = [
   [/^\w+ is the only voter/, ({ named, voters }) => voters.join() === named],
   [/^\w+ is healthy, so there is nothing to replace/, ({ named, healthy }) => healthy.includes(named)],
   [/^\w+ does not answer/, ({ named, voters, healthy }) => voters.includes(named) && !healthy.includes(named)],
+  [
+    / is a member, but does not have its data/,
+    ({ named, members, withData }) => members.includes(named) && !withData.includes(named),
+  ],
   [/ blocks the addition/, ({ named, members, voters }) => members.includes(named) && !voters.includes(named)],
   [/ would still be members/, ({ named, members, given }) => members.includes(named) && !given.includes(named)],
   [/^`from` and `to` are both/, ({ given: [from, to] }) => from === to],
@@ -154,6 +159,7 @@ function expectTrueReason(cluster: MemoryCluster, given: readonly string[], mess
     members: nodesOf(members),
     voters: nodesOf(members.filter(({ isLearner }) => !isLearner)),
     healthy: cluster.healthyVoters.map(({ host }) => host.name),
+    withData: NODES.filter(node => cluster.machine(node).data !== undefined),
   };
   const [, isTrue] = REASONS.find(([pattern]) => pattern.test(message)) ?? [];
   expect(isTrue?.(facts), `${message}; ${JSON.stringify(facts)}`).toBe(true);
