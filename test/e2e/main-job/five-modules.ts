@@ -10,7 +10,8 @@ const NOBODY = 'https://10.141.0.99:2380';
 async function endsOf(lab: TestLab, host: string, tasks: readonly object[]): Promise<readonly string[]> {
   await lab.must('headnode', ['tee', '/root/module.yml'], JSON.stringify([{ hosts: host, tasks }]));
   const { stdout, stderr } = await lab.exec('headnode', ['quorate', 'run', '/root/module.yml', '--yes', '--json']);
-  expect(stderr).toBe('');
+  // These plays are parts of procedures, so lint rightly warns about some of them.
+  expect(stderr).not.toMatch(/^(error|quorate):/m);
   const events = stdout.split('\n').map((line): StampedEvent => JSON.parse(line));
   return events.flatMap(event => (event.type === 'ended' ? [event.error?.message ?? event.status] : []));
 }
