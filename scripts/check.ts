@@ -66,7 +66,7 @@ function printSummary(reports: readonly StepReport[]): number {
   const results = reports.flatMap(({ tests }) => tests);
   const skipped = skippedLines(results);
   if (skipped.length > 0)
-    console.log(`\nskipped, because this machine or user lacks what they need:\n${skipped.join('\n')}`);
+    console.log(`\nskipped, for example because this machine or user lacks what they need:\n${skipped.join('\n')}`);
   for (const failure of reports.flatMap(failuresIn)) console.log(`\n✗ ${failureText(failure)}`);
   const count = (status: TestResult['status']): number => results.filter(one => one.status === status).length;
   console.log(`\nThe full output is in ${KEPT}.`);

@@ -250,11 +250,11 @@ describe('layers', () => {
     expect(cyclesIn(imports)).toEqual([]);
   });
 
-  test.each(['Risk', 'Check', 'Outcome', 'Fault', 'Answer', 'Evidence'])('%s has at most one meaning', async name => {
-    const declaration = new RegExp(`^(export )?(interface|type|class) ${name}\\b`, 'm');
-    const declaring = [];
-    for (const file of files) if (declaration.test(await readFile(join(root, file), 'utf8'))) declaring.push(file);
-    expect(declaring.slice(1)).toEqual([]);
+  test('the most common names of types have one meaning each', async () => {
+    const declaration = /^(?:export )?(?:interface|type|class) (Risk|Check|Outcome|Fault|Answer|Evidence)\b/gm;
+    const texts = await Promise.all(files.map(file => readFile(join(root, file), 'utf8')));
+    const declared = texts.flatMap(text => [...text.matchAll(declaration)].map(([, name]) => name));
+    expect(declared.toSorted()).toEqual(['Answer', 'Check', 'Fault', 'Outcome', 'Risk']);
   });
 
   test('no folder has more files than a reader can take in', () => {

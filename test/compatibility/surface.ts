@@ -73,7 +73,8 @@ async function commands(build: Build, words: readonly string[]): Promise<readonl
     });
   const entries: Entry[] = [[['command', 'quorate', ...words].join(' '), options]];
   // The commands stand under `Commands`, or under the headings of their groups.
-  const lists = help.split('\n\n').filter(part => /^(?!Options|Arguments)[A-Z][\w ]*:\n/.test(part));
+  const hasCommands = /^Usage: .*\[command\]/.test(help);
+  const lists = help.split('\n\n').filter(part => hasCommands && /^(?!Options|Arguments)[A-Z][\w ]*:\n/.test(part));
   for (const name of matches(lists.join('\n'), /^ {2}([a-z][\w-]*)/gm)) {
     if (name !== 'help') entries.push(...(await commands(build, [...words, name])));
   }
