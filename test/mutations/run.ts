@@ -1,7 +1,7 @@
 // `npm run mutations [ID…]` shows that the in-memory tests notice a weakened condition. It fails if a mutation survives
 // that is not marked as harmless, and records in sample.json which test has caught each of the others.
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import type { SuiteReport } from '../../scripts/test-report.ts';
+import type { StepReport } from '../../scripts/run-step.ts';
 import { type Failure, mutatedTests } from './mutated-tests.ts';
 import { locate, ROOT, readSample, SAMPLE, type TestName, writeSample } from './sample.ts';
 
@@ -42,8 +42,8 @@ async function blame({ file, test, suspects }: Failure): Promise<boolean> {
 /** Sorts by the times of the last `npm test` or `.ci/run`, and by size among the files that it did not run. */
 function cheapestFirst(files: readonly string[]): readonly string[] {
   const results = `${ROOT}test-results/results.json`;
-  const suites: readonly SuiteReport[] = existsSync(results) ? JSON.parse(readFileSync(results, 'utf8')).suites : [];
-  const times = new Map(suites.flatMap(suite => suite.files).map(({ file, seconds }) => [file, seconds]));
+  const steps: readonly StepReport[] = existsSync(results) ? JSON.parse(readFileSync(results, 'utf8')) : [];
+  const times = new Map(steps.flatMap(step => step.files).map(({ file, seconds }) => [file, seconds]));
   const cost = (file: string): number => times.get(file) ?? statSync(ROOT + file).size;
   return files.toSorted((a, b) => cost(a) - cost(b));
 }
