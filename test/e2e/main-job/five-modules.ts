@@ -69,7 +69,9 @@ export function describeFiveModules(lab: TestLab): void {
 
     test('the data of a running member are not copied', async () => {
       const copy = { rsync_dir: { src: '/var/lib/etcd', dest: '/cm/shared/data', marker: 'write' } };
-      expect(await endsOf(lab, 'node001', [copy])).toEqual([expect.stringMatching(/etcd is (active|running)/)]);
+      expect(await endsOf(lab, 'node001', [copy])).toEqual([
+        'etcd on node001 is active. A copy of a running member would be incomplete',
+      ]);
       expect((await lab.exec('headnode', ['test', '-e', '/cm/shared/data/member'])).exitCode).toBe(1);
     });
   });
