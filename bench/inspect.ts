@@ -1,19 +1,27 @@
-// `quorate inspect` on a snapshot of 2 GB, beside `etcdutl snapshot status`. A real etcd on loopback writes the database.
+// `quorate inspect` beside `etcdutl snapshot status`. A real etcd on loopback writes the database.
 import { randomBytes } from 'node:crypto';
-import { stat } from 'node:fs/promises';
+import { mkdtemp, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { programsOfEtcd35 } from '../test/support/lab.ts';
 import { startEtcd } from '../test/support/loopback-etcd.ts';
 import { median, printHead, printRow, ratio, seconds } from './compare-times.ts';
+import { versions } from './procedures/contenders.ts';
 
-const ROUNDS = 3;
-/** With their pages, this many values take 2 GB. */
-const PUTS = 490_000;
-const VALUE_BYTES = 3500;
-/** The other puts overwrite some of these keys, and so leave history. */
-const KEYS = 400_000;
+interface Load {
+  readonly keys: number;
+  /** The puts beyond the number of keys overwrite some of them, and so leave history. */
+  readonly puts: number;
+  readonly valueBytes: number;
+}
+
+/** With their pages, these values take 2 GB. */
+export const largeValues: Load = { keys: 400_000, puts: 490_000, valueBytes: 3500 };
+export const smallKeys: Load = { keys: 1_000_000, puts: 1_000_000, valueBytes: 100 };
+
 const BATCH = 125;
+/** Kubernetes begins each value with this, and `inspect` examines such values more closely. */
+const KUBERNETES_MARK = Buffer.from('k8s\0');
 const RESOURCES = ['pods', 'secrets', 'configmaps', 'events', 'cert-manager.io/certificates'];
 
 /** Prints the milliseconds that a command took, its milliseconds of processor time, and its most memory in kB. */
@@ -24,32 +32,48 @@ subprocess.run(sys.argv[1:], stdout=subprocess.DEVNULL, check=True)
 used = resource.getrusage(resource.RUSAGE_CHILDREN)
 print((time.time() - start) * 1000, (used.ru_utime + used.ru_stime) * 1000, used.ru_maxrss)`;
 
-export async function compareInspect(scratch: string): Promise<void> {
-  const snapshot = join(scratch, 'snapshot');
-  await makeSnapshot(scratch, snapshot);
-  const floor = [join(await programsOfEtcd35(), 'etcdutl'), 'snapshot', 'status', snapshot];
-  const [ofFloor, ofInspect]: [number[][], number[][]] = [[], []];
-  for (let round = 0; round < ROUNDS; round += 1) {
-    ofFloor.push(await measure(floor));
-    ofInspect.push(await measure(['bin/quorate', 'inspect', snapshot]));
-  }
-  const medians = (rounds: readonly number[][]) => [0, 1, 2].map(i => median(rounds.map(figures => figures[i] ?? 0)));
-  const [floorMs, floorProcessorMs] = medians(ofFloor);
-  const [ms, processorMs, kilobytes = 0] = medians(ofInspect);
-  printHead(`\`inspect\`, ${((await stat(snapshot)).size / 1e9).toFixed(1)} GB`, 'floor', 'quorate', 'ratio');
-  printRow('time', seconds(floorMs), seconds(ms), ratio(ms, floorMs));
-  printRow('processor time', seconds(floorProcessorMs), seconds(processorMs), ratio(processorMs, floorProcessorMs));
-  printRow('memory', '', `${Math.round((kilobytes * 1024) / 1e6)} MB`, '');
+interface Figures {
+  readonly wholeMs: number;
+  readonly processorMs: number;
+  readonly memoryKib: number;
 }
 
-const measure = async (command: readonly string[]): Promise<number[]> =>
-  (await execa('python3', ['-c', MEASURE, ...command])).stdout.split(' ').map(Number);
+export async function compareInspect(scratch: string, load: Load, rounds: number): Promise<void> {
+  const snapshot = await makeSnapshot(await mkdtemp(join(scratch, 'inspect-')), load);
+  const contenders = [
+    { name: 'floor', command: [join(await programsOfEtcd35(), 'etcdutl'), 'snapshot', 'status', snapshot] },
+    ...versions.map(({ name, root }) => ({ name, command: [join(root, 'bin/quorate'), 'inspect', snapshot] })),
+  ];
+  const measured = new Map(contenders.map(({ name }): [string, Figures[]] => [name, []]));
+  for (let round = 0; round < rounds; round += 1)
+    for (const { name, command } of contenders) measured.get(name)?.push(await measure(command));
 
-async function makeSnapshot(scratch: string, path: string): Promise<void> {
-  await using etcd = await startEtcd(scratch, '--quota-backend-bytes=8000000000', '--unsafe-no-fsync');
-  const value = randomBytes(VALUE_BYTES);
+  const medianOf = (name: string, figure: keyof Figures): number =>
+    median((measured.get(name) ?? []).map(figures => figures[figure]));
+  const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
+  const title = `\`inspect\`, ${load.keys.toLocaleString('en')} keys in ${megabytes((await stat(snapshot)).size)}`;
+  printHead(title, 'time', 'processor time', 'memory');
+  for (const { name } of contenders) {
+    const time = (figure: keyof Figures): string =>
+      `${seconds(medianOf(name, figure))} (${ratio(medianOf(name, figure), medianOf('floor', figure))})`;
+    printRow(name, time('wholeMs'), time('processorMs'), megabytes(medianOf(name, 'memoryKib') * 1024));
+  }
+}
+
+async function measure(command: readonly string[]): Promise<Figures> {
+  const { stdout } = await execa('python3', ['-c', MEASURE, ...command]);
+  const [wholeMs = 0, processorMs = 0, memoryKib = 0] = stdout.split(' ').map(Number);
+  return { wholeMs, processorMs, memoryKib };
+}
+
+/** Returns the path of the new snapshot. */
+async function makeSnapshot(folder: string, { keys, puts, valueBytes }: Load): Promise<string> {
+  await using etcd = await startEtcd(folder, '--quota-backend-bytes=8000000000', '--unsafe-no-fsync');
+  const value = Buffer.concat([KUBERNETES_MARK, randomBytes(valueBytes)], valueBytes);
   const keyOf = (n: number): string => `/registry/${RESOURCES[n % RESOURCES.length]}/team-${n % 97}/object-${n}`;
-  for (let first = 0; first < PUTS; first += BATCH)
-    await etcd.put(Array.from({ length: BATCH }, (_, i) => [keyOf((first + i) % KEYS), value]));
+  for (let first = 0; first < puts; first += BATCH)
+    await etcd.put(Array.from({ length: BATCH }, (_, i) => [keyOf((first + i) % keys), value]));
+  const path = join(folder, 'snapshot');
   await etcd.etcdctl('snapshot', 'save', path);
+  return path;
 }

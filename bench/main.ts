@@ -1,14 +1,14 @@
 // `npm run bench -- [PART…] [--alone]` prints the tables of docs/performance.md. `--alone` leaves out pdsh and Ansible.
-// `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured.
+// `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured. `--rounds` also applies to `inspect`.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { siteMissing } from '../test/support/site.ts';
 import { compareGuards } from './guards.ts';
-import { compareInspect } from './inspect.ts';
+import { compareInspect, largeValues, smallKeys } from './inspect.ts';
 import { compareLint } from './lint.ts';
 import { measureLongRun } from './long-run.ts';
-import { bcm, kubeadm, systemd } from './procedures/platforms.ts';
+import { bcm, bcmAtItsOwnPace, kubeadm, systemd } from './procedures/platforms.ts';
 import {
   compareProcedures,
   extendEmpty,
@@ -43,10 +43,13 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['systemd', () => compareProcedures(systemd, 200, procedures, rounds)],
   ['kubeadm', () => compareProcedures(kubeadm, 200, kubeadmProcedures, rounds)],
   ['extend', () => compareProcedures(bcm, 0, [extendEmpty], rounds)],
+  ['extend-realtime', () => compareProcedures(bcmAtItsOwnPace, 0, [extendEmpty], rounds)],
   ['recovery', () => compareProcedures(bcm, 200, [replace, restore], rounds)],
   ['systemd-recovery', () => compareProcedures(systemd, 200, [replace, restore], rounds)],
-  ['status', compareStatus],
-  ['inspect', compareInspect],
+  ['status', () => compareStatus('all')],
+  ['status-healthy', () => compareStatus('healthy')],
+  ['inspect', scratch => compareInspect(scratch, largeValues, rounds.all)],
+  ['inspect-keys', scratch => compareInspect(scratch, smallKeys, rounds.all)],
   ['runs', compareRuns],
   ['lint', compareLint],
   ['hosts', compareManyHosts],
@@ -55,13 +58,15 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['long', measureLongRun],
 ]);
 
+const WITHOUT_HOSTS = ['lint', 'inspect', 'inspect-keys'];
+
 const chosen = named.length > 0 ? named : ['runs', 'lint'];
 const unknown = chosen.find(name => !parts.has(name));
 if (unknown !== undefined) {
   console.error(`no such benchmark: ${unknown} (there are ${[...parts.keys()].join(', ')})`);
   process.exit(2);
 }
-if (siteMissing && chosen.some(name => name !== 'lint' && name !== 'inspect')) {
+if (siteMissing && chosen.some(name => !WITHOUT_HOSTS.includes(name))) {
   console.error('simulated hosts need root, and: apt-get install openssh-server clustershell iproute2');
   process.exit(2);
 }

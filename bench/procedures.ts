@@ -97,9 +97,10 @@ export async function compareProcedures(
     'processes',
     'memory',
   ];
-  printHead(`procedure under ${platform.name}`, 'database', 'by', ...figures);
+  const site = [platform.name, ...(platform.labOptions ?? [])];
+  printHead(`procedure under ${site.join(' ')}`, 'database', 'by', ...figures);
   const size = ['--nodes', `${platform.nodes}`, '--members', `${platform.members}`];
-  await using practice = await Practice.up(`bench-${platform.name}`, '--platform', platform.name, ...size);
+  await using practice = await Practice.up(`bench-${platform.name}`, '--platform', ...site, ...size);
   await prepare(practice, platform, megabytes, new Set(chosen.map(({ from }) => from)));
   const contenders: readonly Contender[] = [{ name: 'floor' }, ...versions];
   for (const procedure of chosen) {

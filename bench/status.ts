@@ -42,7 +42,8 @@ const statusOf = (version: Version, ...options: readonly string[]): Contender =>
   command: ['env', `QUORATE_STATE_DIR=/root/${version.name}-state`, ...commandOf(version), 'status', ...options],
 });
 
-export async function compareStatus(): Promise<void> {
+/** With `healthy`, it leaves out `--details` and the silent node, which take most of the time. */
+export async function compareStatus(cases: 'healthy' | 'all'): Promise<void> {
   await using practice = await Practice.up('bench-status', '--platform', 'systemd', '--nodes', '3', '--members', '3');
   await practice.on('headnode', 'quorate', 'run', 'snapshot', '--yes');
   for (const version of versions) await install(practice, version);
@@ -51,9 +52,10 @@ export async function compareStatus(): Promise<void> {
   await inTurns(practice, plain, WARM_UP_ROUNDS, 0);
 
   printHead('cluster', 'command', 'first line', 'end', 'times the floor', 'processes and threads', 'memory');
-  const thorough = versions.slice(-1).map(version => statusOf(version, '--details'));
+  const thorough = cases === 'all' ? versions.slice(-1).map(version => statusOf(version, '--details')) : [];
   const healthy = await inTurns(practice, [{ title: 'floor', command: FLOOR }, ...plain, ...thorough], ROUNDS, 0);
   printRows('healthy', healthy, healthy.get('floor')?.wholeMs);
+  if (cases === 'healthy') return;
   await practice.lab('fault', 'cut', 'node003');
   await practice.settle();
   printRows('a node is silent', await inTurns(practice, plain, ROUNDS_WITH_SILENT_NODE, 4));

@@ -9,6 +9,8 @@ export interface BenchPlatform {
   /** The size of a new lab. */
   readonly nodes: number;
   readonly members: 1 | 3;
+  /** Further options of `lab up`. */
+  readonly labOptions?: readonly string[];
   /** The authority, the certificate and the key of a client on the head node. */
   readonly clientFiles: readonly string[];
   /** A script that prints the lines of etcd's log that contain `$1`, each after its time in seconds. */
@@ -40,6 +42,9 @@ export const bcm: BenchPlatform = {
     for (const node of nodes) await practice.lab('fault', 'power-on', node);
   },
 };
+
+/** The practice cluster normally shortens BCM's delays. Here they are as long as in the vendor's article. */
+export const bcmAtItsOwnPace: BenchPlatform = { ...bcm, labOptions: ['--realtime'] };
 
 const ADMIN = certificateOf('admin', 'headnode');
 
