@@ -1,7 +1,7 @@
 // Writes what is made from the modules' schemas and the tables of keywords: validators (src/generated, not committed), the
 // JSON Schemas for editors (schemas/) and the generated pages of docs/. `--check` writes nothing committed and fails where
 // something is stale.
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { modules } from '../src/modules/index.ts';
 import { readRuleExports, rulesModule } from './lint-rules.ts';
@@ -30,8 +30,7 @@ for (const [path, text] of committed) {
   if (check) stale.push(path);
   else await write(path, text);
 }
-for (const name of await readdir('schemas/modules').catch(() => [])) {
-  const path = `schemas/modules/${name}`;
+for await (const path of glob(['schemas/modules/*', 'docs/reference/modules/*'])) {
   if (committed.has(path)) continue;
   if (check) stale.push(`${path} (of no module)`);
   else await rm(path);

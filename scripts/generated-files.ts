@@ -13,6 +13,7 @@ import { type Example, readExamples } from './examples.ts';
 import { keywordsPage } from './keywords-page.ts';
 import { type LintCase, lintPage, readLintCases } from './lint-page.ts';
 import { type RuleExport, readRuleExports, rulesModule } from './lint-rules.ts';
+import { modulePages } from './module-pages.ts';
 import { playbooksPage } from './playbooks-page.ts';
 import { vocabularyPage } from './vocabulary-page.ts';
 
@@ -58,7 +59,7 @@ export function committedFiles(
       const schema = schemaWithId(`module:${m.name}:1`, moduleSchema(m));
       return [`schemas/modules/${m.name}.schema.json`, schemaText(schema)] as const;
     }),
-    ['docs/reference/modules.md', modulesPage(modules)],
+    ...modulePages(modules, NOTICE),
     ['docs/reference/facts.md', factsPage(modules)],
     ['docs/reference/errors.md', errorsPage()],
     ['docs/reference/findings.md', findingsPage()],
@@ -74,26 +75,6 @@ export function committedFiles(
   ]);
 }
 
-function modulesPage(modules: readonly Module[]): string {
-  const section = (some: readonly Module[]): string => {
-    const list = some.map(({ name, summary }) => `- [${name}](#${name}): ${summary}`).join('\n');
-    return `${list}\n\n${some.map(moduleReference).join('\n')}`;
-  };
-  const about = [
-    'Every result also has `changed`, `failed`, `skipped` (booleans) and `message` (a string). For a task with a loop, these',
-    "describe the whole loop, and `results` is the list of the items' results, each with its `item`.",
-    'Modules that are only steps of the shipped playbooks are in [the appendix](#appendix-internal-modules).',
-  ].join('\n');
-  const aboutInternal = [
-    'These modules are steps of the shipped playbooks. They keep working in your own playbooks, but most of them rely on the',
-    'steps around them. Prefer to call the whole playbook with `include_procedure`.',
-  ].join('\n');
-  return [
-    `# Modules\n\n${NOTICE}\n\n${about}\n\n${section(modules.filter(({ isInternal }) => !isInternal))}`,
-    `# Appendix: internal modules\n\n${aboutInternal}\n\n${section(modules.filter(({ isInternal }) => isInternal))}`,
-  ].join('\n');
-}
-
 /** The facts are what the module `setup` returns. */
 function factsPage(modules: readonly Module[]): string {
   const reference = modules.filter(({ name }) => name === 'setup').map(moduleReference);
@@ -103,7 +84,7 @@ function factsPage(modules: readonly Module[]): string {
     .map(line => line.replace('ansible_facts.', ''));
   const about = [
     'Expressions see each fact as `ansible_facts.NAME` and as `ansible_NAME`. A play gathers the facts that the playbook uses before its first task,',
-    'with one shell command per host; [`setup`](modules.md#setup) does so explicitly. Hosts need no Python. A fact is missing if the host has no such',
+    'with one shell command per host; [`setup`](modules/hosts.md#setup) does so explicitly. Hosts need no Python. A fact is missing if the host has no such',
     'thing, or if only root could find it out. Those that need ansible-core come from its `setup`, if the playbook names one; without it the task fails. With [`semantics: ansible`](../write/ansible.md#two-meanings), all do. `package_facts` and `service_facts` are [modules of Ansible](../write/ansible-modules.md).',
   ].join('\n');
   return `# Facts\n\n${NOTICE}\n\n${about}\n\n| fact | type | meaning |\n| --- | --- | --- |\n${rows.join('\n')}\n`;

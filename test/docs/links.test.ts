@@ -40,7 +40,9 @@ test('the pages that messages and comments name exist', () => {
 });
 
 test('the index has every page', () => {
-  const linked = linksOf('docs/README.md').map(link => join('docs', link.replace(/#.*/, '')));
+  const linked = ['docs/README.md', 'docs/reference/modules.md'].flatMap(index =>
+    linksOf(index).map(link => join(dirname(index), link.replace(/#.*/, ''))),
+  );
   const unlisted = pages.filter(
     page => page.startsWith('docs/') && page !== 'docs/README.md' && !linked.includes(page),
   );
