@@ -48,3 +48,6 @@ export function blockKey({ step, host, within }: UndoableBlock): string {
 export function unreachable(x: never): never {
   throw new Error(`not handled: ${JSON.stringify(x)}`);
 }
+
+/** The warning that precedes the planned changes of a run that will write the identity key. */
+export const IDENTITY_ANNOUNCEMENT = 'this run writes the key quorate/identity, unless QUORATE_IDENTITY=off';

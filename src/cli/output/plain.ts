@@ -1,4 +1,12 @@
-import { executionKey, type InPhase, type StampedEvent, unreachable, type View, type Where } from '../../core/event.ts';
+import {
+  executionKey,
+  IDENTITY_ANNOUNCEMENT,
+  type InPhase,
+  type StampedEvent,
+  unreachable,
+  type View,
+  type Where,
+} from '../../core/event.ts';
 import type { Change } from '../../core/module.ts';
 import { type Detail, foldedInto, shownInputs } from './detail.ts';
 import { HostFolding } from './fold-hosts.ts';
@@ -96,7 +104,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
           event,
           'planned',
           countOf(event.steps.length, 'step'),
-          renderPlannedChanges(event.steps, { ...detail, isBrief })
+          renderPlannedChanges(event.steps, { ...detail, isBrief, writesIdentity: story.writesIdentity })
             .trimEnd()
             .split('\n'),
         );
@@ -171,7 +179,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
         );
       }
       case 'warning':
-        return line(event, 'warning', oneLine(event.message));
+        return event.message === IDENTITY_ANNOUNCEMENT ? '' : line(event, 'warning', oneLine(event.message));
       case 'run-ended':
         return `\n${renderSummary(story, event, { isBrief })}`;
       default:

@@ -1,3 +1,4 @@
+import { IDENTITY_ANNOUNCEMENT } from '../../core/event.ts';
 import { type Detail, foldedInto, isChange, type Layout, needsAttention, shownInputs } from './detail.ts';
 import { quorumLine, renderMembers } from './membership.ts';
 import type { PlanReport } from './plan.ts';
@@ -27,7 +28,9 @@ const WORD = 14;
 export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<Layout, 'isBrief'>> = {}): string {
   const { paint = unpainted, columns = 120, brief } = options;
   const layout = { paint, columns, isBrief: brief !== undefined };
-  const { playbook, inputs, members, steps, plannedChanges, warnings } = report;
+  const { playbook, inputs, members, steps, plannedChanges } = report;
+  const writesIdentity = report.warnings.includes(IDENTITY_ANNOUNCEMENT);
+  const warnings = report.warnings.filter(warning => warning !== IDENTITY_ANNOUNCEMENT);
   const shown = steps.filter(step => step.status !== 'skipped');
   const skipped = brief ? 0 : steps.length - shown.length;
   const sections = [
@@ -44,7 +47,10 @@ export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<La
       ...(skipped > 0 ? [paint('dim', `${countOf(skipped, 'task')} not needed`)] : []),
     ],
     plannedChanges.length > 0
-      ? [paint('bold', 'Planned changes'), renderPlannedChanges(plannedChanges, { ...options, ...layout }).trimEnd()]
+      ? [
+          paint('bold', 'Planned changes'),
+          renderPlannedChanges(plannedChanges, { ...options, ...layout, writesIdentity }).trimEnd(),
+        ]
       : [],
     costs(steps, 'noReturn', 'Cannot be undone', paint, columns),
     costs(steps, 'interruption', 'Writes pause', paint, columns),
@@ -133,7 +139,7 @@ function costs(
 
 function ending({ outcome, error, yes, steps, plannedChanges, runTime }: PlanReport, paint: Paint): string[] {
   if (outcome !== 'done') {
-    const report = error ? errorLines(error) : { message: [`it would end as ${outcome}`] };
+    const report = error ? errorLines(error) : { message: [`the run would end as ${outcome}`] };
     const allow = yes.allow.map(name => `--allow ${name}`).join(' ');
     return [
       ...report.message.map((line, i) => paint('red', i === 0 ? line : `  ${line}`)),

@@ -4,11 +4,16 @@ import { fittedTable, width, wrap } from './text/columns.ts';
 import { oneLine, titleWithItem, verdictStyle } from './text/format.ts';
 import { unpainted } from './text/paint.ts';
 
+interface Options extends Partial<Layout>, Detail {
+  /** The events announce the identity key as a warning. Nothing is wrong, so people see it as part of the plan. */
+  readonly writesIdentity?: boolean;
+}
+
 /**
  * Renders the planned changes as a table: the cluster after each change, and the verdict with its reason. The first row
  * is the current state. The brief form does not explain routine changes. Ends with a newline.
  */
-export function renderPlannedChanges(steps: readonly PlannedChange[], options: Partial<Layout> & Detail = {}): string {
+export function renderPlannedChanges(steps: readonly PlannedChange[], options: Options = {}): string {
   const { paint = unpainted, columns = 120, isBrief = false, allowed = [] } = options;
   const now = steps.find(s => s.verdict.before)?.verdict.before;
   // The host column is left out if there is only one host.
@@ -20,12 +25,14 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
   const rows: string[][] = [head.map(title => paint('dim', title))];
   const below = new Map<number, string[]>();
   if (now) rows.push(['', 'now', ...host(''), ...numbers(now), '']);
+  const states = now ? [now] : [];
   let lasting = now;
   for (const [i, step] of steps.entries()) {
     const { kind, risk, before } = step.verdict;
     // A safe change whose verdict has no quorum status shows what the earlier ones have left. A restart leaves nothing.
     const after = step.verdict.after ?? (kind === 'safe' ? lasting : undefined);
     lasting = risk.kind === 'service' && risk.effect === 'restart' ? before : after;
+    if (after) states.push(after);
     const [title = '', ...rest] = wrap(titleAmong(steps, step), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
@@ -40,7 +47,25 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
     line,
     ...(below.get(i) ?? []).flatMap(noteLines),
   ]);
-  return `${lines.join('\n')}\n`;
+  const footnotes = legendOf(states);
+  if (options.writesIdentity) footnotes.push(isBrief ? IDENTITY_NOTE : `${IDENTITY_NOTE} ${IDENTITY_SWITCH}`);
+  const footer = footnotes.flatMap(note => wrap(note, columns)).map(line => paint('dim', line));
+  return `${[...lines, ...footer].join('\n')}\n`;
+}
+
+const IDENTITY_NOTE = 'The run also writes the key quorate/identity, to recognize these data later.';
+const IDENTITY_SWITCH = 'QUORATE_IDENTITY=off prevents that.';
+
+/** Explains the cells that are not plain numbers, if the table has any. */
+function legendOf(states: readonly QuorumStatus[]): string[] {
+  const meanings: string[] = [];
+  const weakened = states.find(({ healthy, voters }) => healthy !== voters);
+  if (weakened) {
+    const { healthy, voters } = weakened;
+    meanings.push(`${healthy}/${voters} means ${healthy} of ${voters} voters healthy`);
+  }
+  if (states.some(({ spareVoters }) => spareVoters < 0)) meanings.push('none means no quorum, so no writes');
+  return meanings.length === 0 ? [] : [`${meanings.join('; ')}.`];
 }
 
 /** If one task changes the members several times, as a join of kubeadm does, each of its rows also names its change. */

@@ -7,7 +7,7 @@ import { leftFileRows } from './left-files.ts';
 import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
 import { fittedTable, labelledRows } from './text/columns.ts';
-import { formatDuration, statusWord } from './text/format.ts';
+import { countOf, formatDuration, statusWord } from './text/format.ts';
 import { MOST_LINES } from './text/host-ranges.ts';
 import { type Paint, type Style, unpainted } from './text/paint.ts';
 import { renderUnfinished, undoLines } from './unfinished-run.ts';
@@ -87,5 +87,12 @@ function members(
 }
 
 function lastLine(story: RunProgress, { durationMs }: RunEnded, paint: Paint): string {
-  return `${paint('green', 'done')} after ${formatDuration(durationMs)}: ${describeChanges(story)}`;
+  return `${paint('green', 'done')} after ${formatDuration(durationMs)}: ${describeChanges(story)}${plannedShare(story)}`;
+}
+
+/** Relates the changes to the plan, which lists only the steps that affect etcd. One task can make several of those. */
+function plannedShare({ check, changed, plannedSteps: { all, made } }: RunProgress): string {
+  if (check || made === 0 || (made === all && made === changed.size)) return '';
+  const steps = `the ${countOf(all, 'planned step')}`;
+  return `, ${made < changed.size ? 'including' : 'covering'} ${made === all ? steps : `${made} of ${steps}`}`;
 }

@@ -1,10 +1,9 @@
 import { isSameRoute } from '../../core/cluster.ts';
+import { IDENTITY_ANNOUNCEMENT } from '../../core/event.ts';
 import type { PlannedChange } from '../../core/guard.ts';
 import { refusedChanges } from '../dry-run/planned-changes.ts';
 import { ownCluster, probeForRun } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
-
-const ANNOUNCEMENT = 'this run writes the key quorate/identity, unless QUORATE_IDENTITY=off';
 
 /**
  * Warns and returns true if the run will write the cluster's identity key. Only runs that lock the cluster do, except
@@ -20,6 +19,6 @@ export async function announceIdentity(changes: readonly PlannedChange[], safety
   if (host === undefined || !locksCluster || restores || isRefused) return false;
   const probe = probeForRun(host, safety, safety.check ? [] : undefined);
   if (!(await safety.deps.identity?.isMissing(probe, access))) return false;
-  safety.emit({ type: 'warning', message: ANNOUNCEMENT });
+  safety.emit({ type: 'warning', message: IDENTITY_ANNOUNCEMENT });
   return true;
 }

@@ -55,3 +55,28 @@ test('plan counts the steps that the run asks to confirm', async () => {
   const asked = events.find(event => event.type === 'confirmed')?.to.length;
   expect(renderPlan(view.report(), { brief })).toContain(`run asks to confirm ${asked} steps`);
 });
+
+test('the plan explains its notation for a pause of the quorum', async () => {
+  expect(await linesOf(events)).toContain('0/1 means 0 of 1 voters healthy; none means no quorum, so no writes.');
+});
+
+test('the summary accounts for the steps that were confirmed', async () => {
+  const lines = await linesOf(events);
+  expect(lines).toContain('confirmed by --yes: 8 steps');
+  expect(lines.at(-1)).toMatch(/: 11 changes were made, including the 8 planned steps$/);
+});
+
+test('the summary does not claim a planned step that changed nothing', async () => {
+  const last = events.findLast(event => event.type === 'ended' && event.where.name === 'Promote node003');
+  expect((await linesOf(events.filter(event => event !== last))).join(' ')).toContain('7 of the 8 planned steps');
+});
+
+test('the identity key is announced below the plan, and not as a warning', async () => {
+  let log = '';
+  const view = plainView(text => (log += text), { brief });
+  for (const event of events) view.event(event);
+  for (const text of [log, (await linesOf(events)).join('\n')]) {
+    expect(text).toMatch(/8\. {2}Promote node003.*writes the key quorate\/identity.*confirmed/s);
+    expect(text).not.toMatch(/warning.*identity/);
+  }
+});

@@ -1,4 +1,4 @@
-import { type StampedEvent, unreachable, type View } from '../../../core/event.ts';
+import { IDENTITY_ANNOUNCEMENT, type StampedEvent, unreachable, type View } from '../../../core/event.ts';
 import type { Clock } from '../../../core/host.ts';
 import { type Detail, shownInputs } from '../detail.ts';
 import { renderMembers } from '../membership.ts';
@@ -42,7 +42,13 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
   const screen = new Screen(out, clock, { paint, marks: unicode ? unicodeMarks : asciiMarks, patch }, FOOTER);
   const story = new RunProgress();
   const tree = new RunTree(screen, clock, detail);
-  const layout = () => ({ ...detail, paint, columns: screen.look.columns, isBrief: brief !== undefined });
+  const layout = () => ({
+    ...detail,
+    paint,
+    columns: screen.look.columns,
+    isBrief: brief !== undefined,
+    writesIdentity: story.writesIdentity,
+  });
   const title = ({ playbook, run }: { readonly playbook: string; readonly run: string }, how: string) =>
     `${paint('bold', brief?.playbook ?? playbook)}  ${paint('dim', run)}${paint('cyan', how)}`;
 
@@ -71,7 +77,8 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         showDryRun(screen, event.at);
         break;
       case 'membership':
-        if (event.moment === 'before') screen.say(`\n${renderMembers(event.view, layout())}`);
+        // The brief form saves a line, so that a usual plan fits on 24 lines with its prompt.
+        if (event.moment === 'before') screen.say(`${brief ? '' : '\n'}${renderMembers(event.view, layout())}`);
         break;
       case 'planned-changes':
         tree.closePhase();
@@ -128,6 +135,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         tree.end(event.where, endOf(event, verbose));
         break;
       case 'warning':
+        if (event.message === IDENTITY_ANNOUNCEMENT) break;
         screen.say(`  ${paint('yellow', `warning: ${oneLine(event.message)}`)}\n`);
         break;
       case 'run-ended':
