@@ -4,6 +4,7 @@ import {
   playbooksByGroup,
   shippedPlaybooks,
 } from '../src/platforms/shipped-playbooks.ts';
+import { withArticleTables } from './article-page.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');
@@ -28,7 +29,7 @@ export function playbooksPage(text: string): string {
     ([title, names]) =>
       `## ${title}\n\n${markdownTable(['playbook', 'purpose', 'goal', 'platforms'], names.map(rowOf))}`,
   );
-  return text.replace(
+  return withArticleTables(text, '../..').replace(
     /<!-- playbooks -->[\s\S]*?<!-- end -->/,
     () => `<!-- playbooks -->\n\n${tables.join('\n')}\n<!-- end -->`,
   );

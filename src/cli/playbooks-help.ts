@@ -7,5 +7,15 @@ export function shippedPlaybooksHelp(): string {
     const lines = names.map(name => `  ${name.padEnd(width)}  ${shippedPlaybooks[name].purpose}`);
     return [`${title}:`, ...lines].join('\n');
   });
-  return ['', ...groups, '`quorate doc PLAYBOOK` lists the inputs of a playbook.'].join('\n\n').slice(1);
+  const more = [
+    '`quorate doc PLAYBOOK` lists the inputs of a playbook.',
+    "`quorate doc article` has the command for each scenario of the vendor's article.",
+  ];
+  return [...groups, more.join('\n')].join('\n\n');
+}
+
+/** The answer to `run` or `plan` without a playbook. The error comes last, where it stays on the screen. */
+export function missingPlaybookHelp(command: string): string {
+  const hint = `name one of the playbooks above, or a file of your own: quorate ${command} PLAYBOOK`;
+  return `${shippedPlaybooksHelp()}\n\nerror: missing required argument 'playbook'\n  → ${hint}\n`;
 }

@@ -2,12 +2,13 @@ import { Argument, Command, CommanderError, Option } from '@commander-js/extra-t
 import { loginOptions, playbookOptions, resumeOptions, runOptions, undoOptions } from '../core/run-options.ts';
 import { exit, type Io } from './io.ts';
 import { packageVersion } from './package.ts';
-import { shippedPlaybooksHelp } from './playbooks-help.ts';
-import { groupCommands } from './reference/command-groups.ts';
+import { missingPlaybookHelp, shippedPlaybooksHelp } from './playbooks-help.ts';
+import { groupCommands, helpLayout } from './reference/command-groups.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
 
 const { inventory, modules } = playbookOptions;
 const RUN = 'the name of a run, the end of its name, or `last`';
+const PLAYBOOK = 'a file, or the name of a playbook that comes with quorate';
 const shells = ['bash', 'zsh', 'fish'] as const;
 
 /** Parses a whole number that may be 0, as in `--keep 0`. */
@@ -35,10 +36,11 @@ export function createProgram(argv: readonly string[], io: Io) {
   let complaint = '';
   const top = new Command('quorate')
     .description(
-      'Run playbooks that change an etcd cluster without losing quorum: under Bright Cluster Manager (bcm), systemd or kubeadm, started by something else (external), or on this machine (local)',
+      'Run playbooks that change an etcd cluster, and check each change against its quorum. etcd may run under Bright Cluster Manager (bcm), systemd, kubeadm or something else (external), or on this machine (local).',
     )
     .helpCommand('help [command]', 'show help for a command')
     .showHelpAfterError('(quorate --help lists the commands and their options)')
+    .configureHelp(helpLayout)
     .enablePositionalOptions()
     .configureOutput({
       writeOut: text => io.out.write(text),
@@ -66,11 +68,33 @@ export function createProgram(argv: readonly string[], io: Io) {
     return name === undefined ? '' : `  → ${name} is a playbook: quorate run ${name}\n`;
   }
 
+  top
+    .command('demo')
+    .description(
+      'turn one etcd member into three while a client writes: on the practice cluster, or without root on this machine',
+    )
+    .addOption(
+      new Option('--platform <platform>', 'default: bcm where the practice cluster can run, else local').choices([
+        'bcm',
+        'systemd',
+        'local',
+      ] as const),
+    )
+    .option('--no-run', 'only start the first member')
+    .option('--install', 'install the Debian packages that the practice cluster lacks')
+    .option('--down', 'remove the cluster of the last demo')
+    .argument('[lab-options...]', 'further options of `lab up`')
+    .allowUnknownOption()
+    .action(async (labOptions, options) => {
+      const { demoCommand } = await import('./commands/demo.ts');
+      code = await demoCommand(io, { ...options, labOptions });
+    });
+
   withOptions(top.command('run'), runOptions)
-    .description('run a playbook, given by its path or by the name of a shipped one')
-    .argument('<playbook>')
-    .argument('[more...]', 'playbooks to run after it')
-    .addHelpText('after', shippedPlaybooksHelp)
+    .description('run a playbook; without one, list the playbooks that come with quorate')
+    .argument('<playbook>', PLAYBOOK)
+    .argument('[more...]', 'further playbooks, which run afterwards')
+    .addHelpText('after', () => `\n${shippedPlaybooksHelp()}`)
     .action(async (playbook, more, given) => {
       const advice = more.length > 0 ? await adviceOnInputs() : undefined;
       if (advice !== undefined) {
@@ -140,7 +164,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .command('report')
     .description('write the report of a run for a change ticket: who, when, why, the members, and each change')
     .argument('<run>', RUN)
-    .option('-o, --output <file>', 'write it to this file instead of printing it')
+    .option('-o, --output <file>', 'write the report to this file instead of printing it')
     .addOption(
       new Option(
         '--format <format>',
@@ -155,7 +179,7 @@ export function createProgram(argv: readonly string[], io: Io) {
   const planVerbose = { ...runOptions.verbose, help: 'show every task of shipped playbooks, with its details' };
   withOptions(top.command('plan'), { ...playbookOptions, verbose: planVerbose })
     .description('show what a run would do: each task, and the membership after each change; changes nothing')
-    .argument('<playbook>')
+    .argument('<playbook>', PLAYBOOK)
     .option('--commands', 'print the equivalent shell commands, host by host')
     .addOption(
       new Option('--simulate', 'simulate that the run is killed at every point and resumed; changes nothing').conflicts(
@@ -201,7 +225,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     });
 
   withOptions(top.command('doc'), { modules })
-    .description('show the reference of modules, shipped playbooks, keywords, filters, risks, error codes …')
+    .description('show the reference of playbooks, modules, keywords, risks and more; begin with `doc article`')
     .argument('[kind]', 'kind of entry, if the name has several: `doc test lower`; `doc filters` lists all filters')
     .argument('[name]', 'name of the entry, or the path of a playbook')
     .option('--snippet', 'print a task to paste (for a module) or a command line (for a playbook)')
@@ -224,7 +248,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .command('playbook')
     .description('create a small playbook for etcd, and its test')
     .argument('<name>')
-    .option('--folder <folder>', 'folder to write it to', '.')
+    .option('--folder <folder>', 'folder for the new files', '.')
     .action(async (name, options) => {
       const { newPlaybook } = await import('./commands/new-playbook.ts');
       code = await newPlaybook(io, name, options.folder);
@@ -233,7 +257,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .command('role')
     .description('create a role with tasks, handlers, defaults and argument specs')
     .argument('<name>')
-    .option('--folder <folder>', 'folder to write it to', 'roles')
+    .option('--folder <folder>', 'folder for the new files', 'roles')
     .action(async (name, options) => {
       const { newRole } = await import('./commands/new-role.ts');
       code = await newRole(io, name, options.folder);
@@ -242,7 +266,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .command('module')
     .description('create a working module with test cases')
     .argument('<name>')
-    .option('--folder <folder>', 'folder to write it to', 'modules')
+    .option('--folder <folder>', 'folder for the new files', 'modules')
     .action(async (name, options) => {
       const { newModule } = await import('./commands/new-module.ts');
       code = await newModule(io, name, options.folder);
@@ -297,7 +321,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .addOption(
       new Option(
         '--accept [host]',
-        'take the cluster as it is for the right one; of several clusters, the one on this host',
+        'accept the running cluster as the right one; if there are several, the one on this host',
       ).conflicts('watch'),
     )
     .addOption(new Option('--record <file>', 'write the report and all its evidence to this file').conflicts('watch'))
@@ -370,28 +394,6 @@ export function createProgram(argv: readonly string[], io: Io) {
     });
 
   top
-    .command('demo')
-    .description(
-      'turn one etcd member into three while a client writes: on the practice cluster, or without root on this machine',
-    )
-    .addOption(
-      new Option('--platform <platform>', 'default: bcm where the practice cluster can run, else local').choices([
-        'bcm',
-        'systemd',
-        'local',
-      ] as const),
-    )
-    .option('--no-run', 'only start the first member')
-    .option('--install', 'install the Debian packages that the practice cluster lacks')
-    .option('--down', 'remove the cluster of the last demo')
-    .argument('[lab-options...]', 'further options of `lab up`')
-    .allowUnknownOption()
-    .action(async (labOptions, options) => {
-      const { demoCommand } = await import('./commands/demo.ts');
-      code = await demoCommand(io, { ...options, labOptions });
-    });
-
-  top
     .command('completion')
     .description('print a completion script for your shell: source <(quorate completion bash)')
     .addArgument(new Argument('<shell>').choices(shells))
@@ -450,9 +452,12 @@ export function createProgram(argv: readonly string[], io: Io) {
     } catch (error) {
       if (!(error instanceof CommanderError)) throw error;
       if (error.exitCode === 0) return exit.done;
+      const [command = ''] = argv;
+      if (error.code === 'commander.missingArgument' && ['run', 'plan'].includes(command))
+        complaint = missingPlaybookHelp(command);
       io.err.write((await adviceOnInputs()) ?? complaint);
       if (error.code === 'commander.unknownCommand') io.err.write(await adviceOnPlaybook());
-      if (argv[0] !== 'status' || !/--format[ =]nagios\b/.test(argv.join(' '))) return exit.usage;
+      if (command !== 'status' || !/--format[ =]nagios\b/.test(argv.join(' '))) return exit.usage;
       // Nagios would interpret the exit code of a usage error as CRITICAL.
       const { nagiosResult } = await import('./status/monitoring.ts');
       const unknown = nagiosResult('UNKNOWN', error.message.replace(/^error: |\n.*/gs, ''));

@@ -18,9 +18,9 @@ export const risks = {
     page: 'safety.md#the-verdicts',
   },
   'quorum-lost': {
-    summary: 'The quorum would be lost permanently.',
+    summary: 'The change itself would leave too few healthy voters for a quorum.',
     explanation:
-      'Too few healthy voters would remain, and nothing would bring them back. Repair the voters that are down first. Accept it only to stop or restore the whole cluster.',
+      'Unlike after a restart, nothing would bring the quorum back. Repair the voters that are down first, and accept this risk only to stop or restore the whole cluster. `no-quorum` is about the state before the change.',
     page: 'safety.md#the-verdicts',
   },
   'last-voter': {
@@ -66,14 +66,17 @@ export const risks = {
     page: 'safety.md#what-counts-as-proof',
   },
   'voters-down': {
-    summary: 'A voter is not healthy, and the change adds a voter or affects a healthy one.',
+    summary:
+      'The change adds or promotes a member, or takes a healthy voter out of service, while one or more voters are down.',
     explanation:
-      'The quorum would be kept, or lost only during a restart, but one more failure could lose it for good. Repair or remove the voter that is down first.',
+      'The quorum would be kept, or lost only during a restart, but one more failure could lose it for good. Repair or remove the voters that are down first. This is the usual refusal in a weakened cluster, even if only one voter is down; `--allow voter-down` does not accept it.',
     page: 'safety.md#the-verdicts',
   },
   'voter-down': {
-    summary: 'A voter is not healthy, and the change needs a cluster without problems.',
-    explanation: 'The change would be made in a cluster that is already weakened. Repair or remove that voter first.',
+    summary:
+      'The general health check before a change finds an unhealthy voter, and no other refusal covers that voter.',
+    explanation:
+      'You almost certainly mean `voters-down`, which replaces this risk whenever both apply. Repair or remove the unhealthy voter first.',
     page: 'safety.md#the-verdicts',
   },
   'learner-down': {
@@ -156,8 +159,9 @@ export const risks = {
     page: 'resume.md#if-the-cluster-has-changed',
   },
   'no-quorum': {
-    summary: 'The cluster has no quorum.',
-    explanation: 'etcd cannot commit a change in this state. `quorate status` shows how to get the quorum back.',
+    summary: 'The cluster already has no quorum, before the change.',
+    explanation:
+      'etcd cannot commit a change in this state. `quorate status` shows how to get the quorum back. `quorum-lost` is about a loss that the change would cause.',
     page: 'lost-quorum.md',
   },
   'no-leader': {

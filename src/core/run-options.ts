@@ -54,7 +54,7 @@ export const playbookOptions = {
   },
   extraVars: {
     flags: '-e, --extra-vars <name=value>',
-    help: 'set a param of the playbook; @FILE reads params from YAML or JSON',
+    help: 'set an input of the playbook; @FILE reads inputs from YAML or JSON',
     type: 'texts',
     // Instead of this option, the journal stores the resulting inputs, except for the secret ones.
     recorded: false,
@@ -97,7 +97,7 @@ export const playbookOptions = {
   },
   vaultPasswordFile: {
     flags: '--vault-pass-file, --vault-password-file <file>',
-    help: 'open what Ansible Vault encrypted with the password in this file; an executable file prints it',
+    help: 'read the password of Ansible Vault from this file, or from its output if it is executable',
     type: 'texts',
     recorded: true,
     suggested: 'long',
@@ -195,7 +195,7 @@ export const playbookOptions = {
   },
   becomePasswordFile: {
     flags: '--become-pass-file, --become-password-file <file>',
-    help: 'read the password of sudo from this file; an executable file prints it',
+    help: 'read the password of sudo from this file, or from its output if it is executable',
     type: 'text',
     recorded: true,
     suggested: 'long',
@@ -293,7 +293,7 @@ export const runOptions = {
   },
   note: {
     flags: '--note <text>',
-    help: 'say why, such as the number of a ticket; the journal and the report keep it',
+    help: 'record the reason for the run, such as a ticket number, in the journal and the report',
     type: 'text',
     recorded: true,
     suggested: 'long',

@@ -1,6 +1,7 @@
 import { visibleText } from '../../core/visible.ts';
 import { didYouMean } from '../../language/hints/did-you-mean.ts';
 import { withoutPrefix } from '../../language/syntax/prefix.ts';
+import { playbooksByGroup, shippedPlaybooks } from '../../platforms/shipped-playbooks.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';
 import { findModules, missingFolders } from '../load/own-modules.ts';
@@ -32,6 +33,7 @@ export async function docCommand(io: Io, words: readonly string[], options: DocO
     if (typeof named === 'number') return named;
     if (named.length > 0) return await printEntries(io, named, options);
     const found = listed.filter(entry => (kind ? entry.kind === kind : mentions(entry, first)));
+    if (kind === 'playbook') return show(io, `${playbookList()}\n`, options);
     if (kind) return show(io, listOf(found, kind), options);
     return found.length > 0 ? show(io, searchResults(found, first), options) : unknown(io, listed, first);
   }
@@ -131,13 +133,22 @@ function show(io: Io, markdown: string, { format }: DocOptions): number {
   return exit.done;
 }
 
-/** Lists modules and playbooks with their summaries, and the names of all other entries. */
+function playbookList(): string {
+  const groups = playbooksByGroup().map(([title, names]) => {
+    const items = itemsOf(names.map(name => ({ name, summary: shippedPlaybooks[name].purpose })));
+    return `${title}:\n\n${items}`;
+  });
+  return ['## Playbooks', ...groups].join('\n\n');
+}
+
+/** Lists playbooks, guides and modules with their summaries, and the names of all other entries. */
 function overview(entries: readonly DocEntry[]): string {
   const parts = kindNames.map(([kind, plural]) => {
+    if (kind === 'playbook') return playbookList();
     const ofKind = entries.filter(entry => entry.kind === kind);
-    const isTold = kind === 'module' || kind === 'playbook';
+    const hasSummaries = kind === 'module' || kind === 'guide';
     const names = ofKind.map(entry => entry.name).join(', ');
-    return `## ${titleOf(plural)}\n\n${isTold ? itemsOf(ofKind) : names}`;
+    return `## ${titleOf(plural)}\n\n${hasSummaries ? itemsOf(ofKind) : names}`;
   });
   const next =
     'quorate doc NAME shows an entry, quorate doc filters lists a kind, quorate doc filter NAME shows an entry of that kind; --snippet prints text to paste.';
@@ -151,7 +162,7 @@ const listOf = (entries: readonly DocEntry[], kind: Kind): string =>
 
 const titleOf = (plural: string): string => `${plural.charAt(0).toUpperCase()}${plural.slice(1)}`;
 
-const itemsOf = (entries: readonly DocEntry[]): string =>
+const itemsOf = (entries: readonly Pick<DocEntry, 'name' | 'summary'>[]): string =>
   entries.map(({ name, summary }) => `- \`${name}\`: ${summary.replaceAll('\n', ' ')}`).join('\n');
 
 /** Reports an unknown name, and suggests a similar one. */

@@ -16,6 +16,7 @@ import type { Io } from '../io.ts';
 import { loadPlaybook } from '../load/playbook.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { ansibleModules } from './ansible-reference.ts';
+import { ARTICLE_TITLE, articleReference } from './article.ts';
 import { remedies } from './code-remedies.ts';
 import { findingKinds, findingReference, occasionsOf } from './finding-reference.ts';
 import { keywordMeanings, keywordReference } from './keyword-reference.ts';
@@ -25,9 +26,10 @@ import { type Callable, callableReference, lookupReference } from './vocabulary-
 
 /** The kinds of entries in `quorate doc`, in the order of its list, with the plural that names a list. */
 export const kinds = {
+  playbook: 'playbooks',
+  guide: 'guides',
   module: 'modules',
   ansible: 'modules of Ansible',
-  playbook: 'playbooks',
   keyword: 'keywords',
   filter: 'filters',
   test: 'tests',
@@ -57,6 +59,14 @@ export interface DocEntry {
   snippet?(): Promise<string | undefined>;
 }
 
+const articleEntry: DocEntry = {
+  kind: 'guide',
+  name: 'article',
+  aliases: [],
+  summary: `The playbook for each scenario and section of "${ARTICLE_TITLE}".`,
+  reference: async () => articleReference(),
+};
+
 /** Returns all built-in reference entries, ordered by kind and name. */
 export async function docEntries(io: Io): Promise<readonly DocEntry[]> {
   const callables = (kind: Kind, all: readonly Callable[]): readonly DocEntry[] =>
@@ -68,6 +78,7 @@ export async function docEntries(io: Io): Promise<readonly DocEntry[]> {
       reference: async () => callableReference(one, name => `## ${name} (${kind})`),
     }));
   const entries = [
+    articleEntry,
     ...modules.map(moduleEntry),
     ...ansibleModules(modules).map(
       ({ name, traits }): DocEntry => ({ ...moduleEntry(ansibleModule({ name, traits })), kind: 'ansible' }),

@@ -21,8 +21,9 @@ describe('quorate doc', () => {
     const { exitCode, stdout } = await doc();
     const headings = stdout.match(/^[A-Z][a-z]+$/gm);
     expect(headings).toEqual([
-      'Modules',
       'Playbooks',
+      'Guides',
+      'Modules',
       'Keywords',
       'Filters',
       'Tests',
@@ -58,9 +59,9 @@ describe('quorate doc', () => {
   test('--help groups the commands by their use, and names all platforms', async () => {
     const { stdout } = await here.quorate('--help');
     expect(stdout).toMatch(
-      /Operate a cluster:\n {2}run .*Lint playbooks:\n {2}lint .*Write and test playbooks:\n {2}doc /s,
+      /Get started:\n {2}demo .*Operate a cluster:\n {2}run .*Write and test playbooks:.*Lint playbooks:\n {2}lint .*Options:/s,
     );
-    for (const platform of PLATFORM_NAMES) expect(stdout.split('Options:')[0]).toContain(platform);
+    for (const platform of PLATFORM_NAMES) expect(stdout.split('Get started:')[0]).toContain(platform);
   });
 
   test('tells a module in the terminal and as Markdown', async () => {
@@ -157,7 +158,30 @@ describe('an internal module', () => {
   });
 });
 
-test('the help of run lists the shipped playbooks by group', async () => {
+const FIRST_GROUP = /^From the vendor's article:\n+ {2}extend-to-three +goes from one member to three/m;
+
+test('the help of run has the common options first, then the others and the playbooks', async () => {
   const { stdout } = await here.quorate('run', '--help');
-  expect(stdout).toMatch(/^Change the members:\n {2}extend-to-three +goes from one member to three/m);
+  expect(stdout).toMatch(/Common options:.*--extra-vars.*--yes.*--start-at-task.*--ssh-common-args.*--via/s);
+  expect(stdout).toMatch(FIRST_GROUP);
+});
+
+test.each(['run', 'plan'])(
+  '%s without a playbook begins with the shipped ones, and is a usage error',
+  async command => {
+    const { stdout, stderr, exitCode } = await here.quorate(command);
+    expect(stderr.search(FIRST_GROUP)).toBe(0);
+    expect(stderr).toContain(`quorate ${command} PLAYBOOK`);
+    expect({ stdout, exitCode }).toEqual({ stdout: '', exitCode: 2 });
+  },
+);
+
+test.each([[[]], [['playbooks']]])("doc %j begins with the article's playbooks", async words => {
+  expect((await doc(...words)).stdout.search(FIRST_GROUP)).toBe('Playbooks\n\n'.length);
+});
+
+test('doc article has a command for each scenario, and a playbook for each section', async () => {
+  const { stdout } = await doc('article');
+  expect(stdout).toMatch(/^ +quorate run migrate-member -e from=node003 -e to=node004$/m);
+  expect(stdout).toMatch(/^ {2}6\.4 Promote +add-member \(wait_for_learner, etcdctl_member\)$/m);
 });

@@ -1,0 +1,25 @@
+import { articleScenarios, articleSections } from '../src/cli/reference/article.ts';
+import { markdownTable } from './markdown-table.ts';
+
+const code = (text: string): string => `\`${text}\``;
+
+/** Fills the tables of the vendor's article in a page. `root` leads from the page to the top of the repository. */
+export function withArticleTables(text: string, root: string): string {
+  const scenarios = markdownTable(
+    ['scenario', 'command'],
+    articleScenarios.map(({ title, command }) => [title, code(command)]),
+  );
+  const sections = markdownTable(
+    ['section', 'playbook', 'file', 'modules'],
+    articleSections.map(({ title, playbook, file, modules }) => [
+      title,
+      code(playbook),
+      `[${file}](${root}/playbooks/${file})`,
+      modules.map(code).join(', '),
+    ]),
+  );
+  return text.replace(
+    /<!-- article-(scenarios|sections) -->[\s\S]*?<!-- end -->/g,
+    (_, name: string) => `<!-- article-${name} -->\n\n${name === 'scenarios' ? scenarios : sections}\n<!-- end -->`,
+  );
+}
