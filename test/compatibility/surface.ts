@@ -62,10 +62,10 @@ const matches = (text: string, pattern: RegExp): readonly string[] =>
 
 async function commands(build: Build, words: readonly string[]): Promise<readonly Entry[]> {
   const help = await build.quorate(...words, '--help');
-  const section = (title: string): string => help.split('\n\n').find(part => part.startsWith(`${title}:`)) ?? '';
-  const options = section('Options')
-    .split(/\n {2}(?=-)/)
-    .slice(1)
+  // The options stand under `Options`, or under the headings of their groups.
+  const options = help
+    .split('\n\n')
+    .flatMap(section => section.split(/\n {2}(?=-)/).slice(1))
     .flatMap(text => {
       const flags = matches(text.split(/ {2}|\n/)[0] ?? '', /(?:^|, )(--?[\w-]+)/g);
       const choices = /\(choices:([^)]*?)(?:default:|\))/.exec(text)?.[1] ?? '';
