@@ -57,8 +57,9 @@ function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
     ...(/\{[{%]/.test(JSON.stringify(play.extraVars ?? {})) ? [['extra-vars', play.span] as const] : []),
     ...flushes.map(({ step }) => ['handlers', step.span] as const),
     ...ends.map(({ step }) => ['handlers', step.span] as const),
-    // If a play's hosts are chosen only when it begins, assume that their order may differ from Ansible's.
-    ...(play.begin && seesOrder && !otherHosts ? [['hosts', play.span] as const] : []),
+    // If a play's hosts are chosen only when it begins, assume that their order may differ from Ansible's. A play
+    // that selects or orders its hosts by etcd's members was not written for Ansible.
+    ...(play.begin && !play.needsMembers && seesOrder && !otherHosts ? [['hosts', play.span] as const] : []),
     ...(otherHosts && (seesOrder || hasOthers) ? [['hosts', otherHosts.span] as const] : []),
   ];
 }
