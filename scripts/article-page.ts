@@ -3,8 +3,8 @@ import { markdownTable } from './markdown-table.ts';
 
 const code = (text: string): string => `\`${text}\``;
 
-/** Fills the tables of the vendor's article in a page. `root` leads from the page to the top of the repository. */
-export function withArticleTables(text: string, root: string): string {
+/** Fills the tables of the vendor's article in docs/article.md. */
+export function articlePage(text: string): string {
   const scenarios = markdownTable(
     ['scenario', 'command'],
     articleScenarios.map(({ title, command }) => [title, code(command)]),
@@ -14,7 +14,7 @@ export function withArticleTables(text: string, root: string): string {
     articleSections.map(({ title, playbook, file, modules }) => [
       title,
       code(playbook),
-      `[${file}](${root}/playbooks/${file})`,
+      `[${file}](../playbooks/${file})`,
       modules.map(code).join(', '),
     ]),
   );

@@ -4,7 +4,6 @@ import {
   playbooksByGroup,
   shippedPlaybooks,
 } from '../src/platforms/shipped-playbooks.ts';
-import { withArticleTables } from './article-page.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');
@@ -29,7 +28,7 @@ export function playbooksPage(text: string): string {
     ([title, names]) =>
       `## ${title}\n\n${markdownTable(['playbook', 'purpose', 'goal', 'platforms'], names.map(rowOf))}`,
   );
-  return withArticleTables(text, '../..').replace(
+  return text.replace(
     /<!-- playbooks -->[\s\S]*?<!-- end -->/,
     () => `<!-- playbooks -->\n\n${tables.join('\n')}\n<!-- end -->`,
   );

@@ -144,7 +144,7 @@ export const risks = {
       'Clients that quorate does not know are connected, and the members would get certificates of a new authority.',
     explanation:
       'A client that trusts only the old authority would be locked out at its next connection. Run `rotate-authority` with `-e trust_only=true`, give those clients the new file of authorities, and then accept it.',
-    page: 'maintenance.md#a-new-authority',
+    page: 'certificates.md#a-new-authority',
   },
   unfinishable: {
     summary: 'The dry run of a shipped procedure fails after its first change.',

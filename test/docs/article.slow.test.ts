@@ -20,9 +20,7 @@ function filesOf(file) {
   return [file, ...included.flatMap(filesOf)];
 }
 
-const rows = [
-  ...read('docs/operate/playbooks.md').matchAll(/^\| ([\d.]+) .* \| `(.+)` \| \[(.+)\]\(.+\) \| (.+) \|$/gm),
-];
+const rows = [...read('docs/article.md').matchAll(/^\| ([\d.]+) .* \| `(.+)` \| \[(.+)\]\(.+\) \| (.+) \|$/gm)];
 
 test('the table of the manual has every section that a step names', () => {
   const named = globSync('**/*.yml', { cwd: 'playbooks' }).flatMap(sectionsIn);
@@ -48,8 +46,8 @@ test.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replac
   },
 );
 
-test("the README's excerpt has tasks of the first example, in their order", () => {
-  const shown = parse(/^```yaml\n([^`]*)^```$/m.exec(read('README.md'))[1]);
+test("the manual's excerpt has tasks of the first example, in their order", () => {
+  const shown = parse(/^```yaml\n([^`]*)^```$/m.exec(read('docs/article.md'))[1]);
   const tasks = parse(read('docs/article/add-member.yml'))[0].tasks.flatMap(task => task.block ?? task);
   expect(tasks.filter(task => shown.some(({ name }) => name === task.name))).toEqual(shown);
 });

@@ -3,7 +3,9 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { commands, fullName } from '../../scripts/commands-page.ts';
 import { environmentVariables } from '../../src/cli/reference/command-reference.ts';
+import { project } from '../playbook-tests/project.ts';
 import { site } from '../support/cli.ts';
+import { filesOfPage } from '../support/files-of-page.ts';
 import { manualPages, textOf } from './pages.ts';
 
 const here = await site();
@@ -37,8 +39,11 @@ test.each(examplesLike(/^```ini\n(\[etcd\][\s\S]*?)^```/gm))('an inventory of $p
 // Commands after the prompt `$` need no cluster. Those of a head node are recorded by `npm run transcripts`.
 test.each(examplesLike(/^```console\n\$ quorate (.*)\n([\s\S]*?)\n```/gm))(
   'a command of $page prints what the page shows',
-  async ({ parts: [line = '', output] }) => {
-    expect((await here.quorate(...line.split(' '))).stdout).toBe(output);
+  async ({ page, parts: [line = '', output = ''] }) => {
+    const withoutTimes = (text: string): string => text.replace(/[\d.]+ s$/gm, '');
+    const folder = await project(filesOfPage(textOf(page)));
+    const { stdout, stderr } = await folder.quorate(...line.split(' '));
+    expect(withoutTimes(`${stderr}\n${stdout}`.trim())).toBe(withoutTimes(output));
   },
 );
 

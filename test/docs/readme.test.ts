@@ -1,8 +1,10 @@
 // The README and the pages that it hands its tables to. Its commands for a head node run in test/e2e/main-job/extend-to-three.test.ts, those
-// that install in test/e2e/install.test.ts and test/e2e/full/install.
+// that install in test/e2e/install.test.ts and test/e2e/full/install, and those after a `$` in examples.integration.test.ts.
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
+import { articleScenarios } from '../../src/cli/reference/article.ts';
 import { project } from '../playbook-tests/project.ts';
+import { filesOfPage } from '../support/files-of-page.ts';
 
 const read = (path: string): Promise<string> => readFile(path, 'utf8');
 const readme = await read('README.md');
@@ -25,16 +27,37 @@ test('the files of a release have the present version, there and on the page abo
 
 test('its figures of speed are those that were measured', async () => {
   const measured = found(await read('docs/performance.md'), /(?<=\| )(\d+\.\d)(?= \|)/g);
-  const quoted = found(found(readme, /^(\|.*docs\/performance\.md#.*)$/gm).join(), /(\d+\.\d)/g);
+  const quoted = found(found(readme, /^## Speed\n([^#]*)/gm).join(), /(\d+\.\d)/g);
   expect(quoted).not.toEqual([]);
   expect(measured).toEqual(expect.arrayContaining([...quoted]));
 });
 
-test('its playbook passes lint and its test', async () => {
-  const [, playbook, itsTest] = found(readme, /^```yaml\n([^`]*)^```$/gm);
-  const here = await project({ 'restart.yml': playbook, 'restart.test.yml': itsTest });
-  expect((await here.quorate('lint', '.')).said).toContain('2 files checked: 0 errors, 0 warnings');
-  expect((await here.quorate('test')).said).toContain('1 passed, 0 failed');
+test('its playbook and its test pass lint', async () => {
+  const here = await project(filesOfPage(readme));
+  expect((await here.quorate('lint', 'restart.yml', 'restart.test.yml')).said).toContain(
+    '2 files checked: 0 errors, 0 warnings',
+  );
+});
+
+test('its playbook gets no notice about Ansible, which could not run it', async () => {
+  const here = await project({ ...filesOfPage(readme), 'hosts.ini': '[etcd]\nnode001\nnode002\n' });
+  const listed = await here.quorate('run', 'restart.yml', '-i', 'hosts.ini', '--list-hosts');
+  expect(listed).toMatchObject({ exitCode: 0, stderr: '' });
+});
+
+test.each(articleScenarios)('it has the command for “$title”', ({ command }) => {
+  expect(readme).toContain(`| \`${command}\` |`);
+});
+
+test("it names the article's five modules", async () => {
+  const names = found(await read('docs/reference/modules/article.md'), /^## (\w+)$/gm);
+  expect(names.filter(name => readme.includes(`\`${name}\``))).toHaveLength(5);
+});
+
+test('its CI job is that of the manual', async () => {
+  const path = '.github/workflows/playbooks.yml';
+  expect(filesOfPage(readme)[path]).toContain('quorate lint');
+  expect(filesOfPage(readme)[path]).toBe(filesOfPage(await read('docs/lint/ci.md'))[path]);
 });
 
 test('the list of playbooks has every one', async () => {

@@ -1,4 +1,4 @@
-// What docs/lint/linting.md and docs/lint/ci.md show is what is printed; the files for CI are run as their makers run them.
+// What the pages in docs/lint show is what is printed; the files for CI are run as their makers run them.
 import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -117,7 +117,7 @@ const WRONG_TASKS = [
 const runners = { action, run };
 const isRunner = (kind: string): kind is keyof typeof runners => Object.hasOwn(runners, kind);
 
-describe.each(['docs/lint/linting.md', 'docs/lint/ci.md'])('%s', async page => {
+describe.each(['docs/lint/linting.md', 'docs/lint/ci.md', 'docs/lint/schemas.md'])('%s', async page => {
   const blocks = await blocksOf(page);
   const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
   folders.push(folder);
@@ -127,7 +127,7 @@ describe.each(['docs/lint/linting.md', 'docs/lint/ci.md'])('%s', async page => {
     await writeFile(join(folder, said), text);
   }
 
-  // test/playbook-tests/program.integration.test.ts runs the job.
+  // test/e2e/install.test.ts runs the job.
   test.each(blocks.filter(({ kind }) => !['file', 'job'].includes(kind)).map(block => [block.kind, block] as const))(
     '%s',
     async (kind, { said, text }) => {
@@ -186,12 +186,12 @@ test('the action runs the tests only if it is asked to', async () => {
   expect(await action('test=yes', folder)).toEqual({ exitCode: 2, printed: expect.stringContaining('true or false') });
 });
 
-test('each GitLab job of the manual installs quorate as the page on installing says, and no example follows a branch', async () => {
+test('the included GitLab job installs quorate as the page on installing says, and no example follows a branch', async () => {
   const page = await readFile('docs/lint/ci.md', 'utf8');
   const examples = [...page.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, yaml = '']) => parse(yaml));
-  const jobs = examples.flatMap(example => example['quorate-lint'] ?? example.playbooks ?? []);
+  const jobs = examples.flatMap(example => example['quorate-lint'] ?? []);
   const installing = await readFile('docs/installing.md', 'utf8');
-  expect(jobs).toHaveLength(2);
+  expect(jobs).toHaveLength(1);
   for (const {
     before_script: [line],
   } of jobs)

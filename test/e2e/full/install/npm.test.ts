@@ -3,7 +3,9 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
 import { commitCheckout, inFolder } from '../../../support/checkout.ts';
+import { filesOfPage } from '../../../support/files-of-page.ts';
 import { describeOnLab, projectRoot } from '../../../support/lab.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorate-install-'));
@@ -19,6 +21,26 @@ test('a global installation from git, which npm cannot do, fails with a command 
   const [, advised = 'false'] = /→ pack it first: (.*)/.exec(all) ?? [];
   await inPlace`sh -c ${advised}`;
   expect((await inPlace`${join(place, 'bin/quorate')} --version`).stdout).toMatch(/^quorate \d/);
+});
+
+test("the manual's CI jobs and its hook work as they are written", async () => {
+  const page = await readFile(join(projectRoot, 'docs/lint/ci.md'), 'utf8');
+  const yamlOf = (path: string) => parse(filesOfPage(page)[path] ?? '');
+  const home = await mkdtemp(join(folder, 'home-'));
+  const [, packing = 'false'] = /```sh\n(.*?)```/s.exec(page) ?? [];
+  await inFolder(clone)`sh -ec ${packing.replaceAll('~', home)}`;
+
+  const { steps } = yamlOf('.github/workflows/playbooks.yml').jobs.playbooks;
+  const [install, ...onGitHub] = steps.flatMap((step: { run?: string }) => step.run ?? []);
+  const onGitLab = yamlOf('.gitlab-ci.yml').playbooks;
+  expect(onGitLab.before_script).toEqual([install]);
+  const inProject = inFolder(join(home, 'playbooks'))({ env: { npm_config_prefix: home } });
+  const type = (...lines: string[]) => inProject`sh -ec ${[`PATH=${home}/bin:$PATH`, ...lines].join('\n')}`;
+  await type(install, 'quorate new playbook restart');
+  for (const lines of [onGitHub, onGitLab.script])
+    expect((await type(...lines)).all).toMatch(/3 files checked: 0 errors[\s\S]*3 tests: 3 passed/);
+  const [hook] = yamlOf('.pre-commit-config.yaml').repos[0].hooks;
+  expect((await type(hook.entry)).all).toContain('3 files checked: 0 errors');
 });
 
 describeOnLab("the README's installation", () => {
