@@ -8,7 +8,7 @@ export const PARTS: Readonly<Record<string, string>> = {
   bcm: 'provisioning, two head nodes, restores, updates and unusual sites',
   safety: 'guards, locks, resume, and a sample of the campaigns',
   systemd: 'other installations, sudo, a real API server, harmful changes and foreign clusters',
-  install: 'releases, npm, the first run, and runs that an earlier release began',
+  install: 'releases, npm, the first run, the tutorial, and runs that an earlier release began',
   backups: 'schedules, retention, copies off the site, and single keys',
   runner: 'gateways, modules of Ansible, checks of etcd versions, and `quorate test --lab`',
   bench: 'the practice cluster, the stand-in and the in-memory cluster, compared with what they imitate',
