@@ -13,13 +13,33 @@ get() {
   exec curl --disable --silent --show-error --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null \
     --write-out ' http=%{http_code} address=%{remote_ip}' "$@" --url "$url/version" 2>&1
 }
+# Starting curl costs several times as much as a connection, so one process makes the first attempt on all paths, and
+# prints a line for each. A curl before 7.75 cannot report the result of each transfer. It prints nothing, because it
+# does not know --create-file-mode either, which has no other effect here.
+get_all() {
+  number=0 paths=$(($# / 4))
+  while [ "$number" -lt "$paths" ]; do
+    url=$1 authority=$2 cert=$3 key=$4
+    shift 4
+    set -- "$@" --next --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null --http1.1 --no-sessionid \
+      --write-out "$number %{exitcode} %{errormsg} http=%{http_code} address=%{remote_ip}\\n" --url "$url/version"
+    [ -z "$cert" ] || set -- "$@" --cert "$cert" --key "$key"
+    [ -z "$authority" ] || set -- "$@" --cacert "$authority"
+    [ -n "$cert$authority" ] || set -- "$@" --insecure
+    number=$((number + 1))
+  done
+  shift
+  exec curl --disable --silent --create-file-mode 600 --parallel --parallel-immediate "$@" 2>/dev/null
+}
 follow() {
   number=$1 url=$2 authority=$3 cert=$4 key=$5
   # Like etcd, a caller with a certificate and no authority trusts those of the system.
   if [ -n "$cert" ]; then set -- --cert "$cert" --key "$key"; elif [ -n "$authority" ]; then set --; else set -- --insecure; fi
   [ -z "$authority" ] || set -- "$@" --cacert "$authority"
-  said=$(get --http1.1 "$@")
-  code=$?
+  case $attempts in
+    *"$newline$number "*) said=${attempts#*"$newline$number "}; said=${said%%"$newline"*}; code=${said%% *} said=${said#* } ;;
+    *) said=$(get --http1.1 "$@"); code=$? ;;
+  esac
   # The port for peers speaks only HTTP/1, and one for gRPC alone only HTTP/2. A curl before 7.33 does not know the option.
   case $code in
     2) said=$(get "$@"); code=$? ;;
@@ -43,9 +63,16 @@ follow() {
   set -- $said
   printf '%s %s %.900s\n' "$number" "$code" "$*"
 }
+newline='
+'
+attempts=$newline$(get_all "$@")
 count=0
 while [ $# -ge 4 ]; do
-  follow "$count" "$1" "$2" "$3" "$4" &
+  # Only a path that has failed takes more time, and needs a process of its own.
+  case $attempts in
+    *"$newline$count 0 "*) follow "$count" "$1" "$2" "$3" "$4" ;;
+    *) follow "$count" "$1" "$2" "$3" "$4" & ;;
+  esac
   count=$((count + 1))
   shift 4
 done

@@ -1,0 +1,73 @@
+// The script that tests connections, with the real curl and servers on the loopback interface.
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpsServer } from 'node:https';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, expect, test } from 'vitest';
+import { followRoutes } from '../../src/etcd/client/paths/follow.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'quorate-paths-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function selfSigned(name) {
+  const [cert, key] = [join(folder, `${name} cert.pem`), join(folder, `${name}.key`)];
+  const subject = ['-subj', `/CN=${name}`, '-addext', 'subjectAltName=IP:127.0.0.1'];
+  await execa('openssl', ['req', '-x509', '-newkey', 'ed25519', '-nodes', ...subject, '-keyout', key, '-out', cert]);
+  return { authority: cert, cert, key };
+}
+
+async function urlOf(server) {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  afterAll(() => void server.close());
+  return `https://127.0.0.1:${server.address().port}`;
+}
+
+const [own, foreign] = await Promise.all([selfSigned('own'), selfSigned('foreign')]);
+const tls = { ca: readFileSync(own.cert), cert: readFileSync(own.cert), key: readFileSync(own.key), requestCert: true };
+const server = createHttpsServer(tls, (_, response) => response.end('{}'));
+const url = await urlOf(server);
+const silentUrl = await urlOf(createServer(socket => socket.on('error', () => {})));
+const closed = createServer();
+const closedUrl = await urlOf(closed);
+closed.close();
+
+/** Follows the routes with a curl that counts its starts. An old one rejects an option of version 7.75. */
+async function follow(routes, { isOld = false } = {}) {
+  const bin = mkdtempSync(join(folder, 'bin-'));
+  const rejection = isOld ? 'case $* in *--create-file-mode*) exit 2; esac' : '';
+  const wrapper = `#!/bin/sh\necho >> "$0.starts"\n${rejection}\nPATH=\${PATH#*:} exec curl "$@"\n`;
+  writeFileSync(join(bin, 'curl'), wrapper, { mode: 0o755 });
+  const read = ({ argv: [program, ...args] }) => execa(program, args, { env: { PATH: `${bin}:${process.env.PATH}` } });
+  const paths = await followRoutes({ name: 'localhost', read }, routes);
+  return { paths, starts: readFileSync(join(bin, 'curl.starts')).length };
+}
+
+test('one process of curl tests all paths that are open, each with a full handshake of its own', async () => {
+  const resumed = [];
+  server.on('secureConnection', socket => resumed.push(socket.isSessionReused()));
+  const { paths, starts } = await follow(Array(12).fill({ url, files: own }));
+  expect(paths.map(({ end, address }) => `${end} ${address}`)).toEqual(Array(12).fill('open 127.0.0.1'));
+  expect({ starts, resumed }).toEqual({ starts: 1, resumed: Array(12).fill(false) });
+});
+
+test.each([false, true])('each path gets its own result (old curl: %s)', async isOld => {
+  const routes = [
+    { expected: 'open', url, files: own },
+    { expected: 'own-files', url, files: { ...own, key: join(folder, 'missing') } },
+    { expected: 'server-rejected', url, files: { ...own, authority: foreign.authority } },
+    { expected: 'client-rejected', url, files: { ...foreign, authority: own.authority } },
+    { expected: 'client-rejected', url },
+    { expected: 'scheme', url: url.replace('https', 'http') },
+    { expected: 'answer', url: silentUrl, files: own },
+    { expected: 'connection', url: closedUrl, files: own },
+  ];
+  const { paths } = await follow(routes, { isOld });
+  expect(paths.map(({ end }) => end)).toEqual(routes.map(({ expected }) => expected));
+  expect(paths.at(-1)).toMatchObject({
+    message: expect.stringMatching(/^Failed to connect/),
+    reason: 'Connection refused',
+  });
+});
