@@ -163,10 +163,8 @@ export interface PeerOptions {
   readonly becomes: false;
 }
 
-/** Which earlier answers a probe takes in a real run (see `host/shared-reads.ts`). */
+/** Which earlier answers a probe takes in a real run (see `host/freshness.ts`). */
 export interface ReadReuse {
-  /** The number of the last read before the present observation. */
-  readonly afterSerial: number;
   readonly takesDryRun: boolean;
   /** The same probe without reuse. */
   readonly direct: Probe;

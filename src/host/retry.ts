@@ -4,7 +4,7 @@ import { Cancelled } from '../core/failure.ts';
 import type { Clock, ClusterCache } from '../core/host.ts';
 import { forgetSharedReads } from './shared-reads.ts';
 
-interface Waiter {
+export interface Waiter {
   readonly clock: Clock;
   /** Ends a wait between two attempts with `Cancelled`. It never discards the result of an attempt. */
   readonly signal: AbortSignal;

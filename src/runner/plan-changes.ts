@@ -2,7 +2,6 @@ import type { RunEvent } from '../core/event.ts';
 import { Refused } from '../core/failure.ts';
 import type { MembershipView, PlannedChange } from '../core/guard.ts';
 import { hostsOf, type Plan } from '../core/plan.ts';
-import { forgetSharedReads } from '../host/shared-reads.ts';
 import { assemble } from './assemble.ts';
 import { CLUSTER_CHANGED, confirmChanges, describeDifferences, showPlannedChanges } from './dry-run/confirm.ts';
 import { needsConfirmation, runDry } from './dry-run/dry-run.ts';
@@ -88,7 +87,6 @@ async function confirmPlannedChanges(
 async function refuseIfChangedMeanwhile(safety: SafetyState): Promise<void> {
   const { history } = safety;
   const atPrompt = history.differences;
-  forgetSharedReads(safety.connections.clusterCache);
   for (const { access } of history.clusters) await watchMembership(safety, clusterAt(access, safety));
   const differences = history.differences.filter(difference => !atPrompt.includes(difference));
   if (differences.length === 0 || safety.consent.allows(CLUSTER_CHANGED)) return;

@@ -11,6 +11,7 @@ import { endRun } from './end-run.ts';
 import { faultOf, type TaskFault } from './interpreter/fault.ts';
 import { Connections } from './interpreter/hosts/connections.ts';
 import { loginOfRun } from './interpreter/hosts/login.ts';
+import { forgettingReads } from './interpreter/prompts.ts';
 import type { Pass } from './interpreter/state/pass.ts';
 import { runPlays } from './interpreter/steps/run-plays.ts';
 import { summarizeResult } from './interpreter/summarize-result.ts';
@@ -106,7 +107,8 @@ function startRun(plan: Plan, deps: RunDeps, startMs: number): Assembly {
   const connections = new Connections(deps, startMs.toString(36), deps.connect);
   connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
   const check = deps.options.check === true;
-  const own = assemble(deps, { check, hosts, connections, emit: deps.emit });
+  const prompts = forgettingReads(deps.prompts, connections.clusterCache);
+  const own = assemble({ ...deps, prompts }, { check, hosts, connections, emit: deps.emit });
   const inputs: Readonly<Record<string, Json>> = Object.assign({}, ...plan.plays.map(play => play.params));
   const about = { run: deps.run, playbook: plan.source.name, inputs, hosts };
   own.pass.emit(deps.recordedRun ? resumedEvent(about, deps.recordedRun) : { type: 'run-started', check, ...about });
@@ -123,8 +125,8 @@ async function finishJobs({ jobs, emit }: Pass): Promise<void> {
 async function checkResult(plan: Plan, safety: SafetyState, before: MembershipView | undefined): Promise<void> {
   await safety.commandWatch.compare();
   if (safety.check) {
-    const { keptFiles, plannedChanges } = safety.dryRun;
-    for (const message of keptFiles.warnings) safety.emit({ type: 'warning', message });
+    const { warnings, plannedChanges } = safety.dryRun;
+    for (const message of warnings) safety.emit({ type: 'warning', message });
     await announceIdentity(plannedChanges, safety);
     showPlannedChanges(plan, plannedChanges, safety);
     await predictLoss(plan, safety, before);

@@ -1,23 +1,18 @@
 import { expect, test } from 'vitest';
 import { Cancelled } from '../../src/core/failure.ts';
+import { newClusterCache } from '../../src/core/host.ts';
 import { pause } from '../../src/host/retry.ts';
-import {
-  forgetLiveReads,
-  forgetSharedReads,
-  handOverReads,
-  reusingReads,
-  sharedOutput,
-  sharedRead,
-} from '../../src/host/shared-reads.ts';
+import { forgetSharedReads, noteChange, reusingReads, sharedOutput, sharedRead } from '../../src/host/shared-reads.ts';
+import { forgettingReads } from '../../src/runner/interpreter/prompts.ts';
 
 const MAX_AGE_MS = 1000;
 
 /** The probes of a dry run and of a real run, and a question whose answer counts how often it was asked. */
 function run() {
   const clock = { ms: 0, now: () => clock.ms };
-  const real = { clock, check: false, clusterCache: {}, signal: new AbortController().signal };
+  const real = { clock, check: false, clusterCache: newClusterCache(), signal: new AbortController().signal };
   let count = 0;
-  const ask = (probe, read = async () => ++count) => sharedRead(probe, 'question', MAX_AGE_MS, read);
+  const ask = (probe, read = async () => ++count) => sharedRead(probe, { key: 'question', topic: 'members' }, read);
   return { clock, real, dry: { ...real, check: true }, ask };
 }
 
@@ -55,58 +50,65 @@ test('a task may take a reading that has just ended, but a guard neither takes n
   expect([await ask(task), await ask(task), await ask(guard), await ask(guard), await ask(task)]).toEqual([
     1, 1, 2, 3, 4,
   ]);
-  clock.ms += 250;
+  clock.ms += MAX_AGE_MS;
   expect(await ask(task)).toBe(5);
 });
 
 const COMMAND = { argv: ['uname'] };
 
-/** Like `run`, with a host whose command prints how often it was run. `check` makes one observation. */
-function runWithHost() {
+/** Like `run`, with hosts whose command prints how often it was run there. `check` makes one observation. */
+function runWithHosts() {
   const { clock, real: base, ask } = run();
-  const key = Symbol();
-  let count = 0;
-  const real = {
-    ...base,
-    clock: { ...clock, now: () => clock.ms, sleep: async () => {} },
-    memo: async () => key,
-    read: async () => ++count,
+  const hostNamed = name => {
+    const key = Symbol();
+    let count = 0;
+    return {
+      ...base,
+      name,
+      clock: { now: () => clock.ms, sleep: async () => {} },
+      memo: async () => key,
+      read: async () => ++count,
+    };
   };
+  const real = hostNamed('node001');
   const check = (probe, takesDryRun = true) => reusingReads(probe, { takesDryRun }).read(COMMAND);
-  return { clock, real, dry: { ...real, check: true }, check, ask };
+  return { clock, real, other: hostNamed('node002'), dry: { ...real, check: true }, check, ask };
 }
 
-test('one observation asks a host once, and the next one asks again', async () => {
-  const { real, check } = runWithHost();
-  const probe = reusingReads(real, { takesDryRun: true });
-  expect([await probe.read(COMMAND), await sharedOutput(probe, COMMAND, 0), await check(real)]).toEqual([1, 1, 2]);
+test('checks of the set-up share an answer, and take the newer one after a guard has asked anew', async () => {
+  const { real, check } = runWithHosts();
+  expect([await check(real), await check(real)]).toEqual([1, 1]);
+  expect([await sharedOutput(real, 'setup', COMMAND), await check(real)]).toEqual([2, 2]);
 });
 
-test('an answer of the dry run serves a real check only after the hand-over, and never a guard or a change', async () => {
-  const { real, dry, check } = runWithHost();
-  expect([await check(dry), await check(dry), await check(real)]).toEqual([1, 1, 2]);
-  handOverReads(real.clusterCache);
-  expect([await check(real), await check(real, false)]).toEqual([2, 3]);
-  handOverReads(real.clusterCache);
-  // A later check gets the newer answer.
-  expect([await sharedOutput(real, COMMAND, MAX_AGE_MS), await check(real)]).toEqual([4, 4]);
+test('an answer of the dry run serves a real check, but never a change', async () => {
+  const { real, dry, check } = runWithHosts();
+  expect([await check(dry), await check(dry), await check(real), await check(real, false)]).toEqual([1, 1, 1, 2]);
 });
 
 test.each([
-  ['a change', ({ real }) => forgetSharedReads(real.clusterCache)],
+  ['a change of its host', ({ real }) => noteChange(real.clusterCache, 'node001', 'host')],
+  ['a command elsewhere that may reach any host', ({ real }) => noteChange(real.clusterCache, 'headnode', 'site')],
   ['a wait', ({ real }) => pause(real, 1)],
+  ['a prompt', ({ real }) => forgettingReads({ prompt: async () => '' }, real.clusterCache).prompt('Go on?')],
   ['ten seconds', ({ clock }) => Object.assign(clock, { ms: 10_000 })],
-])('what was handed over is read again after %s', async (_, happen) => {
-  const scene = runWithHost();
-  await scene.check(scene.dry);
-  handOverReads(scene.real.clusterCache);
+])('an answer about the set-up is read again after %s', async (_, happen) => {
+  const scene = runWithHosts();
+  await scene.check(scene.real);
   await happen(scene);
   expect(await scene.check(scene.real)).toBe(2);
 });
 
+test('a change of files on one host leaves the answers of the others', async () => {
+  const { real, other, check } = runWithHosts();
+  await Promise.all([check(real), check(other)]);
+  noteChange(real.clusterCache, 'node001', 'host');
+  expect([await check(real), await check(other)]).toEqual([2, 1]);
+});
+
 test('taking the lock outdates the reading of the cluster, but not the settings of a host', async () => {
-  const { real, dry, check, ask } = runWithHost();
+  const { real, dry, check, ask } = runWithHosts();
   expect([await check(dry), await ask(dry)]).toEqual([1, 1]);
-  forgetLiveReads(real.clusterCache);
+  noteChange(real.clusterCache, 'node001', 'own-keys');
   expect([await check(dry), await ask(dry)]).toEqual([1, 2]);
 });

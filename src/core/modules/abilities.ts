@@ -162,7 +162,8 @@ export interface IsInstant {
 export interface ChecksSetup<P extends TObject> {
   /**
    * Returns true if `observe` does not wait with these parameters, and reads only how hosts are set up, which does not
-   * change by itself. It then shares its reads with other such tasks of the dry run, and may start before its turn.
+   * change by itself. It then shares its reads with other such tasks, and in a dry run may start before its turn.
+   * Each command of its `apply` must change only the host on which it runs.
    */
   readonly checksSetup?: (params: Static<P>) => boolean;
 }

@@ -22,6 +22,8 @@ export const checkKey = ({ kind, subjects }: Measurement): string => [kind, ...s
 /** Chooses the costly checks of an examination. The members' health and the alarms are always checked. */
 export interface ExaminationScope {
   readonly connections: boolean;
+  /** Limits the connections between peers to those that begin or end at one of these hosts. */
+  readonly linksOf?: readonly string[] | undefined;
   /** The hosts of the members through which a write is tried; all voters if absent. */
   readonly writesThrough?: readonly string[] | undefined;
 }

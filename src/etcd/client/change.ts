@@ -2,7 +2,7 @@ import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { ClusterCache, Host } from '../../core/host.ts';
 import { WITHOUT_PROXY } from '../../host/read-command.ts';
-import { AGAIN, poll, retry } from '../../host/retry.ts';
+import { AGAIN, pause, poll, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
@@ -45,7 +45,7 @@ export async function addLearner(
   }: { readonly name: string; readonly peerUrl: string; readonly otherPeerUrls?: readonly string[] },
 ): Promise<void> {
   const waitMs = (removals.get(host.clusterCache) ?? -Infinity) + AFTER_REMOVE_MS - host.clock.now();
-  if (waitMs > 0) await host.clock.sleep(waitMs, host.signal);
+  if (waitMs > 0) await pause(host, waitMs);
   let retries = 0;
   await poll(host, UNHEALTHY_PAUSE_MS, async () => {
     const { client, cluster } = await readCluster(host, access);

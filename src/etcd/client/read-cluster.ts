@@ -33,7 +33,7 @@ export async function readCluster(asker: Probe, access: ClusterAccess): Promise<
   // Finding out that there is no quorum takes seconds, so tasks share that answer too.
   const look = () => readNow(probe, access).catch(keepNoQuorum);
   const key = `cluster ${JSON.stringify(access)}`;
-  const view = await (probe.frozen ? probe.memo(key, look) : sharedRead(probe, key, SHARED_MS, look));
+  const view = await (probe.frozen ? probe.memo(key, look) : sharedRead(probe, { key, topic: 'members' }, look));
   if (view instanceof Failure) throw view;
   return {
     client: { ...view.client, probe: otherHost(probe, view.client.probe.name) },
@@ -45,9 +45,6 @@ function keepNoQuorum(error: unknown): Failure {
   if (error instanceof Failure && error.code === 'no-quorum') return error;
   throw error;
 }
-
-/** In check mode, tasks that follow each other within this time share one read. */
-const SHARED_MS = 1000;
 
 /** The results of the last reads, which a quick read can confirm. */
 const lastLooks = new WeakMap<ClusterCache, Map<string, ClusterView>>();

@@ -18,7 +18,7 @@ const ALARMS = ['NOSPACE', 'CORRUPT'];
 export async function examine(
   host: Host,
   access: ClusterAccess,
-  { connections, writesThrough }: ExaminationScope,
+  { connections, linksOf, writesThrough }: ExaminationScope,
 ): Promise<readonly Measurement[] | undefined> {
   const view = await orNothing(() => readCluster(host, access));
   if (!view?.cluster.linearizable) return undefined;
@@ -28,7 +28,7 @@ export async function examine(
     ({ member, on }) => member.role === 'voter' && member.health === 'healthy' && (writesThrough?.includes(on) ?? true),
   );
   const [tried, writes] = await Promise.all([
-    connections ? tryConnections(host, view, access) : [],
+    connections ? tryConnections(host, view, access, linksOf) : [],
     Promise.all(writers.map(({ member, on }) => checkWrite(host, client, member, on))),
   ]);
   const serving = members.map(({ member, on }) =>

@@ -10,9 +10,6 @@ import { type Connection, tryConnections } from '../client/paths/connections.ts'
 import { readCluster } from '../client/read-cluster.ts';
 import { readSettings } from '../client/read-settings.ts';
 
-/** The tasks of a dry run share one test of the connections for this long. */
-const SHARED_MS = 10_000;
-
 /**
  * Returns a refusal if the member on `host` would not get its connections with the voters on `peers` back. It needs
  * positive evidence, and gives way to a restart that may be the repair.
@@ -46,7 +43,7 @@ async function readConnections(probe: Probe, { access }: ServiceRisk): Promise<r
   const read = async () =>
     (await orNothing(async () => tryConnections(live, await readCluster(live, access), access))) ?? [];
   const key = `connections ${JSON.stringify(access)}`;
-  return await (probe.frozen ? probe.memo(key, read) : sharedRead(probe, key, SHARED_MS, read));
+  return await (probe.frozen ? probe.memo(key, read) : sharedRead(probe, { key, topic: 'setup' }, read));
 }
 
 /** True if a restart would load other settings or authorities, so that its connections cannot be predicted. */

@@ -6,7 +6,7 @@ import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { AGAIN, pause, poll } from '../../host/retry.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
 import { command } from '../../platforms/bcm/script.ts';
@@ -303,7 +303,7 @@ async function confirmInstall(host: Host, given: Params): Promise<void> {
       if (!(error instanceof Failure) || error.code !== 'bcm-refused') throw error;
       refusal = ` (${error.message})`;
     }
-    await host.clock.sleep(POLL_MS, host.signal);
+    await pause(host, POLL_MS);
   }
   throw new Failure(
     'timed-out',

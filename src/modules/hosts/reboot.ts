@@ -3,6 +3,7 @@ import type { Host } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { bootOf } from '../../host/boot.ts';
+import { pause } from '../../host/retry.ts';
 import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
 import { commandRisks } from '../commands/command-risks.ts';
 import { splitWords } from '../commands/command-words.ts';
@@ -57,13 +58,13 @@ export const reboot = act({
   async apply(host, { reboot_timeout, pre_reboot_delay, post_reboot_delay, reboot_command, test_command }) {
     const startedMs = host.clock.now();
     const before = await bootOf(host);
-    if (pre_reboot_delay > 0) await host.clock.sleep(pre_reboot_delay * 1000, host.signal);
+    if (pre_reboot_delay > 0) await pause(host, pre_reboot_delay * 1000);
     await restart(host, wordsOf(reboot_command));
     await untilReachable(host, { timeoutS: reboot_timeout, sleepS: SLEEP_S }, async () => {
       if ((await bootOf(host)) === before) return false;
       return (await host.run(wordsOf(test_command))).code === 0;
     });
-    if (post_reboot_delay > 0) await host.clock.sleep(post_reboot_delay * 1000, host.signal);
+    if (post_reboot_delay > 0) await pause(host, post_reboot_delay * 1000);
     return { rebooted: true, elapsed: (host.clock.now() - startedMs) / 1000 };
   },
 });

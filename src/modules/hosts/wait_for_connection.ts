@@ -3,7 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { AGAIN, pause, poll } from '../../host/retry.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
@@ -30,7 +30,7 @@ export const waitForConnection = observe({
   foresees: true,
   async observe(probe, { timeout, delay, sleep }) {
     const startedMs = probe.clock.now();
-    if (delay > 0 && !probe.check) await probe.clock.sleep(delay * 1000, probe.signal);
+    if (delay > 0 && !probe.check) await pause(probe, delay * 1000);
     await untilReachable(probe, { timeoutS: timeout, sleepS: sleep }, async () => {
       await probe.read(readCommand(['true']));
       return true;

@@ -43,11 +43,6 @@ import { readInherited, readYesNo } from './values.ts';
 const READ_LIMIT_MS = 60_000;
 const COMMIT_LIMIT_MS = 180_000;
 
-/**
- * How long the results of reads are reused, which is enough for a dry run. Each change reads again before it is made.
- */
-const SHARED_MS = 10_000;
-
 /** cmsh did not run, or its output could not be parsed. */
 export class Unreadable extends Error {}
 
@@ -57,7 +52,7 @@ export class Unreadable extends Error {}
 export async function ask(probe: Probe, cmsh: string, commands: readonly string[]): Promise<string | undefined> {
   const path = await pathOf(probe, cmsh);
   const options: RunOptions = { input: scriptText(commands), timeoutMs: READ_LIMIT_MS };
-  const out = await sharedOutput(probe, readCommand(invocation(INPUT_FILE, path), options), SHARED_MS);
+  const out = await sharedOutput(probe, 'setup', readCommand(invocation(INPUT_FILE, path), options));
   const problem = problemIn(out);
   if (problem === undefined) return out.stdout;
   if (problem.kind === 'missing') return undefined;

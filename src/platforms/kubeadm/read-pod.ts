@@ -47,9 +47,6 @@ export interface PodState {
 
 const podCommand = () => readCommand(['sh', '-c', READ_STATIC_POD], { timeoutMs: 10_000 });
 
-/** How long the tasks of a dry run share the settings of a host. */
-const SHARED_MS = 5000;
-
 /**
  * Reads the state of etcd's static pod. Throws Failure `unknown-state` if the output is truncated, and passes on errors
  * from `read`.
@@ -60,7 +57,7 @@ export async function readPod(host: Probe): Promise<PodState> {
 
 /** Like `readPod`, but simultaneous callers and the tasks of a dry run share the result. Do not use it in a wait. */
 export async function readSharedPod(host: Probe): Promise<PodState> {
-  return podStateIn(await sharedOutput(host, podCommand(), SHARED_MS), host);
+  return podStateIn(await sharedOutput(host, 'setup', podCommand()), host);
 }
 
 function podStateIn({ stdout }: Out, host: Probe): PodState {

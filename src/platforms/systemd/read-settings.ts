@@ -16,15 +16,12 @@ import { assignments, launchOf, loadedService, orderDropIns, specifiersOf, writt
 
 const TIMEOUT_MS = 10_000;
 
-/** How long the tasks of a dry run share the settings of a host. */
-const SHARED_MS = 5000;
-
 /**
  * Reads, with one command, whether etcd is set up on a host, its running settings, and the settings for its next start.
  */
 export async function readUnitSettings(probe: Probe, unit = 'etcd', isStartedByUnit = true): Promise<HostSettings> {
   const command = readCommand(['sh', '-c', READ_SETTINGS, 'settings', unit], { timeoutMs: TIMEOUT_MS });
-  const out = await sharedOutput(probe, command, SHARED_MS);
+  const out = await sharedOutput(probe, 'setup', command);
   const settings = parseSettings(out.stdout, unit, isStartedByUnit);
   if (settings) return settings;
   throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {

@@ -18,7 +18,7 @@ export const etcdAsUnit = {
 
   async readMemberData(host, { dataDir, walDir }) {
     const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
-    return (await sharedOutput(host, readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }), 0)).stdout;
+    return (await sharedOutput(host, 'data', readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
   },
 
   async findEtcdctl(host, program) {

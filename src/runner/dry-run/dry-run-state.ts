@@ -9,6 +9,7 @@ import type { Consent } from './consent.ts';
 import { type DryRunRecorder, withStartedLearners } from './dry-run-recorder.ts';
 import { ExpectedOverlays } from './expected-overlays.ts';
 import { backupsOf, KeptFiles } from './kept-files.ts';
+import { ProofForecast } from './proof-forecast.ts';
 
 export interface DryRunSurroundings {
   readonly check: boolean;
@@ -27,7 +28,8 @@ export class DryRunState implements DryRun {
   /** All assessed risks with their verdicts, in order. */
   readonly plannedChanges: PlannedChange[] = [];
   readonly expectedOverlays = new ExpectedOverlays();
-  readonly keptFiles = new KeptFiles();
+  readonly proofForecast = new ProofForecast();
+  readonly #keptFiles = new KeptFiles();
   /** Only in a simulation: the changes that BCM will make by itself before the next change. */
   readonly #pendingEffects: Risk[] = [];
   readonly #manualTasks = new Map<string, ManualTask>();
@@ -40,6 +42,11 @@ export class DryRunState implements DryRun {
 
   get hasSkippedChanges(): boolean {
     return this.#hasSkippedChanges;
+  }
+
+  /** The warnings that belong to the plan as a whole. */
+  get warnings(): readonly string[] {
+    return [...this.#keptFiles.warnings, ...this.proofForecast.warnings];
   }
 
   get allowed(): readonly string[] {
@@ -94,7 +101,7 @@ export class DryRunState implements DryRun {
   }
 
   async noteKeptFiles(probe: Probe, files: readonly KeptFile[], risks: readonly Risk[]): Promise<void> {
-    await this.keptFiles.note(probe, [...files, ...backupsOf(risks)]);
+    await this.#keptFiles.note(probe, [...files, ...backupsOf(risks)]);
   }
 
   noteManualSteps(where: Where, byHand: ByHand): void {

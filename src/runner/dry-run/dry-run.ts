@@ -90,7 +90,7 @@ export async function runDry<P extends CheckPass>(
   const { pass, dryRun } = checked;
   await runPlays(plan, pass);
   if (skippedNothing(checked)) return { checked, events };
-  for (const message of dryRun.keptFiles.warnings) deps.emit({ type: 'warning', message });
+  for (const message of dryRun.warnings) deps.emit({ type: 'warning', message });
 
   const faults = [...pass.failedHosts.values()];
   throwUnreachable(faults);

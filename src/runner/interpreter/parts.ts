@@ -15,6 +15,7 @@ import type { ConnectionOptions } from './hosts/host.ts';
 
 /** One attempt of a task on one host, with valid parameters. */
 export interface Attempt {
+  readonly play: Play;
   readonly task: Task;
   readonly where: Where;
   readonly params: Readonly<Record<string, Json>>;

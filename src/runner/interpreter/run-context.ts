@@ -1,4 +1,5 @@
 import type { RunEvent } from '../../core/event.ts';
+import type { Waiter } from '../../host/retry.ts';
 import type { RunDeps } from '../run-deps.ts';
 import type { TaskFault } from './fault.ts';
 import type { Connections } from './hosts/connections.ts';
@@ -23,4 +24,9 @@ export interface RunContext {
    * still run after most faults.
    */
   halted(cleaning: boolean): TaskFault | undefined;
+}
+
+/** Returns what `pause`, `poll` and `retry` need for a wait outside of a module. */
+export function waiterOf({ deps, connections }: RunContext, signal: AbortSignal = deps.abort): Waiter {
+  return { clock: deps.clock, signal, clusterCache: connections.clusterCache };
 }

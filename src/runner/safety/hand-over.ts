@@ -2,13 +2,13 @@
 // the members never do.
 import { isDeepStrictEqual } from 'node:util';
 import type { MembershipView } from '../../core/guard.ts';
-import { forgetSharedReads, handOverReads } from '../../host/shared-reads.ts';
+import { forgetSharedReads } from '../../host/shared-reads.ts';
 import { readMembership } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
 
 /**
  * Call this before the dry run, with the members at that time. Returns the function to call once the changes are
- * confirmed and the lock is taken. It hands the reads over only if the run has asked nobody, continues no earlier
+ * confirmed and the lock is taken. It keeps the answers only if the run has asked nobody, continues no earlier
  * process, and finds no sign that another run or a person has changed the cluster meanwhile.
  */
 export function prepareHandOver(safety: SafetyState, before: MembershipView | undefined): () => Promise<void> {
@@ -19,8 +19,7 @@ export function prepareHandOver(safety: SafetyState, before: MembershipView | un
   const wasLocked = before !== undefined && before.quorumStatus.spareVoters >= 0 && safety.locks.mayBeTaken();
   return async () => {
     const isUnchanged = !(await wasLocked) && isSameCluster(before, await readMembership(safety));
-    if (isUnchanged) handOverReads(clusterCache);
-    else forgetSharedReads(clusterCache);
+    if (!isUnchanged) forgetSharedReads(clusterCache);
   };
 }
 

@@ -99,7 +99,7 @@ export class Locks {
       signal: new AbortController().signal,
       clock: this.#deps.clock,
       check: false,
-      writesOnlyOwnKeys: true as const,
+      reach: 'own-keys' as const,
       assumed: [],
       progress: () => {},
     };

@@ -53,7 +53,7 @@ export function probeForRun(host: string, run: RunContext, assumed?: readonly Ri
 
 /** A host for examining a cluster outside of any task, which includes a request that raft must commit. */
 export function hostForRun(host: string, run: RunContext): Host {
-  return hostOf(host, optionsForRun(run));
+  return hostOf(host, { ...optionsForRun(run), reach: 'own-keys' });
 }
 
 /** Watches the members until `signal` fires, if a task of the plan counts the time in which they were seen healthy. */

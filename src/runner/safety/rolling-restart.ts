@@ -81,7 +81,7 @@ export async function waitForHealthyMembers(
 export async function waitForMembers(
   isBack: (view: MembershipView) => boolean,
   readMembers: () => Promise<MembershipView | undefined>,
-  { clock, signal, progress }: ConnectionOptions,
+  { clock, signal, progress, connections: { clusterCache } }: ConnectionOptions,
 ): Promise<MembershipView | undefined> {
   const until = clock.now() + BACK_MS;
   const look = async () => {
@@ -91,5 +91,5 @@ export async function waitForMembers(
     return AGAIN;
   };
   // The change is already made, so a stop request takes effect only at the next poll.
-  return await poll({ clock, signal: new AbortController().signal }, 1000, look);
+  return await poll({ clock, clusterCache, signal: new AbortController().signal }, 1000, look);
 }

@@ -4,6 +4,7 @@ import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import type { Measurement } from '../../../core/survey/checks.ts';
+import { sharedRead } from '../../../host/shared-reads.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import { certificateForPeers } from '../../model/settings.ts';
 import { openClient, otherHost } from '../client.ts';
@@ -24,12 +25,14 @@ interface Hosted {
 
 /**
  * Opens a new connection from each healthy member's host to each healthy peer, with that member's own certificate, and
- * one as a client to each healthy voter from another member's host.
+ * one as a client to each healthy voter from another member's host. With `linksOf`, the connections of peers are
+ * limited to those that begin or end at one of these hosts.
  */
 export async function tryConnections(
   probe: Probe,
   { cluster, client }: ClusterView,
   access: ClusterAccess,
+  linksOf?: readonly string[],
 ): Promise<readonly Connection[]> {
   const healthy = cluster.members.flatMap((member): Hosted[] => {
     const host = nodeOf(probe, member);
@@ -44,7 +47,8 @@ export async function tryConnections(
     const from = otherHost(probe, name);
     const peers = healthy.some(({ host }) => host === name) ? healthy.filter(({ host }) => host !== name) : [];
     const served = healthy.filter(({ member }, i) => member.role === 'voter' && clientHostOf(i) === name);
-    const routes = await Promise.all([peerRoutes(from, peers), clientRoutes(from, served, access)]);
+    const isWanted = ({ host }: Hosted): boolean => !linksOf || linksOf.includes(name) || linksOf.includes(host);
+    const routes = await Promise.all([peerRoutes(from, peers.filter(isWanted)), clientRoutes(from, served, access)]);
     return await followRoutes(from, routes.flat());
   });
   const paths = (await Promise.all(fromEachHost)).flat();
@@ -57,7 +61,9 @@ export async function tryConnections(
 
 async function peerRoutes(from: Probe, peers: readonly Hosted[]): Promise<readonly Route[]> {
   if (peers.length === 0) return [];
-  const files = certificateForPeers((await orNothing(() => readSettings(from)))?.running);
+  const question = { key: `launch on ${from.name}`, topic: 'launch', host: from.name } as const;
+  const settings = await orNothing(() => sharedRead(from, question, () => readSettings(from)));
+  const files = certificateForPeers(settings?.running);
   return peers.flatMap(({ member }) =>
     member.peerUrls.map((url): Route => ({ user: 'peer', url, memberId: member.id, files })),
   );

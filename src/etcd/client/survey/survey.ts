@@ -134,13 +134,11 @@ export function storedClusterIn(survey: Survey): Cluster | undefined {
   return chosen && storedCluster(chosen, survey.hosts);
 }
 
-/** How long the tasks of a dry run share one survey. That is safe because they only display its members. */
-const SHARED_MS = 60_000;
-
 /** Reads the members from the database files, for a cluster without quorum. */
 export async function readStoredCluster(probe: Probe, access: ClusterAccess): Promise<Cluster | undefined> {
   const survey = () => surveyCluster(probe, access);
-  return storedClusterIn(await sharedRead(probe, `survey of ${cacheKey(access)}`, SHARED_MS, survey));
+  // Without a quorum, the stored members cannot change by themselves.
+  return storedClusterIn(await sharedRead(probe, { key: `survey of ${cacheKey(access)}`, topic: 'setup' }, survey));
 }
 
 /** Returns the clusters other than the user's that have a running etcd. Leftover data alone are harmless. */

@@ -17,7 +17,8 @@ import type { Login } from '../../../core/inventory.ts';
 import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import { forgetLiveReads, forgetSharedReads } from '../../../host/shared-reads.ts';
+import type { Reach } from '../../../host/freshness.ts';
+import { noteChange } from '../../../host/shared-reads.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
 
@@ -47,8 +48,8 @@ export interface ConnectionOptions {
   readonly frozen?: true | undefined;
   readonly diff?: true | undefined;
   readonly takesRecentReadings?: true | undefined;
-  /** Set for the lock and the identity, whose commands leave the files and the settings of hosts as they are. */
-  readonly writesOnlyOwnKeys?: true;
+  /** How far the effect of the commands can reach. By default, they may change any host. */
+  readonly reach?: Reach;
   /** Sets `Job.isPipelined` on read-only jobs. */
   readonly isPipelined?: true;
   readonly assumed: readonly Risk[];
@@ -127,13 +128,8 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
 
 /** Access that can change a host; only `apply` in a real run gets one. */
 export function hostOf(name: string, connectionOptions: ConnectionOptions): Host {
-  const { connections, signal } = connectionOptions;
-  const forget = connectionOptions.writesOnlyOwnKeys ? forgetLiveReads : forgetSharedReads;
-  const changed = (): void => {
-    const { clusterCache } = connections;
-    clusterCache.writeCounts.set(name, (clusterCache.writeCounts.get(name) ?? 0) + 1);
-    forget(clusterCache);
-  };
+  const { connections, signal, reach = 'site' } = connectionOptions;
+  const changed = (): void => noteChange(connections.clusterCache, name, reach);
   return {
     ...probeOf(name, connectionOptions),
     run: async (argv: readonly string[], { stop, cleansUp, ...options }: RunOptions = {}) => {

@@ -2,8 +2,10 @@ import { Failure } from '../../../core/failure.ts';
 import type { Include, LateSteps, Loop, Step } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { Unknown, unknownIn, type Value } from '../../../core/value.ts';
+import { pause } from '../../../host/retry.ts';
 import type { Faults } from '../fault.ts';
 import { commonFields, failedRegister, loopResult, skippedRegister, withItem } from '../result.ts';
+import { waiterOf } from '../run-context.ts';
 import type { HostContext, RunSteps, StepContext } from '../state/host-context.ts';
 import type { Pass } from '../state/pass.ts';
 import { enteringHosts } from '../tasks/once.ts';
@@ -102,7 +104,7 @@ export async function runInclude(
 
   const longest = Math.max(0, ...[...iterationsByHost.values()].map(iterations => iterations.length));
   for (let index = 0; index < longest; index += 1) {
-    if (index > 0) await pause(include, contexts[0], stepContext);
+    if (index > 0) await pauseBetweenItems(include, contexts[0], stepContext);
     const entries: Entry[] = [];
     const known = new Map<string, Late>();
     for (const context of contexts) {
@@ -287,12 +289,12 @@ function inRole({ role }: Include, names: Names, pass: Pass): Names {
 }
 
 /** Waits between two iterations. A stop ends the wait; the next step then detects it. */
-async function pause(
+async function pauseBetweenItems(
   include: Include,
   context: HostContext | undefined,
   { pass, cleaning }: StepContext,
 ): Promise<void> {
   const pauseS = context && numberIfKnown(include.loop?.pause, context.names, 'pause');
   if (!pauseS || !pass.resume.isLive(context.host)) return;
-  await pass.deps.clock.sleep(pauseS * 1000, pass.waitSignal(cleaning)).catch(() => {});
+  await pause(waiterOf(pass, pass.waitSignal(cleaning)), pauseS * 1000).catch(() => {});
 }

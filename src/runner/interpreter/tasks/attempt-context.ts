@@ -76,7 +76,7 @@ export async function attemptContext(
 
 /**
  * Returns the probe for one call of the module's `observe`. Only a task that changes nothing takes answers from the dry
- * run, so a change always starts from the present state.
+ * run, so a change never rests on what was read before the lock was taken.
  */
 export function probeForObservation({ task, params, probe }: AttemptContext): Probe {
   const { module } = task;

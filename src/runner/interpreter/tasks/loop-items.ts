@@ -1,8 +1,10 @@
 import type { Loop } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
+import { pause } from '../../../host/retry.ts';
 import { isCatchable, type TaskFault, worstOf } from '../fault.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
 import { type ExecutionResult, loopResult, loopStatus, withItem } from '../result.ts';
+import { waiterOf } from '../run-context.ts';
 import { hiddenLabel } from '../state/no-log.ts';
 import { reportRecollection } from '../state/report.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
@@ -87,7 +89,7 @@ async function runInOrder(
   const results: ExecutionResult[] = [];
   for (const [index, iteration] of iterations.entries()) {
     if (index > 0 && pauseMs > 0 && pass.resume.isLive(where.host))
-      await pass.deps.clock.sleep(pauseMs, pass.waitSignal(cleaning)).catch(() => {});
+      await pause(waiterOf(pass, pass.waitSignal(cleaning)), pauseMs).catch(() => {});
     const halted = pass.halted(cleaning);
     if (halted) return { results, halted };
     const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);

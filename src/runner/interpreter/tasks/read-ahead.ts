@@ -5,15 +5,13 @@
 import type { ObserveModule } from '../../../core/module.ts';
 import type { Step, Task } from '../../../core/plan.ts';
 import { Unknown } from '../../../core/value.ts';
+import { isFresh } from '../../../host/freshness.ts';
 import { probeOf } from '../hosts/host.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import type { Window } from '../state/read-ahead-state.ts';
 import { valuesLayer } from '../variables/scope.ts';
 import { type AttemptContext, probeForObservation } from './attempt-context.ts';
 import { foresee, MOST_AHEAD } from './foresee.ts';
-
-/** The maximum age of a read-ahead request whose answer may still be used. */
-const FRESH_MS = 5_000;
 
 /**
  * Starts prefetching the reads of this task and the following ones, unless an earlier task has already done so. Never
@@ -49,8 +47,8 @@ export async function startReadAhead(
 /** Returns the module's prefetched result, or runs the module now. */
 export function observeOrTakeAnswer(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
   const window = attempt.pass.readAhead.windows.get(attempt.where.host);
-  const isFresh = window && attempt.probe.clock.now() - window.requestedAtMs < FRESH_MS;
-  const answer = isFresh ? window.answers.get(keyOf(attempt)) : undefined;
+  const stands = window && isFresh('series', attempt.probe.clock.now() - window.requestedAtMs);
+  const answer = stands ? window.answers.get(keyOf(attempt)) : undefined;
   window?.answers.delete(keyOf(attempt));
   return answer ?? module.observe(probeForObservation(attempt), attempt.params);
 }

@@ -3,6 +3,7 @@ import type { Template } from '../../../core/template.ts';
 import { type RetryOptions, retry } from '../../../host/retry.ts';
 import { faultOf, isCatchable, type TaskFault } from '../fault.ts';
 import { failedRegister, type ModuleOutcome } from '../result.ts';
+import { waiterOf } from '../run-context.ts';
 import { allHold, numberIfKnown, withRegister } from '../variables/values.ts';
 import type { Retry } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
@@ -37,11 +38,7 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
   };
   const isCounted = task.until.length > 0 || task.retries !== undefined;
 
-  const waiter = {
-    clock: pass.deps.clock,
-    signal: pass.waitSignal(cleaning),
-    clusterCache: pass.connections.clusterCache,
-  };
+  const waiter = waiterOf(pass, pass.waitSignal(cleaning));
   const options: RetryOptions = {
     retries: attempts - 1,
     delayMs,

@@ -114,7 +114,9 @@ async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attem
 export async function predictCommand(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
   const { safety, where } = attempt;
   const cluster = endangeredCluster(risks, attempt);
-  if (!cluster || safety.dryRun.assumed.some(({ kind }) => kind === 'opaque')) return;
+  if (!cluster) return;
+  safety.dryRun.proofForecast.noteCommand(attempt.play, where.on);
+  if (safety.dryRun.assumed.some(({ kind }) => kind === 'opaque')) return;
   const verdict = verdictOnCommand(risks, await readMembership(safety, safety.dryRun.assumed, cluster), attempt);
   if (!verdict) return;
   safety.dryRun.plannedChanges.push(plannedChange(where, verdict));

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import type { WatchedVoter, Where } from '../../../core/event.ts';
 import type { ClusterAccess, MembershipView } from '../../../core/guard.ts';
+import { isFresh } from '../../../host/freshness.ts';
 import { Semaphore } from '../../interpreter/parallel.ts';
 import type { ClusterContext } from '../cluster-context.ts';
 import {
@@ -15,12 +16,6 @@ import {
   watchMembership,
 } from '../membership.ts';
 import { haltIfClusterFounded } from '../other-clusters.ts';
-
-/**
- * How long consecutive commands may share one membership check. After this time, the check follows the current command,
- * so that warnings are not delayed.
- */
-const SERIES_MS = 5_000;
 
 /** Consecutive commands whose effect on the members has not been checked yet. */
 interface Series {
@@ -78,7 +73,8 @@ export class CommandWatch {
       this.#series ??= { names: new Set(), hosts: new Set(), startMs };
       this.#series.names.add(name);
       this.#series.hosts.add(on);
-      if (clock.now() - this.#series.startMs >= SERIES_MS) await this.compare();
+      // A long series is compared in between, so that warnings are not delayed.
+      if (!isFresh('series', clock.now() - this.#series.startMs)) await this.compare();
     };
   }
 
@@ -120,7 +116,7 @@ export class CommandWatch {
     const { history, deps } = this.#safety;
     const { access } = cluster;
     const last = history.lastReading(access);
-    if (last && deps.clock.now() - last.atMs < SERIES_MS) return last.view;
+    if (last && isFresh('series', deps.clock.now() - last.atMs)) return last.view;
     const reading = this.#readings.get(access) ?? watchMembership(this.#safety, cluster);
     this.#readings.set(access, reading);
     return await reading.finally(() => this.#readings.delete(access));

@@ -4,9 +4,10 @@ import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
 import type { MembershipView } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
-import { AGAIN, poll } from '../../../host/retry.ts';
+import { AGAIN, pause, poll } from '../../../host/retry.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/dry-run.ts';
+import { waiterOf } from '../../interpreter/run-context.ts';
 import { describeLoss, isLower, mayLower, votersOf } from '../fault-tolerance.ts';
 import type { MemberState } from '../member-record.ts';
 import { clusterAt, hostOfViewMember, ownCluster, watchMembership } from '../membership.ts';
@@ -47,7 +48,7 @@ async function compareVoters(
   isJustRead: boolean,
   safety: SafetyState,
 ): Promise<void> {
-  const { clock, abort } = safety.deps;
+  const { clock } = safety.deps;
   const expected = safety.history.at(cluster.access);
   const before = expected?.first;
   if (!before && !isJustRead) {
@@ -63,7 +64,7 @@ async function compareVoters(
   const deadlineMs = clock.now() + SETTLE_MS;
   let after = isJustRead ? expected.latest : await watchMembership(safety, cluster);
   while (isWorse(after) && clock.now() < deadlineMs) {
-    await clock.sleep(POLL_MS, abort);
+    await pause(waiterOf(safety), POLL_MS);
     after = await watchMembership(safety, cluster);
   }
   if (!isWorse(after)) return;
@@ -107,9 +108,9 @@ function isAcceptedLoss(before: MembershipView, after: MembershipView | undefine
 /** Compares the alarms and the writes, and the connections if a member is still unproven. */
 async function compareChecks(proof: ClusterProof, safety: SafetyState): Promise<void> {
   if (proof.isEmpty || safety.consent.allows(MEMBER_HARMED)) return;
-  const { clock, abort } = safety.deps;
+  const { clock } = safety.deps;
   const deadlineMs = clock.now() + SETTLE_MS;
-  const [worse] = await poll({ clock, signal: abort }, POLL_MS, async () => {
+  const [worse] = await poll(waiterOf(safety), POLL_MS, async () => {
     // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
     const checks =
       (await examine(proof, { connections: safety.members.touchedIn(proof.access).size > 0 }, safety)) ?? [];

@@ -9,7 +9,7 @@ export class ClusterProof {
   readonly access: ClusterAccess;
   /** The hosts whose connections this process has tested. */
   readonly connectedHosts = new Set<string>();
-  /** The last examination of the connections, until the next change. */
+  /** The last examination of all connections, until the next change. */
   latest: { readonly checks: readonly Measurement[]; readonly atMs: number } | undefined;
   readonly #passed: Set<string>;
   #recorded: RunEvent | undefined;

@@ -4,6 +4,7 @@ import { Failure, Refused, Unreachable } from '../../../core/failure.ts';
 import type { ExaminationScope, Measurement } from '../../../core/survey/checks.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
+import { waiterOf } from '../../interpreter/run-context.ts';
 import { clusterAt, hostForRun, watchMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import type { ClusterProof } from './proof-log.ts';
@@ -109,22 +110,32 @@ export async function proveBeforeStopping(safety: SafetyState): Promise<void> {
 }
 
 /**
+ * What follows a proof.
+ * - `guard`: a change that a guard judges. A member that is down stays unproven, and the guard names the risk.
+ * - `touch`: a command or a file for another member, whose own proof comes next. Connections between two untouched
+ *   peers are left to the last proof of such a series.
+ */
+type Sequel = 'guard' | 'touch' | 'nothing';
+
+/**
  * Proves that the members on `hosts` serve, take writes and accept new connections as well as before. Throws `Refused`
- * if they don't. With `leavesDownToGuard`, a member that is down stays unproven, and the guard names the risk.
+ * if they don't.
  */
 export async function proveMembers(
   proof: ClusterProof,
   hosts: readonly string[],
   safety: SafetyState,
-  leavesDownToGuard = false,
+  sequel: Sequel = 'nothing',
 ): Promise<void> {
   if (hosts.length === 0) return;
-  const { clock, abort } = safety.deps;
+  const { clock } = safety.deps;
   const touched = safety.members.touchedIn(proof.access);
+  const leavesDownToGuard = sequel === 'guard';
+  const scope = { connections: true, linksOf: sequel === 'touch' ? hosts : undefined, writesThrough: hosts };
   const isJudgedByGuard = leavesDownToGuard || allowsVotersDown(safety);
   const deadlineMs = clock.now() + GRACE_MS;
-  const { checks, worse } = await poll({ clock, signal: abort }, POLL_MS, async () => {
-    const found = await examine(proof, { connections: true, writesThrough: hosts }, safety);
+  const { checks, worse } = await poll(waiterOf(safety), POLL_MS, async () => {
+    const found = await examine(proof, scope, safety);
     const checks = (found ?? hosts.map(withoutQuorum)).filter(check => concerns(check, hosts, touched));
     const worse = proof.worseAmong(checks).filter(({ kind }) => !(isJudgedByGuard && kind === 'serves'));
     return worse.length > 0 && clock.now() < deadlineMs ? AGAIN : { checks, worse };
@@ -179,7 +190,7 @@ export async function examine(
   const { access, hosts } = clusterAt(proof.access, safety);
   const [host] = hosts;
   const checks = host === undefined ? undefined : await deps.guard.examine(hostForRun(host, safety), access, scope);
-  if (checks && scope.connections) {
+  if (checks && scope.connections && !scope.linksOf) {
     proof.latest = { checks, atMs: deps.clock.now() };
     for (const { kind, result, subjects } of checks)
       if (kind === 'serves' && result === 'passed') for (const one of subjects) proof.connectedHosts.add(one);

@@ -2,6 +2,7 @@
 
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import type { FileRisk, Risk } from '../../../core/guard.ts';
+import { isFresh } from '../../../host/freshness.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import { clusterOn, clusterToProve, memberOn } from '../membership.ts';
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
@@ -47,7 +48,7 @@ export async function proveEarlierMembers(
   // Whatever has happened to the others, a member that is down already has nothing to lose.
   if (healthyAmong(hosts, cluster, safety).length === 0) return;
   const earlier = [...safety.members.touchedIn(cluster.access).keys()].filter(host => !hosts.includes(host));
-  await proveMembers(proof, earlier, safety, isGuarded);
+  await proveMembers(proof, earlier, safety, isGuarded ? 'guard' : 'touch');
   if (expects === 'proof') await examineNewMembers(proof, healthyAmong(hosts, cluster, safety), safety);
 }
 
@@ -77,15 +78,12 @@ function healthyAmong(hosts: readonly string[], { access }: ClusterHosts, safety
   return hosts.filter(host => memberOn(host, view, safety)?.health === 'healthy');
 }
 
-/** A guard may rely on an examination of this age, if the run has touched nothing since. */
-const FRESH_MS = 2_000;
-
 /** True if the run has just tested all connections between the member on `host` and its peers, and they work. */
 export function hasProvenConnections(host: string, { proofs, deps }: SafetyState): boolean {
   return proofs.clusters.some(({ latest }) => {
     const checks = latest?.checks.filter(({ kind, subjects }) => kind === 'peer' && subjects.includes(host)) ?? [];
-    const isFresh = latest !== undefined && deps.clock.now() - latest.atMs < FRESH_MS;
-    return isFresh && checks.length > 0 && checks.every(({ result }) => result === 'passed');
+    const stands = latest !== undefined && isFresh('members', deps.clock.now() - latest.atMs);
+    return stands && checks.length > 0 && checks.every(({ result }) => result === 'passed');
   });
 }
 

@@ -20,8 +20,9 @@ export async function applyWatched<T>(
 ): Promise<T> {
   const { beforeWrite, end } = await change.watch();
   const options = isReadOnly(task, params) ? connectionOptions : { ...connectionOptions, beforeChange: beforeWrite };
+  const reach = task.module.checksSetup?.(params) ? 'host' : 'site';
   try {
-    return await apply(hostOf(where.on, routeOfChange(change.risks, options)));
+    return await apply(hostOf(where.on, routeOfChange(change.risks, { ...options, reach })));
   } finally {
     await end();
   }

@@ -1,0 +1,69 @@
+// The one place that decides whether an earlier answer from the hosts still stands.
+import type { Probe } from '../core/host.ts';
+
+/**
+ * What an answer is about.
+ * - `members`: the state of etcd, which changes by itself.
+ * - `setup`: files and settings, which change only if somebody changes them.
+ * - `launch`: the settings with which a running member was started.
+ * - `data`: a member's data. Only simultaneous callers share this.
+ * - `series`: a reading that consecutive tasks share on purpose, as when reads are sent ahead.
+ */
+export type Topic = 'members' | 'setup' | 'launch' | 'data' | 'series';
+
+/** Others can change a cluster too, so even an answer that the run has not outdated is used only for this long. */
+const MAX_AGE_MS: Readonly<Record<Topic, number>> = {
+  members: 1_000,
+  setup: 10_000,
+  launch: 10_000,
+  data: 0,
+  series: 5_000,
+};
+
+/** Reads that begin within this time of each other count as simultaneous. */
+const SIMULTANEOUS_MS = 20;
+
+export const isFresh = (topic: Topic, ageMs: number): boolean => ageMs < MAX_AGE_MS[topic];
+
+/** What is known about an answer, apart from its value. */
+export interface Provenance {
+  readonly topic: Topic;
+  /** The host that the answer is about, or undefined if it is about several. */
+  readonly host: string | undefined;
+  readonly isOfDryRun: boolean;
+  readonly startedMs: number;
+  /** Undefined while the read is running. */
+  endedMs: number | undefined;
+}
+
+/**
+ * How far a command's effect can reach.
+ * - `own-keys`: it changes nothing but quorate's own keys in etcd.
+ * - `host`: it changes files on the host on which it runs.
+ * - `site`: it may change any host, as through cmsh, ssh or shared storage.
+ */
+export type Reach = 'own-keys' | 'host' | 'site';
+
+/** True if a command on `changedHost` ends the validity of an answer. A wait or a prompt ends that of all answers. */
+export function isOutdatedBy({ topic, host }: Provenance, changedHost: string, reach: Reach): boolean {
+  if (topic === 'members') return true;
+  if (reach === 'own-keys') return false;
+  if (host === undefined || host === changedHost) return true;
+  return reach === 'site' && topic !== 'launch';
+}
+
+/** True if a probe may take an answer that has not been outdated. In a real run, a guard only joins simultaneous reads. */
+export function mayTake(answer: Provenance, { clock, check, reuse, takesRecentReadings }: Probe): boolean {
+  const { topic, isOfDryRun, startedMs, endedMs } = answer;
+  const ageMs = clock.now() - (endedMs ?? startedMs);
+  if (endedMs === undefined && ageMs < SIMULTANEOUS_MS) return true;
+  if (!isFresh(topic, ageMs)) return false;
+  if (check) return true;
+  if (topic === 'setup') return reuse !== undefined && (reuse.takesDryRun || !isOfDryRun);
+  return takesRecentReadings === true;
+}
+
+/** True if later callers may take an answer that this probe has read. A guard leaves no reading of the members. */
+export function mayLeave(topic: Topic, { check, takesRecentReadings }: Probe): boolean {
+  return topic !== 'members' || check || takesRecentReadings === true;
+}
