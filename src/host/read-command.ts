@@ -25,7 +25,7 @@ import {
   READ_POD_LOG,
   READ_STATIC_POD,
 } from './scripts/static-pod.ts';
-import { LIST_BACKUPS, LIST_CONNECTIONS, READ_HANDSHAKE } from './scripts/tls.ts';
+import { LIST_BACKUPS, LIST_CONNECTIONS, LIST_PUBLIC_KEYS, READ_HANDSHAKE } from './scripts/tls.ts';
 import { staysPrivate, TRY_SETTINGS } from './scripts/try-settings.ts';
 import { WATCH_LOAD } from './scripts/watch-load.ts';
 import { readCommandLine } from './shell-analysis/read-command-line.ts';
@@ -218,6 +218,7 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [LIST_COPIES, ([remote = '']) => /^\w[\w.-]*:/.test(remote)],
   [LIST_OWN_PIDS, anyArguments],
   [LIST_PIDS_OUTSIDE_PODS, anyArguments],
+  [LIST_PUBLIC_KEYS, anyArguments],
   [READ_HANDSHAKE, anyArguments],
   [SAME_FILE, anyArguments],
   [LIST_SURROUNDINGS, anyArguments],

@@ -32,6 +32,7 @@ const SCRIPT_NAMES = [
   'list-copies',
   'list-own-pids',
   'list-pids-outside-pods',
+  'list-public-keys',
   'list-surroundings',
   'look-closer',
   'make-private-directory',

@@ -5,6 +5,7 @@ import { ON_EXIT } from './on-exit.ts';
 
 export const LIST_BACKUPS = namedScript('list-backups');
 export const LIST_CONNECTIONS = namedScript('list-connections');
+export const LIST_PUBLIC_KEYS = namedScript('list-public-keys');
 export const READ_HANDSHAKE = namedScript('read-handshake');
 export const REQUEST_CERTIFICATE = namedScript('request-certificate');
 export const SIGN_CERTIFICATE = namedScript('sign-certificate', ON_EXIT + loadScript('sign-certificate'));

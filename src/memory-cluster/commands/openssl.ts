@@ -26,14 +26,17 @@ export const openssl: Program = (words, { machine, cluster, input }) => {
 const listCertificates: Program = (paths, { machine: { disk } }) => {
   const inFolder = (folder: string) =>
     disk.names(folder).flatMap(name => (/\.(pem|crt)$/.test(name) ? [`${folder}/${name}`] : []));
-  const files = paths.flatMap(path => (disk.find(path)?.kind === 'directory' ? inFolder(path) : [path]));
-  const shown = files.map(path => {
+  const filesAt = (path: string) => (disk.find(path)?.kind === 'directory' ? inFolder(path) : [path]);
+  const show = (path: string): string => {
     const text = disk.text(path) ?? '';
     const keys = ['-key.pem', '.key'].map(end => path.replace(/\.[a-z]*$/, end)).filter(key => disk.find(key));
     return text.includes('BEGIN CERTIFICATE') ? `== ${path}\n${keys.map(key => `key ${key}\n`).join('')}${text}` : '';
-  });
-  return shown.join('');
+  };
+  return paths.map(path => `${filesAt(path).map(show).join('')}\n==\n`).join('');
 };
+
+const listPublicKeys: Program = (paths, { machine }) =>
+  paths.map(path => `${(machine.mayRead(path) && publicKeyOf(machine.disk.text(path))) || ''}==\n`).join('');
 
 /** The printed request is the subject, followed by the public key. */
 const requestCertificate: Program = ([file = '', subject, source = ''], { machine: { disk } }) => {
@@ -103,6 +106,7 @@ export const certificateScripts = {
   'list-backups': listBackups,
   'list-certificates': listCertificates,
   'list-connections': listConnections,
+  'list-public-keys': listPublicKeys,
   'read-handshake': readHandshake,
   'request-certificate': requestCertificate,
   // The model has no links.

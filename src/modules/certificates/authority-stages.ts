@@ -6,6 +6,8 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { installArgv, installFilesArgv } from '../../host/install-file.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { readAccess, readText } from '../../host/read-file.ts';
+import { pause } from '../../host/retry.ts';
+import { withoutReuse } from '../../host/shared-reads.ts';
 import { certificatesIn, nextKeyOf, recordOf } from '../../platforms/pki/authority.ts';
 import { requestArgv, requestLike, selfSignArgv, timestamp } from '../../platforms/pki/request.ts';
 import {
@@ -134,8 +136,11 @@ const editOf = ({ probe, path }: Placed, after: string, edit: (text: string) => 
   run: async host => await runChecked(host, installArgv(path), { input: edit(await mustRead(host, path)) }),
 });
 
-const withCertificate = (text: string, certificate: X509Certificate | undefined): string =>
-  `${text.trimEnd()}\n${certificate ?? ''}`.trimStart();
+/** Hosts may share the file, in which case it has the certificate already. */
+function withCertificate(text: string, certificate: X509Certificate | undefined): string {
+  const others = certificate ? withoutCertificate(text, certificate) : text;
+  return `${others.trimEnd()}\n${certificate ?? ''}`.trimStart();
+}
 
 async function mustRead(host: Host, path: string): Promise<string> {
   const text = await readText(host, path);
@@ -171,14 +176,14 @@ async function extended(host: Host, { old, home, holders }: Rotation, days: numb
   const certificate = await runChecked(host, argv, { input: old.toString() });
   const startMs = Date.parse(certificatesIn(certificate)[0]?.validFrom ?? '');
   for (const { probe } of holders) {
-    const behindMs = startMs - Number((await probe.read(readCommand(['date', '+%s']))).stdout) * 1000;
+    const behindMs = startMs - Number((await withoutReuse(probe).read(readCommand(['date', '+%s']))).stdout) * 1000;
     if (behindMs > LONGEST_WAIT_MS)
       throw new Failure(
         'task-failed',
         `the clock of ${probe.name} is ${behindMs / 1000} s behind that of ${host.name}, so it would reject the authority`,
         { hint: 'correct the clock that is wrong: quorate status' },
       );
-    if (behindMs > 0) await host.clock.sleep(behindMs, host.signal);
+    if (behindMs > 0) await pause(host, behindMs);
   }
   return certificate;
 }

@@ -66,6 +66,7 @@ export const etcdAuthority = converge<typeof params, typeof returns, readonly Fi
     },
   ],
   guarded: false,
+  checksSetup: () => true,
   async observe(probe, given) {
     const rotation = await readRotation(probe, given);
     if (!probe.check && !given.take_back) await checkEarlierStages(rotation, given);

@@ -3,6 +3,7 @@ import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { accepts, type Handshake, readHandshakes } from '../../platforms/pki/handshake.ts';
 import { isExtension, type Rotation, readRotation, restartsFor } from '../../platforms/pki/rotation.ts';
+import { isSignedBy } from '../../platforms/pki/signatures.ts';
 import { rotationParams } from './rotation-params.ts';
 
 const params = Type.Object(
@@ -36,6 +37,7 @@ export const etcdAuthorityCheck = observe({
       yaml: ['- etcd_authority_check:', '    state: trusted', '    members: [node001, node002, node003]'].join('\n'),
     },
   ],
+  checksSetup: () => true,
   async observe(probe, given) {
     const rotation = await readRotation(probe, given);
     const hint = 'run rotate-authority again: it does what is left';
@@ -66,7 +68,7 @@ function faultOf(handshake: Handshake, rotation: Rotation, state: Static<typeof 
   if (!next) return undefined;
   if (handshake.files.authority !== undefined && !accepts(handshake, next)) return 'does not trust the new authority';
   if (state === 'trusted' || isExtension(rotation)) return undefined;
-  if (!handshake.certificate.verify(next.publicKey)) return 'still presents a certificate of the old authority';
+  if (!isSignedBy(handshake.certificate, next)) return 'still presents a certificate of the old authority';
   // An earlier release gave the new authority the name of the old one, if that had no common name.
   const trustsOld = old.subject !== next.subject && accepts(handshake, old);
   return state === 'dropped' && trustsOld ? 'still trusts the old authority' : undefined;

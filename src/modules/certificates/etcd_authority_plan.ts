@@ -73,6 +73,7 @@ export const etcdAuthorityPlan = observe({
       yaml: ['- etcd_authority_plan:', '    members: [node001, node002, node003]', '  register: rotation'].join('\n'),
     },
   ],
+  checksSetup: () => true,
   async observe(probe, given) {
     const { members, authority, extend, days } = given;
     const rotation = await readRotation(probe, given);

@@ -5,6 +5,8 @@ import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { LIST_PUBLIC_KEYS } from '../../host/scripts/tls.ts';
+import { isSignedBy, parseCertificate } from './signatures.ts';
 
 const crypto = () => process.getBuiltinModule('node:crypto');
 
@@ -19,7 +21,7 @@ export interface Authority {
 export function certificatesIn(pem: string): readonly X509Certificate[] {
   const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
   try {
-    return blocks.map(block => new (crypto().X509Certificate)(block));
+    return blocks.map(parseCertificate);
   } catch {
     return [];
   }
@@ -32,6 +34,13 @@ export function certificatesIn(pem: string): readonly X509Certificate[] {
 export async function readPublicKey(probe: Probe, key: string): Promise<string> {
   const out = await probe.read(readCommand(['openssl', 'pkey', '-passin', 'pass:', '-pubout', '-in', key]));
   return out.code === 0 ? out.stdout : '';
+}
+
+/** Like `readPublicKey`, for several files with one command. The result is keyed by their paths. */
+export async function readPublicKeys(probe: Probe, keys: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const { stdout } = await probe.read(readCommand(['sh', '-c', LIST_PUBLIC_KEYS, 'list', ...keys]));
+  const parts = stdout.split(/^==\n/m);
+  return new Map(keys.map((key, at) => [key, parts[at] ?? '']));
 }
 
 /**
@@ -72,7 +81,7 @@ export async function findAuthority(
 ): Promise<Authority | undefined> {
   const { hosts, keys } = authorityPlaces(probe, path);
   const candidates = certificatesIn(trusted);
-  const issuers = candidates.filter(one => like?.verify(one.publicKey));
+  const issuers = candidates.filter(one => like !== undefined && isSignedBy(like, one));
   let other: Authority | undefined;
   for (const host of hosts) {
     for (const key of candidates.length > 1 ? [...keys.map(nextKeyOf), ...keys] : keys) {

@@ -1,6 +1,7 @@
 // Finds the clients of etcd whose files a rotation does not update, by their open connections.
 import { readCommand } from '../../host/read-command.ts';
 import { LIST_CONNECTIONS } from '../../host/scripts/tls.ts';
+import { withoutReuse } from '../../host/shared-reads.ts';
 import { urlsOf } from './handshake.ts';
 import type { Holder } from './holders.ts';
 
@@ -68,7 +69,9 @@ async function listConnections(
   { probe }: Holder,
   ports: readonly string[],
 ): Promise<readonly Connection[] | undefined> {
-  const { code, stdout } = await probe.read(readCommand(['sh', '-c', LIST_CONNECTIONS, 'list', ...ports]));
+  const { code, stdout } = await withoutReuse(probe).read(
+    readCommand(['sh', '-c', LIST_CONNECTIONS, 'list', ...ports]),
+  );
   if (code !== 0) return undefined;
   // A listener on all addresses shows an IPv4 address in its IPv6 form.
   const lines = stdout.replace(/\[?::ffff:([\d.]+)\]?/g, '$1').split('\n');

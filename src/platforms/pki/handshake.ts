@@ -5,6 +5,7 @@ import type { Probe } from '../../core/host.ts';
 import type { CertificateFiles, EtcdSettings } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { READ_HANDSHAKE } from '../../host/scripts/tls.ts';
+import { withoutReuse } from '../../host/shared-reads.ts';
 import { certificatesIn } from './authority.ts';
 import type { Side } from './holders.ts';
 
@@ -30,7 +31,11 @@ export async function readHandshakes(probe: Probe, settings: EtcdSettings): Prom
     const urls = urlsOf(settings, side).filter(({ protocol }) => protocol === 'https:');
     if (files.cert === undefined || urls.length === 0) continue;
     const caller = side === 'peers' ? settings.peerClientCertificate : settings.clientCertificate;
-    found.push({ side, files, ...(await connect(probe, urls, caller.cert === undefined ? files : caller)) });
+    found.push({
+      side,
+      files,
+      ...(await connect(withoutReuse(probe), urls, caller.cert === undefined ? files : caller)),
+    });
   }
   return found;
 }

@@ -11,6 +11,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from '../kubernetes/api-server.ts';
 import { authorityPlaces, certificatesIn } from './authority.ts';
+import { isSignedBy } from './signatures.ts';
 
 export interface CertificateFile {
   readonly path: string;
@@ -27,6 +28,8 @@ export type Side = 'peers' | 'clients';
 export interface Holder {
   readonly probe: Probe;
   readonly files: readonly CertificateFile[];
+  /** Returns the files at paths that the host's settings name. Their own paths have symbolic links resolved. */
+  filesAt(paths: readonly string[]): readonly CertificateFile[];
   /** The settings of the host's etcd, if it has one. */
   readonly settings: EtcdSettings | undefined;
   /** The CA files that the host's etcd trusts. Empty if the host has no etcd. */
@@ -68,7 +71,7 @@ export async function findHolders(probe: Probe, apiHosts: readonly string[]): Pr
   const folders = [...new Set([...trustFiles, caKey ?? []].flat().map(path => posix.dirname(path)))];
   const holders = hosts.map(async ({ uses, ...host }) => ({
     ...host,
-    files: await readFiles(host.probe, uses, folders),
+    ...(await readFiles(host.probe, uses, folders)),
   }));
   // This machine may also be in the inventory under its own name.
   const all = await Promise.all(holders);
@@ -125,28 +128,38 @@ async function readFiles(
   probe: Probe,
   uses: readonly Use[],
   folders: readonly string[],
-): Promise<readonly CertificateFile[]> {
+): Promise<Pick<Holder, 'files' | 'filesAt'>> {
   const named = uses.flatMap(({ user, authority, cert, key }) => [
     { user, path: cert, key },
     { user, path: authority, key: undefined },
   ]);
-  const first = named.filter(({ path }, at) => named.findIndex(other => other.path === path) === at);
-  const ofUsers = first.map(async ({ user, path, key }) =>
-    (await listCertificates(probe, path === undefined ? [] : [path])).map(file => ({
-      ...file,
-      key: key ?? file.key,
-      user,
-    })),
+  const listed = await listByPath(probe, [...named.flatMap(({ path }) => path ?? []), ...folders]);
+  const filesAt = (paths: readonly string[]) => paths.flatMap(path => listed.get(path) ?? []);
+  const ofUsers = named.flatMap(({ user, path = '', key }) =>
+    filesAt([path]).map(file => ({ ...file, key: key ?? file.key, user })),
   );
-  const all = (await Promise.all([...ofUsers, listCertificates(probe, folders)])).flat();
-  return all.filter(({ path }, at) => all.findIndex(other => other.path === path) === at);
+  const all = [...ofUsers, ...filesAt(folders)];
+  return { files: all.filter(({ path }, at) => all.findIndex(other => other.path === path) === at), filesAt };
 }
 
 /** Reads the certificates in the given files and directories. Files without a certificate are left out. */
 export async function listCertificates(probe: Probe, paths: readonly string[]): Promise<readonly CertificateFile[]> {
-  if (paths.length === 0) return [];
+  return [...(await listByPath(probe, paths)).values()].flat();
+}
+
+async function listByPath(
+  probe: Probe,
+  given: readonly string[],
+): Promise<ReadonlyMap<string, readonly CertificateFile[]>> {
+  const paths = [...new Set(given)];
+  if (paths.length === 0) return new Map();
   const { stdout } = await probe.read(readCommand(['sh', '-c', LIST_CERTIFICATES, 'list', ...paths]));
-  const sections = stdout.split(/^== /m).slice(1);
+  const parts = stdout.split(/^==\n/m);
+  return new Map(paths.map((path, at) => [path, parseListing(parts[at] ?? '')]));
+}
+
+function parseListing(listing: string): readonly CertificateFile[] {
+  const sections = listing.split(/^== /m).slice(1);
   return sections.map(text => ({
     path: text.slice(0, text.indexOf('\n')),
     key: /^key (.+)$/m.exec(text)?.[1],
@@ -157,7 +170,7 @@ export async function listCertificates(probe: Probe, paths: readonly string[]): 
 
 /** True if the file's first certificate is a leaf certificate issued by the CA `authority`. */
 export function isIssuedBy({ certificates: [own] }: CertificateFile, authority: X509Certificate): boolean {
-  return own !== undefined && !own.ca && !own.publicKey.equals(authority.publicKey) && own.verify(authority.publicKey);
+  return own !== undefined && !own.ca && !own.publicKey.equals(authority.publicKey) && isSignedBy(own, authority);
 }
 
 export const includes = ({ certificates }: Pick<CertificateFile, 'certificates'>, wanted: X509Certificate): boolean =>

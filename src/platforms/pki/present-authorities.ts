@@ -7,6 +7,7 @@ import { otherHost, seenHosts } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { type EtcdSettings, effectiveSettings } from '../../etcd/model/settings.ts';
 import { includes, listCertificates } from './holders.ts';
+import { isSignedBy } from './signatures.ts';
 
 const USES = ['peerCertificate', 'serverCertificate'] as const;
 
@@ -42,7 +43,7 @@ async function readTrust(probe: Probe, hosts: readonly string[]): Promise<readon
 }
 
 const hasIssuer = (authorities: readonly X509Certificate[], certificate: X509Certificate | undefined): boolean =>
-  authorities.some(({ publicKey }) => certificate?.verify(publicKey));
+  authorities.some(authority => certificate !== undefined && isSignedBy(certificate, authority));
 
 /** True if every member that answers trusts the issuer of a certificate, for peers or for clients. */
 export async function isTrustedByMembers(probe: Probe, certificate: X509Certificate): Promise<boolean> {

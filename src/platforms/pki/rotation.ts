@@ -10,7 +10,7 @@ import {
   isKeyOf,
   keysBeside,
   nextKeyOf,
-  readPublicKey,
+  readPublicKeys,
   recordOf,
 } from './authority.ts';
 import {
@@ -22,6 +22,7 @@ import {
   listCertificates,
   type Side,
 } from './holders.ts';
+import { isSignedBy } from './signatures.ts';
 
 export interface KeyPlace {
   readonly probe: Probe;
@@ -77,17 +78,15 @@ export async function readRotation(
     throw refusal('etcd trusts no certificate authority, so there is none to change', 'quorate status');
   const pathsOf = (holder: Holder) =>
     filesOf(holder).flatMap(({ authority, cert }) => [authority ?? [], cert ?? []].flat());
-  const used = (await Promise.all(ofMembers.map(holder => listCertificates(holder.probe, pathsOf(holder))))).flat();
+  const used = ofMembers.flatMap(holder => holder.filesAt(pathsOf(holder)));
   const trusted = used.flatMap(({ certificates }) => certificates);
 
   const { hosts, keys } = authorityPlaces(probe, path);
   // Copies of the key are replaced wherever they are, but it is used where the inventory says.
   const rank = ({ probe: { name } }: Holder): number => Number(!hosts.includes(name));
   const paths = [...new Set([...keys, ...keysBeside(path)])];
-  const places = holders
-    .toSorted((a, b) => rank(a) - rank(b))
-    .flatMap(holder => paths.map(key => readPlace(holder.probe, key)));
-  const found = (await Promise.all(places)).filter(place => place !== undefined);
+  const places = holders.toSorted((a, b) => rank(a) - rank(b)).map(holder => readPlaces(holder.probe, paths));
+  const found = (await Promise.all(places)).flat();
   const isTrusted = (one: X509Certificate): boolean => used.some(file => includes(file, one));
   // A host that was away may still have the record of a rotation that ended long ago.
   const [next, recorded] = found.find(({ record }) => record.length === 2 && record.some(isTrusted))?.record ?? [];
@@ -110,7 +109,7 @@ export async function readRotation(
       `the key of the authority is not in ${keys.join(' or ')} on ${hosts.join(', ')}`,
       "name it in the inventory with etcd_ca_host and etcd_ca_key, or have the authority's owner issue the certificates",
     );
-  if (!old.verify(old.publicKey))
+  if (!isSignedBy(old, old))
     throw refusal(`the authority in ${path} was itself issued by ${old.issuer}`, 'have that issuer replace it');
   const isOwn = (file: CertificateFile): boolean =>
     [old, next].some(one => one && (isIssuedBy(file, one) || includes(file, one)));
@@ -126,15 +125,16 @@ export async function readRotation(
   return { holders, unread, trustFile, old, next, home, keys: own };
 }
 
-async function readPlace(probe: Probe, key: string) {
-  const publicKey = await readPublicKey(probe, key);
-  if (publicKey === '') return undefined;
-  const [[record], nextKey] = await Promise.all([
-    listCertificates(probe, [recordOf(key)]),
-    readPublicKey(probe, nextKeyOf(key)),
-  ]);
-  const fits = (certificate: X509Certificate | undefined): boolean => isKeyOf(certificate, publicKey);
-  return { probe, key, fits, nextKey, record: record?.certificates ?? [] };
+/** Reads those of the given key files that a host has, each with the files of a rotation beside it. */
+async function readPlaces(probe: Probe, keys: readonly string[]) {
+  const publicKeys = await readPublicKeys(probe, [...keys, ...keys.map(nextKeyOf)]);
+  const publicKeyIn = (key: string): string => publicKeys.get(key) ?? '';
+  const places = keys.filter(publicKeyIn).map(async key => {
+    const [record] = await listCertificates(probe, [recordOf(key)]);
+    const fits = (certificate: X509Certificate | undefined): boolean => isKeyOf(certificate, publicKeyIn(key));
+    return { probe, key, fits, nextKey: publicKeyIn(nextKeyOf(key)), record: record?.certificates ?? [] };
+  });
+  return await Promise.all(places);
 }
 
 /** Returns the file at a place that has the key of the new CA. */
@@ -179,7 +179,7 @@ export async function restartsFor({ holders }: Rotation, changing: readonly Plac
       const { probe } = holder;
       const { pid, paths } = await read(holder);
       if (pid === 0 || paths.length === 0) return [];
-      const real = (await listCertificates(probe, paths)).map(({ path }) => path);
+      const real = holder.filesAt(paths).map(({ path }) => path);
       const changes = changing.some(file => file.probe === probe && real.includes(file.path));
       return changes || (await hasChangedSinceStart(probe, pid, paths)) ? [probe.name] : [];
     });
