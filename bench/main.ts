@@ -1,13 +1,16 @@
 // `npm run bench -- [PART…] [--alone]` prints the tables of docs/performance.md. `--alone` leaves out pdsh and Ansible.
-// `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured. `--rounds` also applies to `inspect`.
+// `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured. `--rounds` also applies to `inspect`
+// and `members`.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { siteMissing } from '../test/support/site.ts';
+import { countCommands } from './commands.ts';
 import { compareGuards } from './guards.ts';
 import { compareInspect, largeValues, smallKeys } from './inspect.ts';
 import { compareLint } from './lint.ts';
 import { measureLongRun } from './long-run.ts';
+import { compareOnMembers } from './members.ts';
 import { bcm, bcmAtItsOwnPace, kubeadm, systemd } from './procedures/platforms.ts';
 import {
   compareProcedures,
@@ -54,11 +57,13 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['lint', compareLint],
   ['hosts', compareManyHosts],
   ['gateways', compareGateways],
+  ['members', (scratch, alone) => compareOnMembers(scratch, alone, rounds.all)],
+  ['commands', countCommands],
   ['guards', compareGuards],
   ['long', measureLongRun],
 ]);
 
-const WITHOUT_HOSTS = ['lint', 'inspect', 'inspect-keys'];
+const WITHOUT_HOSTS = ['commands', 'lint', 'inspect', 'inspect-keys'];
 
 const chosen = named.length > 0 ? named : ['runs', 'lint'];
 const unknown = chosen.find(name => !parts.has(name));
