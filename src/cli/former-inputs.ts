@@ -3,7 +3,7 @@ import type { Outcome } from '../core/diagnostic.ts';
 import type { Inputs } from '../language/analysis/inputs.ts';
 import type { Io } from './io.ts';
 import { readInputs } from './load/inputs.ts';
-import { playbookPath } from './load/playbook.ts';
+import { playbookPath } from './load/playbook-paths.ts';
 import { portablePath } from './load/run-origin.ts';
 
 /**

@@ -4,7 +4,8 @@ import { visibleLine } from '../core/visible.ts';
 import type { Param } from '../language/analysis/checked-play.ts';
 import { namesNodes } from '../language/schemas/param-schema.ts';
 import type { Io } from './io.ts';
-import { loadPlaybook, playbookPath } from './load/playbook.ts';
+import { loadPlaybook } from './load/playbook.ts';
+import { playbookPath } from './load/playbook-paths.ts';
 import { readText } from './text-file.ts';
 
 /** A `run` or `plan` command line, split into its parts. */

@@ -4,7 +4,7 @@ import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { type Io, wantsColour } from './io.ts';
-import { isShippedFile } from './load/playbook.ts';
+import { isShippedFile } from './load/playbook-paths.ts';
 import type { LoadedPlan } from './load/run-origin.ts';
 import type { Detail } from './output/detail.ts';
 import { withVisibleEvents } from './output/text/visible-events.ts';

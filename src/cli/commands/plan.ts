@@ -20,7 +20,7 @@ import { suggestionsFor } from '../command-line.ts';
 import { earlierRuns, listRecordedRuns } from '../history/recorded-runs.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
-import { isShippedFile } from '../load/playbook.ts';
+import { isShippedFile } from '../load/playbook-paths.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, maskOf } from '../load/run-origin.ts';

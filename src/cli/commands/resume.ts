@@ -25,7 +25,7 @@ import { loadInventory } from '../load/hosts.ts';
 import { readInputs } from '../load/inputs.ts';
 import { machineOf } from '../load/machine.ts';
 import { tellIfPassive } from '../load/passive-head.ts';
-import { playbookPath } from '../load/playbook.ts';
+import { playbookPath } from '../load/playbook-paths.ts';
 import { withConventionsOf } from '../load/read-conventions.ts';
 import { inventoryReader, runDeps } from '../load/run-deps.ts';
 import type { LoadedPlan } from '../load/run-origin.ts';

@@ -1,5 +1,4 @@
-import { readdir } from 'node:fs/promises';
-import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { closestMatch } from 'leven';
 import { withFormerResults } from '../../compatibility/modules.ts';
 import { switchOf } from '../../core/ansible/connection-vars.ts';
@@ -24,6 +23,7 @@ import { playDefaultsOf } from './conventions.ts';
 import { kindOfLocal } from './local-file.ts';
 import { machineOf } from './machine.ts';
 import { findModules, missingFolders } from './own-modules.ts';
+import { displayPath, isShippedFile, playbookPath, shippedNames } from './playbook-paths.ts';
 import { runnablePlugins } from './plugins.ts';
 import { rolesPathOf } from './roles-path.ts';
 import { untrustedNeighbours } from './untrusted-neighbours.ts';
@@ -55,11 +55,6 @@ export function readOptions(io: Io, folders: readonly string[] = [], files?: Map
   return io.sandbox?.reading(reading) ?? reading;
 }
 
-/** True for the playbooks that come with quorate, and for the files that they include. */
-export function isShippedFile(io: Io, path: string): boolean {
-  return resolve(io.cwd, path).startsWith(join(io.packageRoot, 'playbooks/'));
-}
-
 /** Disables a module finder for shipped playbooks, which always use the built-in modules. */
 export function unlessShipped(io: Io, find: FindModule): FindModule {
   return async (name, playbook) => (isShippedFile(io, playbook) ? undefined : find(name, playbook));
@@ -74,26 +69,6 @@ function needsHandlers(io: Io): boolean {
 function gatheringOf(io: Io): Gathering {
   const named = ansibleConfig(io).reading('gathering');
   return named === 'smart' || named === 'explicit' ? named : 'implicit';
-}
-
-/**
- * Returns the path of a playbook: a name with a slash or an extension is a path, any other the name of a shipped
- * playbook.
- */
-export function playbookPath(io: Io, name: string): string {
-  return /[/.]/.test(name) ? name : displayPath(io, join(io.packageRoot, 'playbooks', `${name}.yml`));
-}
-
-/** Returns the names of the shipped playbooks, sorted. */
-export async function shippedNames(io: Io): Promise<readonly string[]> {
-  const files = await readdir(join(io.packageRoot, 'playbooks'));
-  return files.flatMap(file => (file.endsWith('.yml') ? [file.slice(0, -'.yml'.length)] : [])).sort();
-}
-
-/** Returns a path for messages, relative to the working directory if that is shorter. */
-export function displayPath(io: Io, path: string): string {
-  const short = relative(io.cwd, path);
-  return isAbsolute(short) || short.startsWith('..') ? path : short;
 }
 
 export interface LoadOptions {

@@ -33,7 +33,7 @@ import { withRunDefaults } from './conventions.ts';
 import { loadInventory } from './hosts.ts';
 import { localPath, readLocalFile } from './local-file.ts';
 import { machineOf } from './machine.ts';
-import { isShippedFile } from './playbook.ts';
+import { isShippedFile } from './playbook-paths.ts';
 
 type Shared =
   | 'inventory'

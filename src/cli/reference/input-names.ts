@@ -5,7 +5,8 @@ import { visibleLine } from '../../core/visible.ts';
 import { entry, type Node } from '../../language/syntax/document.ts';
 import { parseYaml } from '../../language/syntax/yaml.ts';
 import type { Io } from '../io.ts';
-import { loadPlaybook, playbookPath, shippedNames } from '../load/playbook.ts';
+import { loadPlaybook } from '../load/playbook.ts';
+import { playbookPath, shippedNames } from '../load/playbook-paths.ts';
 
 interface Input {
   readonly name: string;

@@ -10,7 +10,7 @@ import { planFrom } from '../commands/run.ts';
 import { readInputsFor } from '../former-inputs.ts';
 import { exit, type Io } from '../io.ts';
 import { machineOf } from '../load/machine.ts';
-import { playbookPath } from '../load/playbook.ts';
+import { playbookPath } from '../load/playbook-paths.ts';
 import { configuredSettings } from '../load/read-conventions.ts';
 import type { LoadedPlan } from '../load/run-origin.ts';
 import { chosenSemantics } from '../load/semantics.ts';
