@@ -14,8 +14,6 @@ export class Practice implements AsyncDisposable {
 
   static async up(name: string, ...options: readonly string[]): Promise<Practice> {
     const practice = new Practice(name);
-    // Like an installer, this leaves compiled code. The hosts cannot write it, because they mount quorate read-only.
-    await execa('bin/quorate', ['lint', 'playbooks/add-member.yml']);
     await practice.lab('down');
     await practice.lab('up', ...options);
     return practice;

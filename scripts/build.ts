@@ -125,6 +125,7 @@ await copyFile('src/host/transports/driver.sh', `${made}/driver.sh`);
 await copyFile('src/host/transports/clustershell/relay.sh', `${made}/relay.sh`);
 for (const name of (await readdir('src/host/scripts')).filter(file => file.endsWith('.sh')))
   await copyFile(`src/host/scripts/${name}`, `${made}/${name}`);
+await copyFile('src/entry/precompile.sh', `${made}/precompile.sh`);
 // The copies of schemas/ for editors, with keywords that strict validators refuse.
 await mkdir(`${made}/schemas`);
 for (const name of Object.keys(schemas).filter(isSchemaName))
@@ -136,3 +137,4 @@ for (const name of Object.keys(schemas).filter(isSchemaName))
 await execa('tsc', ['-p', 'scripts/tsconfig.types.json'], { preferLocal: true, stdio: 'inherit' });
 await rm('dist', { recursive: true, force: true });
 await rename(made, 'dist');
+await execa('sh', ['dist/precompile.sh'], { stdin: 'ignore' });

@@ -58,3 +58,18 @@ test('starts where no compiled code can be kept', async () => {
   writeFileSync(compiled, 'not a folder');
   expect((await start()).stdout).toMatch(/^1 file checked/);
 });
+
+test('the script of the installers leaves compiled code for status and for lint', async () => {
+  mkdirSync(join(root, 'bin'));
+  copyFileSync(join(built, '../bin/quorate'), join(root, 'bin/quorate'));
+  symlinkSync(join(built, '../node_modules'), join(root, 'node_modules'));
+  await execa('sh', [join(root, 'dist/precompile.sh')]);
+  expect(keptFiles().map(name => name.replace(/-[0-9a-f]{12}-.*/, ''))).toEqual(
+    expect.arrayContaining(['lint', 'status']),
+  );
+});
+
+test('plan leaves its compiled code for run', async () => {
+  await execa(process.execPath, [join(root, 'dist/quorate.js'), 'plan', '--help']);
+  expect(keptFiles()).toEqual([expect.stringMatching(/^run-/)]);
+});

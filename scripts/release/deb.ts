@@ -7,8 +7,7 @@ import { makePackageRoot } from './tree.ts';
 export const SUMMARY = 'Playbooks that change an etcd cluster under Bright Cluster Manager';
 
 /** Compiled code depends on the processor, so it is made where the package is installed (src/entry/load-bundle.ts). */
-export const AFTER_INSTALL =
-  'cd /usr/lib/quorate && bin/quorate lint playbooks/add-member.yml > /dev/null 2>&1; exit 0';
+export const AFTER_INSTALL = 'sh /usr/lib/quorate/dist/precompile.sh; exit 0';
 export const BEFORE_REMOVAL = 'rm -rf /usr/lib/quorate/dist/compiled';
 
 /** Adds up the sizes of the files. The blocks that `du` counts can differ between two builds of one commit. */

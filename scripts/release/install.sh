@@ -58,7 +58,7 @@ link share/bash-completion/completions/quorate share/bash-completion/completions
 link share/zsh/site-functions/_quorate share/zsh/site-functions/_quorate
 link share/fish/vendor_completions.d/quorate.fish share/fish/vendor_completions.d/quorate.fish
 # This leaves compiled code, with which all users start faster. If quorate cannot start, the check below says why.
-(cd "$program" && bin/quorate lint playbooks/add-member.yml) >/dev/null 2>&1 || :
+sh "$program/dist/precompile.sh" || :
 echo "installed: quorate $version in $program, and $local/bin/quorate"
 "$program/bin/quorate" self-check || exit
 case :$PATH: in

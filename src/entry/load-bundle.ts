@@ -16,9 +16,17 @@ declare const BUNDLE_DIGEST: string;
 
 /**
  * Frequent commands each get their own code cache, because a cache is read in full at startup. The lint worker needs
- * one because it has a memory limit, and V8 accepts only code that was compiled with the same flags.
+ * one because it has a memory limit, and V8 accepts only code that was compiled with the same flags. `plan` fills the
+ * cache of `run`, whose own processes usually take too long for that.
  */
-const frequent: readonly (string | undefined)[] = ['lint', 'lint-worker', 'run', 'status'];
+const caches: ReadonlyMap<string | undefined, string> = new Map([
+  ['lint', 'lint'],
+  ['lint-worker', 'lint-worker'],
+  ['status', 'status'],
+  ['run', 'run'],
+  ['plan', 'run'],
+  ['resume', 'run'],
+]);
 
 /**
  * The number of invocations of a command that add the functions they ran to its code cache. Later invocations only read
@@ -41,13 +49,13 @@ const HEADER_BYTES = 8;
  */
 export function loadBundle(folder: string, command: string | undefined): typeof import('./bundle.ts') {
   const file = join(folder, 'bundle.cjs');
-  const use = frequent.includes(command) ? command : 'other';
+  const use = caches.get(command) ?? 'other';
   const pathFor = (name = '') =>
     join(folder, 'compiled', `${name}-${BUNDLE_DIGEST}-${process.version}-${process.arch}`);
   const kept = pathFor(use);
   const own = readKept(kept);
-  // Fall back to lint's cache. Installers run a lint to create it, for users who cannot write a cache themselves.
-  const found = own ?? readKept(pathFor('lint'));
+  // Fall back to the caches that precompile.sh creates for users who cannot write a cache themselves.
+  const found = own ?? readKept(pathFor('lint')) ?? readKept(pathFor('status'));
   const script = new Script(asFunction(file), { filename: file, ...(found && { cachedData: found.code }) });
   const additions = script.cachedDataRejected ? 0 : (own?.additions ?? 0);
   if (additions < (use === 'other' ? 1 : MOST_ADDITIONS)) process.once('exit', () => keep(kept, script, additions + 1));
