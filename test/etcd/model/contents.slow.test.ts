@@ -89,7 +89,10 @@ test('the table of keys finds the last change of each, in whatever order they co
         ...{ revision: 1 + (i >> 2), subRevision: i % 4, version: 1, hasLease: false },
       }));
       const table = new KeyTable();
-      for (const one of changes.toSorted((a, b) => a.order - b.order)) table.add(one);
+      for (const { key, value, ...one } of changes.toSorted((a, b) => a.order - b.order)) {
+        const page = Buffer.concat([value, key]);
+        table.add({ ...one, page, valueAt: 0, valueBytes: value.length, keyAt: value.length, keyBytes: key.length });
+      }
       const sizes = changes.map(({ key, value, isDeletion }) => [`${key}`, isDeletion ? 0 : key.length + value.length]);
       expect(Object.fromEntries([...table].map(({ key, bytes }) => [key, bytes]))).toEqual(Object.fromEntries(sizes));
     }),

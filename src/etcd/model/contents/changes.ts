@@ -1,12 +1,10 @@
 // Decodes the puts and deletions that an etcd database stores.
-import type { Entry } from '../database/bolt.ts';
+import type { StoredPair } from './stored-pair.ts';
 import { KubernetesPrefixes } from './kubernetes-prefixes.ts';
 import { type DatabaseFile, type Space, scanBucket } from './scan.ts';
 
-/** One stored version of a key. Its buffers are valid only while it is being visited. */
-export interface KeyChange {
-  readonly key: Buffer;
-  readonly value: Buffer;
+/** One stored version of a key. */
+export interface KeyChange extends StoredPair {
   readonly revision: number;
   /** The position of the change within its transaction. */
   readonly subRevision: number;
@@ -27,18 +25,18 @@ export interface Scan extends Space {
 export async function scanChanges(file: DatabaseFile, visit: (change: KeyChange) => void): Promise<Scan> {
   let revision = 0;
   const prefixes = new KubernetesPrefixes();
-  const space = await scanBucket(file, 'key', entry => {
-    const change = decode(entry);
+  const space = await scanBucket(file, 'key', (page, positionAt, recordAt, end) => {
+    const change = decode(page, positionAt, recordAt, end);
     revision = Math.max(revision, change.revision);
     // A restore bumps the revision with an entry that has no key.
-    if (change.key.length === 0) return;
+    if (change.keyBytes === 0) return;
     prefixes.notice(change);
     visit(change);
   });
   return { revision, ...space, kubernetesPrefixes: prefixes.list() };
 }
 
-type Position = Pick<KeyChange, 'revision' | 'subRevision'>;
+export type Position = Pick<KeyChange, 'revision' | 'subRevision'>;
 
 export const isLater = (a: Position, b: Position): boolean =>
   a.revision === b.revision ? a.subRevision > b.subRevision : a.revision > b.revision;
@@ -50,28 +48,32 @@ const WIRE_TYPE = { varint: 0, bytes: 2 } as const;
 const LARGEST_WEIGHT = 2 ** 63;
 /** The length of `REVISION_SUBREVISION`, to which a deletion appends `t`. */
 const REVISION_BYTES = 17;
-const EMPTY: Buffer = Buffer.alloc(0);
 
 const readUint64 = (bytes: Buffer, at: number): number => bytes.readUInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4);
 
-function decode({ key: position, value: record }: Entry): KeyChange {
-  if (position.length < REVISION_BYTES) throw damaged();
+/** The key of the entry is the position of the change in the history, and its value is the record of the change. */
+function decode(page: Buffer, positionAt: number, recordAt: number, end: number): KeyChange {
+  const positionBytes = recordAt - positionAt;
+  if (positionBytes < REVISION_BYTES) throw damaged();
   const change = {
-    key: EMPTY,
-    value: EMPTY,
-    revision: readUint64(position, 0),
-    subRevision: readUint64(position, 9),
+    page,
+    keyAt: 0,
+    keyBytes: 0,
+    valueAt: 0,
+    valueBytes: 0,
+    revision: readUint64(page, positionAt),
+    subRevision: readUint64(page, positionAt + 9),
     version: 0,
-    isDeletion: position.length > REVISION_BYTES,
+    isDeletion: positionBytes > REVISION_BYTES,
     hasLease: false,
   };
-  let at = 0;
-  while (at < record.length) {
-    const tag = record[at++] ?? 0;
+  let at = recordAt;
+  while (at < end) {
+    const tag = page[at++] ?? 0;
     let number = 0;
     for (let weight = 1, byte = 0x80; byte >= 0x80; weight *= 128) {
-      if (weight > LARGEST_WEIGHT || at === record.length) throw damaged();
-      byte = record[at++] ?? 0;
+      if (weight > LARGEST_WEIGHT || at === end) throw damaged();
+      byte = page[at++] ?? 0;
       number += (byte & 0x7f) * weight;
     }
     const field = tag >> 3;
@@ -80,9 +82,14 @@ function decode({ key: position, value: record }: Entry): KeyChange {
       if (field === FIELD.lease) change.hasLease = number !== 0;
       continue;
     }
-    if ((tag & 7) !== WIRE_TYPE.bytes || at + number > record.length) throw damaged();
-    if (field === FIELD.key) change.key = record.subarray(at, at + number);
-    if (field === FIELD.value) change.value = record.subarray(at, at + number);
+    if ((tag & 7) !== WIRE_TYPE.bytes || at + number > end) throw damaged();
+    if (field === FIELD.key) {
+      change.keyAt = at;
+      change.keyBytes = number;
+    } else if (field === FIELD.value) {
+      change.valueAt = at;
+      change.valueBytes = number;
+    }
     at += number;
   }
   return change;

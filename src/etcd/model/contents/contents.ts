@@ -80,8 +80,11 @@ class Groups {
   readonly #usages = new Map<string, Usage>();
 
   add(name: string, figures: KeyFigures): void {
-    const usage = this.#usages.get(name) ?? noUsage();
-    this.#usages.set(name, usage);
+    let usage = this.#usages.get(name);
+    if (!usage) {
+      usage = noUsage();
+      this.#usages.set(name, usage);
+    }
     addTo(usage, figures);
   }
 
@@ -99,7 +102,8 @@ class Ranking {
   readonly #most: number;
   readonly #score: (figures: KeyFigures) => number;
   #candidates: KeyFigures[] = [];
-  #leastScore = 1;
+  /** The last of the best keys so far. Many keys can have its score, so their names must decide too. */
+  #last: KeyFigures | undefined;
 
   constructor(most: number, score: (figures: KeyFigures) => number) {
     this.#most = most;
@@ -107,16 +111,19 @@ class Ranking {
   }
 
   add(figures: KeyFigures): void {
-    if (this.#score(figures) < this.#leastScore) return;
+    if (this.#score(figures) === 0 || (this.#last && this.#compare(figures, this.#last) > 0)) return;
     this.#candidates.push(figures);
     if (this.#candidates.length < 2 * this.#most) return;
     this.#candidates = this.#best();
-    this.#leastScore = this.#score(this.#candidates.at(-1) ?? figures);
+    this.#last = this.#candidates.at(-1);
+  }
+
+  #compare(a: KeyFigures, b: KeyFigures): number {
+    return this.#score(b) - this.#score(a) || compareTexts(a.key, b.key);
   }
 
   #best(): KeyFigures[] {
-    const byScore = (a: KeyFigures, b: KeyFigures) => this.#score(b) - this.#score(a) || compareTexts(a.key, b.key);
-    return this.#candidates.sort(byScore).slice(0, this.#most);
+    return this.#candidates.sort((a, b) => this.#compare(a, b)).slice(0, this.#most);
   }
 
   list(): readonly ListedKey[] {

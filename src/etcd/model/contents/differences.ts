@@ -4,6 +4,7 @@ import { scanChanges } from './changes.ts';
 import { keyText } from './key-names.ts';
 import { KeyTable } from './key-table.ts';
 import type { DatabaseFile } from './scan.ts';
+import { keyIn } from './stored-pair.ts';
 
 export interface KeyDigests {
   readonly revision: number;
@@ -14,7 +15,7 @@ export interface KeyDigests {
 export async function readKeyDigests(file: DatabaseFile, prefix: string): Promise<KeyDigests> {
   const table = new KeyTable(value => digest('sha256', value).readUIntLE(0, 6));
   const { revision } = await scanChanges(file, change => {
-    if (change.key.toString('latin1', 0, prefix.length) === prefix) table.add(change);
+    if (prefix === '' || keyIn(change).startsWith(prefix)) table.add(change);
   });
   return { revision, table };
 }

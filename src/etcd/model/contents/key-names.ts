@@ -38,11 +38,17 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
 export function objectPlaceOf(key: string, prefixes: readonly string[] = [KUBERNETES_PREFIX]): ObjectPlace | undefined {
   const prefix = prefixes.find(one => key.startsWith(one));
   if (prefix === undefined) return undefined;
-  const [first = '', ...others] = key.slice(prefix.length).split('/', 5);
-  let stored = first;
-  if (first.includes('.')) stored = `${others.shift()}.${first}`;
-  else if (first === 'services') stored = `${first}/${others.shift()}`;
-  const [namespace = '', name] = others;
-  if (others.length === 0) return undefined;
-  return { resource: RENAMED.get(stored) ?? stored, namespace: name === undefined ? '' : namespace };
+  // This runs for every key of a database, and `split` would take several times as long.
+  let slash = key.indexOf('/', prefix.length);
+  if (slash < 0) return undefined;
+  let stored = key.slice(prefix.length, slash);
+  if (stored === 'services' || stored.includes('.')) {
+    const start = slash + 1;
+    slash = key.indexOf('/', start);
+    if (slash < 0) return undefined;
+    const second = key.slice(start, slash);
+    stored = stored === 'services' ? `${stored}/${second}` : `${second}.${stored}`;
+  }
+  const next = key.indexOf('/', slash + 1);
+  return { resource: RENAMED.get(stored) ?? stored, namespace: next < 0 ? '' : key.slice(slash + 1, next) };
 }

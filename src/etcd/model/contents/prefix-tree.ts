@@ -31,7 +31,7 @@ const SPLIT_SHARE = 0.1;
 
 function partAt(key: string, position: number): string | undefined {
   PART.lastIndex = position;
-  return PART.exec(key)?.[0];
+  return PART.test(key) ? key.slice(position, PART.lastIndex) : undefined;
 }
 
 export class PrefixTree {

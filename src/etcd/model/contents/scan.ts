@@ -1,6 +1,14 @@
 // Reads all pages that a bbolt file uses. Each level of a tree is read in the order of the file, in large pieces, which
 // is fast on a disk and through a connection to another host. No page is read twice, so damage cannot cause a loop.
-import { childrenOf, type Entry, isLeaf, leafEntries, type ReadAt, readHeader, readWhole } from '../database/bolt.ts';
+import {
+  childrenOf,
+  type VisitEntry,
+  isLeaf,
+  visitLeaf,
+  type ReadAt,
+  readHeader,
+  readWhole,
+} from '../database/bolt.ts';
 
 export interface DatabaseFile {
   readonly sizeBytes: number;
@@ -34,7 +42,7 @@ export interface Space {
  * Calls `visit` with each entry of the bucket `wanted`, in no particular order, and measures all buckets. An entry is
  * valid only during the call. Throws `RangeError` if the file is damaged or truncated.
  */
-export async function scanBucket(file: DatabaseFile, wanted: string, visit: (entry: Entry) => void): Promise<Space> {
+export async function scanBucket(file: DatabaseFile, wanted: string, visit: VisitEntry): Promise<Space> {
   const { pageBytes, pageCount, rootId } = await readHeader(file.readAt);
   if (pageBytes < SMALLEST_PAGE_BYTES || pageBytes > WINDOW_BYTES) throw new RangeError('its header is damaged');
   if (pageCount * pageBytes > file.sizeBytes)
@@ -43,12 +51,14 @@ export async function scanBucket(file: DatabaseFile, wanted: string, visit: (ent
     throw new RangeError(`its size, ${file.sizeBytes} bytes, is not that of a database, with or without a checksum`);
   const pages = new Pages(file, pageBytes, pageCount);
   const buckets = new Map<string, Buffer>();
-  await pages.walk(Number(rootId), ({ key, value }) => buckets.set(key.toString(), Buffer.from(value)));
+  await pages.walk(Number(rootId), (page, keyAt, valueAt, end) =>
+    buckets.set(page.toString('utf8', keyAt, valueAt), Buffer.from(page.subarray(valueAt, end))),
+  );
   if (!buckets.has(wanted)) throw new RangeError(`it has no bucket ${wanted}`);
   for (const [name, bucket] of buckets) {
     const visitEntry = name === wanted ? visit : () => undefined;
     const id = Number(bucket.readBigUInt64LE(0));
-    if (id === 0) leafEntries(bucket.subarray(BUCKET_HEADER_BYTES)).forEach(visitEntry);
+    if (id === 0) visitLeaf(bucket.subarray(BUCKET_HEADER_BYTES), visitEntry);
     else await pages.walk(id, visitEntry);
   }
   return { sizeBytes: pageCount * pageBytes, usedBytes: (pages.usedCount + RESERVED_PAGES) * pageBytes };
@@ -67,12 +77,12 @@ class Pages {
   }
 
   /** Visits the entries of the tree that begins at the page `rootId`. */
-  async walk(rootId: number, visit: (entry: Entry) => void): Promise<void> {
+  async walk(rootId: number, visit: VisitEntry): Promise<void> {
     let level = [this.#claim(rootId)];
     while (level.length > 0) {
       const next: number[] = [];
       await this.#readAll(Uint32Array.from(level).sort(), page => {
-        if (isLeaf(page)) leafEntries(page).forEach(visit);
+        if (isLeaf(page)) visitLeaf(page, visit);
         else for (const { id } of childrenOf(page)) next.push(this.#claim(Number(id)));
       });
       level = next;

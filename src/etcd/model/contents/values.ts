@@ -1,9 +1,13 @@
 // Reads the current values below a prefix from a database, and counts its keys.
-import { isLater, type KeyChange, type Scan, scanChanges } from './changes.ts';
+import { isLater, type KeyChange, type Position, type Scan, scanChanges } from './changes.ts';
 import { KeyTable } from './key-table.ts';
 import type { DatabaseFile } from './scan.ts';
+import { keyIn, valueIn } from './stored-pair.ts';
 
-export type StoredValue = Pick<KeyChange, 'value' | 'hasLease'>;
+export interface StoredValue {
+  readonly value: Buffer;
+  readonly hasLease: boolean;
+}
 
 export interface KeyCount extends Scan {
   /** The number of keys that exist in the whole database. */
@@ -29,12 +33,14 @@ export interface Values extends KeyCount {
 
 /** Throws `RangeError` if the file is damaged or truncated. */
 export async function readValues(file: DatabaseFile, prefix: string): Promise<Values> {
-  const latest = new Map<string, Omit<KeyChange, 'key'>>();
-  const count = await countKeys(file, ({ key: bytes, ...change }) => {
-    const key = bytes.toString('latin1');
+  const latest = new Map<string, StoredValue & Position & Pick<KeyChange, 'isDeletion'>>();
+  const count = await countKeys(file, change => {
+    const key = keyIn(change);
     if (!key.startsWith(prefix)) return;
     const known = latest.get(key);
-    if (!known || isLater(change, known)) latest.set(key, { ...change, value: Buffer.from(change.value) });
+    if (known && !isLater(change, known)) return;
+    const { revision, subRevision, isDeletion, hasLease } = change;
+    latest.set(key, { revision, subRevision, isDeletion, hasLease, value: Buffer.from(valueIn(change)) });
   });
   const present = [...latest].filter(([, { isDeletion }]) => !isDeletion);
   return { ...count, values: new Map(present.sort(([a], [b]) => (a < b ? -1 : 1))) };

@@ -169,15 +169,26 @@ export function childrenOf(page: Buffer): readonly { readonly key: Buffer; reado
   });
 }
 
+/** Receives an entry as offsets in its page. Creating buffers for a small entry takes longer than decoding it. */
+export type VisitEntry = (page: Buffer, keyAt: number, valueAt: number, end: number) => void;
+
 /** Entries follow each other within their page, so reading them all takes no longer than reading the page. */
-export function leafEntries(page: Buffer): readonly Entry[] {
+export function visitLeaf(page: Buffer, visit: VisitEntry): void {
   let end = 0;
-  return elementsOf(page, LEAF).map(at => {
-    const start = at + page.readUInt32LE(at + 4);
-    const middle = start + page.readUInt32LE(at + 8);
-    if (start < end) throw new RangeError('a page is damaged');
-    end = middle + page.readUInt32LE(at + 12);
+  for (const at of elementsOf(page, LEAF)) {
+    const keyAt = at + page.readUInt32LE(at + 4);
+    const valueAt = keyAt + page.readUInt32LE(at + 8);
+    if (keyAt < end) throw new RangeError('a page is damaged');
+    end = valueAt + page.readUInt32LE(at + 12);
     if (end > page.length) throw new RangeError('a page is damaged');
-    return { key: page.subarray(start, middle), value: page.subarray(middle, end) };
+    visit(page, keyAt, valueAt, end);
+  }
+}
+
+function leafEntries(leaf: Buffer): readonly Entry[] {
+  const entries: Entry[] = [];
+  visitLeaf(leaf, (page, keyAt, valueAt, end) => {
+    entries.push({ key: page.subarray(keyAt, valueAt), value: page.subarray(valueAt, end) });
   });
+  return entries;
 }
