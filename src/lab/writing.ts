@@ -27,7 +27,11 @@ const program = ['/opt/quorate-node', '/opt/quorate/dist/writer.js'];
 export async function startWriter(lab: Lab): Promise<string> {
   const head = writingHost(lab);
   if (await isWriting(lab))
-    throw new LabProblem('usage', 'it is writing already', `quorate lab writer stop${nameOption(lab.record.name)}`);
+    throw new LabProblem(
+      'usage',
+      'the client is already writing',
+      `quorate lab writer stop${nameOption(lab.record.name)}`,
+    );
   await mustIn(lab, head, ['sh', '-c', `rm -rf ${directory} && mkdir -m 700 ${directory}`]);
   // Each start uses its own key prefix, so that keys from an earlier start are not counted.
   const prefix = `quorate-writer-${lab.machine.nowMs()}`;
@@ -47,7 +51,7 @@ export async function startWriter(lab: Lab): Promise<string> {
     if (lab.machine.nowMs() > deadlineMs || !(await isWriting(lab))) {
       throw new LabProblem(
         'failed',
-        'nothing that it writes is acknowledged',
+        'no write of the client is acknowledged',
         `quorate lab exec${nameOption(lab.record.name)} ${head.name} -- journalctl --no-pager -u ${unit}`,
       );
     }
@@ -82,7 +86,7 @@ export async function checkWriter(lab: Lab): Promise<CheckReport> {
 }
 
 export function writtenText(report: WriteReport | undefined): string {
-  if (report === undefined) return 'it ended with its host, so the longest time without a write is not known';
+  if (report === undefined) return 'the client ended with its host, so the longest time without a write is not known';
   const { acknowledged, unknown, refused, seconds, longestGapMs, longestGapAt } = report;
   const others = [unknown > 0 && `${unknown} of unknown outcome`, refused > 0 && `${refused} refused`].filter(Boolean);
   return [

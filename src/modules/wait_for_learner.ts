@@ -261,7 +261,7 @@ function failIfStuck(
   }
   if (p.timeout > 0 && nowMs - startMs >= p.timeout * 1000)
     throw new Failure('timed-out', `${name} was not in sync within ${p.timeout} s: ${last}`, {
-      hint: 'it may need more time: run the playbook again',
+      hint: 'the learner may need more time: run the playbook again',
     });
 }
 

@@ -130,7 +130,7 @@ function checkQuorum({ quorum = 'kept' }: Expectations, observed: Observations):
     return [{ message }];
   }
   if (outage === undefined || quorum === 'interrupted') return [];
-  const hint = 'it has returned; if such a pause is acceptable, add `quorum: interrupted` to `expect`';
+  const hint = 'the quorum has returned; if such a pause is acceptable, add `quorum: interrupted` to `expect`';
   return [{ message: `the quorum was lost ${outage}`, hint }];
 }
 

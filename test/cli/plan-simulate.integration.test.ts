@@ -65,7 +65,7 @@ test('a playbook that can be killed anywhere ends with 0, and nothing was change
 test('one that cannot ends with 4 and says where it was killed', async () => {
   const { exitCode, stdout } = await plan('bad.yml', '--simulate');
   expect(stdout).toMatch(/2 resumes would ask .*: “once” on here\n/);
-  expect(stdout).toMatch(/ {2}resumed, killed .* “once” on here .*: it would end as failed:/);
+  expect(stdout).toMatch(/ {2}resumed, killed .* “once” on here .*: the run would end as failed:/);
   expect(exitCode).toBe(4);
 });
 

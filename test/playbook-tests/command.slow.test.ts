@@ -112,7 +112,7 @@ describe('expectations', () => {
         ✘ it (systemd, 3 members)  2 trials, TIME
           when node001 fails before “Service”:
           the quorum was lost during “Service” on localhost
-            → it has returned; if such a pause is acceptable, add \`quorum: interrupted\` to \`expect\`
+            → the quorum has returned; if such a pause is acceptable, add \`quorum: interrupted\` to \`expect\`
 
           time  node001   node002   node003  quorum  step
           0 s   leader    voter     voter    yes     before the run
@@ -123,7 +123,7 @@ describe('expectations', () => {
           7 s   starting  voter     leader   yes     after the run
           9 s   voter     voter     leader   yes     after the run
 
-          to repeat it: quorate test site.test.yml --name it --trial systemd/3/node001-fails-1
+          to repeat this test: quorate test site.test.yml --name it --trial systemd/3/node001-fails-1
 
       1 test: 0 passed, 1 failed"
     `);

@@ -16,7 +16,7 @@ test.each(mistakes)('$name fails a test that the corrected playbook passes', asy
   expect(wrong.stdout).toMatch(failure);
   expect(wrong.exitCode).toBe(4);
 
-  const printed = splitWords(/to repeat it: quorate (.*)/.exec(wrong.stdout)?.[1] ?? '');
+  const printed = splitWords(/to repeat this test: quorate (.*)/.exec(wrong.stdout)?.[1] ?? '');
   const again = await here.quorate(...('words' in printed ? printed.words : []));
   expect(withoutTimes(again.stdout)).toBe(withoutTimes(wrong.stdout));
 });

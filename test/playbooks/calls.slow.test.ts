@@ -114,7 +114,7 @@ describe('lint, outside the installation', async () => {
 
   test.each([
     ['include_procedure: ad-member', 'did you mean `add-member`?'],
-    ['include_procedure: ../playbooks/verify', 'there is no shipped procedure'],
+    ['include_procedure: ../playbooks/verify', 'there is no shipped playbook'],
     ['include_procedure: add-member', 'add-member needs the input `node`'],
     ['include_procedure: add-member, inputs: { node: n, evn: true }', 'did you mean `even`?'],
     ['include_procedure: add-member, inputs: { node: n, keep: -1 }', '[invalid-input]'],

@@ -127,8 +127,8 @@ async function runInLab({ io, quorate, offer, run }: Demo): Promise<number> {
 }
 
 const CLIENT = 'The client that wrote meanwhile:';
-const FIRST = 'To make three members of one';
-const AGAIN = 'To run it again, which changes nothing';
+const FIRST = 'To go from one member to three';
+const AGAIN = 'To run the playbook again, which changes nothing';
 const REMOVE = 'To remove the cluster';
 
 async function runLocally(demo: Demo): Promise<number> {
@@ -137,7 +137,7 @@ async function runLocally(demo: Demo): Promise<number> {
     throw new LabProblem(
       'missing',
       'the demo needs Linux',
-      'run it in a Linux container or virtual machine; root is not needed',
+      'run the demo in a Linux container or virtual machine; root is not needed',
     );
   if (labOptions.length > 0)
     throw new LabProblem('usage', `${labOptions.join(' ')}: only the practice cluster takes further options`);
@@ -162,7 +162,7 @@ async function runLocally(demo: Demo): Promise<number> {
       'To plan another change': ['plan', 'migrate-member', '-e', 'from=node003', '-e', 'to=node004', '-i', inventory],
     };
     offer({
-      'The cluster stays up. To look at it': ['status', '-i', inventory],
+      'The cluster stays up. To see its state': ['status', '-i', inventory],
       ...(run ? next : { [FIRST]: job }),
       [REMOVE]: ['demo', '--down'],
     });

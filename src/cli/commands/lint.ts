@@ -53,7 +53,7 @@ export async function lintCommand(io: Io, paths: readonly string[], options: Lin
     return misused(
       io,
       `${baseline}, the baseline in quorate.yml, is outside the linted folder`,
-      'name it with --baseline',
+      'name the file with --baseline',
     );
   const maxWarnings = options.maxWarnings ?? config.maxWarnings;
   const settings: Settings = {

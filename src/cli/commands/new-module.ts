@@ -32,10 +32,10 @@ export default defineModule({
   kind: 'converge',
   name: '${name}',
   summary: 'Ensures that a file has the given content.',
-  description: 'What it relies on, and what it refuses.',
+  description: 'Describe here what the module relies on, and what it refuses.',
   params: Type.Object(
     {
-      path: Type.String({ pattern: '^/', description: 'The file, from the root.' }),
+      path: Type.String({ pattern: '^/', description: 'The absolute path of the file.' }),
       text: Type.String({ description: 'The complete contents of the file.' }),
     },
     { additionalProperties: false },
@@ -77,13 +77,13 @@ const params = { path: '/etc/motd', text: 'welcome' };
 /** Test cases for ${name}: its parameters, the state of the host, and the expected result. */
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'as it is wanted already',
+    name: 'leaves a correct file alone',
     params,
     hosts: { node001: { files: { '/etc/motd': 'welcome' } } },
     expect: { changes: 'same', result: { path: '/etc/motd' } },
   },
   {
-    name: 'written where it is absent',
+    name: 'writes a missing file',
     params,
     hosts: { node001: {} },
     expect: {

@@ -41,8 +41,8 @@ export async function newPlaybook(io: Io, given: string, folder: string): Promis
     files.set(inventory, schemaLine(io, inventory, 'inventory') + INVENTORY_TEXT);
   const next = [
     [shellCommand(['quorate', 'lint', path, test]), 'finds mistakes without running anything'],
-    [shellCommand(['quorate', 'test', test]), 'runs it on an in-memory cluster'],
-    [`quorate run ${typed} --check`, 'shows what it would change on your cluster'],
+    [shellCommand(['quorate', 'test', test]), 'runs the playbook on an in-memory cluster'],
+    [`quorate run ${typed} --check`, 'shows what would change on your cluster'],
   ] as const;
   const width = Math.max(...next.map(([command]) => command.length)) + 4;
   const lines = next.map(([command, about]) => `${command.padEnd(width)}${about}\n`);

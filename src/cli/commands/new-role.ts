@@ -53,7 +53,7 @@ const handlersText = (name: string, path: string): string => `- name: ${name} ha
 const defaultsText = (
   name: string,
   path: string,
-): string => `# What ${name} takes where it is given nothing else; meta/argument_specs.yml says what these are.
+): string => `# The default values of the variables of ${name}. meta/argument_specs.yml describes each variable.
 ${path}: /tmp/${name}
 `;
 

@@ -67,7 +67,11 @@ async function refuseCompleted(
   const last = events.at(-1);
   if (last?.type !== 'run-ended' || last.outcome !== 'done') return undefined;
   const state = wasUndoneOnRequest(last) ? 'was taken back' : 'is complete';
-  return refuse(io, `the run ${id} ${state}: there is nothing to resume`, `quorate runs show ${id} shows what it did`);
+  return refuse(
+    io,
+    `the run ${id} ${state}: there is nothing to resume`,
+    `quorate runs show ${id} shows what the run did`,
+  );
 }
 
 /** Runs another process of a recorded run, with the plan that the run began with. */
@@ -242,7 +246,7 @@ async function inputsAgain(io: Io, id: string, about: About, given: readonly str
         code: 'missing-input',
         severity: 'error',
         message: `the input \`${name}\` is secret, so the journal does not keep it`,
-        hint: `give it again: ${commandLine(io, ['resume', id])} -e ${name}=…`,
+        hint: `give the input again: ${commandLine(io, ['resume', id])} -e ${name}=…`,
       });
     }
   }

@@ -64,7 +64,10 @@ async function selectedCases(
   if (name !== undefined && named.length === 0) throw new Misuse(`there is no test with the name “${name}”`);
   const cases = named.filter(({ testCase }) => isSelected(testCase, options));
   if (trial !== undefined && cases.length === 0)
-    throw new Misuse(`no test has the trial ${trial}`, 'write it as bcm, bcm/3 or bcm/3/kill-1');
+    throw new Misuse(
+      `no test has the trial ${trial}`,
+      '--trial takes a platform, a size and a repetition, as in bcm, bcm/3 or bcm/3/kill-1',
+    );
   if (options.lab && cases.length === 0) throw new Misuse('--lab runs tests of playbooks, and there is none');
   return cases;
 }

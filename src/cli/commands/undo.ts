@@ -30,7 +30,7 @@ async function refuseUnlessConfirmed(
     return refuse(
       io,
       `the run ${run} has no changes that can be taken back`,
-      `quorate runs show ${run} shows what it did`,
+      `quorate runs show ${run} shows what the run did`,
     );
   const later = await findCompletingRun(recorded, earlierRuns(trustedStateDirectory(io)));
   if (later !== undefined)

@@ -46,7 +46,7 @@ export function trustedStateDirectory(io: Pick<Io, 'env'>): string {
   const why = whyDistrusted(resolve(state), 'folder');
   if (why === undefined) return state;
   throw new Failure('untrusted-file', `the state directory ${state} is not used, because ${why}`, {
-    hint: 'set QUORATE_STATE_DIR to a directory of your own; after sudo, which may keep the HOME of another user, `sudo -H` does it',
+    hint: 'set QUORATE_STATE_DIR to a directory of your own, or use `sudo -H`, because sudo may keep the HOME of another user',
   });
 }
 
@@ -154,7 +154,7 @@ export async function isLocked(folder: string): Promise<boolean> {
 }
 
 function takenBy(holder: LockHolder | undefined): TakenLock {
-  const next = 'wait until it ends, or end it; that releases its lock';
+  const next = 'wait for the other run to end, or stop that run to release its lock';
   if (!holder) return { holder: 'a run that has just started', next };
   const { run, who, sinceMs, process } = holder;
   const pid = stoppedPid(process);

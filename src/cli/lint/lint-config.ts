@@ -30,7 +30,7 @@ export async function loadConfig(io: Io, named: string | undefined, tree: LintTr
   const distrusted = named === undefined ? whyDistrusted(path) : undefined;
   if (distrusted !== undefined) {
     const message = `${displayPath(io, path)} is not used, because ${distrusted}`;
-    const hint = `if you trust it, name it: --config ${shellCommand([displayPath(io, path)])}`;
+    const hint = `if you trust the file, name it: --config ${shellCommand([displayPath(io, path)])}`;
     return { diagnostics: [{ code: 'untrusted-file', severity: 'warning', message, hint }] };
   }
   const name = named ?? displayPath(io, path);

@@ -44,7 +44,9 @@ export async function inventoryText(
 function notRun(name: string): Outcome<readonly Source[]> {
   const message = `${name} is a program, and lint runs none`;
   return {
-    diagnostics: [{ code: 'invalid-inventory', severity: 'warning', message, hint: 'a run uses what it prints' }],
+    diagnostics: [
+      { code: 'invalid-inventory', severity: 'warning', message, hint: 'a run uses the output of this program' },
+    ],
   };
 }
 

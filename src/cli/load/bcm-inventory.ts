@@ -80,7 +80,7 @@ const refused = (message: string): Outcome<ParsedInventory> => ({
       code: 'bcm-refused',
       severity: 'error',
       message,
-      hint: 'check it: systemctl status cmd; cmsh -c "device; list". Or name an inventory with -i FILE',
+      hint: 'check CMDaemon: systemctl status cmd; cmsh -c "device; list". Or name an inventory with -i FILE',
     },
   ],
 });
@@ -90,7 +90,7 @@ function passiveHere(local: string, active: string, forChanges: boolean): Diagno
     code: 'passive-head-node',
     severity: forChanges ? 'error' : 'warning',
     message: `${local} is the passive head node; BCM accepts changes only on the active one, ${active}`,
-    hint: `run it there: ssh ${active}; only if ${active} is down, make this one active first: cmha makeactive`,
+    hint: `run quorate on the active head node: ssh ${active}; only if ${active} is down, make this one active first: cmha makeactive`,
   };
 }
 

@@ -42,7 +42,7 @@ export async function promptForInputs(
         break;
       }
       const fault = read.hint === undefined ? read.fault : `${read.fault}; ${atPrompt(name, read.hint)}`;
-      io.out.write(`  ${name} ${secret && typed !== '' ? 'is not as its schema wants it' : visibleLine(fault)}\n`);
+      io.out.write(`  ${name} ${secret && typed !== '' ? 'does not match its schema' : visibleLine(fault)}\n`);
     }
   }
   return { ...inputs, values };

@@ -95,7 +95,9 @@ function untrustedConfig(io: Io): readonly Diagnostic[] {
   const distrusted = distrustedConfig(io);
   if (!distrusted) return [];
   const message = `${distrusted.path} is not used, because ${distrusted.why}`;
-  return [{ code: 'untrusted-file', severity: 'warning', message, hint: 'make it yours, and writable only by you' }];
+  return [
+    { code: 'untrusted-file', severity: 'warning', message, hint: 'make the file yours, and writable only by you' },
+  ];
 }
 
 function refusals(config: AnsibleConfig): readonly Diagnostic[] {

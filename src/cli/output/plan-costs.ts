@@ -52,12 +52,14 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
 export function expectedInterruption({ kind, risk, before, after }: Verdict): string | undefined {
   switch (risk.kind) {
     case 'membership':
-      return risk.change === 'remove' ? 'at most 0.2 s; if it is the leader, leadership moves first' : undefined;
+      return risk.change === 'remove'
+        ? 'at most 0.2 s; if the member is the leader, leadership moves first'
+        : undefined;
     case 'service':
       if (kind === 'refused' && after !== undefined && after.spareVoters < 0) return 'for good';
       // The change affects a learner, or a host that is not a member.
       if (before === undefined || before.healthy === after?.healthy) return undefined;
-      if (kind !== 'interrupts') return 'at most 0.2 s, if it is the leader';
+      if (kind !== 'interrupts') return 'at most 0.2 s, if the member is the leader';
       return risk.hosts.length > 1
         ? `${risk.hosts.join(', ')} restart together; measured: 1.4 to 6.6 s`
         : `${risk.hosts.join(', ')} restarts; measured: 1.4 to 2.9 s`;

@@ -144,7 +144,7 @@ function ending({ outcome, error, yes, steps, plannedChanges, runTime }: PlanRep
     return [
       ...report.message.map((line, i) => paint('red', i === 0 ? line : `  ${line}`)),
       ...(report.hint === undefined ? [] : [`→ ${report.hint}`]),
-      ...(outcome === 'refused' && allow !== '' ? [`to permit it: ${allow}`] : []),
+      ...(outcome === 'refused' && allow !== '' ? [`to accept the risk: ${allow}`] : []),
     ];
   }
   const changes = steps.filter(({ status, changes }) => status === 'changed' || changes.length > 0).length;

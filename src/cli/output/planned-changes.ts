@@ -108,6 +108,6 @@ function notes({ verdict }: PlannedChange, allowed: readonly string[]): string[]
     return [...refusals.map(({ reason }) => oneLine(reason)), `permitted by --allow ${risks.join(',')}`];
   return [
     ...refusals.flatMap(({ reason, next }) => [oneLine(reason), `next: ${oneLine(next)}`]),
-    `to permit it: --allow ${risks.join(',')}`,
+    `to accept the risk: --allow ${risks.join(',')}`,
   ];
 }

@@ -50,7 +50,7 @@ function exceptUndecided(undecidedAnew: number): string {
 function textOf({ kind, outcome, message, times, killed: [first = []] }: SimulationFinding): string {
   const at = first.map(pointText).join(', then ');
   const others = times === 1 ? '' : ` (and ${countOf(times - 1, 'time')} more)`;
-  return `killed ${at}${others}: ${kind === 'stops' ? `it would end as ${outcome}: ` : ''}${message}`;
+  return `killed ${at}${others}: ${kind === 'stops' ? `the run would end as ${outcome}: ` : ''}${message}`;
 }
 
 function pointText({ moment, where }: KillPoint): string {

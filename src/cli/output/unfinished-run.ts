@@ -123,7 +123,7 @@ function cluster(story: RunProgress, paint: Paint): Row[] {
   const { before, after } = story;
   const seen = after ?? (changedNothing(story) ? before : undefined);
   if (seen) return memberRows('the cluster now', seen, paint);
-  return before ? [['the cluster now', 'not known; quorate status shows it']] : [];
+  return before ? [['the cluster now', 'not known; type quorate status']] : [];
 }
 
 /** Lists the failures other than the one that ended the run. */

@@ -65,7 +65,7 @@ function failureText({ disturbance, problems, timeline, command }: FailedTrial):
   const parts = [
     [disturbance && `when ${visibleLine(disturbance)}:`, ...reasons].filter(Boolean).join('\n'),
     timeline.length > 0 && timelineText(timeline),
-    command && `to repeat it: ${command}`,
+    command && `to repeat this test: ${command}`,
   ];
   return parts.filter(Boolean).join('\n\n');
 }

@@ -17,7 +17,7 @@ export function explainReason(reason: Reason, { cluster, step, assessment }: Ass
   const names = namesIn(step, cluster);
   switch (reason) {
     case 'no-vote':
-      return step.kind === 'add-learner' ? 'a learner has no vote' : 'it affects no voter';
+      return step.kind === 'add-learner' ? 'a learner has no vote' : 'the change affects no voter';
     case 'no-loss':
       return describeTolerance(before, after);
     case 'lost-already':
@@ -56,7 +56,7 @@ export function adviseInstead(reason: RefusalReason, { cluster, step }: Assessed
         ? `bring ${down} back, or remove it before you add another: quorate status`
         : `bring ${down} back first: quorate status`;
     case 'learner-down':
-      return 'start etcd on it, then wait with wait_for_learner';
+      return 'start etcd on the learner, then wait with wait_for_learner';
     case 'quorum-lost':
       return down === ''
         ? 'add or bring back a voter first: quorate status'

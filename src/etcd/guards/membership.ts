@@ -70,7 +70,7 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
     case 'file':
       return safe(`it changes ${risk.paths.join(', ')} on ${risk.host}`);
     case 'opaque':
-      return safe('its effect is unknown, so the members are compared before and after it');
+      return safe('the effect of the task is unknown, so the members are compared before and afterwards');
     case 'membership':
     case 'service':
       if (risk.kind === 'service' && risk.ifRunning && !(await mayRunEtcd(context.probe, risk.hosts))) {
@@ -106,7 +106,7 @@ async function membership(probe: Probe, access: ClusterAccess): Promise<Membersh
   }
 }
 
-const ONLY_EMPTY_STRAYS = 'it only affects an empty etcd that is not a member';
+const ONLY_EMPTY_STRAYS = 'the change only affects an empty etcd that is not a member';
 
 type ClusterRisk = MembershipRisk | ServiceRisk;
 
@@ -124,7 +124,7 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
   const foreign = known ? drift(known, seen) : [];
   if (foreign.length === 0) return { verdict, seen };
   const reason = describeDrift(foreign);
-  const next = 'find out who changed it, and check the cluster: quorate status; then run the playbook again';
+  const next = 'find out who made the change, and check the cluster: quorate status; then run the playbook again';
   return { verdict: withRefusals(verdict, [{ name: 'cluster-changed', reason, next }, ...refusalsOf(verdict)]), seen };
 }
 
@@ -138,7 +138,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
     dataRefusals(risk, probe, { cluster, step }),
     strangerRefusals(otherHosts, probe, { cluster, access: risk.access }),
   ]);
-  if (step === undefined) return withRefusals(untouched(risk, cluster, 'it affects no member'), ofHosts.flat());
+  if (step === undefined) return withRefusals(untouched(risk, cluster, 'the change affects no member'), ofHosts.flat());
   // Check mode assumes that a learner has started and caught up. The real run checks it again.
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));

@@ -131,7 +131,13 @@ async function lagRefusals({ cluster, step, assessment }: AssessedChange, client
   const why = await outOfSync(step.id, { cluster, client });
   if (why === undefined) return [];
   const reason = `a learner is promoted only while it is alive and in sync: ${why}`;
-  return [{ name: 'not-in-sync', reason, next: 'wait for it with wait_for_learner; to see its state: quorate status' }];
+  return [
+    {
+      name: 'not-in-sync',
+      reason,
+      next: 'wait for the learner with wait_for_learner; to see its state: quorate status',
+    },
+  ];
 }
 
 /**

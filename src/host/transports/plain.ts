@@ -50,9 +50,13 @@ export function openPlain(
     const result = await Promise.race([child, stopped]);
     // Do not wait for a killed ssh, because the master keeps its pipes open until the remote command finishes.
     if (typeof result === 'string') child.kill('SIGKILL');
-    if (result === 'cancelled') throw new Cancelled(`${host}: ${what} was stopped; it may go on there`);
+    if (result === 'cancelled')
+      throw new Cancelled(`${host}: ${what} was stopped; the command may still be running on the host`);
     if (result === 'timed out') {
-      throw new Failure('timed-out', `${what} took longer than ${(job.timeoutMs ?? 0) / 1000} s; it may go on there`);
+      throw new Failure(
+        'timed-out',
+        `${what} took longer than ${(job.timeoutMs ?? 0) / 1000} s; the command may still be running on the host`,
+      );
     }
     const [stdout, stderr] = [afterLogin(result.stdout), afterLogin(result.stderr)];
     // ssh's own failure and a command's status 255 look the same here.

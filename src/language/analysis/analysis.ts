@@ -279,7 +279,7 @@ export class Analysis extends Findings {
       }
       if (plugin !== 'env' || this.inSecret || !isSecretName(term) || /_(?:id|name|file|path)$/i.test(term)) continue;
       this.warning('unmasked-secret', span, `what ${term} holds would be shown wherever it turns up`, {
-        hint: 'take it as the default of a param with `secret: true`, which is masked',
+        hint: 'put this value into the default of an input with `secret: true`, which is masked',
       });
     }
   }

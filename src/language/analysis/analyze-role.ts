@@ -237,7 +237,7 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, is
   if (!role) {
     const absent = { kind: 'role', name: use.name } as const;
     const searched = roleFolders(use.name, roots);
-    const hint = `it was looked for as ${searched.join(', ')}`;
+    const hint = `quorate looked for ${searched.join(', ')}`;
     // Only lint can continue when a required role is not installed.
     if (!analysis.machine && isRequired(analysis, path, use.name)) {
       const message = `the role ${use.name} is not installed, so its tasks are not checked`;

@@ -113,7 +113,7 @@ function varsInFolder(
   const found = paths.find(path => (analysis.files.namesIn?.(path) ?? []).length > 0);
   if (found === undefined) {
     analysis.missing(span, paths, `there is no folder ${folder} with files`, {
-      hint: `it was looked for as ${paths.join(', ')}`,
+      hint: `quorate looked for ${paths.join(', ')}`,
       absent: { kind: 'file', name: folder, content: 'variables' },
     });
     return undefined;

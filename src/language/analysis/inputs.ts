@@ -139,7 +139,7 @@ function fromInput(param: Param, given: Json, inputs: Inputs, inventory: Invento
 
 /** Returns the error text, or a generic one for a secret, whose value must never be shown. */
 function told(param: Param, fault: string): string {
-  return param.secret ? 'is not as its schema wants it' : fault;
+  return param.secret ? 'does not match its schema' : fault;
 }
 
 /** True if quoting the param's declaration could reveal a secret default on the same line. */

@@ -57,7 +57,7 @@ export function whyNoFile(
     if (kind === 'file' || kind === 'directory') return undefined;
     if (kind === 'other') return { message: `${path} on this machine is not a regular file` };
   }
-  const hint = `it was looked for as ${paths.join(', ')}`;
+  const hint = `quorate looked for ${paths.join(', ')}`;
   return {
     message: `there is no file ${name} on this machine that can be read`,
     hint: paths.length > 1 ? hint : undefined,

@@ -76,7 +76,7 @@ function readParam(
       analysis.error(
         'invalid-value',
         given.span,
-        `the default of \`${name}\` ${secret ? 'is not as its schema wants it' : fault}`,
+        `the default of \`${name}\` ${secret ? 'does not match its schema' : fault}`,
       );
   } else {
     const outer = [{ level: 'params' as const, names: new Map(earlier.map(p => [p.name, p.type])) }];

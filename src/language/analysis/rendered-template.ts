@@ -155,7 +155,7 @@ export function canBeMissing(
   const missing = files.find(file => pathsOf(file, folders).every(path => analysis.files.text(path) === undefined));
   if (missing === undefined) return false;
   analysis.warning('file-not-found', span, `there is no file ${missing} that can be read`, {
-    hint: 'the task fails if it needs it',
+    hint: 'the task fails if the missing file is needed',
     doubt: analysis.isFailureHandled ? undefined : 'not-checked',
     absent: { kind: 'file', name: missing },
   });
@@ -179,7 +179,7 @@ export function findText(
     analysis.report(withDoubt(fault, 'unsupported'));
     return undefined;
   }
-  const hint = `it was looked for as ${paths.join(', ')}`;
+  const hint = `quorate looked for ${paths.join(', ')}`;
   analysis.missing(span, paths, `there is no ${what} ${file} that can be read`, {
     hint,
     absent: { kind: 'file', name: file },

@@ -146,7 +146,7 @@ function missing(analysis: Analysis, item: Node, from: string, named: readonly N
   const names = named.flatMap(one => one.names);
   const paths = names.flatMap(name => pathsOf(from, name));
   if (names.length === 0) return;
-  const hint = `it was looked for as ${paths.join(', ')}`;
+  const hint = `quorate looked for ${paths.join(', ')}`;
   analysis.missing(item.span, paths, `there is no file ${names.join(', nor ')} that can be read`, {
     hint,
     absent: { kind: 'file', name: names[0] ?? '', content: 'variables' },

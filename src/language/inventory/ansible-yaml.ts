@@ -47,7 +47,7 @@ export function readAnsibleYaml(origin: string, root: MapNode, found: Findings):
   const plugin = entry(root, 'plugin');
   if (plugin && isPlugin(root)) {
     found.error('invalid-inventory', plugin.keySpan, "an inventory of one of Ansible's plugins is not read", {
-      hint: 'write down what it gives: ansible-inventory -i FILE --list --export --yaml > hosts.yml',
+      hint: 'export the hosts to a static inventory: ansible-inventory -i FILE --list --export --yaml > hosts.yml',
     });
     return writing;
   }

@@ -107,7 +107,7 @@ class IniReading {
       const span = this.#span(line, word.start, word.end);
       if (equals > 0) return [this.#entry(word.text.slice(0, equals), word.text.slice(equals + 1), span)];
       this.#found.error('invalid-inventory', span, `\`${word.text}\` gives no value`, {
-        hint: 'after a host its vars follow as name=value; a value with blanks is quoted',
+        hint: 'write variables after the host name, as name=value, and quote a value with spaces',
       });
       return [];
     });

@@ -19,7 +19,7 @@ export function parseEnvironment(parser: Parser, node: Node, what: string): Type
 function checkVariables(parser: Parser, map: MapNode): void {
   for (const { key, keySpan, value } of map.entries) {
     if (!VARIABLE_NAME.test(key)) {
-      const hint = 'it has letters, digits and _ only, and begins with no digit: a shell can export no other';
+      const hint = 'use only letters, digits and _, and no digit first: a shell cannot export other names';
       parser.unsupported('invalid-value', keySpan, `\`${key}\` cannot be the name of a variable`, hint);
     }
     if (value.kind !== 'scalar') parser.unusable(value, `the variable \`${key}\``, 'a string', true);

@@ -17,7 +17,7 @@ interface Managed {
   readonly name: string;
   /** The file, relative to kubeadm's folder for certificates. */
   readonly file: string;
-  /** The file of the key with which kubeadm signs it. An authority has none, because kubeadm cannot renew it. */
+  /** The path of the CA key that signs this certificate. A CA has none, because kubeadm cannot renew a CA. */
   readonly signingKey?: string;
   /** The component that reads it when it starts. */
   readonly user?: Component;

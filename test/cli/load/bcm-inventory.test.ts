@@ -98,7 +98,10 @@ describe('two head nodes', () => {
       forChanges: false,
     });
     expect(diagnostics).toMatchObject([
-      { severity: 'warning', hint: expect.stringMatching(/^run it there: ssh headnode;.*cmha makeactive$/) },
+      {
+        severity: 'warning',
+        hint: expect.stringMatching(/^run quorate on the active head node: ssh headnode;.*cmha makeactive$/),
+      },
     ]);
   });
 });

@@ -119,7 +119,7 @@ test('a refusal is told with what it would take', () => {
     },
   ]);
   expect(report.yes.allow).toEqual(['voter-down']);
-  expect(renderPlan(report)).toContain('to permit it: --allow voter-down');
+  expect(renderPlan(report)).toContain('to accept the risk: --allow voter-down');
 });
 
 test('simulated kills: a line if all runs end as they should, and each way in which they do not', () => {
@@ -185,8 +185,8 @@ test('simulated kills: a line if all runs end as they should, and each way in wh
       "  resumed, killed after “6.2 Add node002” on headnode was made, before its end was recorded (and 1 time more): it",
       "    would do twice: add",
       "  → look first",
-      "  run again instead of resumed, killed after “6.2 Add node002” on headnode was committed, before BCM applied it: it",
-      "    would end as failed: look: no",
+      "  run again instead of resumed, killed after “6.2 Add node002” on headnode was committed, before BCM applied it: the",
+      "    run would end as failed: look: no",
     ]
   `);
 });

@@ -261,8 +261,8 @@ describe('the planned changes', () => {
   test('does not ask for an --allow that was given', () => {
     const text = renderPlannedChanges([step], { allowed: ['quorum-lost'] });
     expect(text).toContain('permitted by --allow quorum-lost');
-    expect(text).not.toMatch(/to permit it|next:/);
-    expect(renderPlannedChanges([step], { allowed: ['alarm'] })).toContain('to permit it');
+    expect(text).not.toMatch(/to accept the risk|next:/);
+    expect(renderPlannedChanges([step], { allowed: ['alarm'] })).toContain('to accept the risk');
   });
 
   test('of several hosts names them, and breaks long steps where the terminal is narrow', async () => {

@@ -321,7 +321,7 @@ describe('a stop', () => {
 
   test('of a learner is safe', async () => {
     const { verdict } = await judge({ risk: service('restart', 'node003'), phases: [[1, twoAndLearner]] });
-    expect(verdict).toMatchObject({ kind: 'safe', reason: 'it affects no voter' });
+    expect(verdict).toMatchObject({ kind: 'safe', reason: 'the change affects no voter' });
   });
 
   test('of a host that is no member is safe', async () => {
@@ -329,7 +329,7 @@ describe('a stop', () => {
       risk: service('restart', 'node003'),
       phases: [[1, { members: [NODE1, NODE2] }]],
     });
-    expect(verdict).toMatchObject({ kind: 'safe', reason: 'it affects no member' });
+    expect(verdict).toMatchObject({ kind: 'safe', reason: 'the change affects no member' });
   });
 
   test.each([

@@ -62,7 +62,7 @@ function openProcedure(analysis: Analysis, { value: name, span }: Located<string
   const known = inFolder.filter(one => one.endsWith('.yml')).map(one => posix.basename(one, '.yml'));
   const hint =
     didYouMean(name, known) ?? 'to list them: quorate doc playbooks; for a file of your own, use `include_tasks`';
-  analysis.error('file-not-found', span, `there is no shipped procedure ${name}`, { hint });
+  analysis.error('file-not-found', span, `there is no shipped playbook ${name}`, { hint });
   return undefined;
 }
 
