@@ -285,6 +285,8 @@ const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
   'cli/commands/doctor.ts': ['bcm'],
   'cli/doctor/': ['bcm'],
   'sdk/testing/scripted-host.ts': ['bcm'],
+  // The vendor's article is about BCM.
+  'cli/reference/article.ts': ['bcm'],
   // The practice cluster, the in-memory cluster and the demo build one.
   'memory-cluster/': PLATFORM_NAMES,
   'stage/': PLATFORM_NAMES,

@@ -3,8 +3,8 @@ import type { Outcome } from '../core/diagnostic.ts';
 import type { Inputs } from '../language/analysis/inputs.ts';
 import type { Io } from './io.ts';
 import { readInputs } from './load/inputs.ts';
-import { playbookPath } from './load/playbook-paths.ts';
 import { portablePath } from './load/run-origin.ts';
+import { playbookPath } from './playbook-paths.ts';
 
 /**
  * Reads `-e` for a playbook. Inputs that only an earlier release of a shipped playbook had are left out, with a note.

@@ -5,7 +5,7 @@ import type { Param } from '../language/analysis/checked-play.ts';
 import { namesNodes } from '../language/schemas/param-schema.ts';
 import type { Io } from './io.ts';
 import { loadPlaybook } from './load/playbook.ts';
-import { playbookPath } from './load/playbook-paths.ts';
+import { playbookPath } from './playbook-paths.ts';
 import { readText } from './text-file.ts';
 
 /** A `run` or `plan` command line, split into its parts. */

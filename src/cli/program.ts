@@ -63,7 +63,7 @@ export function createProgram(argv: readonly string[], io: Io) {
   }
 
   async function adviceOnPlaybook(): Promise<string> {
-    const { shippedNames } = await import('./load/playbook-paths.ts');
+    const { shippedNames } = await import('./playbook-paths.ts');
     const name = (await shippedNames(io)).find(one => one === argv[0]);
     return name === undefined ? '' : `  → ${name} is a playbook: quorate run ${name}\n`;
   }

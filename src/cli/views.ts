@@ -4,10 +4,10 @@ import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { type Io, wantsColour } from './io.ts';
-import { isShippedFile } from './load/playbook-paths.ts';
 import type { LoadedPlan } from './load/run-origin.ts';
 import type { Detail } from './output/detail.ts';
 import { withVisibleEvents } from './output/text/visible-events.ts';
+import { isShippedFile } from './playbook-paths.ts';
 
 /** The view of a run, and a way to pause it while a question is asked. */
 export interface Shown {

@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { risks } from '../../core/risk-names.ts';
 import { exit, type Io } from '../io.ts';
-import { shippedNames } from '../load/playbook-paths.ts';
+import { shippedNames } from '../playbook-paths.ts';
 
 /** Possible completions: words with their descriptions, and whether file names are possible too. */
 interface Offer {

@@ -14,10 +14,10 @@ import { readInputsFor } from '../former-inputs.ts';
 import { exit, type Io } from '../io.ts';
 import { loadInventory } from '../load/hosts.ts';
 import { loadPlaybook } from '../load/playbook.ts';
-import { playbookPath } from '../load/playbook-paths.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { type ListedPlay, type ListedTask, renderListing } from '../output/listing.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
+import { playbookPath } from '../playbook-paths.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { planOf } from './run.ts';
 

@@ -3,7 +3,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Io } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';
 import { kindOfLocal } from '../load/local-file.ts';
-import { shippedNames } from '../load/playbook-paths.ts';
+import { shippedNames } from '../playbook-paths.ts';
 import { refuse, schemaLine, writeNew } from '../reference/new-files.ts';
 
 const INVENTORY = 'hosts.yml';

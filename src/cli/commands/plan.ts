@@ -20,7 +20,6 @@ import { suggestionsFor } from '../command-line.ts';
 import { earlierRuns, listRecordedRuns } from '../history/recorded-runs.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
-import { isShippedFile } from '../load/playbook-paths.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, maskOf } from '../load/run-origin.ts';
@@ -32,6 +31,7 @@ import { runTimeOf } from '../output/run-time.ts';
 import { fitLines } from '../output/text/columns.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
+import { isShippedFile } from '../playbook-paths.ts';
 import { detailOf, planProgress } from '../views.ts';
 import { planOf, runId } from './run.ts';
 

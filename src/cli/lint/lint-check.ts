@@ -18,7 +18,7 @@ import { hasTestName, looksLikeTests } from '../../playbook-tests/is-test-file.t
 import type { Io } from '../io.ts';
 import { missingFolders } from '../load/own-modules.ts';
 import { inventoryOptions } from '../load/playbook.ts';
-import { isShippedFile } from '../load/playbook-paths.ts';
+import { isShippedFile } from '../playbook-paths.ts';
 import { NAMES, pathFrom } from './lint-config.ts';
 import { filesToLint } from './lint-files.ts';
 import { inventoryFrom } from './lint-inventory.ts';

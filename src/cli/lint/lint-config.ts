@@ -4,7 +4,7 @@ import type { Outcome } from '../../core/diagnostic.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Config } from '../../lint/config.ts';
 import type { Io } from '../io.ts';
-import { displayPath } from '../load/playbook-paths.ts';
+import { displayPath } from '../playbook-paths.ts';
 import { readText } from '../text-file.ts';
 import { whyDistrusted } from '../trust.ts';
 import type { LintTree } from './lint-tree.ts';

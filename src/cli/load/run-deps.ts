@@ -28,12 +28,12 @@ import { clusterMemory } from '../history/cluster-memory.ts';
 import { lockOwner } from '../history/lock-owner.ts';
 import { finishedRuns, stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
+import { isShippedFile } from '../playbook-paths.ts';
 import { connector } from './connector.ts';
 import { withRunDefaults } from './conventions.ts';
 import { loadInventory } from './hosts.ts';
 import { localPath, readLocalFile } from './local-file.ts';
 import { machineOf } from './machine.ts';
-import { isShippedFile } from './playbook-paths.ts';
 
 type Shared =
   | 'inventory'

@@ -6,9 +6,9 @@ import { parseYaml } from '../../language/syntax/yaml.ts';
 import type { About } from '../../runner/journal/format.ts';
 import type { Io } from '../io.ts';
 import { nearestConfig } from '../lint/lint-config.ts';
+import { displayPath } from '../playbook-paths.ts';
 import { readText } from '../text-file.ts';
 import { whyDistrusted } from '../trust.ts';
-import { displayPath } from './playbook-paths.ts';
 
 /** Reads `QUORATE_SEMANTICS`, or else `semantics` of the nearest quorate.yml. The value is absent if neither is set. */
 export async function chosenSemantics(io: Io): Promise<Outcome<Semantics>> {

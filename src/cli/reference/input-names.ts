@@ -6,7 +6,7 @@ import { entry, type Node } from '../../language/syntax/document.ts';
 import { parseYaml } from '../../language/syntax/yaml.ts';
 import type { Io } from '../io.ts';
 import { loadPlaybook } from '../load/playbook.ts';
-import { playbookPath, shippedNames } from '../load/playbook-paths.ts';
+import { playbookPath, shippedNames } from '../playbook-paths.ts';
 
 interface Input {
   readonly name: string;

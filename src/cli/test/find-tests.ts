@@ -8,7 +8,7 @@ import { hasTestName, looksLikeTests } from '../../playbook-tests/is-test-file.t
 import { modulesTestedAt } from '../check-modules.ts';
 import type { Io } from '../io.ts';
 import { filesBelow, filesToLint } from '../lint/lint-files.ts';
-import { shippedNames } from '../load/playbook-paths.ts';
+import { shippedNames } from '../playbook-paths.ts';
 import { readText } from '../text-file.ts';
 import { whyDistrusted } from '../trust.ts';
 import { casesFileFor, isCasesFile, moduleFileFor } from './cases-files.ts';

@@ -10,11 +10,11 @@ import { planFrom } from '../commands/run.ts';
 import { readInputsFor } from '../former-inputs.ts';
 import { exit, type Io } from '../io.ts';
 import { machineOf } from '../load/machine.ts';
-import { playbookPath } from '../load/playbook-paths.ts';
 import { configuredSettings } from '../load/read-conventions.ts';
 import type { LoadedPlan } from '../load/run-origin.ts';
 import { chosenSemantics } from '../load/semantics.ts';
 import { varsFolders } from '../load/vars-folders.ts';
+import { playbookPath } from '../playbook-paths.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 
 /** Thrown if `quorate run` would have ended before the first task. Carries the exit code and the output. */

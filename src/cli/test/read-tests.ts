@@ -10,7 +10,7 @@ import { readTests } from '../../playbook-tests/read.ts';
 import type { PlaybookTest } from '../../playbook-tests/schema.ts';
 import type { Io } from '../io.ts';
 import { kindOfLocal } from '../load/local-file.ts';
-import { playbookPath, shippedNames } from '../load/playbook-paths.ts';
+import { playbookPath, shippedNames } from '../playbook-paths.ts';
 
 export async function readTestFile(
   io: Io,

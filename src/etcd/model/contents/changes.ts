@@ -1,7 +1,8 @@
 // Decodes the puts and deletions that an etcd database stores.
-import type { StoredPair } from './stored-pair.ts';
+
 import { KubernetesPrefixes } from './kubernetes-prefixes.ts';
 import { type DatabaseFile, type Space, scanBucket } from './scan.ts';
+import type { StoredPair } from './stored-pair.ts';
 
 /** One stored version of a key. */
 export interface KeyChange extends StoredPair {

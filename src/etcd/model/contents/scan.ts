@@ -2,12 +2,12 @@
 // is fast on a disk and through a connection to another host. No page is read twice, so damage cannot cause a loop.
 import {
   childrenOf,
-  type VisitEntry,
   isLeaf,
-  visitLeaf,
   type ReadAt,
   readHeader,
   readWhole,
+  type VisitEntry,
+  visitLeaf,
 } from '../database/bolt.ts';
 
 export interface DatabaseFile {

@@ -1,7 +1,7 @@
 // Where playbooks are. Commands that read no playbook need this too, so it imports neither the analysis nor the modules.
 import { readdir } from 'node:fs/promises';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import type { Io } from '../io.ts';
+import type { Io } from './io.ts';
 
 /** True for the playbooks that come with quorate, and for the files that they include. */
 export function isShippedFile(io: Io, path: string): boolean {
