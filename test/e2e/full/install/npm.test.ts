@@ -28,7 +28,10 @@ test("the manual's CI jobs and its hook work as they are written", async () => {
   const yamlOf = (path: string) => parse(filesOfPage(page)[path] ?? '');
   const home = await mkdtemp(join(folder, 'home-'));
   const [, packing = 'false'] = /```sh\n(.*?)```/s.exec(page) ?? [];
-  await inFolder(clone)`sh -ec ${packing.replaceAll('~', home)}`;
+  // Packing builds a clone, and the README's installation must begin with one that is not built.
+  const ownClone = join(home, 'quorate');
+  await commitCheckout(ownClone);
+  await inFolder(ownClone)`sh -ec ${packing.replaceAll('~', home)}`;
 
   const { steps } = yamlOf('.github/workflows/playbooks.yml').jobs.playbooks;
   const [install, ...onGitHub] = steps.flatMap((step: { run?: string }) => step.run ?? []);
