@@ -1,6 +1,8 @@
 // The checks of a rebuild that concern only the copy, so that `test-restore` finds a fault on the first day.
+
 import { filesFor } from '../../platforms/kubeadm/rebuild/new-node.ts';
 import { readOldNode } from '../../platforms/kubeadm/rebuild/old-node.ts';
+import { supports } from '../../platforms/registry.ts';
 import type { OpenSnapshot } from '../etcd/snapshots/snapshot-source.ts';
 
 /**
@@ -8,7 +10,7 @@ import type { OpenSnapshot } from '../etcd/snapshots/snapshot-source.ts';
  * choice, so it only gets the warning that is returned.
  */
 export function checkRebuild({ host, name, files }: OpenSnapshot): string {
-  if (!files || host.cluster.platform !== 'kubeadm') return '';
+  if (!files || !supports(host.cluster, 'rebuild-control-plane')) return '';
   if (files.size === 0)
     return `no control plane can be rebuilt from ${name}, because it has only the snapshot; later copies get the files with the input kubernetes_files=true of schedule-snapshots`;
   const old = readOldNode(name, files);
