@@ -11,15 +11,42 @@ import { withCheckpoint } from '../../../support/chain.ts';
 import { describeOnLab } from '../../../support/lab.ts';
 import { stageOn } from '../../../support/memory-cluster/runs.ts';
 
-const SLIPS = [
-  'stop after 6.2',
-  'skip 6.2',
-  'swap 6.2',
-  'name node001 in 6.3',
-  'forget --learner in 6.2',
-  'forget the priority in 6.3',
-  'forget the clearing in 6.3',
-  'forget existing in 6.3',
+interface Section {
+  readonly title: string;
+  readonly procedure: string;
+  /** Only the commands about this node are typed. */
+  readonly node: string;
+  readonly slips: readonly string[];
+}
+
+const SECTIONS: readonly Section[] = [
+  {
+    title: 'section 5',
+    procedure: 'remove one of 3',
+    node: 'node003',
+    slips: ['stop after 5.1', 'skip 5.1', 'swap 5.1', 'name node001 in 5.1', 'name node001 in 5.2'],
+  },
+  {
+    title: 'section 6',
+    procedure: 'extend 1',
+    node: 'node002',
+    slips: [
+      'stop after 6.2',
+      'skip 6.2',
+      'swap 6.2',
+      'name node001 in 6.3',
+      'forget --learner in 6.2',
+      'forget the priority in 6.3',
+      'forget the clearing in 6.3',
+      'forget existing in 6.3',
+    ],
+  },
+  {
+    title: 'section 7',
+    procedure: 'back up one of 3',
+    node: 'node003',
+    slips: ['stop after the reinstallation', 'skip the copy of 7.2', 'swap the copy of 7.2', 'name node001 in 7.1'],
+  },
 ];
 
 /** Returns the overlays, and for each node the members that it lists if it serves. */
@@ -32,32 +59,60 @@ async function stateOn(stage: Stage) {
       JSON.parse(listed);
     return members.map(({ name = '', peerURLs, isLearner = false }) => `${peerURLs} ${name} ${isLearner}`).sort();
   };
-  return { ...(await stage.configured()), lists: await Promise.all(nodesUpTo(2).map(listOn)) };
+  return { ...(await stage.configured()), lists: await Promise.all(nodesUpTo(3).map(listOn)) };
 }
 
 const PATIENCE = { timeout: 90_000, interval: 1000 };
 
-describeOnLab('a slip has the same effect in memory as on the practice cluster', () => {
-  const lab = withCheckpoint('e2e-slips', ['--nodes', '4', '--members', '1']);
-  const extension = ARTICLE.find(({ name }) => name === 'extend 1') ?? expect.unreachable();
-  const procedure = { ...extension, commands: extension.commands.filter(({ node }) => node === 'node002') };
+const procedureCalled = (wanted: string) => ARTICLE.find(({ name }) => name === wanted) ?? expect.unreachable();
 
-  test.each(SLIPS)('%s', async name => {
-    const slips = slipsOf(procedure).filter(slip => slip.name.startsWith(name));
-    expect(slips).toHaveLength(1);
-    const [inMemory, real] = [stageOn(await memoryCluster({ voters: 1 })), await labStage(lab)];
-    const states: Awaited<ReturnType<typeof stateOn>>[] = [];
-    await typeWithSlips({ stage: inMemory }, procedure, slips, async () => {
-      await inMemory.settle();
-      states.push(await stateOn(inMemory));
-    });
-    await typeWithSlips({ stage: real }, procedure, slips, async () => {
-      await expect.poll(() => stateOn(real), PATIENCE).toEqual(states.shift());
-    });
-    const kindsOn = async (stage: Stage) =>
-      (await stage.status()).causes
-        .map(({ kind }) => kind)
-        .filter(kind => ![...real.noise, 'backup-missing'].includes(kind));
-    await expect.poll(() => kindsOn(real), PATIENCE).toEqual(await kindsOn(inMemory));
+/** Types a procedure with one slip on both stages, and compares their states and the findings of `status`. */
+async function compareStages(real: Stage, procedure: (typeof ARTICLE)[number], slip: string): Promise<void> {
+  const slips = slipsOf(procedure).filter(({ name }) => name.startsWith(slip));
+  expect(slips).toHaveLength(1);
+  const inMemory = stageOn(await memoryCluster({ voters: procedure.voters }));
+  for (const stage of [inMemory, real]) await etcdctl(stage, 'node001', 'put', 'before', 'the slip');
+  const states: Awaited<ReturnType<typeof stateOn>>[] = [];
+  await typeWithSlips({ stage: inMemory }, procedure, slips, async () => {
+    await inMemory.settle();
+    states.push(await stateOn(inMemory));
   });
+  await typeWithSlips({ stage: real }, procedure, slips, async () => {
+    await expect.poll(() => stateOn(real), PATIENCE).toEqual(states.shift());
+  });
+  const kindsOn = async (stage: Stage) =>
+    (await stage.status()).causes
+      .map(({ kind }) => kind)
+      .filter(kind => ![...real.noise, 'backup-missing'].includes(kind));
+  await expect.poll(() => kindsOn(real), PATIENCE).toEqual(await kindsOn(inMemory));
+}
+
+for (const { title, procedure: name, node, slips } of SECTIONS)
+  describeOnLab(`a slip in ${title} has the same effect in memory as on the practice cluster`, () => {
+    const whole = procedureCalled(name);
+    const procedure = { ...whole, commands: whole.commands.filter(command => command.node === node) };
+    const lab = withCheckpoint('e2e-slips', ['--nodes', '4', '--members', String(whole.voters)]);
+
+    test.each(slips)('%s', async slip => await compareStages(await labStage(lab), procedure, slip));
+  });
+
+describeOnLab('a slip that leaves an empty cluster in place of a single member', () => {
+  const lab = withCheckpoint('e2e-slips', ['--nodes', '5', '--members', '1']);
+
+  test.each(['skip the copy of 7.2', 'name node005 in the commit of 7.2'])(
+    '%s is undone by following status',
+    async slip => {
+      const real = await labStage(lab);
+      await compareStages(real, procedureCalled('back up one of 1'), slip);
+      const refused = await lab.exec('headnode', ['quorate', 'run', 'restore-member', '-e', 'node=node001', '--yes']);
+      expect(refused.stdout + refused.stderr).toContain('the cluster began empty');
+      for (let steps = 0; ; steps += 1) {
+        const { causes, advice } = await real.status();
+        if (causes.every(({ severity }) => severity !== 'error')) break;
+        expect(steps < 4 && advice.command, advice.reason).toBeTruthy();
+        await lab.must('headnode', ['bash', '--login', '-c', `${advice.command}${advice.run ? ' --yes' : ''}`]);
+      }
+      expect(await etcdctl(real, 'node001', 'get', 'before')).toContain('the slip');
+    },
+  );
 });
