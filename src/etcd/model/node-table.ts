@@ -9,8 +9,11 @@ export interface NodeFacts {
    * overlay of `set-options`, or another source. Elsewhere, an enabled unit or a manifest counts as `members`.
    */
   readonly role: 'members' | 'learners' | 'trial' | 'other' | 'none' | 'unknown';
-  /** What etcd would do if it started without data, which its option `--initial-cluster-state` decides. */
-  readonly options: 'joins' | 'founds' | 'unknown';
+  /**
+   * `differ` if a running member lacks the limits or timeouts of the other voters. Otherwise what etcd would do if it
+   * started without data, which its option `--initial-cluster-state` decides.
+   */
+  readonly options: 'joins' | 'founds' | 'differ' | 'unknown';
   /** The node's entry in etcd's member list. An added member has never started. */
   readonly entry: 'none' | 'added-learner' | 'added-voter' | 'learner' | 'voter' | 'unknown';
   /** Whose data the node has: those of its own member, of a member that was removed, or of another cluster. */
@@ -31,6 +34,8 @@ export type NodeStep =
   | 'start'
   /** Gives the node the lasting role of the members, and with it their options. */
   | 'give-role'
+  /** Restarts a voter with the members' options, which is left to the playbook of this name. */
+  | 'set-options'
   | 'promote';
 
 export interface NodeRow {
@@ -159,6 +164,12 @@ export const NODE_TABLE = [
     ...BEGIN_AGAIN,
   },
   {
+    name: 'learner with other options',
+    when: { entry: ['learner'], options: ['differ'] },
+    text: 'is a learner, but lacks the limits or timeouts of the voters',
+    ...BEGIN_AGAIN,
+  },
+  {
     name: 'learner',
     when: { entry: ['learner'] },
     text: 'is a learner',
@@ -197,6 +208,13 @@ export const NODE_TABLE = [
     when: { entry: ['voter'], process: ['stopped'] },
     text: 'is a voter whose etcd is stopped',
     toVoter: ['start'],
+    toFree: LEAVE,
+  },
+  {
+    name: 'voter with other options',
+    when: { entry: ['voter'], options: ['differ'] },
+    text: 'is a voter, but lacks the limits or timeouts of the others',
+    toVoter: ['set-options'],
     toFree: LEAVE,
   },
   { name: 'voter', when: { entry: ['voter'] }, text: 'is a voter', toVoter: [], toFree: LEAVE },

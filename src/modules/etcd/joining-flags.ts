@@ -1,16 +1,20 @@
 // The flags with which a member that has no data joins its cluster instead of founding another.
+
 import { MemberConflict } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { type Cluster, votersOf } from '../../etcd/model/cluster.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
+import { readLackingLimits } from '../../facts/members-limits.ts';
 
 export const joinParams = {
   joins: Type.Boolean({
     default: false,
     description:
-      'Set `--initial-cluster` to the present members and this host, so that etcd joins them. Settings for discovery are removed.',
+      'Set `--initial-cluster` to the present members and this host, so that etcd joins them, and take over their size limits and timeouts. Settings for discovery are removed.',
   }),
   members: Type.Array(Type.String({ pattern: '^[\\w.:-]+=https?://[\\w.:\\[\\]-]+$' }), {
     default: [],
@@ -24,22 +28,26 @@ export const joinParams = {
  */
 export async function joiningFlags(
   probe: Probe,
-  given: { readonly joins: boolean; readonly members: readonly string[] },
+  given: { readonly joins: boolean; readonly members: readonly string[]; readonly options: object },
   own: EtcdSettings,
 ): Promise<Record<string, string>> {
-  const members = given.joins ? await membersWith(probe, own) : given.members;
+  const cluster = given.joins ? (await readCluster(probe, accessOf(probe))).cluster : undefined;
+  const members = cluster ? membersWith(probe, cluster, own) : given.members;
   if (members.length === 0) return {};
   const written = own.values.get('initial-cluster')?.value.split(',') ?? [];
   const isSame = written.toSorted().join() === members.toSorted().join();
+  const healthy = votersOf(cluster?.members ?? []).filter(({ health }) => health === 'healthy');
+  const voters = healthy.flatMap(member => nodeOf(probe, member) ?? []).filter(node => node !== probe.name);
+  const lacking = Object.entries(await readLackingLimits(probe, own, voters));
   return {
+    ...Object.fromEntries(lacking.filter(([name]) => !Object.hasOwn(given.options, name))),
     'initial-cluster': (isSame ? written : members).join(','),
     'initial-cluster-state': 'existing',
     ...(own.values.has('force-new-cluster') && { 'force-new-cluster': 'false' }),
   };
 }
 
-async function membersWith(probe: Probe, own: EtcdSettings): Promise<readonly string[]> {
-  const { cluster } = await readCluster(probe, accessOf(probe));
+function membersWith(probe: Probe, cluster: Cluster, own: EtcdSettings): readonly string[] {
   const others = cluster.members.filter(({ peerUrls }) => !peerUrls.some(url => own.peerUrls.includes(url)));
   if (others.some(({ name }) => name === own.name))
     throw new MemberConflict(

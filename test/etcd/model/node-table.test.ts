@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { NODE_TABLE, type NodeFacts, rowOf } from '../../../src/etcd/model/node-table.ts';
 
 const ROLES = ['members', 'learners', 'trial', 'other', 'none', 'unknown'] as const;
-const OPTIONS = ['joins', 'founds', 'unknown'] as const;
+const OPTIONS = ['joins', 'founds', 'differ', 'unknown'] as const;
 const ENTRIES = ['none', 'added-learner', 'added-voter', 'learner', 'voter', 'unknown'] as const;
 const DATA = ['none', 'own', 'removed', 'foreign', 'unknown'] as const;
 const PROCESSES = ['runs', 'stopped', 'unknown'] as const;

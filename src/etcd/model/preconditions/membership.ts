@@ -8,6 +8,7 @@ import {
   needsFreeNodes,
   needsHealthyVoters,
   needsMember,
+  needsMembersOptions,
   needsNamedNode,
   needsNewVoter,
   needsNoAlarm,
@@ -44,6 +45,7 @@ function* needsSoundCluster(nodes: readonly string[], situation: StartingState):
   const neverStarted = nodes.filter(node => memberOn(node, situation)?.name === '');
   yield* needsHealthyVoters(situation, neverStarted);
   yield* needsEqualData(situation);
+  yield* needsMembersOptions(nodes, situation);
 }
 
 export function* addMember({ node, even }: Pick<Inputs, 'node' | 'even'>, situation: StartingState): Refusals {
@@ -162,6 +164,7 @@ export function* replaceFailedMember(
     );
   if (!isSameNode) yield* needsNewVoter(replacement, node, situation, onSpare);
   yield* needsEqualData(situation);
+  yield* needsMembersOptions([replacement], situation);
   yield* needsRoomFor([node, replacement], situation);
   const [spare] = spareNodes(situation, [replacement]);
   if (isSilent(replacement, situation))
@@ -201,6 +204,7 @@ export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situat
   if (!isUnderWay) yield* needsMember(from, situation, to);
   yield* needsNewVoter(to, from, situation, spare => run(`To use ${spare}`, 'migrate-member', { from, to: spare }));
   yield* needsEqualData(situation);
+  yield* needsMembersOptions([to], situation);
   yield* needsRoomFor([to], situation, memberOn(from, situation) ? '' : from);
 }
 

@@ -13,7 +13,8 @@ export function stateOf(node: string, situation: StartingState): NamedNodeRow {
   const { site, clusterId = '', hosts } = situation;
   const member = memberOn(node, situation);
   const onHost = factsOnHost(hosts?.get(node), { clusterId, memberId: member?.id });
-  return rowOf({ role: roleOf(node, site), entry: entryOf(member), ...onHost });
+  const options = situation.lackingOptions?.has(node) ? 'differ' : onHost.options;
+  return rowOf({ role: roleOf(node, site), entry: entryOf(member), ...onHost, options });
 }
 
 /** True for a voter that would survive a boot, because it has a lasting role and with that the members' options. */

@@ -59,6 +59,19 @@ export function* needsEqualData(situation: StartingState, leaving?: PlacedMember
     );
 }
 
+/** Of two voters that differ from each other, the one that is named last is taken for the new one. */
+export function* needsMembersOptions(nodes: readonly string[], situation: StartingState): Refusals {
+  for (const node of nodes.filter(one => isVoter(one, situation)).toReversed()) {
+    const lacking = situation.lackingOptions?.get(node);
+    if (!lacking) continue;
+    const flags = Object.entries(lacking).map(([name, value]) => `--${name}=${value}`);
+    yield refusal(
+      `${node} is a voter, but lacks what the other voters run with: ${listOf(flags)}`,
+      run('To set that on all members', 'set-options', { options: JSON.stringify(lacking) }),
+    );
+  }
+}
+
 /** Refuses nodes that already belong to another etcd cluster, because a node can be a member of only one. */
 export function* needsFreeNodes(nodes: readonly string[], situation: StartingState): Refusals {
   const taken = nodes.filter(node => situation.site.taken_nodes.includes(node));

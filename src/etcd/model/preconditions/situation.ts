@@ -37,6 +37,8 @@ export interface StartingState extends Pick<Cluster, 'alarms' | 'linearizable'> 
   readonly clusterId?: string;
   /** What was read on the nodes that the inputs name, apart from those of healthy members. */
   readonly hosts?: ReadonlyMap<string, HostReading> | undefined;
+  /** For each named node whose healthy member differs from the other voters: their values of those options. */
+  readonly lackingOptions?: ReadonlyMap<string, Readonly<Record<string, string>>> | undefined;
   /** True if an earlier run of the same command has begun the work, so that an intermediate state is expected. */
   readonly isRepeated?: boolean;
   /**
@@ -89,7 +91,7 @@ export const NO_INPUTS: Inputs = {
 /** A run of a shipped playbook. */
 export interface Run {
   readonly playbook: string;
-  readonly inputs: Partial<Inputs>;
+  readonly inputs: Partial<Inputs> & { readonly options?: string };
 }
 
 /** A command to suggest to the user. `purpose` is the start of the sentence that introduces it, such as "To add it". */
@@ -108,7 +110,7 @@ export interface UnmetPrecondition {
 /** The unmet preconditions, in order. Only the first is used, so each rule may assume that the earlier rules passed. */
 export type Refusals = Iterable<UnmetPrecondition>;
 
-export const run = (purpose: string, playbook: string, inputs: Partial<Inputs> = {}): SuggestedAction => ({
+export const run = (purpose: string, playbook: string, inputs: Run['inputs'] = {}): SuggestedAction => ({
   purpose,
   command: { playbook, inputs },
 });
