@@ -25,6 +25,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   failedRun: 'the last run',
   stoppedForBackup: 'the members that were stopped for a backup',
   memberCopies: 'the copies of members',
+  olderData: 'the data outside the cluster',
   hashes: 'the hashes of the data',
   dispute: 'the record of differing data',
   dumpCommands: 'the commands that list the keys',

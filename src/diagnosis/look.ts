@@ -2,6 +2,7 @@
 
 import { Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
+import { UNKNOWN_CLUSTER } from '../core/survey/cluster-memory.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
 import { healthyStateOf, listedAt } from './checks/clues/changes.ts';
 import { disputeAfter } from './checks/data.ts';
@@ -60,12 +61,22 @@ export async function lookAt(
   // After a data loss, keep the record of the original data, however often the damaged cluster is checked.
   if (diagnosis.loss) return { ...looked, memory: { ...memory, ...course, loss: diagnosis.loss }, isSettled: true };
   const isDoubted = diagnosis.findings.some(({ kind }) => DOUBTS.includes(kind));
-  if (!cluster?.linearizable || isDoubted) return { ...looked, memory: { ...memory, ...course }, isSettled: false };
+  if (!cluster?.linearizable || isDoubted)
+    return { ...looked, memory: { ...withoutNewCluster(memory, situation), ...course }, isSettled: false };
   const samples = readings.flatMap(reading => samplesToKeep(reading, memory.samples, isHealthy));
   const isWhole = situation.nodes.every(({ unread = [] }) => unread.length === 0);
   const lastHealthy = isHealthy && isWhole ? renewed(memory.lastHealthy, present, isBrief) : memory.lastHealthy;
   const sound = soundMemory(memory, { ...situation, cluster }, askedMs);
   return { ...looked, memory: { ...sound, ...course, samples, lastHealthy }, isSettled: true };
+}
+
+/**
+ * A run records the first cluster that it sees. If that has started empty in place of an older one, the record would make
+ * the return to the older data look like a loss.
+ */
+function withoutNewCluster(memory: Memory, { olderData }: Situation): Memory {
+  if (!olderData?.found.length || memory.seen.atMs < olderData.foundedMs) return memory;
+  return { ...memory, ...UNKNOWN_CLUSTER, acceptedMs: memory.acceptedMs, identity: undefined };
 }
 
 /** After a brief check, the hosts are as they were stored, and only the time is new. */

@@ -13,6 +13,7 @@ import type { LoginProblem } from '../facts/host/examine.ts';
 import type { ReportFact } from '../facts/host/host-facts.ts';
 import type { NodeReport } from '../facts/host/node-report.ts';
 import type { Surroundings } from '../facts/host/surroundings.ts';
+import type { OlderDataSearch } from '../facts/older-data.ts';
 import type { Backups, Snapshot } from '../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../facts/snapshots/schedule.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
@@ -100,6 +101,8 @@ export interface MemberCopy {
   readonly directory: string;
   readonly revision: number;
   readonly memberIds: readonly string[];
+  /** Why `restore-member` would refuse the copy. That is checked only if there is a quorum. */
+  readonly whyStale?: string | undefined;
 }
 
 /**
@@ -268,8 +271,10 @@ export interface Situation {
   readonly authentication?: 'on' | 'denied' | undefined;
   readonly unfinishedRun?: UnfinishedRun | undefined;
   readonly stoppedForBackup?: readonly StoppedForBackup[] | undefined;
-  /** The copies of members whose nodes are empty. They are read only if there is no quorum. */
+  /** The copies of members whose nodes are empty or, if there is a quorum, stopped without a role. */
   readonly memberCopies?: readonly MemberCopy[] | undefined;
+  /** The search for data outside the cluster. It is made only if the cluster has started empty since it was settled. */
+  readonly olderData?: OlderDataSearch | undefined;
   /** The data hashes of the healthy voters, all taken at the same revision. */
   readonly hashes?: readonly MemberHash[] | undefined;
   /** A data mismatch between voters that an earlier status check recorded. */

@@ -7,6 +7,7 @@ import { type Change, converge } from '../core/module.ts';
 import type { Static } from '../core/schema.ts';
 import { accessOf, givenAccess } from '../etcd/client/access.ts';
 import { readWalDir } from '../etcd/client/read-settings.ts';
+import { type Marker, markerPath, readMarker } from '../facts/copy-marker.ts';
 import { REPLACE_COPY } from '../host/scripts/move-data.ts';
 import { pathRefusal, plainPath } from './common/paths.ts';
 import { runChecked } from './common/run-checked.ts';
@@ -20,7 +21,7 @@ import {
   type Transfer,
 } from './files/rsync_dir-compare.ts';
 import { copy } from './files/rsync_dir-copy.ts';
-import { createMarker, type Marker, markerPath, readMarker, whyStale } from './files/rsync_dir-marker.ts';
+import { createMarker, whyStale } from './files/rsync_dir-marker.ts';
 import {
   refuseInUse,
   refuseLogDirectory,

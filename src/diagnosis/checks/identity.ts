@@ -6,6 +6,7 @@ import { IDENTITY_KEY } from '../../etcd/client/survey/identity.ts';
 import { revisionOf, votersOf } from '../../etcd/model/cluster.ts';
 import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
+import { describeOlderData } from '../../facts/older-data.ts';
 import { statusCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { Sighting } from '../situation.ts';
@@ -13,10 +14,13 @@ import { timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, examinedMembers, WITHOUT_QUORUM } from './check.ts';
 import { refoundingIn } from './started-empty.ts';
 
-export const checkIdentity: Check = ({ cluster, sightings = [] }) => {
+export const checkIdentity: Check = ({ cluster, sightings = [], olderData }) => {
   const proof = `the same cluster as before; its revision, ${revisionOf(cluster)}, has not gone back`;
   if (!cluster.linearizable) return { gaps: [WITHOUT_QUORUM], proof };
-  return { gaps: sightings.length === 0 ? ['this cluster has no earlier record to compare with'] : [], proof };
+  const gaps = sightings.length === 0 ? ['this cluster has no earlier record to compare with'] : [];
+  if (olderData?.unsearched)
+    gaps.push(`the search for older data has left out ${olderData.unsearched} of the other nodes and copies`);
+  return { gaps, proof };
 };
 
 export function resetCluster(evidence: ClusterEvidence): Finding | undefined {
@@ -26,7 +30,7 @@ export function resetCluster(evidence: ClusterEvidence): Finding | undefined {
     ? ', restart every API server that ran before it, because its cache still has the newer objects, and then'
     : '';
   const hint = `If this is as intended, such as after a restore by hand${caches}: ${statusCommand(evidence.site, '--accept')}`;
-  return { kind: 'cluster-reset', text: loss.text, hint };
+  return { kind: 'cluster-reset', text: loss.text, hint, evidence: evidence.olderData?.found.map(describeOlderData) };
 }
 
 /** Returns the data loss that the current evidence shows, or else a recorded loss that has not been repaired. */

@@ -45,6 +45,7 @@ import { readMemberCopies } from './member-copies.ts';
 import { overWindow, type Reading, readAllMetrics } from './metrics.ts';
 import { involved, overlayIn, sparesAmong, withoutQuorum } from './node-states.ts';
 import { Nodes } from './nodes.ts';
+import { readOlderData } from './older-data.ts';
 import { compareData, readContents, readLocks } from './read-data.ts';
 import { type ClusterReading, lastKnownMembers, placed, readAgreedMembers, readMembers } from './read-members.ts';
 import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
@@ -214,7 +215,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     lock,
     unfinishedRun,
     stoppedForBackup: records.stoppedForBackup,
-    memberCopies: quorate ? undefined : await readMemberCopies(probe, nodes.states(site)),
+    memberCopies: await readMemberCopies(probe, nodes.states(site), quorate, records.stoppedForBackup),
     ...history,
     silentHosts: neededHosts.filter(host => !names.includes(host) && !isReachable(host)),
     lastHealthy: memory.lastHealthy,
@@ -237,11 +238,12 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     metrics: new Map(readings.map(reading => [reading.memberId, overWindow(reading, records.memory.samples)])),
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),
   };
-  const [survivorSnapshots, withData] = await Promise.all([
+  const [survivorSnapshots, withData, olderData] = await Promise.all([
     readSurvivorSnapshots(probe, situation),
     withSurplus(probe, situation),
+    readOlderData(probe, situation, site),
   ]);
-  return { situation: { ...situation, nodes: withData, survivorSnapshots }, readings, failure };
+  return { situation: { ...situation, nodes: withData, survivorSnapshots, olderData }, readings, failure };
 }
 
 /**

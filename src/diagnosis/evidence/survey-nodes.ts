@@ -61,7 +61,7 @@ export async function surveyNodes(
   return { nodes: nodes.map(withStatus), strangers, foreignNodes, storedCluster: stored && placed(stored, probe) };
 }
 
-function installationOf({ name, report, clockOffsetMs }: NodeState): readonly [string, Installation][] {
+export function installationOf({ name, report, clockOffsetMs }: NodeState): readonly [string, Installation][] {
   const installation = report && installationIn(report, clockOffsetMs);
   return installation ? [[name, installation]] : [];
 }

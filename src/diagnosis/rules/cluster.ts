@@ -10,6 +10,7 @@ import * as compare from '../checks/compare.ts';
 import { differingData } from '../checks/data.ts';
 import { resetCluster } from '../checks/identity.ts';
 import { leftOverNodes, tooFewVoters } from '../checks/membership.ts';
+import { olderDataOutside } from '../checks/older-data.ts';
 import { isHalfRestored, separateClusters, undecidedCluster } from '../checks/other-clusters.ts';
 import { allAddressesChanged } from '../checks/peer-url.ts';
 import { deletedKeys } from '../checks/service/deleted-keys.ts';
@@ -48,6 +49,15 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
     applies: ({ nodes }) => runningBreakaway(nodes) !== undefined,
     find: evidence => separateClusters(evidence).filter(({ kind }) => kind === 'cluster-apart'),
+  },
+  {
+    id: 'identity/older-data',
+    check: 'identity',
+    kinds: ['empty-members-run'],
+    when: "The cluster has started empty, and older data lie on a node without a member, or in a copy from section 7.1 of the vendor's article.",
+    needs: [],
+    explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
+    find: olderDataOutside,
   },
   {
     id: 'membership/addresses',

@@ -1,9 +1,9 @@
 // The checks with which `rsync_dir` refuses a copy that could lose data.
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { type Marker, readMarker } from '../../facts/copy-marker.ts';
 import { pathRefusal, plainPath } from '../common/paths.ts';
 import { digestOf, isMemberData, type Listing, realPath, whyInUse } from './rsync_dir-compare.ts';
-import { type Marker, readMarker } from './rsync_dir-marker.ts';
 import type { Params } from './rsync_dir-schema.ts';
 
 /** Refuses a write-ahead log directory that contains unrelated files, because a restore would delete them. */

@@ -16,6 +16,7 @@ import {
   procedureNames,
   readsMembers,
   refusalOf,
+  takesAnyData,
 } from '../../etcd/model/preconditions/procedures.ts';
 import {
   differingVoters,
@@ -31,6 +32,7 @@ import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
+import { requireNoOlderData } from './older-data.ts';
 import { nodesWithOtherKeys, withNodesRead } from './read-nodes.ts';
 import {
   failureOf,
@@ -191,6 +193,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       );
     const { askNodes, via } = await findHostsToRead(given.of, given, probe, site);
     const status = await readMembers(probe, given.of, via);
+    if (!takesAnyData(given.of)) await requireNoOlderData(probe, status);
     const bootIds = (await askNodes?.()) ?? {};
     const situation: StartingState = {
       ...(await withNodesRead(probe, given, situationOf(status, site), via)),

@@ -1,12 +1,12 @@
 // Pasts that once led to harm, each with the outcome that its administrator expects.
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
-import { addLearner, addVoter, leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
+import { addLearner, addVoter, leadingServer, peerUrlOf, removeNode } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { takeAway } from '../../../src/memory-cluster/events.ts';
+import { emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { addMember } from '../../../src/memory-cluster/membership.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { acceptOn, forgetCluster, lookOn, statusOn } from '../../../src/memory-cluster/status.ts';
 import { destroyedWrites } from '../../../src/memory-cluster/whereabouts.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { said } from '../maintenance/watch.ts';
@@ -197,4 +197,63 @@ test('under kubeadm, a learner that has founded its own cluster is added again',
   await cluster.pass(SETTLE_S);
   expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node003' }))).toBe('');
   expect(votersOf(cluster)).toEqual(THREE);
+});
+
+describe('a cluster that has started empty, and of which nothing is recorded', () => {
+  const ONLY_A_COPY = 'bcm, back up one of 1: skip the copy of 7.2 for node001';
+
+  test.each([
+    [ONLY_A_COPY, 'the copy /cm/shared/etcd-backups/node001/etcd has older data'],
+    ['bcm, back up one of 1: name node005 in the commit of 7.2 for node001', '/var/lib/etcd on node001 has older data'],
+  ])('is an error until it is accepted: %s', async (slip, text) => {
+    const cluster = await afterSlip(slip);
+    expect(await screenOf(cluster)).toContain(text);
+    expect((await runOn(cluster, 'snapshot', {})).outcome).toBe('done');
+    expect(said(await runOn(cluster, 'compact', {}))).toContain(text);
+    expect(await screenOf(cluster)).toContain(text);
+    await acceptOn(cluster);
+    expect(await screenOf(cluster)).not.toContain('older data');
+    expect((await runOn(cluster, 'compact', {})).outcome).toBe('done');
+  });
+
+  test('is not stopped by the advice once it has more writes than the older data', async () => {
+    const cluster = await afterSlip(ONLY_A_COPY);
+    for (let i = 0; i < 20; i += 1) cluster.write();
+    const { causes, advice } = await statusOn(cluster);
+    expect(causes).toMatchObject([{ kind: 'empty-members-run' }]);
+    expect(advice.command).toBeFalsy();
+  });
+
+  test.each(['bcm', 'systemd'] as const)('is not what a removed founder suggests under %s', async platform => {
+    const cluster = await memoryCluster({ platform, voters: 3 });
+    await cluster.pass(SETTLE_S);
+    for (let i = 0; i < 5; i += 1) cluster.write();
+    await removeNode(cluster, 'node001');
+    expect((await lookOn(cluster)).recording.situation.olderData).toMatchObject({ found: [], unsearched: 0 });
+    expect((await lookOn(cluster)).recording.situation.olderData).toBeUndefined();
+  });
+});
+
+describe('the copy of a member, while the others have a quorum', () => {
+  async function backedUpElsewhere(): Promise<MemoryCluster> {
+    const cluster = await memoryCluster({ voters: 3 });
+    expect((await runOn(cluster, 'backup-member', { node: 'node003' })).outcome).toBe('done');
+    emptyDisk(cluster, 'node003');
+    forgetCluster(cluster);
+    return cluster;
+  }
+
+  test('is known by its marker, without a record of the run', async () => {
+    const cluster = await backedUpElsewhere();
+    const run = (await statusOn(cluster)).advice.run ?? expect.unreachable();
+    expect(run.playbook).toBe('restore-member');
+    expect((await runOn(cluster, run.playbook, run.inputs, run)).outcome).toBe('done');
+    expect(votersOf(cluster)).toEqual(THREE);
+  });
+
+  test('is named, and not advised, if it was made by hand', async () => {
+    const screen = await screenOf(await afterSlip('bcm, back up one of 3: stop after the reinstallation for node003'));
+    expect(screen).toContain('/cm/shared/etcd-backups/node003 cannot be put back: no marker');
+    expect(screen).toContain('type next: quorate run replace-failed-member');
+  });
 });

@@ -13,6 +13,8 @@ const FOUND = [
   'bcm, migrate one of 1: name node005 in 6.3 for node002',
   'bcm, migrate one of 2: name node001 in 6.1 for node003',
   'bcm, back up one of 1: stop after the reinstallation for node001',
+  'bcm, back up one of 1: skip the copy of 7.2 for node001',
+  'bcm, back up one of 1: name node005 in the commit of 7.2 for node001',
   'bcm, back up one of 2: swap the reinstallation for node002 with the next',
   'bcm, back up one of 3: stop after the copy of 7.2 for node003',
   'systemd, add to 2: skip enable for node003',
@@ -28,20 +30,18 @@ test('the slips that have found faults are still tried', () => {
   expect(trials.map(({ title }) => title)).toEqual(expect.arrayContaining(FOUND));
 });
 
-/** The states that were judged already, alone and with each intention. */
-const judged = new Set<string>();
+const verdicts = new Map<string, Promise<void>>();
 
-test.for(trials.map(trial => [trial.title, trial] as const))('%s', async ([, trial], { skip }) => {
+/** Slips that leave the same state share one verdict, so they pass or fail together. */
+function judgeOnce(state: string, judge: () => Promise<void>): Promise<void> {
+  const verdict = verdicts.get(state) ?? judge();
+  verdicts.set(state, verdict);
+  return verdict;
+}
+
+test.each(trials.map(trial => [trial.title, trial] as const))('%s', async (_, trial) => {
   const staged = await stageSlips(trial);
   const state = stateOf(staged.cluster);
-  const withIntention = `${state} ${JSON.stringify(trial.procedure.intention)}`;
-  skip(judged.has(withIntention), 'an earlier slip has left the same state');
-  skip(
-    staged.witness.isRefoundedUnseen,
-    'the limit in docs/operate/by-hand.md: an empty cluster serves, and nothing records the old one',
-  );
-  const isNew = !judged.has(state);
-  judged.add(state).add(withIntention);
-  await judgePlaybook(staged, trial);
-  if (isNew) await judgeAdvice(await stageSlips(trial));
+  await judgeOnce(`${state} ${JSON.stringify(trial.procedure.intention)}`, () => judgePlaybook(staged, trial));
+  await judgeOnce(state, async () => await judgeAdvice(await stageSlips(trial)));
 });

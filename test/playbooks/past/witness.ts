@@ -79,16 +79,6 @@ export class Witness {
     return able.length >= majorityOf(votersOf(newest).length);
   }
 
-  /** True if a younger cluster serves, and no node that has a role has the old data. */
-  get isRefoundedUnseen(): boolean {
-    const { nodes, healthyVoters } = this.#cluster;
-    return (
-      healthyVoters.length > 0 &&
-      this.#voters.length === 0 &&
-      !nodes.some(({ name, data }) => data && this.#isOwn(data) && this.#roles().has(name))
-    );
-  }
-
   #beginStep(): void {
     this.#hadQuorum = this.#voters.length > 0;
     this.#hasLostQuorum = false;

@@ -9,7 +9,9 @@ import { currentSigns } from '../obstacles.ts';
 /** A wrong setting can look like a loss of data, so this shows how the member differs from the others. */
 export function lostData(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const loss = lossIn(member, node, evidence);
-  return loss && { ...loss, evidence: differencesOf(node, evidence) };
+  const copy = evidence.memberCopies?.find(one => one.node === node.name);
+  const aboutCopy = copy?.whyStale ? [`the copy in ${copy.directory} cannot be put back: ${copy.whyStale}`] : [];
+  return loss && { ...loss, evidence: [...aboutCopy, ...differencesOf(node, evidence)] };
 }
 
 /**

@@ -29,7 +29,7 @@ export const AWAITS_RESTORE = onHost({
   id: 'member/awaits-restore',
   check: 'members',
   kinds: ['awaits-restore'],
-  when: '`backup-member` has stopped the member, and `restore-member` has not brought it back yet.',
+  when: 'A member was stopped and copied, as by `backup-member`, and the copy is not stale.',
   needs: ['stoppedForBackup', 'role'],
   explains: { rules: ['member/loss', 'member/stopped', ...LAST_RESORTS] },
   applies: isDown,
@@ -78,6 +78,7 @@ export const COPY_NOT_PUT_BACK: ClusterRule = {
   when: "There is no quorum, and one of at most two members is empty, but has a copy from section 7.1 of the vendor's article.",
   needs: [],
   explains: { rules: ['member/joining', 'member/loss', 'member/stopped', ...LAST_RESORTS] },
+  applies: ({ cluster }) => !cluster.linearizable,
   find: evidence => (evidence.memberCopies ?? []).flatMap(copy => copyToPutBack(copy, evidence) ?? []),
 };
 
@@ -111,13 +112,16 @@ function copyToPutBack(copy: MemberCopy, evidence: ClusterEvidence): Finding | u
 
 function awaitsRestore({ name, role }: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const backup = evidence.stoppedForBackup?.find(({ node }) => node === name);
-  if (!backup || role !== null || !evidence.cluster.linearizable) return undefined;
+  const copy = evidence.memberCopies?.find(({ node }) => node === name);
+  // The record of the run decides only if the copy could not be read.
+  const isRestorable = copy ? copy.whyStale === undefined : backup !== undefined;
+  if (!isRestorable || role !== null || !evidence.cluster.linearizable) return undefined;
   return {
     kind: 'awaits-restore',
-    text: `backup-member stopped the member on ${name}, and it has not been restored yet`,
+    text: `the member on ${name} was stopped for a backup, and has not been restored yet`,
     command: {
       playbook: 'restore-member',
-      inputs: { node: name, copies_dir: backup.copiesDir },
+      inputs: { node: name, copies_dir: backup?.copiesDir },
       allow: ['voters-down'],
     },
     hint: `Finish your work on the node first. For this, ${platformOf(evidence.site.cluster).starter} restarts the other voters: etcd is down for some seconds`,

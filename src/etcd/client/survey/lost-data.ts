@@ -15,7 +15,7 @@ import { readInstallation, startSettings } from './member-data.ts';
 import { SURVEY_MS } from './survey.ts';
 
 /** Extracts the history of a cluster from this machine's record. */
-function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownCluster): Past {
+export function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownCluster): Past {
   const restoredMs = restore?.clusterId === seen.clusterId ? restore.atMs : 0;
   return {
     sightingsMs: seen.revision > EMPTY_REVISION ? [seen.atMs] : [],

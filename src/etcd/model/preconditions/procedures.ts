@@ -9,6 +9,8 @@ interface Preconditions {
   readonly withoutQuorum?: true;
   /** True if the procedure does not query the members, so it can start even if the cluster is gone. */
   readonly withoutMembers?: true;
+  /** True if the procedure saves or brings back data, so it can start even on a cluster that has lost the older ones. */
+  readonly anyData?: true;
   /**
    * Present if it matters whether the voters hold the same data. Procedures that add a member require the comparison.
    */
@@ -33,14 +35,14 @@ const procedures = {
   'replace-failed-member': { rules: membership.replaceFailedMember, comparesData: 'always' },
   'replace-online-member': { rules: membership.replaceOnlineMember, comparesData: 'always' },
   'restart-api-server': { rules: quorum },
-  'restore-cluster': { rules: maintenance.restoreCluster, withoutQuorum: true },
-  'restore-keys': { rules: quorum },
+  'restore-cluster': { rules: maintenance.restoreCluster, withoutQuorum: true, anyData: true },
+  'restore-keys': { rules: quorum, anyData: true },
   'restore-member': { rules: maintenance.restoreMember },
   'rolling-restart': { rules: maintenance.restartMembers },
   'rotate-authority': { rules: maintenance.restartMembers },
-  'schedule-snapshots': { rules: (_inputs: object) => [], withoutQuorum: true, withoutMembers: true },
+  'schedule-snapshots': { rules: (_inputs: object) => [], withoutQuorum: true, withoutMembers: true, anyData: true },
   'set-options': { rules: maintenance.restartMembers },
-  snapshot: { rules: quorum },
+  snapshot: { rules: quorum, anyData: true },
   'start-api-servers': { rules: quorum },
   'start-cluster': { rules: maintenance.startCluster, withoutQuorum: true },
   'start-member': { rules: maintenance.startMember, withoutQuorum: true },
@@ -62,6 +64,8 @@ export const procedureNames: readonly Procedure[] = Object.keys(procedures).filt
 export const beginsWithoutQuorum = (procedure: Procedure): boolean => 'withoutQuorum' in procedures[procedure];
 
 export const readsMembers = (procedure: Procedure): boolean => !('withoutMembers' in procedures[procedure]);
+
+export const takesAnyData = (procedure: Procedure): boolean => 'anyData' in procedures[procedure];
 
 export function comparesData(procedure: Procedure): Preconditions['comparesData'] {
   const preconditions: Preconditions = procedures[procedure];

@@ -1,0 +1,56 @@
+// Reports a cluster that has started empty while older data lie outside it, and of whose past nothing is recorded.
+
+import { shellCommand } from '../../core/manual-steps.ts';
+import { revisionOf } from '../../etcd/model/cluster.ts';
+import { describeOlderData } from '../../facts/older-data.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { manualSteps, onNode, statusCommand } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import { timeOf } from '../words.ts';
+import { type ClusterEvidence, examinedMembers } from './check.ts';
+import { lossOf } from './identity.ts';
+import { refoundingIn } from './started-empty.ts';
+
+/** A cluster that has served for longer than this may well be meant, so only a person decides to stop it. */
+const ACCIDENT_MS = 24 * 3_600_000;
+
+export function olderDataOutside(evidence: ClusterEvidence): Finding | undefined {
+  const { cluster, olderData, site, nowMs } = evidence;
+  const [newest, ...others] = olderData?.found ?? [];
+  if (!olderData || !newest || lossOf(evidence) || refoundingIn(evidence)) return undefined;
+  const { foundedMs } = olderData;
+  const revision = revisionOf(cluster);
+  const isAccident = newest.revision > revision && nowMs - foundedMs < ACCIDENT_MS;
+  const command = setAside(evidence, foundedMs);
+  const isProvisioned = newest.node !== undefined && platformOf(site.cluster).traits.has_head_node;
+  const goBack = 'Otherwise stop it and move its data aside; quorate status then shows the way back to the older data';
+  const sentences = [
+    isProvisioned && `Don't reboot ${newest.node}, because that deletes its data`,
+    `If the new cluster is the one that you want: ${statusCommand(site, '--accept')}`,
+    isAccident ? goBack : `${goBack}: ${command}`,
+  ];
+  return {
+    kind: 'empty-members-run',
+    text: `the cluster began empty at ${timeOf(foundedMs)} and is at revision ${revision}, but ${describeOlderData(newest)}`,
+    evidence: others.map(describeOlderData),
+    command: isAccident ? command : undefined,
+    hint: sentences.filter(Boolean).join('. '),
+    isLast: true,
+  };
+}
+
+/** If the new data stayed in place, the next check would advise starting their members again. */
+function setAside(evidence: ClusterEvidence, foundedMs: number): string {
+  const steps = manualSteps(evidence.site, evidence.overlay);
+  const nodes = examinedMembers(evidence).map(({ node }) => node);
+  // A head node stops etcd only some time after the role is taken away, so etcd is also stopped directly.
+  const stops = nodes.flatMap(node => [steps.stop(node), steps.stop({ ...node, role: null })]);
+  const suffix = `.began-empty-${Math.floor(foundedMs / 1000)}`;
+  const moves = nodes.flatMap(node => {
+    const { data, host } = node.report;
+    const walDir = host?.running?.values.get('wal-dir')?.value;
+    const move = (from: string, beside: string): string => onNode(node, shellCommand(['mv', from, beside + suffix]));
+    return [...(walDir ? [move(walDir, walDir)] : []), move(`${data.directory}/member`, data.directory)];
+  });
+  return [...new Set(stops), ...moves].join(' && ');
+}

@@ -1,0 +1,33 @@
+// Keeps a procedure from working on a cluster that has started empty in place of the user's.
+
+import { commandFor, STATUS } from '../../core/commands/next-command.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
+import { pastOf } from '../../etcd/client/survey/lost-data.ts';
+import { describeOlderData, searchOlderData } from '../../facts/older-data.ts';
+import type { ClusterStatus } from '../etcd/etcd_status.ts';
+import { readInstallations } from './read-nodes.ts';
+
+/** Throws Failure `condition-not-met` if older data lie outside the cluster. A cluster that `status` knows is not read. */
+export async function requireNoOlderData(probe: Probe, status: ClusterStatus): Promise<void> {
+  if (probe.assumed.length > 0 || status.quorum_status.spare_voters < 0) return;
+  const known = await readKnownCluster(probe, probe.cluster.access);
+  const { settledMs } = pastOf(known);
+  const healthy = status.members.filter(({ health, node }) => health === 'healthy' && node !== '');
+  const continuesRecord =
+    known.seen.clusterId === status.cluster_id && healthy.some(({ revision }) => revision >= known.seen.revision);
+  if (settledMs > 0 && continuesRecord && !known.loss) return;
+  const installations = await readInstallations(
+    probe,
+    healthy.map(({ node }) => node),
+  );
+  const search = await searchOlderData(probe, { memberNodes: status.member_nodes, installations, settledMs });
+  const [newest] = search?.found ?? [];
+  if (!newest) return;
+  const accept = commandFor(probe, { ...STATUS, options: ['--accept'] });
+  throw new Failure('condition-not-met', `the cluster began empty, but ${describeOlderData(newest)}`, {
+    hint: `To get those data back: ${commandFor(probe, STATUS)}. If the new cluster is the one that you want: ${accept}`,
+    next: [STATUS],
+  });
+}
