@@ -80,11 +80,13 @@ systemctl daemon-reload
 }
 
 // Imitates a FULL install by deleting the few places where a node keeps its own files. Host keys and root's
-// authorized_keys stay, because BCM would restore them.
+// authorized_keys stay, because BCM would restore them. Debian's unit of etcd goes too: an image of BCM has none, and it
+// would take the place of the deleted one, with another user and data directory.
 function wipeScript(spool: string): string {
   return `set -e
 systemctl stop etcd 2>/dev/null || true
 rm -rf ${CERTIFICATE_DIR} ${UNIT_PATH} ${UNIT_RECORD} ${SPOOL} ${SPOOL}.* '${spool}' '${spool}'.*
+rm -f /usr/lib/systemd/system/etcd.service /etc/init.d/etcd
 rm -rf /root/[!.]* /home/* /srv/* /tmp/* /var/tmp/* /var/lib/quorate*
 install -d -m 0700 ${SPOOL}
 systemctl daemon-reload
