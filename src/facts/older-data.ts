@@ -108,7 +108,9 @@ function readNode(host: Probe, founder: Founder): Promise<Reading> {
   return attempt(async () => {
     const settings = await readSettings(host);
     if (settings.running) return { value: undefined };
-    const paths = dataPathsIn(startSettings(settings) ?? startSettings(founder.installation.settings));
+    // If the platform writes the settings, those on a node without a member are not the platform's.
+    const own = platformOf(host.cluster).traits.writes_settings ? undefined : startSettings(settings);
+    const paths = dataPathsIn(own ?? startSettings(founder.installation.settings));
     const reading = await readIfOlder(host, paths, founder);
     return 'value' in reading ? { value: reading.value && { ...reading.value, node: host.name } } : reading;
   });
