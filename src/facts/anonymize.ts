@@ -1,9 +1,14 @@
 // Replaces a site's host names and addresses with placeholders, so that a report can be shared outside the site.
 
 import { isIPv4, isIPv6 } from 'node:net';
+import { escaped } from './site-words.ts';
+import { isStandardWord } from './standard-words.ts';
 
-/** These addresses and names reveal nothing about a site, and have a meaning of their own. */
-const COMMON = /^(127\.|0\.0\.0\.0$|255\.|::1?$|(ip6-)?(localhost|loopback|all\w+)$|(etcd|default|kubernetes)(\.|$))/;
+/** These addresses reveal nothing about a site, and have a meaning of their own. */
+const COMMON = /^(127\.|0\.0\.0\.0$|255\.|::1?$)/;
+
+const isOwn = (name: string): boolean =>
+  /\p{L}/u.test(name) && !name.replace(/^ip6-/, '').split('.').every(isStandardWord);
 
 const IPV4 = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)/g;
 const WITH_COLONS = /(?<![\w:])[\da-f]{0,4}(?::[\da-f]{0,4}){2,7}(?![\w:])/gi;
@@ -14,9 +19,9 @@ const HARDWARE_ADDRESS = /^[\da-f]{2}(:[\da-f]{2}){5}$/i;
  * addresses their form, so that the text still means the same. The domain of a full name is replaced too.
  */
 export function consistentPlaceholders(names: readonly string[]): (text: string) => string {
-  const own = names.map(name => name.toLowerCase()).filter(name => /^[a-z]/.test(name) && !COMMON.test(name));
-  const hosts = [...new Set(own.map(name => name.replace(/\..*/s, '')))].toSorted();
-  const domains = [...new Set(own.flatMap(name => /^[^.]+\.(.+\..+)$/s.exec(name)?.[1] ?? []))];
+  const own = names.map(name => name.toLowerCase()).filter(name => !name.includes(':'));
+  const hosts = [...new Set(own.map(name => name.replace(/\..*/s, '')))].filter(isOwn).toSorted();
+  const domains = [...new Set(own.flatMap(name => /^[^.]+\.(.+)$/s.exec(name)?.[1] ?? []))].filter(isOwn);
   const numbered = (index: number): string => String(index + 1).padStart(String(hosts.length).length, '0');
   const words = new Map([
     ...hosts.map((host, index) => [host, `host${numbered(index)}`] as const),
@@ -44,5 +49,3 @@ export function consistentPlaceholders(names: readonly string[]): (text: string)
       .replace(IPV4, otherAddress)
       .replace(WITH_COLONS, otherAddress);
 }
-
-const escaped = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');

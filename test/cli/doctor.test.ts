@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { anonymizer } from '../../src/cli/doctor/anonymous.ts';
+import { objectNamesIn } from '../../src/cli/doctor/object-names.ts';
 import { versionOf } from '../../src/cli/doctor/provisioning.ts';
-import { examineSite } from '../../src/cli/doctor/report.ts';
+import { disguisedAnswers, examineSite } from '../../src/cli/doctor/report.ts';
+import { EXCHANGE_PREFIX } from '../../src/cli/doctor/transcript.ts';
 import { TRIAL_OVERLAY, Trial } from '../../src/cli/doctor/trial.ts';
 import type { Host } from '../../src/core/host.ts';
 import type { Profile } from '../../src/lab/standin/state.ts';
@@ -16,7 +18,7 @@ import { readDevices } from '../../src/platforms/bcm/session.ts';
 import { NO_NODES } from '../../src/platforms/platform.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 import { cmshHost } from '../support/cmsh-host.ts';
-import { replayedHeadNode } from '../support/doctor-report.ts';
+import { exchangesIn, replayedHeadNode } from '../support/doctor-report.ts';
 
 test.each([
   ['node001 node0012 node001', 'hostb001 hostb0012 hostb001'],
@@ -122,8 +124,7 @@ describe('the trial of writes', () => {
 // To test the parsers against a real site, put its report into this folder.
 const REPORTS = 'test/cases/doctor-reports';
 
-test.each(readdirSync(REPORTS))('the parsers understand the answers in %s', async name => {
-  const report = readFileSync(`${REPORTS}/${name}`, 'utf8');
+async function expectToBeUnderstood(report: string): Promise<void> {
   const head = replayedHeadNode(report);
   const cluster = /configurationoverlay\\nuse ([\w-]+)-etcd\\n/.exec(report)?.[1] ?? '';
   const site = await describeOverlays(head, bcmCluster(cluster), {});
@@ -135,4 +136,36 @@ test.each(readdirSync(REPORTS))('the parsers understand the answers in %s', asyn
     const counts = (await readSiteLists(head, device))?.map(({ rules }) => rules.length);
     expect(report).toContain(`${device.name}: ${counts ? `${counts.join(' and ')} rules` : 'a script'}`);
   }
+}
+
+test.each(readdirSync(REPORTS))('the parsers understand the answers in %s', async name => {
+  await expectToBeUnderstood(readFileSync(`${REPORTS}/${name}`, 'utf8'));
+});
+
+test('a report has no text that the site has chosen, and the parsers still understand it', async () => {
+  const choices = [
+    ['hosta', 'zqhead'],
+    ['hostb', 'zqnode'],
+    ['kube-default-master', 'zqoverlay'],
+    ['kube-default', 'zqcluster'],
+    ['default', 'zqcategory'],
+    ['internalnet', 'zqnetworkxx'],
+    ['/var/lib/etcd', '/zqdisk/zqdata'],
+    ['member.pem', 'zqcertificate.pem'],
+    ['/home/', '/zqproject/'],
+    ['# Files', '# Ask Zqperson (zqops@zqmail.test) about files'],
+    ['ready; ', 'ready; https://etcd.zqprod.zqcorp.com:2379, *.zqwild.test, O=Zqfirm Zqgroup, '],
+  ];
+  const original = readFileSync(`${REPORTS}/stand-in-bcm-11.txt`, 'utf8');
+  const marked = choices.reduce((text, [usual, own]) => text.replaceAll(usual, own), original);
+  expect(choices.filter(([, own]) => !marked.includes(own))).toEqual([]);
+  const exchanges = exchangesIn(marked);
+  const disguise = anonymizer(['zqhead', 'zqnode001'], objectNamesIn(exchanges));
+  const lines = exchanges.map(
+    one => EXCHANGE_PREFIX + JSON.stringify(one, (_, value) => (typeof value === 'string' ? disguise(value) : value)),
+  );
+  const report =
+    disguisedAnswers(marked.slice(0, marked.indexOf(`\n${EXCHANGE_PREFIX}`) + 1), disguise) + lines.join('\n');
+  expect(report.match(/.{0,20}zq.{0,20}/gi)).toBeNull();
+  await expectToBeUnderstood(report);
 });

@@ -3,10 +3,14 @@ import { EXCHANGE_PREFIX, type Exchange } from '../../src/cli/doctor/transcript.
 import type { Probe } from '../../src/core/host.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
+export function exchangesIn(report: string): readonly Exchange[] {
+  const lines = report.split('\n').filter(line => line.startsWith(EXCHANGE_PREFIX));
+  return lines.map((line): Exchange => JSON.parse(line.slice(EXCHANGE_PREFIX.length)));
+}
+
 /** Returns a head node whose cmsh answers as in the report. A question that the report lacks throws. */
 export function replayedHeadNode(report: string): Probe {
-  const lines = report.split('\n').filter(line => line.startsWith(EXCHANGE_PREFIX));
-  const exchanges = lines.map((line): Exchange => JSON.parse(line.slice(EXCHANGE_PREFIX.length)));
+  const exchanges = exchangesIn(report);
   const { host } = scriptedHost({ name: 'replay', params: {}, hosts: { headnode: {} }, expect: {} });
   return {
     ...host,

@@ -13,7 +13,8 @@ import { hostOf, probeOf } from '../../runner/interpreter/hosts/host.ts';
 import { askYesNo } from '../ask-yes-no.ts';
 import { anonymizer } from '../doctor/anonymous.ts';
 import type { ExaminedSite } from '../doctor/assumption.ts';
-import { CHAPTERS, type Chapter, examineSite } from '../doctor/report.ts';
+import { objectNamesIn } from '../doctor/object-names.ts';
+import { CHAPTERS, type Chapter, disguisedAnswers, examineSite } from '../doctor/report.ts';
 import { Transcript } from '../doctor/transcript.ts';
 import { REMOVE_BY_HAND, TRIAL_OVERLAY, Trial } from '../doctor/trial.ts';
 import { exit, type Io } from '../io.ts';
@@ -135,8 +136,11 @@ async function writeReport(
 ): Promise<boolean> {
   const disguise = names
     ? (same: string) => same
-    : anonymizer([...inventory.hosts.keys(), ...transcript.deviceNames, hostname()]);
-  const summary = visible(disguise(text));
+    : anonymizer(
+        [...inventory.hosts.keys(), ...transcript.deviceNames, hostname()],
+        objectNamesIn(transcript.exchanges),
+      );
+  const summary = visible(disguisedAnswers(text, disguise));
   const whole = summary + visible(transcript.format(disguise));
   io.out.write(output === undefined && !io.out.isTTY ? whole : summary);
   const problem = output === undefined ? undefined : await replaceFile(io, output, whole);
@@ -148,7 +152,7 @@ async function heading(io: Io, { names }: DoctorOptions, knowsNames: boolean): P
   const system = await readFile('/etc/os-release', 'utf8').catch(() => '');
   const date = new Date(io.clock.now()).toISOString().slice(0, 10);
   const replaced = knowsNames
-    ? 'Names and addresses of hosts are replaced.'
+    ? 'The names and addresses of the site are replaced.'
     : 'Addresses are replaced, but the names of the nodes could not be read, and so are not.';
   return [
     `quorate doctor, ${date}: quorate ${await packageVersion(io)} on ${/^PRETTY_NAME="?([^"\n]*)/m.exec(system)?.[1] ?? 'Linux'}`,

@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
+import { escaped, lettersOf, siteWordReplacer } from '../../facts/site-words.ts';
 
 /** Addresses that reveal nothing about a site. */
 const COMMON = /^(127\.|0\.0\.0\.0$|255\.|::1?$)/;
@@ -7,19 +8,19 @@ const COMMON = /^(127\.|0\.0\.0\.0$|255\.|::1?$)/;
  * Returns a function that replaces `names` (at least one) and addresses with consistent placeholders, and removes
  * anything that resembles a key, a certificate, or the value of a secret option. The placeholders are again names and
  * addresses, and keep their numbers, so that the text can still be parsed and ranges of nodes stay ranges.
+ * `otherNames` are those of overlays and the like, whose words are replaced as those in paths and domains are.
  */
-export function anonymizer(names: readonly string[]): (text: string) => string {
+export function anonymizer(names: readonly string[], otherNames: readonly string[] = []): (text: string) => string {
   const replaceNames = nameReplacer(names);
   const replaceAddresses = addressReplacer();
-  return text =>
-    replaceAddresses(
-      replaceNames(
-        text
-          .replaceAll(/-----BEGIN [\s\S]*?(-----END [^\n]*|$)/g, '(removed)')
-          .replaceAll(/((?:pass(?:word|wd)?|secret|(?<!cluster-)token|key)["']?\s*[=:]\s*)(?!\/)\S+/gi, '$1(removed)'),
-      ),
-    );
+  const replaceWords = siteWordReplacer(otherNames.map(replaceNames));
+  return text => replaceWords(replaceAddresses(replaceNames(withoutSecrets(text))));
 }
+
+const withoutSecrets = (text: string): string =>
+  text
+    .replaceAll(/-----BEGIN [\s\S]*?(-----END [^\n]*|$)/g, '(removed)')
+    .replaceAll(/((?:pass(?:word|wd)?|secret|(?<!cluster-)token|key)["']?\s*[=:]\s*)(?!\/)\S+/gi, '$1(removed)');
 
 /** Returns a name without the number at its end. */
 function stemOf(name: string): string {
@@ -27,10 +28,6 @@ function stemOf(name: string): string {
   while (end > 1 && /\d/.test(name.charAt(end - 1))) end -= 1;
   return name.slice(0, end);
 }
-
-/** Spells a number in letters: a to z, then ba, bb and so on. */
-const lettersOf = (number: number): string =>
-  (number >= 26 ? lettersOf(Math.floor(number / 26)) : '') + String.fromCharCode(97 + (number % 26));
 
 function nameReplacer(names: readonly string[]): (text: string) => string {
   const stems = [...new Set(names.map(name => stemOf(name).toLowerCase()))];
@@ -48,8 +45,7 @@ function nameReplacer(names: readonly string[]): (text: string) => string {
 /** Matches a name, and if it ends in a number, also other numbers and ranges such as `node00[1-3]`. */
 function patternOf(name: string): string {
   const stem = stemOf(name);
-  const escaped = stem.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  return stem === name ? escaped : `${escaped}(?:\\d*\\[[\\d,-]+\\]|\\d+)`;
+  return stem === name ? escaped(stem) : `${escaped(stem)}(?:\\d*\\[[\\d,-]+\\]|\\d+)`;
 }
 
 /** The placeholders are from the ranges for benchmarks (RFC 2544) and for documentation (RFC 3849). */

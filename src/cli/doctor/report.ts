@@ -79,3 +79,7 @@ function quoted(said: string): readonly string[] {
     line => `    ${line}`,
   );
 }
+
+/** Applies `disguise` to what the site has answered. The other lines of a report are quorate's own. */
+export const disguisedAnswers = (text: string, disguise: (text: string) => string): string =>
+  text.replace(/(?:^ {4}.*\n)+/gm, answer => `${disguise(answer.slice(0, -1))}\n`);

@@ -29,16 +29,18 @@ export class Transcript {
     };
   }
 
+  get exchanges(): readonly Exchange[] {
+    return [...this.#exchanges.values()];
+  }
+
   /** The devices whose status cmsh has shown. Unlike the inventory, they include switches and the like. */
   get deviceNames(): readonly string[] {
-    return [...this.#exchanges.values()].flatMap(({ stdout }) => [
-      ...(deviceStatusesQuestion.parse(stdout)?.keys() ?? []),
-    ]);
+    return this.exchanges.flatMap(({ stdout }) => [...(deviceStatusesQuestion.parse(stdout)?.keys() ?? [])]);
   }
 
   /** Formats the last chapter of the report. `disguise` is applied to every text. */
   format(disguise: (text: string) => string): string {
-    const lines = [...this.#exchanges.values()].map(({ script, code, stdout, stderr }) => {
+    const lines = this.exchanges.map(({ script, code, stdout, stderr }) => {
       const exchange: Exchange = { script: disguise(script), code, stdout: disguise(stdout), stderr: disguise(stderr) };
       return `${EXCHANGE_PREFIX}${JSON.stringify(exchange)}\n`;
     });

@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { Failure } from '../../core/failure.ts';
 import { anonymized } from '../../diagnosis/recording/anonymize.ts';
+import { whyUnsafe } from '../../diagnosis/recording/forgery.ts';
 import {
   LARGEST_RECORDING_BYTES,
   parseRecording,
@@ -32,7 +33,7 @@ export async function writeRecording(
 ): Promise<void> {
   const text = recordingText(recording, report, await packageVersion(io));
   try {
-    await writeFile(resolve(io.cwd, file), hosts ? anonymized(text, recording, hosts) : text, { mode: 0o600 });
+    await writeFile(resolve(io.cwd, file), hosts ? anonymized(text, hosts) : text, { mode: 0o600 });
   } catch (error) {
     throw new Failure('journal-failed', `the recording was not written to ${file}: ${reasonOf(error)}`, {
       hint: 'give --record a file in a folder that exists, and in which you may write',
@@ -50,6 +51,8 @@ export function replayText(text: string): ValueOrReason<Replay> {
   try {
     const parsed = parseRecording(text);
     if ('why' in parsed) return parsed;
+    const why = whyUnsafe(text);
+    if (why !== undefined) return { why };
     const { situation, site, atMs } = parsed.value;
     const report = statusReport(situation, site, atMs);
     // A value of the wrong type may show only when the report is printed.

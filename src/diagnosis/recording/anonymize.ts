@@ -1,44 +1,63 @@
 import { consistentPlaceholders } from '../../facts/anonymize.ts';
-import type { Recording } from './recording.ts';
+import { siteWordReplacer } from '../../facts/site-words.ts';
+import { statusReport } from '../report.ts';
+import { parseRecording } from './recording.ts';
+import { evidenceIn, fieldsLike, isHostField, mapTexts, type PlacedText, textsIn } from './texts.ts';
 
-/** The platform's description has tables whose keys are host names. All other keys are names of fields. */
-const KEYED_BY_HOST = /_(urls|dirs|names|addresses)$|^addresses$/;
+/** These fields have words of quorate, etcd or systemd, even if a host happens to have one of them as its name. */
+const isFixed = fieldsLike(`
+  recordingOf release failure platform steps kind form health role role.from state load atBoot deviceStatus signs end
+  paths.user continuity authentication code method uses keyType client version installedVersion disk.type unread
+  [$]number (values|flags|settings|options).KEY shadowed.(flag|variable)`);
+
+const isOtherHostName = fieldsLike(
+  'hostName address [a-z]*[cC]ertificate.names (members|running|nextStart|afterReload).name member_names.ofHost',
+);
+
+/** These fields have names that the site has chosen, and that their form does not give away as that of a path does. */
+const isOtherName = fieldsLike(`
+  cluster.(name|group) etcd_cluster otherClusters (learners_)?overlay role.name inventory login lock.(who|process)
+  inputs.[a-z_]+ [uU]ser [gG]roup program (processor|disk).name prefix mentions.KEY iptables nftables Description
+  SupplementaryGroups SyslogIdentifier (Environment=|variable:)[^.]+ [a-z-]+-(token|cn|hostname|names?|id|audiences|prefix)`);
+
+const isSubject = fieldsLike('subject issuer wanted trusted');
+const isOfNetwork = fieldsLike('mtus own-addresses routes queues fixed-neighbours');
 
 /** Replaces the names and addresses in the text of a recording. `hosts` are all hosts of the inventory. */
-export function anonymized(text: string, recording: Recording, hosts: readonly string[]): string {
-  const inUrls = [...text.matchAll(/https?:\/\/([a-z][\w.-]{0,252}):\d/gi)].map(([, host = '']) => host);
-  const replace = consistentPlaceholders([...hosts, ...namesIn(recording), ...inUrls]);
-  const withPlaceholders = (key: string, value: unknown): unknown => {
-    if (typeof value === 'string') return key === 'recordingOf' ? value : replace(value);
-    if (!KEYED_BY_HOST.test(key) || typeof value !== 'object' || !value || Array.isArray(value)) return value;
-    return Object.fromEntries(Object.entries(value).map(([host, inner]) => [replace(host), inner]));
-  };
-  return `${JSON.stringify(JSON.parse(text, withPlaceholders))}\n`;
+export function anonymized(text: string, hosts: readonly string[]): string {
+  const evidence = evidenceIn(text);
+  const texts = textsIn(evidence).filter(placed => !isFixed(placed));
+  const replaceHosts = consistentPlaceholders([...hosts, ...texts.flatMap(hostNamesIn)]);
+  const replaceWords = siteWordReplacer(texts.flatMap(otherNamesIn).map(replaceHosts));
+  const replaced = mapTexts(evidence, placed =>
+    isFixed(placed) || /^--[a-z\d-]+$/.test(placed.text) ? placed.text : replaceWords(replaceHosts(placed.text)),
+  );
+  return withReport(JSON.stringify(replaced));
 }
 
-function namesIn({ situation }: Recording): readonly string[] {
-  const { nodes, cluster, storedCluster, lock } = situation;
-  const ofNodes = nodes.flatMap(({ name, address, report }) => {
-    const lines = report?.surroundings ?? {};
-    const domains = lines.resolver?.flatMap(line => (line.startsWith('search ') ? line.split(' ').slice(1) : [])) ?? [];
-    return [
-      ...[name, address, report?.hostName ?? name, ...domains.map(domain => `${name}.${domain}`)],
-      ...[report?.certificate, report?.peerCertificate].flatMap(certificate => certificate?.names ?? []),
-      ...(lines['host-entries']?.flatMap(line => line.split(' ').slice(1)) ?? []),
-    ];
-  });
-  const members = [cluster, storedCluster].flatMap(one => one?.members.map(({ name }) => name) ?? []);
-  const others = [
-    situation.spares,
-    situation.lastHosts,
-    situation.silentHosts,
-    Object.keys(situation.description?.peer_urls ?? {}),
-  ];
-  const callers = [situation.paths?.map(({ from }) => from), situation.apiServers?.map(({ host }) => host)];
-  return [
-    ...ofNodes,
-    ...members,
-    ...[...others, ...callers].flatMap(names => names ?? []),
-    ...(lock?.who.split('@').slice(1) ?? []),
-  ];
+/** The report is made anew, because its sentences have names in every position, and some of them are cut off. */
+function withReport(text: string): string {
+  const parsed = parseRecording(text);
+  if ('why' in parsed) return `${text}\n`;
+  const { situation, site, atMs } = parsed.value;
+  return `${JSON.stringify({ ...JSON.parse(text), report: statusReport(situation, site, atMs) })}\n`;
+}
+
+function hostNamesIn(placed: PlacedText): readonly string[] {
+  const { text, field } = placed;
+  if (isHostField(placed) || isOtherHostName(placed)) return [text];
+  const [first, ...others] = text.split(' ');
+  if (field.endsWith('.host-entries')) return others;
+  if (field.endsWith('.resolver') && (first === 'search' || first === 'domain'))
+    return others.map(domain => `*.${domain}`);
+  return text.match(/(?<=https?:\/\/)[\w.-]{1,253}(?=:\d)/g) ?? [];
+}
+
+function otherNamesIn(placed: PlacedText): readonly string[] {
+  const { text, field } = placed;
+  if (isOtherName(placed)) return [text];
+  if (isSubject(placed)) return [text, ...(text.match(/(?<==)[^,(]*[^,( ]/g) ?? [])];
+  if (isOfNetwork(placed)) return text.match(/(?<= (?:on|dev|table) )\S+/g) ?? [];
+  if (field.endsWith('initial-cluster')) return text.match(/(?<=^|,)[^,=]+(?==)/g) ?? [];
+  return text.match(/(?<=^owner )[^,]+|(?<=\(\(")[^"]+/g) ?? [];
 }

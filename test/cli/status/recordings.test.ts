@@ -64,9 +64,11 @@ test('a command line in the file is never given as advice', () => {
 });
 
 test('text in the file cannot control the terminal', async () => {
-  const { stdout } = await statusFrom(MASKED.replaceAll('node002', 'node002\\u001b[2J'));
-  expect(stdout).toContain('node002');
-  expect(stdout).not.toContain('\u001b');
+  const inName = await statusFrom(MASKED.replaceAll('node002', 'node002\\u001b[2J'));
+  expect(inName.stderr).toContain('node002');
+  const inMember = await statusFrom(MASKED.replaceAll('etcd2', 'forged\\u001b[2J'));
+  expect(inMember.stdout).toContain('forged');
+  expect(inName.stderr + inMember.stdout).not.toContain('\u001b');
 });
 
 function slotsIn(value, found = []) {
