@@ -45,19 +45,18 @@ export async function readContents(file: DatabaseFile, { prefix, top }: Selectio
   const { revision, sizeBytes, usedBytes, kubernetesPrefixes } = await scanChanges(file, change => table.add(change));
   const total = noUsage();
   const prefixes = new PrefixTree(table, prefix, prefix === '' ? kubernetesPrefixes : []);
-  const [resources, namespaces] = [new Groups(), new Groups()];
+  const objects = new KubernetesObjects(kubernetesPrefixes);
   const largest = new Ranking(top, ({ bytes }) => bytes);
   const mostWritten = new Ranking(top, ({ writes }) => (writes > 1 ? writes : 0));
   for (const figures of table) {
     addTo(total, figures);
-    if (!figures.key.startsWith(prefix)) continue;
+    if (prefix !== '' && !figures.key.startsWith(prefix)) continue;
     prefixes.add(figures);
     largest.add(figures);
     mostWritten.add(figures);
-    const place = objectPlaceOf(figures.key, kubernetesPrefixes);
-    if (place) resources.add(place.resource, figures);
-    if (place?.namespace) namespaces.add(place.namespace, figures);
+    objects.add(figures);
   }
+  const { resources, namespaces } = objects;
   const freeBytes = Math.max(0, sizeBytes - usedBytes);
   const lists = { prefixes: prefixes.list(top), resources: resources.list(top), namespaces: namespaces.list(top) };
   return {
@@ -79,13 +78,13 @@ export async function readContents(file: DatabaseFile, { prefix, top }: Selectio
 class Groups {
   readonly #usages = new Map<string, Usage>();
 
-  add(name: string, figures: KeyFigures): void {
+  usageOf(name: string): Usage {
     let usage = this.#usages.get(name);
     if (!usage) {
       usage = noUsage();
       this.#usages.set(name, usage);
     }
-    addTo(usage, figures);
+    return usage;
   }
 
   list(most: number): Listing<NamedUsage> {
@@ -94,6 +93,35 @@ class Groups {
       .slice(0, most)
       .map(([name, usage]) => ({ name: keyText(name), ...usage }));
     return { rows, hasMore: this.#usages.size > most };
+  }
+}
+
+const MOST_REMEMBERED_FOLDERS = 10_000;
+
+/** Adds up the objects of Kubernetes by resource and by namespace. */
+class KubernetesObjects {
+  readonly resources = new Groups();
+  readonly namespaces = new Groups();
+  readonly #prefixes: readonly string[];
+  /** Keys that agree up to their last slash count for the same groups, so only the first of them is parsed. */
+  readonly #byFolder = new Map<string, readonly Usage[]>();
+
+  constructor(prefixes: readonly string[]) {
+    this.#prefixes = prefixes;
+  }
+
+  add(figures: KeyFigures): void {
+    const folder = figures.key.slice(0, figures.key.lastIndexOf('/') + 1);
+    for (const usage of this.#byFolder.get(folder) ?? this.#usagesOf(folder)) addTo(usage, figures);
+  }
+
+  #usagesOf(folder: string): readonly Usage[] {
+    const place = objectPlaceOf(folder, this.#prefixes);
+    if (!place) return [];
+    const usages = [this.resources.usageOf(place.resource)];
+    if (place.namespace) usages.push(this.namespaces.usageOf(place.namespace));
+    if (this.#byFolder.size < MOST_REMEMBERED_FOLDERS) this.#byFolder.set(folder, usages);
+    return usages;
   }
 }
 
