@@ -149,6 +149,19 @@ function cyclesIn(imports: ReadonlyMap<string, readonly string[]>): readonly (re
   return [...new Map(groups.map(group => [group.join(' '), group])).values()];
 }
 
+/** Returns each file and package that a command loads before it begins, with the chain of imports that leads to it. */
+async function loadedAtStart(command: string): Promise<ReadonlyMap<string, string>> {
+  const chains = new Map(['entry/cli.ts', `cli/commands/${command}.ts`].map(file => [file, file]));
+  for (const [file, chain] of chains) {
+    if (!file.endsWith('.ts')) continue;
+    for (const name of valueImportsOf(await readFile(join(root, file), 'utf8'), () => true)) {
+      const target = name.startsWith('.') ? normalize(join(dirname(file), name)) : name;
+      if (!chains.has(target)) chains.set(target, `${chain} > ${target}`);
+    }
+  }
+  return chains;
+}
+
 describe('layers', () => {
   test('every file imports only what its layer may', async () => {
     const wrong: string[] = [];
@@ -225,16 +238,28 @@ describe('layers', () => {
 
   test('lint loads nothing at its start that runs programs, encrypts or asks: that takes longer than to lint', async () => {
     const slow = /^(execa|node:(child_process|crypto|http|https|net|readline|stream|tls|worker_threads)(\/.*)?)$/;
-    const open = ['entry/cli.ts', 'cli/commands/lint.ts'];
-    const wrong: string[] = [];
-    for (const file of open) {
-      const text = await readFile(join(root, file), 'utf8');
-      wrong.push(...valueImportsOf(text, target => slow.test(target)).map(target => `${file}: ${target}`));
-      const next = valueImportsOf(text).map(target => normalize(join(dirname(file), target)));
-      open.push(...next.filter(one => one.endsWith('.ts') && !open.includes(one)));
+    const loaded = await loadedAtStart('lint');
+    expect([...loaded].filter(([target]) => slow.test(target))).toEqual([]);
+    expect(loaded.size).toBeGreaterThan(100);
+  });
+
+  test.each([
+    ['status', ['modules/index.ts', 'language/analysis/analyze-playbook.ts']],
+    [
+      'inspect',
+      ['modules/index.ts', 'language/analysis/analyze-playbook.ts', 'runner/interpreter/', 'diagnosis/look.ts'],
+    ],
+    ['lint', ['runner/interpreter/steps/', 'diagnosis/look.ts']],
+    ['run', ['diagnosis/look.ts']],
+  ])('%s starts without the clusters for tests, and without %j', async (command, unneeded) => {
+    const loaded = [...(await loadedAtStart(command))];
+    for (const start of [...unneeded, 'lab/', 'memory-cluster/']) {
+      expect(
+        files.some(file => file.startsWith(start)),
+        `${start} exists`,
+      ).toBe(true);
+      expect(loaded.find(([target]) => target.startsWith(start))).toBeUndefined();
     }
-    expect(wrong).toEqual([]);
-    expect(open.length).toBeGreaterThan(100);
   });
 
   test('no files import each other, not even for types', async () => {
