@@ -57,6 +57,8 @@ const NODES_MS = 2000;
 /** The extra time given to nodes that are reachable but slow. Nodes that are off have been identified by then. */
 const SLOW_NODES_MS = EXAMINATION_MS;
 const DESCRIPTION_MS = 4000;
+/** Without the description, no command can put a copy back, so it is then worth a longer wait. */
+const NEEDED_DESCRIPTION_MS = 20_000;
 
 /** The inputs and callbacks needed to gather the evidence. */
 export interface Surroundings extends LoadedWithInventory {
@@ -97,8 +99,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const apiServers = inBackground(allApiServers.then(all => all.filter(one => !isMovedAside(one))));
   const apiStates = inBackground(apiServers.then(examineApiServers));
   await nodes.wait(site, NODES_MS);
-  const askPlatform = () =>
-    platformProblem ? undefined : inBackground(describe(otherHost(probe, head ?? probe.name)));
+  const askPlatform = (limitMs = DESCRIPTION_MS) =>
+    platformProblem ? undefined : inBackground(describe(otherHost(probe, head ?? probe.name), limitMs));
   const describing = nodes.states(site).every(({ report }) => report) ? undefined : askPlatform();
   const seen = await readRealMembers(probe, nodes, site, early);
   const view = 'failure' in seen ? undefined : seen;
@@ -189,6 +191,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const neededHosts = description ? [...description.nodes, ...description.api_hosts] : site.apiHosts;
   const withApiServer = platform.traits.local_api_servers ? voters : (site.assignedApiHosts ?? []);
   const [paths, inspected, rotation, workloads] = await measuring;
+  const memberCopies = await readMemberCopies(probe, nodes.states(site), quorate, records.stoppedForBackup);
+  const asksAgain = !description && !quorate && memberCopies.length > 0;
   const situation: Situation = {
     cluster,
     storedCluster,
@@ -201,7 +205,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     provisions: await provisions,
     workloads,
     platformProblem,
-    description,
+    description: asksAgain ? await askPlatform(NEEDED_DESCRIPTION_MS) : description,
     ...compared,
     dispute: records.memory.dispute,
     ...contents,
@@ -215,7 +219,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     lock,
     unfinishedRun,
     stoppedForBackup: records.stoppedForBackup,
-    memberCopies: await readMemberCopies(probe, nodes.states(site), quorate, records.stoppedForBackup),
+    memberCopies,
     ...history,
     silentHosts: neededHosts.filter(host => !names.includes(host) && !isReachable(host)),
     lastHealthy: memory.lastHealthy,
@@ -297,7 +301,7 @@ function needsNoPlaybook(cluster: PlacedCluster | undefined): boolean {
  * Asks the platform to describe the cluster. There is a time limit, because the platform may wait a long time for a
  * host that is off.
  */
-async function describe(head: Probe): Promise<ClusterDescription | undefined> {
+async function describe(head: Probe, limitMs: number): Promise<ClusterDescription | undefined> {
   const described = orNothing(() => describeCluster(head));
-  return await within(head, DESCRIPTION_MS, described);
+  return await within(head, limitMs, described);
 }

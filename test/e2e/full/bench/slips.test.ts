@@ -109,7 +109,7 @@ describeOnLab('a slip that leaves an empty cluster in place of a single member',
       for (let steps = 0; ; steps += 1) {
         const { causes, advice } = await real.status();
         if (causes.every(({ severity }) => severity !== 'error')) break;
-        expect(steps < 4 && advice.command, advice.reason).toBeTruthy();
+        expect(steps < 4 && advice.command, `after ${steps} steps: ${advice.reason}`).toBeTruthy();
         await lab.must('headnode', ['bash', '--login', '-c', `${advice.command}${advice.run ? ' --yes' : ''}`]);
       }
       expect(await etcdctl(real, 'node001', 'get', 'before')).toContain('the slip');
