@@ -202,6 +202,6 @@ test('a restore despite a quorum is not trusted if its journal has no revision, 
   const quorumStatus = { voters: 1, healthy: 1, learners: 0, quorum: 1, spareVoters: 0 };
   history.add({ type: 'membership', moment: 'before', view: { clusterId: 'c', members: [], quorumStatus } });
   expect(compareData({ plays: [] }, [], 7, { deps: { clusters: [{ access }] }, history }).differences).toEqual([
-    'it may have newer data, because the journal does not say how new they were',
+    'the data may be newer, because the journal does not record their revision',
   ]);
 });

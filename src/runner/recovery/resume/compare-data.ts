@@ -47,7 +47,7 @@ export function compareData(
   // Format 2 journals do not record the revision of a writable cluster.
   const hadQuorum = (history.at(deps.clusters[0].access)?.first?.quorumStatus.spareVoters ?? -1) >= 0;
   if (expected === undefined && hadQuorum)
-    return { revision, differences: ['it may have newer data, because the journal does not say how new they were'] };
+    return { revision, differences: ['the data may be newer, because the journal does not record their revision'] };
   if (expected !== undefined && revision > expected)
     return { revision, differences: [`there are newer data (revision ${revision} instead of ${expected})`] };
   // Hosts that were cut off may have returned, and their data may be of unknown age.
