@@ -1,6 +1,6 @@
 import { type Diagnostic, hasErrors } from '../core/diagnostic.ts';
 import type { PlaybookOptions } from '../core/run-options.ts';
-import { needsConfirmation } from '../runner/dry-run/dry-run.ts';
+import { needsConfirmation } from '../runner/dry-run/guarded-tasks.ts';
 import type { Io } from './io.ts';
 import type { LoadedPlan } from './load/run-origin.ts';
 import { printDiagnostics } from './print-diagnostics.ts';

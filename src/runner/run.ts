@@ -6,7 +6,7 @@ import { hostsOf, type Plan, tasksOfPlay } from '../core/plan.ts';
 import type { Json } from '../core/value.ts';
 import { assemble } from './assemble.ts';
 import { showPlannedChanges } from './dry-run/confirm.ts';
-import { needsConfirmation } from './dry-run/dry-run.ts';
+import { needsConfirmation } from './dry-run/guarded-tasks.ts';
 import { endRun } from './end-run.ts';
 import { faultOf, type TaskFault } from './interpreter/fault.ts';
 import { Connections } from './interpreter/hosts/connections.ts';

@@ -9,7 +9,7 @@ import { noticesOf } from '../../language/plan/notices.ts';
 import { resolve } from '../../language/plan/resolve.ts';
 import { hidesNames } from '../../language/syntax/vault.ts';
 import { inventoryForCluster } from '../../platforms/clusters.ts';
-import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
+import { needsConfirmation } from '../../runner/dry-run/guarded-tasks.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import { createEventSink } from '../../runner/journal/event-sink.ts';
 import { openJournal } from '../../runner/journal/write.ts';

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Plan } from '../../core/plan.ts';
-import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
+import { needsConfirmation } from '../../runner/dry-run/guarded-tasks.ts';
 import { type HandlerOnHost, handlersOf, keyOf } from '../../runner/journal/pending-handlers.ts';
 import { commandLine } from '../command-line.ts';
 import type { Io } from '../io.ts';

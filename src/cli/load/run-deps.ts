@@ -17,7 +17,7 @@ import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses, readDataPaths } from '../../platforms/describe.ts';
 import { detectPlatform, needsDetection } from '../../platforms/detect.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
+import { needsConfirmation } from '../../runner/dry-run/guarded-tasks.ts';
 import { jsonOf } from '../../runner/interpreter/variables/values.ts';
 import type { EventSink } from '../../runner/journal/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';

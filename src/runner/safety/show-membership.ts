@@ -1,6 +1,6 @@
 import type { MembershipView } from '../../core/guard.ts';
 import { type Plan, tasksOfPlay } from '../../core/plan.ts';
-import { needsConfirmation } from '../dry-run/dry-run.ts';
+import { needsConfirmation } from '../dry-run/guarded-tasks.ts';
 import { ownCluster, watchMembership } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
 

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Risk } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
-import { needsConfirmation } from '../../dry-run/dry-run.ts';
+import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
 import type { Mask } from '../../journal/masking/mask.ts';
 import type { JournalContents } from '../../journal/read.ts';
 import { wasUndoneOnRequest } from '../../journal/undo-state.ts';

@@ -5,8 +5,8 @@ import { Refused } from '../../../core/failure.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
 import { isCompleted } from '../../../core/recorded-run.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
-import { needsConfirmation } from '../../dry-run/dry-run.ts';
 import type { DryRunState } from '../../dry-run/dry-run-state.ts';
+import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { clusterAt, ownCluster, watchMembership } from '../../safety/membership.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
@@ -32,7 +32,7 @@ export async function findDifferences(plan: Plan, safety: SafetyState, wasSeen: 
   for (const { access } of unread) await watchMembership(safety, clusterAt(access, safety));
   const isUnfounded = !wasSeen && needsConfirmation(plan) && history.clusters.length > 0 && hasRecordedAllow(safety);
   const differences = isUnfounded
-    ? ['it may have, because the run was interrupted before it had read the cluster']
+    ? ['a change cannot be ruled out, because the run was interrupted before it had read the cluster']
     : history.differences;
   reportDifferences(differences, safety);
   return differences;

@@ -6,7 +6,7 @@ import type { MembershipView } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import { AGAIN, pause, poll } from '../../../host/retry.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
-import { needsConfirmation } from '../../dry-run/dry-run.ts';
+import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
 import { describeLoss, isLower, mayLower, votersOf } from '../fault-tolerance.ts';
 import type { MemberState } from '../member-record.ts';

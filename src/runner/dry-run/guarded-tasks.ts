@@ -1,0 +1,47 @@
+// Decides from the text of a plan which of its tasks may affect the cluster.
+import type { ActModule } from '../../core/module.ts';
+import { type Plan, type Step, sectionsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
+import type { Template } from '../../core/template.ts';
+import { isMap } from '../../core/value.ts';
+import { needsGuard } from './planned-changes.ts';
+
+/** True if a task can change a membership or stop a member, so that the planned changes must be shown first. */
+export function needsConfirmation(plan: Plan): boolean {
+  return plan.plays.some(play => readsLateSteps(play.tasks) || tasksOfPlay(play).some(mayAffectCluster));
+}
+
+/** True if some tasks are only known when they are reached: they may change the membership. */
+function readsLateSteps(steps: readonly Step[]): boolean {
+  return steps.some(step => {
+    if (step.kind === 'include') return step.late !== undefined || readsLateSteps(step.body);
+    return step.kind === 'block' && readsLateSteps(sectionsOf(step));
+  });
+}
+
+/** True if the task may affect the cluster. A command is judged by its text, such as `systemctl restart etcd`. */
+function mayAffectCluster({ module, args }: Task): boolean {
+  if (module.kind !== 'converge' && module.kind !== 'act') return false;
+  if (module.guarded || module.kind === 'converge') return module.guarded;
+  try {
+    return needsGuard(module.risks(paramsAsWritten(module, args), '', new Map()));
+  } catch {
+    // The task reports the error itself when it runs.
+    return false;
+  }
+}
+
+/** Returns the IDs of the tasks that are known to leave the cluster alone. */
+export function harmlessTasks({ plays }: Plan): ReadonlySet<string> {
+  const tasks = plays.flatMap(play => [...tasksOfPlay(play)]);
+  return new Set(tasks.filter(task => !mayAffectCluster(task)).map(({ id }) => id));
+}
+
+/** Returns a task's parameters with their expressions unevaluated, such as `ssh {{ node }} systemctl stop etcd`. */
+function paramsAsWritten({ freeForm }: ActModule, args: Template): Parameters<ActModule['risks']>[0] {
+  if (!args.literal) {
+    const { source, start, end } = args.span;
+    return freeForm === undefined ? {} : { [freeForm]: source.text.slice(start, end) };
+  }
+  const params = args.render({ get: () => undefined });
+  return isMap(params) ? { ...params } : {};
+}
