@@ -25,7 +25,7 @@ export function siteWordReplacer(names: readonly string[]): (text: string) => st
   const placeholders = new Map<string, string>();
   const placeholderFor = (found: string, word: string | undefined): string => {
     if (word === undefined || isStandardWord(word) || NOT_A_NAME.test(word)) return found;
-    const placeholder = placeholders.get(word.toLowerCase()) ?? `name${lettersOf(placeholders.size)}`;
+    const placeholder = placeholders.get(word.toLowerCase()) ?? `anon${lettersOf(placeholders.size)}`;
     placeholders.set(word.toLowerCase(), placeholder);
     return placeholder;
   };

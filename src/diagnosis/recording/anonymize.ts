@@ -1,5 +1,6 @@
 import { consistentPlaceholders } from '../../facts/anonymize.ts';
 import { siteWordReplacer } from '../../facts/site-words.ts';
+import { isPlaybookName } from '../../platforms/shipped-playbooks.ts';
 import { statusReport } from '../report.ts';
 import { parseRecording } from './recording.ts';
 import { evidenceIn, fieldsLike, isHostField, mapTexts, type PlacedText, textsIn } from './texts.ts';
@@ -55,7 +56,11 @@ function hostNamesIn(placed: PlacedText): readonly string[] {
 
 function otherNamesIn(placed: PlacedText): readonly string[] {
   const { text, field } = placed;
-  if (isOtherName(placed)) return [text];
+  if (isOtherName(placed)) return text.split(',');
+  // The ID of a run contains the name of its playbook.
+  const playbook = field.endsWith('.playbook') ? text : /\b\d{8}-\d{6}-(\S+)-[\da-f]{4}$/.exec(text)?.[1];
+  if (playbook !== undefined) return isPlaybookName(playbook) ? [] : [playbook];
+  if (field.endsWith('.traits.KEY')) return text.match(/(?<=^Environment=)(?!ETCD_|GO[A-Z]+$|\w+_PROXY$).+/) ?? [];
   if (isSubject(placed)) return [text, ...(text.match(/(?<==)[^,(]*[^,( ]/g) ?? [])];
   if (isOfNetwork(placed)) return text.match(/(?<= (?:on|dev|table) )\S+/g) ?? [];
   if (field.endsWith('initial-cluster')) return text.match(/(?<=^|,)[^,=]+(?==)/g) ?? [];

@@ -91,3 +91,20 @@ test.each(SAMPLE)('no value in %s can add to an advised command', name => {
   });
   expect(accepted).toEqual([]);
 });
+
+const inputs = { $map: [['api_hosts', 'zqone,zqtwo']] };
+
+test.each([
+  ['lock', { run: '20300101-000000-zqplay-a843', who: 'zqadmin on zqdesk', sinceMs: 1, process: '1' }],
+  ['unfinishedRun', { run: '20300101-000000-zqplay-a843', playbook: 'zqplay', nodes: ['zqnode'] }],
+  ['failedRun', { playbook: 'add-member', inputs, allow: [], why: 'zqone does not answer' }],
+  ['exposedKeys', ['/srv/zqfirm zqbackups/keys']],
+  ['platformProblem', 'no route to zqhead.zqcorp.org, ask zqops@zqcorp.org'],
+  ['lastHealthy', { atMs: 1, hosts: [{ name: 'node001', traits: [['Environment=ZQFIRM_ZONE', 'zqnorth']] }] }],
+])('no marker is left in the fact %s', (fact, value) => {
+  const file = JSON.parse(MASKED);
+  file.cluster[fact] = { value };
+  const text = anonymous(JSON.stringify(file));
+  expect(markersIn(text)).toEqual([]);
+  expect(replayText(text)).toHaveProperty('value');
+});
