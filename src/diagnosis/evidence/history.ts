@@ -86,9 +86,13 @@ export async function readHistory(
     sinceMs,
   };
   const backups = snapshots && (await chooseBackups(snapshots, lineage));
-  const ofRuns = views.filter(({ view }) =>
-    view.members.some(({ peerUrl }) => urls.some(url => sameUrl(url, peerUrl))),
-  );
+  // A run may have seen a cluster that had started empty, and that was given up for the recorded one with more data.
+  const { seen } = memory;
+  const isGivenUp = ({ atMs, view: { clusterId, revision = seen.revision } }: RecordedView): boolean =>
+    seen.clusterId === cluster?.id && clusterId !== seen.clusterId && atMs < seen.atMs && revision < seen.revision;
+  const ofRuns = views
+    .filter(({ view }) => view.members.some(({ peerUrl }) => urls.some(url => sameUrl(url, peerUrl))))
+    .filter(recorded => !isGivenUp(recorded));
   const newest = backups?.newest && backups.newest.writtenMs < askedMs ? [backups.newest] : [];
   const sightings: readonly Sighting[] = [
     ...(remembered ? [{ source: 'quorate status', ...memory.seen }] : []),

@@ -16,6 +16,7 @@ const FOUND = [
   'bcm, back up one of 1: skip the copy of 7.2 for node001',
   'bcm, back up one of 1: name node005 in the commit of 7.2 for node001',
   'bcm, back up one of 2: swap the reinstallation for node002 with the next',
+  'bcm, back up one of 2: name node001 in the copy of 7.2 for node002, and name node001 in 5.1 for node002',
   'bcm, back up one of 3: stop after the copy of 7.2 for node003',
   'systemd, add to 2: skip enable for node003',
   'systemd, remove one of 2: name node001 in member remove for node002',
