@@ -66,6 +66,8 @@ export interface PlaybookState {
   readonly usedByHosts: readonly string[];
   /** True if a play has `params`. Otherwise, as in Ansible, any variable can be set with `-e`. */
   readonly declaresParams: boolean;
+  /** Collects the names of the params of all plays so far. */
+  readonly declaredParams: Set<string>;
   readonly gathering: Gathering;
   /** Default values for keywords that a play does not set. */
   readonly playDefaults: PlayDefaults;
@@ -114,8 +116,9 @@ export function analyzePlay(
     ]),
   };
   const handlerFacts = factsSetBy([...roleHandlers.flatMap(({ steps }) => steps), ...ownHandlers]);
-  const isStrict = state.declaresParams;
-  const start = { results: noResults, registers: new Map(), used: state.used, isOpen: false, isStrict, extraVars };
+  const { declaresParams: isStrict, declaredParams, used } = state;
+  for (const { name } of params) declaredParams.add(name);
+  const start = { results: noResults, registers: new Map(), used, isOpen: false, isStrict, declaredParams, extraVars };
   const vars = new Map([...(values.vars ?? []), ...imported.vars]);
   // The play's own keywords are evaluated before the run, so they cannot use host variables.
   const names = new Names(analysis, { ...start, outer: [{ level: 'play', names: vars }, inputs] });

@@ -159,6 +159,7 @@ function analyzeAll(
     inputs,
     playDefaults: options.playDefaults ?? {},
     declaresParams: isStrict,
+    declaredParams: new Set(),
     gathering: options.gathering ?? 'implicit',
   }).analyze(file, following);
   if (kindOf) checkLocalFiles(analysis, kindOf);

@@ -14,4 +14,4 @@ export function knownReplacement(name: string): string | undefined {
 }
 
 /** The hint for an undefined name that resembles no other, if there is no inventory. */
-export const NAME_INVENTORY = 'where it is a var of hosts, name their inventory with -i';
+export const NAME_INVENTORY = 'if the inventory defines this variable, name the inventory with -i';

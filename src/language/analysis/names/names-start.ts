@@ -16,6 +16,8 @@ export interface NamesStart {
   readonly isOpen: boolean;
   /** True if the playbook declares its params, so that every other name must be defined in it. */
   readonly isStrict?: boolean;
+  /** The names of the params of this play and of the earlier ones. */
+  readonly declaredParams?: ReadonlySet<string>;
   /** The values of `-e` in a playbook that declares no params. */
   readonly extraVars?: Readonly<Record<string, unknown>> | undefined;
 }

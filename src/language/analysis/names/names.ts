@@ -133,15 +133,19 @@ export class Names implements TypeScope {
     if (lookups.length > 0) this.analysis.noteLookups(lookups, this.isOptional || this.analysis.isFailureHandled);
     const { mayBeSkipped } = this.analysis;
     const place = { mayBeSkipped, usesGuesses: this.variables.guesses > guessesBefore, isStrict: this.isStrict };
-    this.analysis.report(...diagnostics.map(finding => weighExpressionFinding(this.withCycle(finding), place)));
+    this.analysis.report(...diagnostics.map(finding => weighExpressionFinding(this.withCause(finding), place)));
     return type;
   }
 
-  /** Explains an undefined variable that is only undefined because its value leads back to it through others. */
-  private withCycle(finding: Diagnostic): Diagnostic {
+  /** Explains an undefined variable that is an input of another play, or whose value leads back to it through others. */
+  private withCause(finding: Diagnostic): Diagnostic {
     const { absent } = finding;
     if (absent?.kind !== 'variable') return finding;
     const values = this.layers.flatMap(({ names }) => names.get(absent.name) ?? []);
+    if (values.length === 0 && this.start.declaredParams?.has(absent.name)) {
+      const hint = `an input belongs to the play that declares it, so declare \`${absent.name}\` in this play too`;
+      return { ...finding, hint };
+    }
     if (!values.some(named => this.variables.isUnderwayOutside(named))) return finding;
     return {
       ...finding,
