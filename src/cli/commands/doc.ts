@@ -96,7 +96,8 @@ async function entriesOf(
   }
   const playbook = /[/.]/.test(name) ? await playbookAt(io, name) : undefined;
   const others = own ? named.filter(({ kind }) => kind !== 'ansible') : named;
-  return [...(own ? [moduleEntry(own)] : []), ...(playbook ? [playbook] : []), ...others];
+  const all = [...(own ? [moduleEntry(own)] : []), ...(playbook ? [playbook] : []), ...others];
+  return all.toSorted((a, b) => Number(b.kind === 'playbook') - Number(a.kind === 'playbook'));
 }
 
 async function printEntries(io: Io, named: readonly DocEntry[], options: DocOptions): Promise<number> {

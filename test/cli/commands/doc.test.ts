@@ -185,3 +185,7 @@ test('doc article has a command for each scenario, and a playbook for each secti
   expect(stdout).toMatch(/^ +quorate run migrate-member -e from=node003 -e to=node004$/m);
   expect(stdout).toMatch(/^ {2}6\.4 Promote +add-member \(wait_for_learner, etcdctl_member\)$/m);
 });
+
+test('a playbook comes before a module of Ansible with the same name', async () => {
+  expect((await doc('snapshot', '--snippet')).said).toMatch(/^quorate run snapshot/);
+});
