@@ -247,7 +247,7 @@ function isReadingScript(script: string, args: readonly string[], options: RunOp
   return READING_SCRIPTS.get(script)?.(args, options) ?? false;
 }
 
-/** Marks an argv as read-only. Throws if that is not certain: this is a bug in quorate, not an error of the user. */
+/** Marks an argv as read-only. Throws if that is not certain, which is a bug in the module that asks. */
 export function readCommand(argv: readonly string[], options: RunOptions = {}): ReadCommand {
   const [path = '', ...words] = argv;
   // Only the program's name is checked. Its path is up to the caller, because etcdctl's path comes from an environment
@@ -255,7 +255,9 @@ export function readCommand(argv: readonly string[], options: RunOptions = {}): 
   const program = path.slice(path.lastIndexOf('/') + 1);
   const rule = ruled[program];
   if (!(rule ? rule(argv, options) : readCommandLine([program, ...words]).looks))
-    throw new Error(`this command may change something, so it cannot be used to read: ${argv.join(' ')}`);
+    throw new Error(
+      `this command may change something, so it cannot be used to read: ${argv.join(' ')}. Read a file instead, or run it in \`apply\``,
+    );
   const asksServer = program === 'curl' || argv.some(word => word === 'etcdctl' || word.endsWith('/etcdctl'));
   return {
     ...options,

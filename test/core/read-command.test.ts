@@ -18,6 +18,7 @@ describe('only looks', () => {
     'hostname',
     'rsync --archive --hard-links --checksum --dry-run --itemize-changes --delete -- /var/lib/etcd/ /backup/',
     'hostname -s',
+    'sysctl -n vm.swappiness',
     'date',
     'date -u +%Y%m%d',
     'curl --disable https://10.141.0.1:2380/version --http1.1',
@@ -58,6 +59,9 @@ describe('does not only look', () => {
   test.each([
     'etcdctl member add node002 --learner --peer-urls=https://10.141.0.2:2380',
     'etcdctl --endpoints=https://10.141.0.1:2379 member remove 10cee25dc156ff4a',
+    'sysctl vm.swappiness=1',
+    'sysctl -p',
+    'sysctl --system',
     // The value of an option is no verb.
     'systemctl -p show stop etcd',
     'etcdctl --password get member remove 10cee25dc156ff4a',

@@ -80,7 +80,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'leaves a correct file alone',
     params,
     hosts: { node001: { files: { '/etc/motd': 'welcome' } } },
-    expect: { changes: 'same', result: { path: '/etc/motd' } },
+    expect: { changes: [], result: { path: '/etc/motd' } },
   },
   {
     name: 'writes a missing file',

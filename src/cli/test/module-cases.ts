@@ -85,7 +85,9 @@ function problemOf(error: unknown, moduleFile: string): Problem {
     const hint = `if that is right, expect it with \`failure: { code: '${error.code}' }\``;
     return { message: `${moduleFile} failed: ${error.message}`, hint };
   }
-  return { message: `${error instanceof Error ? error.message : error}${placeIn(error, moduleFile)}` };
+  const message = error instanceof Error ? error.message : String(error);
+  const place = placeIn(error, moduleFile);
+  return { message: place === '' ? message : `${moduleFile}${place}: ${message}` };
 }
 
 function resultOf(file: string, title: string, durationMs: number, problem: Problem | undefined): TestResult {

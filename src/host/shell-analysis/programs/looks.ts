@@ -117,6 +117,7 @@ const READERS: Readonly<Record<string, Reader>> = {
     options: '-a -n -t -u -l -p -r -s -i -e -m -o -4 -6 -x -H --numeric --tcp --listening --processes --no-header',
     operands: 'any',
   },
+  sysctl: { options: '-a --all -b --binary -e --ignore -n --values -N --names', operands: 'any' },
   timedatectl: {
     options: '--no-pager -p: --property: --value -a',
     operands: verbs('status|show|timesync-status|list-timezones'),
@@ -140,6 +141,8 @@ const ONLY: Readonly<Record<string, (args: readonly string[]) => boolean>> = {
     !args.some(word => word.includes('%output')),
   dpkg: args => /^(-[lsLS]|--(list|status|listfiles|search))$/.test(args[0] ?? ''),
   rpm: args => /^(-q\w*|--query|-V|--verify)$/.test(args[0] ?? ''),
+  // `NAME=VALUE` sets a value even without -w.
+  sysctl: args => !args.some(word => word.includes('=') || isOpen(word)),
   // Only local paths are allowed, because rsync can be told to run a command on the remote side.
   rsync: args =>
     args.some(word => /^(--dry-run|--list-only|-[a-zA-Z]*n[a-zA-Z]*)$/.test(word)) &&
