@@ -28,5 +28,6 @@ export const keywordTables: Readonly<Record<string, Readonly<Record<string, Row>
 export function shownBy(examples: readonly Example[], kind: string, key: string): Example | undefined {
   const row = keywordTables[kind]?.[key];
   const alike = Object.keys(keywordTables).filter(other => keywordTables[other]?.[key] === row);
-  return [kind, ...alike].flatMap(one => examples.find(({ uses }) => uses.has(`${one} ${key}`)) ?? [])[0];
+  const showing = [kind, ...alike].flatMap(one => examples.filter(({ uses }) => uses.has(`${one} ${key}`)));
+  return showing.find(({ name }) => name === key) ?? showing[0];
 }
