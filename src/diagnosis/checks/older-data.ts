@@ -2,12 +2,13 @@
 
 import { shellCommand } from '../../core/manual-steps.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
+import { isOfRefounding } from '../../etcd/model/survey/refounding.ts';
 import { describeOlderData } from '../../facts/older-data.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, onNode, statusCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { timeOf } from '../words.ts';
-import { type ClusterEvidence, examinedMembers } from './check.ts';
+import { type ClusterEvidence, examinedMembers, isExamined } from './check.ts';
 import { lossOf } from './identity.ts';
 import { refoundingIn } from './started-empty.ts';
 
@@ -42,7 +43,11 @@ export function olderDataOutside(evidence: ClusterEvidence): Finding | undefined
 /** If the new data stayed in place, the next check would advise starting their members again. */
 function setAside(evidence: ClusterEvidence, foundedMs: number): string {
   const steps = manualSteps(evidence.site, evidence.overlay);
-  const nodes = examinedMembers(evidence).map(({ node }) => node);
+  // A node that has started empty since, and waits for its peers, would otherwise found the next empty cluster.
+  const waiting = (evidence.strangers ?? [])
+    .flatMap(({ cluster, nodes }) => (cluster.servingHosts.length === 0 ? nodes.filter(isExamined) : []))
+    .filter(({ report }) => isOfRefounding(report.data, foundedMs));
+  const nodes = [...examinedMembers(evidence).map(({ node }) => node), ...waiting];
   // A head node stops etcd only some time after the role is taken away, so etcd is also stopped directly.
   const stops = nodes.flatMap(node => [steps.stop(node), steps.stop({ ...node, role: null })]);
   const suffix = `.began-empty-${Math.floor(foundedMs / 1000)}`;
@@ -52,5 +57,5 @@ function setAside(evidence: ClusterEvidence, foundedMs: number): string {
     const move = (from: string, beside: string): string => onNode(node, shellCommand(['mv', from, beside + suffix]));
     return [...(walDir ? [move(walDir, walDir)] : []), move(`${data.directory}/member`, data.directory)];
   });
-  return [...new Set(stops), ...moves].join(' && ');
+  return [...new Set([...stops, ...moves])].join(' && ');
 }
