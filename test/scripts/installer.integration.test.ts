@@ -23,7 +23,8 @@ beforeAll(async () => {
   const release = { root: process.cwd(), out: folder, work: join(folder, 'work'), version: '1.2.3', epoch: '0' };
   const tree = join(release.work, target.arch, 'quorate');
   const program = '#!/bin/sh\necho "quorate $*"\n';
-  const files = { 'bin/quorate': program, 'share/man/man1/quorate.1': '.TH' };
+  const precompile = await readFile('src/entry/precompile.sh', 'utf8');
+  const files = { 'bin/quorate': program, 'dist/precompile.sh': precompile, 'share/man/man1/quorate.1': '.TH' };
   for (const [path, text] of Object.entries(files)) {
     await mkdir(dirname(join(tree, path)), { recursive: true });
     await writeFile(join(tree, path), text, { mode: 0o755 });
