@@ -198,7 +198,10 @@ export function createProgram(argv: readonly string[], io: Io) {
       code = await planCommand(io, playbook, options);
     });
 
-  withOptions(top.command('lint'), { inventory, modules })
+  withOptions(top.command('lint'), {
+    inventory: { ...inventory, help: 'check hosts and their variables against this inventory' },
+    modules: { ...modules, help: 'load custom modules from this folder, which runs their code' },
+  })
     .description('check playbooks without contacting any host')
     .argument('[path...]', 'files, folders or globs to check, or - for stdin (default: this folder)')
     .option('--config <file>', 'configuration file (default: quorate.yml in this folder or the nearest one above)')
