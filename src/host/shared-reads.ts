@@ -48,8 +48,7 @@ export function joinedRead<T>(probe: Probe, key: Key, read: () => Promise<T>): P
 
 /** Runs a command on the probe's host, unless its last output still stands. */
 export async function sharedOutput(probe: Probe, topic: Topic, command: ReadCommand): Promise<Out> {
-  if (probe.reuse) return await probe.read(command);
-  return await sharedRead(probe, await questionTo(probe, topic, command), () => probe.read(command));
+  return await sharedRead(probe, await questionTo(probe, topic, command), () => withoutReuse(probe).read(command));
 }
 
 /**

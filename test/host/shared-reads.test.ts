@@ -112,3 +112,8 @@ test('taking the lock outdates the reading of the cluster, but not the settings 
   noteChange(real.clusterCache, 'node001', 'own-keys');
   expect([await check(dry), await ask(dry)]).toEqual([1, 2]);
 });
+
+test("a member's data are read anew even by a check of the set-up, because the answer has the host's clock", async () => {
+  const probe = reusingReads(runWithHosts().real, { takesDryRun: true });
+  expect([await sharedOutput(probe, 'data', COMMAND), await sharedOutput(probe, 'data', COMMAND)]).toEqual([1, 2]);
+});
