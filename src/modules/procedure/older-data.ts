@@ -6,6 +6,7 @@ import type { Probe } from '../../core/host.ts';
 import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
 import { pastOf } from '../../etcd/client/survey/lost-data.ts';
 import { describeOlderData, searchOlderData } from '../../facts/older-data.ts';
+import { reusingReads, sharedRead } from '../../host/shared-reads.ts';
 import type { ClusterStatus } from '../etcd/etcd_status.ts';
 import { readInstallations } from './read-nodes.ts';
 
@@ -18,11 +19,13 @@ export async function requireNoOlderData(probe: Probe, status: ClusterStatus): P
   const continuesRecord =
     known.seen.clusterId === status.cluster_id && healthy.some(({ revision }) => revision >= known.seen.revision);
   if (settledMs > 0 && continuesRecord && !known.loss) return;
-  const installations = await readInstallations(
-    probe,
-    healthy.map(({ node }) => node),
-  );
-  const search = await searchOlderData(probe, { memberNodes: status.member_nodes, installations, settledMs });
+  const healthyNodes = healthy.map(({ node }) => node);
+  // The age of data does not change by itself, so the real run can take the result of its dry run.
+  const reusing = reusingReads(probe, { takesDryRun: true });
+  const search = await sharedRead(reusing, { key: 'older data', topic: 'setup' }, async () => {
+    const installations = await readInstallations(probe, healthyNodes);
+    return await searchOlderData(probe, { memberNodes: status.member_nodes, installations, settledMs });
+  });
   const [newest] = search?.found ?? [];
   if (!newest) return;
   const accept = commandFor(probe, { ...STATUS, options: ['--accept'] });
