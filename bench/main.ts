@@ -1,4 +1,4 @@
-// `npm run bench -- [PART…] [--alone]` prints the tables of docs/performance.md. `--alone` leaves out pdsh and Ansible.
+// `npm run bench -- [PART…] [--alone]` prints the figures of docs/performance.md. `--alone` leaves out pdsh and Ansible.
 // `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured. `--rounds` also applies to `inspect`
 // and `members`.
 
