@@ -137,8 +137,7 @@ function describe({ command, module, lookup = '' }: WrittenAnswer): Pick<Assumpt
     : { name: module, text: `the module ${module}` };
 }
 
-const onHosts = (hosts: readonly string[]): string =>
-  hosts.length === 0 ? '' : ` on ${new Intl.ListFormat('en-GB').format(hosts)}`;
+const onHosts = (hosts: readonly string[]): string => (hosts.length === 0 ? '' : ` on ${hosts.join(' and ')}`);
 
 const isForHost = ({ host: wanted = '*' }: WrittenAnswer, host: string): boolean =>
   matches(wanted === 'localhost' ? 'headnode' : wanted, host);
