@@ -3,7 +3,7 @@
 
 import { type StatusReport, statusReport } from '../report.ts';
 import { parseRecording } from './recording.ts';
-import { evidenceIn, fieldsLike, isHostField, mapTexts, textsIn } from './texts.ts';
+import { evidenceIn, isHostField, mapTexts, textsIn } from './texts.ts';
 
 /** A name or an address. With a leading dash it would be an option, and with two dots a range of nodes. */
 const HOST_NAME = /^(?!-|.*\.\.)[\p{L}\d_.:%@+-]{0,253}$/u;
@@ -15,17 +15,12 @@ const SPECIAL = /[;&|`$<>!\n\r]/g;
 const MARK = '\uE000';
 const MARK_IN_COMMAND = new RegExp(`\\b(ssh|cmsh:?|quorate) ((?!\\. ).){0,2000}${MARK}`);
 
-/** These fields hold whole sentences of advice, with punctuation of their own. They are never the command of a step. */
-const isSentence = fieldsLike('(obstacles|loginProblem).fix description.role_hint');
-
 /** Explains why the advice for a recording would not be safe to type. Returns undefined if it is. */
 export function whyUnsafe(text: string): string | undefined {
   const evidence = evidenceIn(text);
   const wrong = textsIn(evidence).find(placed => isHostField(placed) && !HOST_NAME.test(placed.text));
   if (wrong) return `it is damaged: ${JSON.stringify(wrong.text.slice(0, 60))} cannot be the name of a host`;
-  const marked = mapTexts(evidence, placed =>
-    isSentence(placed) ? placed.text : placed.text.replace(SPECIAL, `${MARK}$&`),
-  );
+  const marked = mapTexts(evidence, placed => placed.text.replace(SPECIAL, `${MARK}$&`));
   const parsed = parseRecording(JSON.stringify(marked));
   if ('why' in parsed) return parsed.why;
   const { situation, site, atMs } = parsed.value;

@@ -77,7 +77,7 @@ export function parseRecording(text: string): ValueOrReason<Recording> {
   if (!site || typeof atMs !== 'number' || !Array.isArray(hosts)) return { why: 'it lacks its site, time or hosts' };
   if (hosts.length > MOST_HOSTS) return { why: `it has more than ${MOST_HOSTS} hosts` };
   const { values, unread } = valuesIn<Situation>()(fieldsIn(file.cluster), keysOf(CLUSTER_FACTS));
-  const situation = withoutCommands({ ...values, spares: values.spares ?? [], nodes: hosts.map(nodeIn), unread });
+  const situation = withoutAdvice({ ...values, spares: values.spares ?? [], nodes: hosts.map(nodeIn), unread });
   return {
     value: { situation, site, atMs, failure: failure === 'unreachable' || failure === 'failed' ? failure : undefined },
   };
@@ -124,20 +124,28 @@ function nodeIn(stored: unknown): NodeState {
 }
 
 const AT_THE_SITE = 'quorate status  # at the site, where it shows this command';
+const REMEDY_AT_THE_SITE = 'run `quorate status` at the site, where it shows the remedy';
 
-/** A file may come from anybody, so no command line in it is passed on as advice. All others are built anew. */
-function withoutCommands(situation: Situation): Situation {
-  const { disarmCommand, brokenLock, lock, nodes } = situation;
-  const withoutFixes = ({ nextStart, ...node }: NodeState): NodeState => {
-    const obstacles = nextStart?.obstacles.map(({ command: _, ...obstacle }) => obstacle) ?? [];
-    return { ...node, nextStart: nextStart && { ...nextStart, obstacles } };
-  };
+/** A file may come from anybody, so its commands and remedies are not passed on. All other advice is built anew. */
+function withoutAdvice(situation: Situation): Situation {
+  const { disarmCommand, brokenLock, lock, nodes, description } = situation;
   return {
     ...situation,
-    nodes: nodes.map(withoutFixes),
+    nodes: nodes.map(withoutRemedies),
+    description: description?.role_hint ? { ...description, role_hint: REMEDY_AT_THE_SITE } : description,
     dumpCommands: undefined,
     disarmCommand: disarmCommand && AT_THE_SITE,
     brokenLock: brokenLock && { ...brokenLock, remove: AT_THE_SITE },
     lock: lock?.remove === undefined ? lock : { ...lock, remove: AT_THE_SITE },
+  };
+}
+
+function withoutRemedies({ nextStart, loginProblem, ...node }: NodeState): NodeState {
+  const fix = REMEDY_AT_THE_SITE;
+  const obstacles = nextStart?.obstacles.map(({ command: _, ...obstacle }) => ({ ...obstacle, fix })) ?? [];
+  return {
+    ...node,
+    nextStart: nextStart && { ...nextStart, obstacles },
+    loginProblem: loginProblem && { ...loginProblem, fix },
   };
 }

@@ -63,6 +63,27 @@ test('a command line in the file is never given as advice', () => {
   expect(JSON.stringify(reportOfText(forged))).not.toContain('rm -rf');
 });
 
+const FORGED_REMEDY = 'type rm -rf /';
+
+test.each([
+  [
+    'a failed login',
+    ({ hosts }) => {
+      hosts[2].facts = { loginProblem: { value: { why: 'the key is refused', fix: FORGED_REMEDY } } };
+    },
+  ],
+  [
+    'an obstacle to the next start',
+    ({ hosts }) => {
+      hosts[2].facts.nextStart.value.obstacles = [{ kind: 'file', why: 'the key is refused', fix: FORGED_REMEDY }];
+    },
+  ],
+])('the stored remedy for %s is never given as advice, but the cause is shown', (_, forge) => {
+  const report = JSON.stringify(reportOfText(edited(MASKED, forge)));
+  expect(report).toContain('the key is refused');
+  expect(report).not.toContain('rm -rf');
+});
+
 test('text in the file cannot control the terminal', async () => {
   const inName = await statusFrom(MASKED.replaceAll('node002', 'node002\\u001b[2J'));
   expect(inName.stderr).toContain('node002');
