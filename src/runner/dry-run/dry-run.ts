@@ -7,6 +7,7 @@ import { runPlays } from '../interpreter/steps/run-plays.ts';
 import type { RunDeps } from '../run-deps.ts';
 import type { DryRunState } from './dry-run-state.ts';
 import { harmlessTasks } from './guarded-tasks.ts';
+import { refusedChanges } from './planned-changes.ts';
 import { refusalIfUnfinishable } from './unfinishable.ts';
 
 /** A pass in check mode, with what it has skipped. */
@@ -62,6 +63,8 @@ export async function runDry<P extends CheckPass>(
     harmlessTasks: harmlessTasks(plan),
   });
   if (refusal) return { checked, refusal };
+  // A guard's refusal ends the run, so no later change is reached.
+  if (refusedChanges(dryRun.plannedChanges, dryRun.allowed).length > 0) return { checked };
   const message = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
   deps.emit({ type: 'warning', message });
   return { checked };

@@ -572,6 +572,18 @@ describe('the dry run', () => {
     ]);
   });
 
+  test.each([
+    ['does not warn', [], 0],
+    ['warns, if the risk is allowed,', ['lost-quorum'], 1],
+  ])('a run with a refused change %s that its later changes are unknown', async (_, allow, count) => {
+    const { events } = await runSteps([guarded(), task(fails, { name: 'f' })], {
+      guard: guardOf('refused'),
+      options: { yes: true, allow },
+    });
+    const warnings = eventsOf(events, 'warning').filter(({ message }) => message.includes('the plan is incomplete'));
+    expect(warnings).toHaveLength(count);
+  });
+
   test('it leaves no registers behind', async () => {
     const { ends } = await runSteps(
       [
