@@ -41,7 +41,7 @@ export const codes = {
     'An expression uses a part of a result that is missing if the task was skipped or failed, without checking for that.',
   'unmasked-secret': 'A secret is read in a way that does not mark it as secret, so it would not be masked.',
   'hidden-name': 'A value is never used, because another value with the same name has precedence.',
-  'unused-name': 'A param, variable or registered result is never used, or a handler is never notified.',
+  'unused-name': 'An input, variable or registered result is never used, or a handler is never notified.',
   // Rules about changing etcd under BCM (docs/reference/lint.md)
   'voter-added': 'A member is added as a voter instead of a learner.',
   'unwatched-promotion': 'A learner is promoted without waiting until it is in sync.',
@@ -70,11 +70,11 @@ export const codes = {
   'readable-secret': 'Other users than the owner can read a file that contains a secret.',
   'command-for-module': 'A task runs a command for which there is a module.',
   // Inputs and hosts
-  'unknown-input': '`-e` sets a param that no play declares.',
-  'missing-input': 'A param without a default has no value.',
+  'unknown-input': '`-e` sets an input that no play declares.',
+  'missing-input': 'An input without a default has no value.',
   'unknown-node':
     'An input names a node that is not in the inventory. The run ends with status 4, as for a failed check.',
-  'invalid-input': 'The value of a param has the wrong type.',
+  'invalid-input': 'The value of an input has the wrong type.',
   'invalid-inventory': 'The inventory cannot be used.',
   'no-hosts': 'A host pattern, limit or group matches no host.',
   'host-count': 'The number of hosts in a play differs from its `expect_hosts`.',

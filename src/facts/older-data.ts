@@ -40,7 +40,7 @@ export interface OlderDataSearch {
 
 interface ServingCluster {
   readonly memberNodes: readonly string[];
-  /** What was read on the nodes of the healthy members. */
+  /** The installations on the nodes of the healthy members. */
   readonly installations: ReadonlyMap<string, Installation>;
   /** When the cluster was last accepted, restored or verified. */
   readonly settledMs: number;

@@ -2,7 +2,7 @@
 import type { Probe } from '../core/host.ts';
 
 /**
- * What an answer is about.
+ * The subject of an answer.
  * - `members`: the state of etcd, which changes by itself.
  * - `setup`: files and settings, which change only if somebody changes them.
  * - `launch`: the settings with which a running member was started.
@@ -25,7 +25,7 @@ const SIMULTANEOUS_MS = 20;
 
 export const isFresh = (topic: Topic, ageMs: number): boolean => ageMs < MAX_AGE_MS[topic];
 
-/** What is known about an answer, apart from its value. */
+/** The circumstances of an answer, which decide whether it may be used again. */
 export interface Provenance {
   readonly topic: Topic;
   /** The host that the answer is about, or undefined if it is about several. */

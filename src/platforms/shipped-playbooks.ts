@@ -17,9 +17,9 @@ export interface ShippedPlaybook {
   readonly group: keyof typeof playbookGroups;
   /** It is refused on all other platforms, before its first change. */
   readonly platforms: readonly PlatformVariant[];
-  /** What it does, as the rest of a sentence that begins with its name. */
+  /** The playbook's job, as the rest of a sentence that begins with its name. */
   readonly purpose: string;
-  /** What is true if it ends with 0. */
+  /** The state that exit code 0 guarantees. */
   readonly goal: string;
   /** The page in docs/operate that describes it. */
   readonly page?: string;

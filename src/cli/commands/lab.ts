@@ -38,7 +38,8 @@ const profiles = ['strict', 'lax', 'silent'] as const satisfies readonly Profile
  */
 const quickScale = 0.05;
 
-const nameOption = () => new Option('--name <name>', 'name of the lab').default('default').argParser(checkLabName);
+const nameOption = () =>
+  new Option('--name <name>', 'name of the practice cluster').default('default').argParser(checkLabName);
 
 /** Implements `quorate lab …`; `words` are the arguments after `lab`. Returns the exit code. */
 export async function labCommand(io: Io, words: readonly string[]): Promise<number> {
@@ -85,7 +86,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
 
   lab
     .command('up')
-    .description('create a lab and wait until its etcd is ready')
+    .description('create a practice cluster and wait until its etcd is ready')
     .addOption(nameOption())
     .option(
       '--nodes <nodes>',
@@ -133,7 +134,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     )
     .option('--no-tls', 'with --platform systemd: etcd uses no certificates')
     .option('--ansible', 'install ansible-core and Python on the hosts, for playbooks that use modules of Ansible')
-    .option('--keep-failed', 'keep the hosts if the lab does not come up')
+    .option('--keep-failed', 'keep the hosts if the cluster does not come up')
     .option('--install', 'install the Debian packages that are missing')
     .action(async ({ headNodes, kubeApiserver, ...options }, command) => {
       const isKubeadm = options.platform === 'kubeadm';
@@ -162,7 +163,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
 
   lab
     .command('down')
-    .description('remove a lab; the image of its hosts is kept for the next one')
+    .description('remove a practice cluster; the image of its hosts is kept for the next one')
     .addOption(nameOption())
     .action(async ({ name }) => {
       const found = await down(machine, name);
@@ -171,8 +172,8 @@ export function labProgram(io: Io, stop: AbortSignal) {
 
   lab
     .command('status')
-    .description('show the hosts of one lab or of all labs')
-    .option('--name <name>', 'name of the lab (default: all labs)', checkLabName)
+    .description('show the hosts of one practice cluster, or of all')
+    .option('--name <name>', 'name of the practice cluster (default: all)', checkLabName)
     .option('--json', 'as JSON')
     .action(async ({ name, json }) => {
       const names = name === undefined ? await labNames(machine.stateDir) : [name];

@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import { inWords } from '../../core/units/lists.ts';
 import { paramKeywords } from '../../language/schemas/param-schema.ts';
 import {
   applyKeywords,
@@ -70,7 +71,7 @@ export function keywordMeanings(): ReadonlyMap<string, readonly Meaning[]> {
     }
   }
   for (const [name, { about, takes }] of Object.entries(paramKeywords)) {
-    add(name, { about, takes: takes.length > 5 ? 'any value' : takes.join(' or '), owners: ['a param'] });
+    add(name, { about, takes: takes.length > 5 ? 'any value' : takes.join(' or '), owners: ['an input'] });
   }
   return found;
 }
@@ -83,8 +84,4 @@ export function keywordReference(name: string, meanings: readonly Meaning[]): st
     ...(example === undefined || example === meanings[i - 1]?.example ? [] : [`\`\`\`yaml\n${example}\n\`\`\``]),
   ]);
   return `## ${name} (keyword)\n\n${parts.join('\n\n')}\n`;
-}
-
-function inWords(all: readonly string[]): string {
-  return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
 }

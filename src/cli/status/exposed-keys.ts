@@ -2,8 +2,8 @@ import { lstat, readdir } from 'node:fs/promises';
 import { isAbsolute, join, resolve } from 'node:path';
 
 /**
- * Returns the folders in which earlier versions of quorate left etcd's private keys, inside copies of members
- * (`NODE/etc`). Root on any node that mounts such a folder can read the keys. Links are not followed, because anybody
+ * Returns the folders whose copies of members hold etcd's private keys (`NODE/etc`), as a copy by hand or by the first
+ * release does. Root on any node that mounts such a folder can read the keys. Links are not followed, because anybody
  * with write access could create them.
  */
 export async function foldersWithKeys(given: readonly string[]): Promise<readonly string[]> {

@@ -1,4 +1,4 @@
-// What a module can do besides the functions of its kind. Each ability is a small interface that one part of quorate
+// A module's abilities besides the functions of its kind. Each ability is a small interface that one part of quorate
 // asks about, and most modules have none of them. `../module.ts` says which abilities each kind may have.
 
 import type { LeftFile } from '../event.ts';

@@ -5,7 +5,7 @@ import type { Member } from './cluster.ts';
 /** Everything that decides what a node is to its cluster. */
 export interface NodeFacts {
   /**
-   * What makes the platform run etcd there. Under BCM, that is the members' overlay, the learners' overlay, the trial
+   * The reason why the platform runs etcd there: under BCM, the members' overlay, the learners' overlay, the trial
    * overlay of `set-options`, or another source. Elsewhere, an enabled unit or a manifest counts as `members`.
    */
   readonly role: 'members' | 'learners' | 'trial' | 'other' | 'none' | 'unknown';
@@ -16,7 +16,7 @@ export interface NodeFacts {
   readonly options: 'joins' | 'founds' | 'differ' | 'unknown';
   /** The node's entry in etcd's member list. An added member has never started. */
   readonly entry: 'none' | 'added-learner' | 'added-voter' | 'learner' | 'voter' | 'unknown';
-  /** Whose data the node has: those of its own member, of a member that was removed, or of another cluster. */
+  /** The owner of the node's data: its own member, a member that was removed, or another cluster. */
   readonly data: 'none' | 'own' | 'removed' | 'foreign' | 'unknown';
   readonly process: 'runs' | 'stopped' | 'unknown';
 }
@@ -249,7 +249,7 @@ export function entryOf(member: Pick<Member, 'name' | 'role'> | undefined): Node
   return member.name === '' ? `added-${member.role}` : member.role;
 }
 
-/** What was read on a node itself. */
+/** The facts that were read on the node itself. */
 export interface HostReading {
   /** The IDs in its write-ahead log, if it has one. */
   readonly owner: { readonly clusterId: string; readonly memberId: string } | undefined;

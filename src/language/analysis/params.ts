@@ -25,7 +25,7 @@ export function analyzeParams(analysis: Analysis, node: Node, used: Set<string>)
   for (const { key, keySpan, value } of map?.entries ?? []) {
     if (!checkIdentifier(analysis, key, keySpan)) continue;
     if (value.kind !== 'map') {
-      analysis.invalid(value, `the param \`${key}\``, 'a schema', `write \`${key}: {type: string}\``);
+      analysis.invalid(value, `the input \`${key}\``, 'a schema', `write \`${key}: {type: string}\``);
       params.push({ name: key, span: keySpan, schema: {}, type: anything, secret: false });
     } else params.push(readParam(analysis, key, keySpan, value, params, used));
   }
@@ -44,7 +44,7 @@ function readParam(
   used: Set<string>,
 ): Param {
   const given = entry(map, 'default')?.value;
-  const schema = readSchema(analysis, map, `the param \`${name}\``, ['default']);
+  const schema = readSchema(analysis, map, `the input \`${name}\``, ['default']);
   const secret = schema.secret === true;
   const type = fromSchema(schema);
   const about = {
@@ -111,7 +111,7 @@ function readSchema(analysis: Analysis, map: MapNode, what: string, apart: reado
   for (const { key, keySpan, value } of map.entries) {
     const keyword = Object.hasOwn(paramKeywords, key) ? paramKeywords[key] : undefined;
     if (!keyword) {
-      analysis.error('unknown-keyword', keySpan, `\`${key}\` is not a keyword of a param`, {
+      analysis.error('unknown-keyword', keySpan, `\`${key}\` is not a keyword of an input`, {
         hint: didYouMean(key, Object.keys(paramKeywords)),
       });
       continue;
@@ -141,7 +141,7 @@ function readSchema(analysis: Analysis, map: MapNode, what: string, apart: reado
       analysis.error('invalid-value', value.span, explosive.message, { hint: explosive.hint });
     } else if (key === 'type' && !paramTypes.some(t => t === json)) {
       const hint = didYouMean(String(json), paramTypes) ?? likelyTypes[String(json)];
-      analysis.error('invalid-value', value.span, `a param's type must be one of ${paramTypes.join(', ')}`, { hint });
+      analysis.error('invalid-value', value.span, `an input's type must be one of ${paramTypes.join(', ')}`, { hint });
     } else schema[key] = json;
   }
   const typed = entry(map, 'type') ?? entry(map, 'enum');

@@ -28,7 +28,7 @@ export const paramKeywords: Readonly<Record<string, { readonly takes: readonly s
   default: {
     takes: ['string', 'number', 'boolean', 'null', 'array', 'object'],
     about:
-      'The value if none is given, which may be an expression over earlier params. `null` makes the input optional.',
+      'The value if none is given, which may be an expression over earlier inputs. `null` makes the input optional.',
   },
   secret: { takes: ['boolean'], about: 'Masks the value wherever it appears.' },
   unlisted: { takes: ['boolean'], about: 'A `node`, or one of `nodes`, need not be in the inventory.' },

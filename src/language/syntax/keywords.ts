@@ -132,7 +132,7 @@ export const playKeywords = {
   ...boundKeywords,
   hosts: {
     shape: 'hosts',
-    about: 'Host names, groups and patterns: a string or a list; may be an expression over params.',
+    about: 'Host names, groups and patterns: a string or a list; may be an expression over inputs.',
   },
   vars_files: {
     shape: 'vars-files',

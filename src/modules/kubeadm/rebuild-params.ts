@@ -1,4 +1,4 @@
-// What `kubeadm_rebuild_plan` and `kubeadm_rebuild` share.
+// The common parts of `kubeadm_rebuild_plan` and `kubeadm_rebuild`.
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
 import type { StampedEvent } from '../../core/event.ts';
+import { inWords } from '../../core/units/lists.ts';
 import type { Json } from '../../core/value.ts';
 import type { Assumption } from '../assumptions.ts';
 import { type Problem, type Question, TestFailure } from '../problem.ts';
@@ -137,7 +138,7 @@ function describe({ command, module, lookup = '' }: WrittenAnswer): Pick<Assumpt
     : { name: module, text: `the module ${module}` };
 }
 
-const onHosts = (hosts: readonly string[]): string => (hosts.length === 0 ? '' : ` on ${hosts.join(' and ')}`);
+const onHosts = (hosts: readonly string[]): string => (hosts.length === 0 ? '' : ` on ${inWords(hosts)}`);
 
 const isForHost = ({ host: wanted = '*' }: WrittenAnswer, host: string): boolean =>
   matches(wanted === 'localhost' ? 'headnode' : wanted, host);

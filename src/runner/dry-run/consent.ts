@@ -1,6 +1,6 @@
 import type { PlannedChange, Verdict } from '../../core/guard.ts';
 
-/** What the user has agreed to: the risks of `--allow`, and the confirmed verdicts. */
+/** The risks that the user has accepted with `--allow`, and the verdicts that the user has confirmed. */
 export class Consent {
   /** The risks that `--allow` accepts in the cluster's current state. */
   allowed: readonly string[];

@@ -5,7 +5,7 @@ import type { TaskFault } from './fault.ts';
 import type { Connections } from './hosts/connections.ts';
 import type { RunInventory } from './variables/run-inventory.ts';
 
-/** What all parts of a pass share: the dependencies, the hosts, the sink of events, and the means to halt. */
+/** The dependencies, the hosts, the sink of events and the means to halt, which all parts of a pass share. */
 export interface RunContext {
   readonly deps: RunDeps;
   /** True in check mode and in a dry run. */

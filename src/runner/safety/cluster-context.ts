@@ -3,7 +3,7 @@ import type { RunContext } from '../interpreter/run-context.ts';
 import type { ClusterHistory } from './cluster-history.ts';
 import type { MemberRecord } from './member-record.ts';
 
-/** What is needed to read the members of clusters, and to report them. */
+/** The dependencies for reading and reporting the members of clusters. */
 export interface ClusterContext extends RunContext {
   readonly history: ClusterHistory;
   readonly members: MemberRecord;

@@ -4,7 +4,7 @@ import type { ClusterAccess } from '../../core/guard.ts';
 import type { ClusterHistory } from './cluster-history.ts';
 
 /**
- * What a run has done to a member.
+ * The state in which a run has left a member.
  * - `proven`: it was not touched, or has passed its proof since.
  * - `touched`: a change may have harmed it, and its proof is still to come.
  * - `stopped`: the run has stopped it on purpose, in a change that a guard has judged.

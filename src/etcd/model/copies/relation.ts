@@ -1,7 +1,7 @@
 // Decides how the data in a later copy of a cluster relate to those in an earlier one. The script of the schedule has the
 // same test for `continues`, and deletes no other copy. One table of cases checks both.
 
-/** What is known of a snapshot or an off-site copy without reading all of it. An empty string means unknown. */
+/** Describes a snapshot or an off-site copy that has not been read in full. An empty string means unknown. */
 export interface Copy {
   readonly path: string;
   readonly takenMs: number;

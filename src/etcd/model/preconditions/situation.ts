@@ -35,7 +35,7 @@ export interface StartingState extends Pick<Cluster, 'alarms' | 'linearizable'> 
   readonly members: readonly PlacedMember[];
   readonly site: SiteNodes;
   readonly clusterId?: string;
-  /** What was read on the nodes that the inputs name, apart from those of healthy members. */
+  /** The readings of the nodes that the inputs name, apart from those of healthy members. */
   readonly hosts?: ReadonlyMap<string, HostReading> | undefined;
   /** For each named node whose healthy member differs from the other voters: their values of those options. */
   readonly lackingOptions?: ReadonlyMap<string, Readonly<Record<string, string>>> | undefined;

@@ -40,6 +40,6 @@ export function paramsOfPlay(analysis: Analysis, { map, values }: PlaySyntax, us
 function reportUnknown(analysis: Analysis, name: string, span: Span, declarations: readonly Entry[]): readonly never[] {
   const known = declarations.map(({ key }) => key);
   const hint = didYouMean(name, known) ?? `there are ${known.join(', ')}; declare any other input in \`params\``;
-  analysis.error('unknown-input', span, `there is no common param \`${name}\``, { hint });
+  analysis.error('unknown-input', span, `there is no common input \`${name}\``, { hint });
   return [];
 }

@@ -14,7 +14,7 @@ import { ReadAhead } from './read-ahead-state.ts';
 
 const DEFAULT_FORKS = 50;
 
-/** What the hosts of a pass share, because it happens only once or to only so many at a time. */
+/** Coordinates the hosts of a pass in work that runs only once, or on a limited number of hosts at a time. */
 interface Shared {
   /** The results of tasks with `run_once`, by task and items, and the batch in which each ran. */
   readonly runOnceResults: Map<string, { readonly result: ExecutionResult; readonly batch: Batch }>;
@@ -26,7 +26,7 @@ interface Shared {
   readonly throttleTurns: Map<string, Semaphore>;
 }
 
-/** What the interpreter is given for a pass. */
+/** The interpreter's dependencies for one pass. */
 export interface PassSurroundings extends RunContext, LaterParts {
   readonly failedHosts: Map<string, TaskFault>;
   readonly hiddenTasks: HiddenTasks;
@@ -45,7 +45,7 @@ export interface Pass extends PassSurroundings {
   readonly jobs: DetachedJobs;
   readonly readAhead: ReadAhead;
   readonly shared: Shared;
-  /** What tasks have proven, such as that a snapshot exists. Probes get this list. */
+  /** The evidence that tasks have produced, such as that a snapshot exists. Probes get this list. */
   readonly evidence: SnapshotEvidence[];
 }
 

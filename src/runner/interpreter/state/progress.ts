@@ -2,7 +2,7 @@ import { executionKey, type LeftFile, type Where } from '../../../core/event.ts'
 import { Executions, RECENT } from '../../../core/events/executions.ts';
 import { Totals } from './totals.ts';
 
-/** What a pass has done so far, for its summary. */
+/** Records the work of a pass, for its summary. */
 export class Progress {
   readonly totals: Totals;
   /** The completed changes. */

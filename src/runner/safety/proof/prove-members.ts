@@ -110,7 +110,7 @@ export async function proveBeforeStopping(safety: SafetyState): Promise<void> {
 }
 
 /**
- * What follows a proof.
+ * The step that follows a proof.
  * - `guard`: a change that a guard judges. A member that is down stays unproven, and the guard names the risk.
  * - `touch`: a command or a file for another member, whose own proof comes next. Connections between two untouched
  *   peers are left to the last proof of such a series.

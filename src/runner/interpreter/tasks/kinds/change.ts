@@ -1,4 +1,4 @@
-// What the two kinds of modules that make changes have in common.
+// The common steps of the two kinds of modules that make changes.
 
 import type { Risk } from '../../../../core/guard.ts';
 import type { Host } from '../../../../core/host.ts';
