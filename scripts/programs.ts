@@ -94,6 +94,7 @@ export const NEEDS: Readonly<Record<Step, readonly Need[]>> = {
     pythonModule('ansible', 'ansible_collections/ansible/posix'),
     // It slows down the disks of a practice cluster for a recording.
     from('strace', 'strace'),
+    from('rpm', 'rpm', 'rpmbuild'),
   ],
 };
 

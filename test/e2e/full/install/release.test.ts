@@ -10,7 +10,6 @@ import { describeOnLab, projectRoot } from '../../../support/lab.ts';
 const { stdout: machine } = await execa('uname', ['-m']);
 const target = targets.find(one => one.machine === machine);
 const { version } = JSON.parse(await readFile(join(projectRoot, 'package.json'), 'utf8'));
-const packages = ['rpm', 'busybox-static', 'mmdebstrap'];
 
 /** What a stranger types first, without any host. */
 const FIRST_STEPS = [
@@ -29,7 +28,6 @@ describeOnLab('a release', () => {
     execa('node', ['scripts/release.ts', join(folder, name), target?.arch ?? ''], { cwd: projectRoot });
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'quorate-release-test-'));
-    await execa('apt-get', ['install', '--yes', ...packages], { env: { DEBIAN_FRONTEND: 'noninteractive' } });
     await mkdir(join(folder, 'first'));
     await writeFile(released('notes.txt'), 'mine');
     await build('first');
