@@ -39,7 +39,7 @@ AutoReqProv: no
 Requires: openssh-clients, libstdc++.so.6()(64bit)
 
 %description
-${SUMMARY}, without losing quorum.
+${SUMMARY}, with a guard on its quorum.
 
 %install
 cp -a ${folder}/. %{buildroot}
