@@ -3,6 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import pRetry from 'p-retry';
+import manifest from '../package.json' with { type: 'json' };
 
 const JOB = 'quorate run extend-to-three -e nodes=node001..node003';
 const LAB = ['--name', 'picture'];
@@ -105,6 +106,7 @@ const rows = lines.map((line, row) => {
 await writeFile(
   'docs/run.svg',
   `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14">
+<desc>The output of quorate ${manifest.version} on the practice cluster</desc>
 <rect width="100%" height="100%" rx="8" fill="#1e2127"/>
 ${rows.join('\n')}
 </svg>

@@ -3,10 +3,11 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { execa } from 'execa';
+import manifest from '../package.json' with { type: 'json' };
 
 const FOLDER = 'docs/operate/scenarios';
 const PROMPT = '[root@headnode ~]# ';
-const BLOCK = /^<!-- transcript: (.*) -->\n```console\n([\s\S]*?)^```$/m;
+const BLOCK = /^<!-- transcript[^:]*: (.*) -->\n```console\n([\s\S]*?)^```$/m;
 
 /** The scenario whose report is the sample. */
 const SAMPLE = 'extend-to-three';
@@ -36,7 +37,8 @@ async function record(scenario: string): Promise<void> {
   } finally {
     await lab('down');
   }
-  const recorded = [`<!-- transcript: ${preparation} -->`, '```console', ...lines, '```'].join('\n');
+  const comment = `<!-- transcript of quorate ${manifest.version}: ${preparation} -->`;
+  const recorded = [comment, '```console', ...lines, '```'].join('\n');
   await writeFile(
     path,
     (await readFile(path, 'utf8')).replace(BLOCK, () => recorded),
