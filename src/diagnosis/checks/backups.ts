@@ -128,7 +128,7 @@ const scheduleAgain = ({ everyHours, keep, directory }: SnapshotSchedule) => ({
 export const describeExposedKeys = ({ exposedKeys = [] }: ClusterEvidence): readonly string[] =>
   exposedKeys.map(
     folder =>
-      `root on every node can read private keys of etcd in the copies in ${folder}; to remove them: ${removeKeys(folder)}`,
+      `root on every node can read private keys of etcd that were left in ${folder}; to remove them: ${removeKeys(folder)}`,
   );
 
 /** Returns a command that deletes the exposed private keys in a folder, without following symbolic links. */
