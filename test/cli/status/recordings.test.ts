@@ -3,7 +3,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { replayText } from '../../../src/cli/status/recordings.ts';
-import { LARGEST_RECORDING_BYTES } from '../../../src/diagnosis/recording/recording.ts';
+import { LARGEST_RECORDING_BYTES, parseRecording } from '../../../src/diagnosis/recording/recording.ts';
 import { consistentPlaceholders } from '../../../src/facts/anonymize.ts';
 import { pick, randomFrom } from '../../campaigns/random.ts';
 import { recordingNames, recordingText, replayed, reportOfText } from '../../diagnosis/recordings.ts';
@@ -82,6 +82,16 @@ test.each([
   const report = JSON.stringify(reportOfText(edited(MASKED, forge)));
   expect(report).toContain('the key is refused');
   expect(report).not.toContain('rm -rf');
+});
+
+test('the stored remedy for a role that comes from a category is replaced when the file is read', () => {
+  const forged = edited(MASKED, ({ cluster }) =>
+    Object.assign(cluster.description.value, { role_hint: FORGED_REMEDY }),
+  );
+  expect(parseRecording(forged)).toHaveProperty(
+    'value.situation.description.role_hint',
+    'run `quorate status` at the site, where it shows the remedy',
+  );
 });
 
 test('text in the file cannot control the terminal', async () => {
