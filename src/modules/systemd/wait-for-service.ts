@@ -129,17 +129,16 @@ function sameRun(a: Unit, b: Unit): boolean {
   return a.state === b.state && a.main_pid === b.main_pid && a.restarts === b.restarts;
 }
 
-/** Explains why the unit is not in the requested state; undefined if it is. */
+/** Says what keeps the unit from the requested state, if anything, in words that follow "the unit". */
 function whyNotReady(unit: Unit, given: Params): string | undefined {
   const stopped = isStopped(unit.state);
-  const shown = `it is ${unit.state}${unit.sub_state === '' ? '' : ` (${unit.sub_state})`}`;
-  if (given.state === 'inactive' ? !stopped : unit.state !== 'active')
-    return unit.exists ? shown : 'there is no such unit';
+  const shown = `is ${unit.state}${unit.sub_state === '' ? '' : ` (${unit.sub_state})`}`;
+  if (given.state === 'inactive' ? !stopped : unit.state !== 'active') return unit.exists ? shown : 'does not exist';
   if (given.other_than_pid !== undefined && given.other_than_pid === unit.main_pid) {
-    return `it has not been restarted yet (process ${unit.main_pid})`;
+    return `has not been restarted yet (process ${unit.main_pid})`;
   }
   if (given.enabled !== undefined && given.enabled !== unit.enabled) {
-    return unit.enabled ? 'it is enabled' : 'it is not enabled';
+    return unit.enabled ? 'is enabled' : 'is not enabled';
   }
   return undefined;
 }
@@ -154,9 +153,9 @@ function failure(
   lost: boolean,
 ): Failure {
   const waited = Math.round(waitedMs / 1000);
-  const why = missing ?? `it was not ${given.state} for ${given.stable_for} s without interruption`;
+  const why = missing ?? `was not ${given.state} for ${given.stable_for} s without interruption`;
   const wanted = given.enabled === undefined ? given.state : `${given.state} and ${given.enabled ? '' : 'not '}enabled`;
-  const text = `${given.unit} on ${host} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: ${why}`;
+  const text = `${given.unit} on ${host} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: the unit ${why}`;
   return new Failure(given.timeout === 0 || lost ? 'task-failed' : 'timed-out', text, {
     hint: `on ${host}: ${commands.status}; ${commands.log}`,
     result: { ...unit, waited: waitedMs / 1000 },
@@ -172,5 +171,5 @@ function progressOf(unit: Unit, given: Params, missing: string | undefined, stab
   if (mayRecover(unit, given) && given.db_size !== undefined)
     return { text: `${given.unit} is not up yet; BCM needs several attempts to start a new member` };
   if (mayRecover(unit, given)) return { text: `${given.unit} has failed; waiting until BCM starts it again` };
-  return { text: `${given.unit}: ${missing}` };
+  return { text: `the unit ${given.unit} ${missing}` };
 }

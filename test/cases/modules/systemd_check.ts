@@ -71,7 +71,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       failure: {
         code: 'task-failed',
-        message: /^etcd on node003 is not inactive: it is activating \(auto-restart\)$/,
+        message: /^etcd on node003 is not inactive: the unit is activating \(auto-restart\)$/,
         hint: /journalctl -u etcd/,
       },
       result: { state: 'activating' },
@@ -82,9 +82,9 @@ export const cases: readonly ModuleCase[] = [
     params: { unit: 'etcd', timeout: 2 },
     hosts: polled(shown('inactive', 'dead', 0, { load: 'not-found' })),
     expect: {
-      failure: { code: 'timed-out', message: /^etcd on node003 is not active after 2 s: there is no such unit$/ },
+      failure: { code: 'timed-out', message: /^etcd on node003 is not active after 2 s: the unit does not exist$/ },
       sleptMs: 2000,
-      progress: [/^etcd: there is no such unit$/],
+      progress: [/^the unit etcd does not exist$/],
     },
   },
   {
@@ -94,7 +94,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       result: { main_pid: 7, waited: 7 },
       sleptMs: 7000,
-      progress: [/^etcd: it is activating \(start\)$/, /^etcd is active, steady for 0 of 6 s$/, /5 of 6 s$/],
+      progress: [/^the unit etcd is activating \(start\)$/, /^etcd is active, steady for 0 of 6 s$/, /5 of 6 s$/],
     },
   },
   {
@@ -120,7 +120,7 @@ export const cases: readonly ModuleCase[] = [
     params: { unit: 'etcd', stable_for: 3, timeout: 2 },
     hosts: polled(running(1), running(2), running(3), running(4), running(5), running(6), running(7)),
     expect: {
-      failure: { code: 'timed-out', message: /it was not active for 3 s without interruption$/ },
+      failure: { code: 'timed-out', message: /the unit was not active for 3 s without interruption$/ },
       sleptMs: 5000,
     },
   },
@@ -134,7 +134,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'after that it ends the wait',
     params: { unit: 'etcd' },
     hosts: polled(failed),
-    expect: { failure: { code: 'task-failed', message: /not active after 90 s: it is failed/ }, sleptMs: 90_000 },
+    expect: { failure: { code: 'task-failed', message: /not active after 90 s: the unit is failed/ }, sleptMs: 90_000 },
   },
   {
     name: 'waits for another process than the one noted before',
@@ -153,7 +153,7 @@ export const cases: readonly ModuleCase[] = [
     params: { unit: 'etcd', enabled: true, timeout: 0 },
     hosts: polled(running(5)),
     expect: {
-      failure: { code: 'task-failed', message: /^etcd on node003 is not active and enabled: it is not enabled$/ },
+      failure: { code: 'task-failed', message: /^etcd on node003 is not active and enabled: the unit is not enabled$/ },
     },
   },
   {
