@@ -96,7 +96,7 @@ async function readNote(lab: Lab, name: string): Promise<CheckpointNote> {
   const names = await checkpointNames(lab.paths);
   throw new LabProblem(
     'usage',
-    `lab "${lab.record.name}" has no checkpoint "${name}": ${names.length === 0 ? 'it has none' : `it has ${names.join(', ')}`}`,
+    `practice cluster "${lab.record.name}" has no checkpoint "${name}": ${names.length === 0 ? 'it has none' : `it has ${names.join(', ')}`}`,
     `quorate lab checkpoint ${name}${nameOption(lab.record.name)}`,
   );
 }

@@ -33,7 +33,7 @@ export async function sweep(machine: Machine, lab: string): Promise<void> {
       const pids = found.map(({ pid }) => pid);
       throw new LabProblem(
         'failed',
-        `processes of lab "${lab}" do not end: ${pids.join(' ')}`,
+        `processes of practice cluster "${lab}" do not end: ${pids.join(' ')}`,
         `ps -o pid,stat,args ${pids.join(' ')}`,
       );
     }

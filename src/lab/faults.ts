@@ -107,7 +107,7 @@ export async function setStandInFault(lab: Lab, assignment: string): Promise<str
 }
 
 async function setSwitch(lab: Lab, assignment: string): Promise<void> {
-  if (!hasBcm(lab.record)) throw new LabProblem('usage', `lab "${lab.record.name}" has no BCM`);
+  if (!hasBcm(lab.record)) throw new LabProblem('usage', `practice cluster "${lab.record.name}" has no BCM`);
   const head = headOf(lab.record);
   const argv = ['/opt/quorate-node', '/opt/quorate/dist/cmdaemon.js', '--set', assignment];
   const { exitCode, stdout, stderr } = await runIn(lab, head, argv);

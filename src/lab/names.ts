@@ -54,7 +54,7 @@ function checkedNodes(nodes: HostName[]): HostName[] {
 /** Checks the name of a lab: it becomes part of directories, network namespaces and control groups. */
 export function checkLabName(name: string): string {
   if (/^[a-z0-9-]{1,20}$/.test(name)) return name;
-  throw new LabProblem('usage', `"${name}" cannot be the name of a lab: 1 to 20 of a-z, 0-9 and "-"`);
+  throw new LabProblem('usage', `"${name}" cannot be the name of a practice cluster: 1 to 20 of a-z, 0-9 and "-"`);
 }
 
 /** Checks the name of a checkpoint: it becomes a directory. */

@@ -66,11 +66,11 @@ export async function readRecord(paths: LabPaths): Promise<LabRecord | undefined
 export async function mustReadRecord(paths: LabPaths, name: string): Promise<LabRecord> {
   const record = await readRecord(paths);
   if (record === undefined)
-    throw new LabProblem('usage', `there is no lab "${name}"`, `quorate lab up${nameOption(name)}`);
+    throw new LabProblem('usage', `there is no practice cluster "${name}"`, `quorate lab up${nameOption(name)}`);
   if (record.phase === 'making') {
     throw new LabProblem(
       'usage',
-      `lab "${name}" is not finished: an up is under way, or was interrupted`,
+      `practice cluster "${name}" is not finished: its start is under way, or was interrupted`,
       `quorate lab up${nameOption(name)}`,
     );
   }
@@ -81,7 +81,7 @@ export function hostOf(record: LabRecord, host: string): HostRecord {
   const found = record.hosts.find(one => one.name === host || one.ip === host);
   if (found !== undefined) return found;
   const names = record.hosts.map(one => one.name).join(', ');
-  throw new LabProblem('usage', `lab "${record.name}" has no host "${host}": it has ${names}`);
+  throw new LabProblem('usage', `practice cluster "${record.name}" has no host "${host}": it has ${names}`);
 }
 
 /** True for all nodes, and for a head node that was an initial member. */

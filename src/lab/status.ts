@@ -89,7 +89,7 @@ export function statusText(status: LabStatus): string {
   });
   const delays = status.scale === undefined ? '' : `, etcd ${status.etcdVersion}, delays × ${status.scale}`;
   return [
-    `lab "${status.name}": ${status.state}${delays}`,
+    `practice cluster "${status.name}": ${status.state}${delays}`,
     ...lines,
     ...(status.checkpoints.length === 0 ? [] : [`  checkpoints: ${status.checkpoints.join(', ')}`]),
   ].join('\n');

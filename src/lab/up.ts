@@ -73,7 +73,7 @@ export async function up(machine: Machine, options: UpOptions): Promise<void> {
       throw machine.signal.reason;
     }
   });
-  machine.say(`lab "${options.name}" is up after ${seconds(machine.nowMs() - startedMs)}`);
+  machine.say(`practice cluster "${options.name}" is up after ${seconds(machine.nowMs() - startedMs)}`);
 }
 
 /** Removes a lab completely. Returns whether it existed. */
@@ -92,7 +92,7 @@ export async function withLabLock<T>(machine: Machine, name: string, work: () =>
   await mkdir(dirname(lock), { recursive: true });
   const busy = new LabProblem(
     'failed',
-    `another quorate is changing lab "${name}" right now`,
+    `another quorate is changing practice cluster "${name}" right now`,
     'wait for it, and try again',
   );
   return withFileLock(lock, busy, work);
@@ -109,7 +109,7 @@ async function afterFailure(machine: Machine, { name, keepFailed }: UpOptions, e
   await sweep(machine, name);
   const isOfMachine = error instanceof LabProblem || (error instanceof Error && 'errno' in error);
   if (!isOfMachine || (error instanceof LabProblem && error.kind !== 'failed')) return error;
-  const hint = 'nothing of the lab is left; to keep its hosts and look at them, add --keep-failed';
+  const hint = 'nothing of the practice cluster is left; to keep its hosts and look at them, add --keep-failed';
   return new LabProblem('failed', error.message, record ? hint : undefined);
 }
 
@@ -119,13 +119,13 @@ async function clearTheDead(machine: Machine, name: string): Promise<void> {
     const named = nameOption(name);
     throw new LabProblem(
       'usage',
-      `lab "${name}" is up already`,
+      `practice cluster "${name}" is up already`,
       `quorate lab status${named}, or quorate lab down${named} to remove it`,
     );
   }
   if (record !== undefined) {
     machine.say(
-      `clearing what is left of lab "${name}", ${record.phase === 'made' ? 'none of whose hosts runs any more' : 'which was never finished'}`,
+      `clearing what is left of practice cluster "${name}", ${record.phase === 'made' ? 'none of whose hosts runs any more' : 'which was never finished'}`,
     );
   }
   await sweep(machine, name);

@@ -20,7 +20,7 @@ export function watchersProblem({ used, limit }: Watchers, hosts: number): LabPr
   return new LabProblem(
     'missing',
     `${hosts} hosts need ${hosts * PER_HOST} inotify instances, and of the ${limit} that root may have ${used} are in use`,
-    `take another lab down, or: sysctl fs.inotify.max_user_instances=${Math.max(1024, 2 * needed)}`,
+    `take another practice cluster down, or: sysctl fs.inotify.max_user_instances=${Math.max(1024, 2 * needed)}`,
   );
 }
 

@@ -44,12 +44,12 @@ test.each([
   expect(() => readNodes(text)).toThrow(why);
 });
 
-test.each(['default', 'a', '0-b', 'x'.repeat(20)])('"%s" may be the name of a lab', name => {
+test.each(['default', 'a', '0-b', 'x'.repeat(20)])('"%s" may be the name of a practice cluster', name => {
   expect(checkLabName(name)).toBe(name);
 });
 
 test.each(['', 'A', 'a.b', 'a/b', '../x', 'a b', 'x'.repeat(21)])('"%s" may not', name => {
-  expect(() => checkLabName(name)).toThrow('cannot be the name of a lab');
+  expect(() => checkLabName(name)).toThrow('cannot be the name of a practice cluster');
 });
 
 test.each(['', '.', '..', '.hidden', 'a/b', 'a b'])('"%s" may not be the name of a checkpoint', name => {

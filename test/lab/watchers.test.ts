@@ -9,7 +9,7 @@ test('one host too many: what is short, and the command that raises it', () => {
   expect(watchersProblem({ used: 100, limit: 128 }, 8)).toMatchObject({
     kind: 'missing',
     message: '8 hosts need 32 inotify instances, and of the 128 that root may have 100 are in use',
-    hint: 'take another lab down, or: sysctl fs.inotify.max_user_instances=1024',
+    hint: 'take another practice cluster down, or: sysctl fs.inotify.max_user_instances=1024',
   });
 });
 

@@ -167,7 +167,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     .addOption(nameOption())
     .action(async ({ name }) => {
       const found = await down(machine, name);
-      machine.say(found ? `lab "${name}" is removed` : `there is no lab "${name}"`);
+      machine.say(found ? `practice cluster "${name}" is removed` : `there is no practice cluster "${name}"`);
     });
 
   lab
@@ -179,7 +179,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
       const names = name === undefined ? await labNames(machine.stateDir) : [name];
       const found = await Promise.all(names.map(one => statusOf(machine, one)));
       if (json) io.out.write(`${JSON.stringify(found)}\n`);
-      else io.out.write(`${found.length === 0 ? 'there is no lab' : found.map(statusText).join('\n')}\n`);
+      else io.out.write(`${found.length === 0 ? 'there is no practice cluster' : found.map(statusText).join('\n')}\n`);
     });
 
   lab
@@ -249,7 +249,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     .argument('<checkpoint>', 'its name', checkCheckpointName)
     .action(async (checkpointName, { name }) => {
       await withLabLock(machine, name, async () => restore(await openLab(machine, name), checkpointName));
-      machine.say(`lab "${name}" is as it was at "${checkpointName}"`);
+      machine.say(`practice cluster "${name}" is as it was at "${checkpointName}"`);
     });
 
   lab

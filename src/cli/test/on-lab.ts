@@ -92,7 +92,11 @@ async function copyProject(io: Io, lab: LabDriver, playbook: string): Promise<{ 
   const { stdout, failed, stderr } = await execa('tar', packing, { encoding: 'base64', reject: false });
   if (failed) {
     const why = Buffer.from(stderr, 'base64').toString().trim() || 'it is too large';
-    throw new LabProblem('usage', `${root} cannot be copied to the lab: ${why}`, 'begin in the folder of the project');
+    throw new LabProblem(
+      'usage',
+      `${root} cannot be copied to the practice cluster: ${why}`,
+      'begin in the folder of the project',
+    );
   }
   const unpacking = `mkdir ${PROJECT} && base64 -d | tar --extract --gzip --no-same-owner --no-same-permissions -C ${PROJECT}`;
   await lab.must('headnode', ['sh', '-c', unpacking], stdout);

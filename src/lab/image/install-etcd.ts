@@ -20,7 +20,10 @@ ln -sfn "$1" ${CURRENT_ETCD}`;
 export async function installEtcd(lab: Lab, choice: EtcdChoice | '3.4', names: readonly string[]): Promise<string> {
   const { machine, record } = lab;
   if (record.kubeadm)
-    throw new LabProblem('usage', `lab "${record.name}" runs etcd from a container image, which kubeadm updates`);
+    throw new LabProblem(
+      'usage',
+      `practice cluster "${record.name}" runs etcd from a container image, which kubeadm updates`,
+    );
   const own = await ensureImage(machine, record.name);
   const image = choice === '3.4' ? own : await withEtcd(machine, record.name, own, choice);
   const version = image.etcdVersion;

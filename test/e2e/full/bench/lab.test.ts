@@ -27,7 +27,7 @@ describeOnLab('a lab of three members', () => {
     const again = await lab.lab('up');
     expect(again.exitCode).toBe(2);
     expect(again.stderr).toBe(
-      'lab: lab "e2e-lab" is up already\n' +
+      'lab: practice cluster "e2e-lab" is up already\n' +
         'lab: next: quorate lab status --name e2e-lab, or quorate lab down --name e2e-lab to remove it',
     );
     expect((await statusOf('node001')).etcd).toBe('serving');
@@ -47,7 +47,7 @@ describeOnLab('a lab of three members', () => {
     expect((await exec('node001', ['cat'], 'through\nstdin')).stdout).toBe('through\nstdin');
     expect((await exec('headnode', ['sh', '-c', 'hostname; pwd; id -un'])).stdout).toBe('headnode\n/root\nroot');
     expect((await exec('node009', ['true'])).stderr).toBe(
-      'lab: lab "e2e-lab" has no host "node009": it has headnode, node001, node002, node003',
+      'lab: practice cluster "e2e-lab" has no host "node009": it has headnode, node001, node002, node003',
     );
   });
 

@@ -24,10 +24,10 @@ describeOnLab('the life of a lab', () => {
     await life.etcdctl('node001', 'put mine life');
     expect(await other.etcdctl('node001', 'get mine')).toBe('');
     expect((await tracesOf('e2e-life')).length).toBeGreaterThan(5);
-    expect(succeeded(await life.lab('down')).stderr).toBe('lab: lab "e2e-life" is removed');
+    expect(succeeded(await life.lab('down')).stderr).toBe('lab: practice cluster "e2e-life" is removed');
     expect(await tracesOf('e2e-life')).toEqual([]);
     expect(await other.etcdctl('node001', 'endpoint health 2>&1')).toContain('is healthy');
-    expect((await life.lab('down')).stderr).toBe('lab: there is no lab "e2e-life"');
+    expect((await life.lab('down')).stderr).toBe('lab: there is no practice cluster "e2e-life"');
   });
 
   test('a lab whose processes are gone is cleared by the next `up`', async () => {
@@ -41,7 +41,9 @@ describeOnLab('the life of a lab', () => {
     const [gone] = JSON.parse((await other.lab('status', '--json')).stdout);
     expect(gone.state).toBe('not running');
     const again = succeeded(await other.lab('up', '--nodes', '1'));
-    expect(again.stderr).toContain('clearing what is left of lab "e2e-other", none of whose hosts runs any more');
+    expect(again.stderr).toContain(
+      'clearing what is left of practice cluster "e2e-other", none of whose hosts runs any more',
+    );
     expect(await other.etcdctl('node001', 'get old')).toBe('');
     succeeded(await other.lab('down'));
     expect(await tracesOf('e2e-other')).toEqual([]);
@@ -80,7 +82,7 @@ describeOnLab('the life of a lab', () => {
   test('the next `up` clears what a killed one left, and is whole', async () => {
     expect(await upUntil(isBegun, 'SIGKILL')).toBe(null);
     const again = succeeded(await life.lab('up', '--nodes', '1'));
-    expect(again.stderr).toContain('clearing what is left of lab "e2e-life", which was never finished');
+    expect(again.stderr).toContain('clearing what is left of practice cluster "e2e-life", which was never finished');
     expect(await life.etcdctl('node001', 'endpoint health 2>&1')).toContain('is healthy');
   });
 });
