@@ -8,15 +8,13 @@ import { isStopped } from '../../core/platform/service.ts';
 import { lastSegment } from '../../etcd/model/wal.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { serviceNamed } from '../common/services.ts';
+import { onlyFilesVanished } from './rsync_dir-errors.ts';
 
 /**
  * The rsync flags for copying. Besides recursing (`--archive` implies the article's `-r`), they preserve hard links,
  * ACLs and extended attributes.
  */
 export const COPY_FLAGS = ['--archive', '--hard-links', '--acls', '--xattrs'] as const;
-
-/** The exit status of rsync if its only trouble was that files of the source vanished. */
-export const FILES_VANISHED = 24;
 
 /** The relative paths of everything in a directory. Subdirectories end with a slash. */
 export interface Listing {
@@ -121,7 +119,7 @@ async function compare(probe: Probe, transfer: Transfer, exact: boolean): Promis
     `${to}/`,
   ];
   const out = await probe.read(readCommand(argv));
-  if (out.code === FILES_VANISHED) return [`files vanished from ${from}`];
+  if (onlyFilesVanished(out)) return [`files vanished from ${from}`];
   if (out.code !== 0) {
     throw new Failure(
       'unknown-state',

@@ -6,7 +6,8 @@ import { within } from '../../core/limits/within.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { COPY_WITH_PROGRESS } from '../../host/scripts/move-data.ts';
 import { transferProgress } from '../../host/transfer.ts';
-import { COPY_FLAGS, exceptFlags, FILES_VANISHED, type Transfer } from './rsync_dir-compare.ts';
+import { COPY_FLAGS, exceptFlags, type Transfer } from './rsync_dir-compare.ts';
+import { causeOf, onlyFilesVanished, PARTIAL_TRANSFER } from './rsync_dir-errors.ts';
 
 const POLL_MS = 1000;
 
@@ -15,7 +16,7 @@ const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%/g;
 
 /**
  * Copies the contents of `from` to `to` on this host. rsync writes its progress to a file, because the output of a
- * command is available only after it has ended. Throws Failure `command-failed` with the last line of rsync.
+ * command is available only after it has ended. Throws Failure `command-failed` with the first error of rsync.
  */
 export async function copy(
   host: Host,
@@ -54,9 +55,20 @@ export async function copy(
     }
   }
   const out = await copying;
-  if (out.code === 0 || (o.mayVanish && out.code === FILES_VANISHED)) return;
-  const why = out.stderr.trim().split('\n').at(-1) || `status ${out.code}`;
-  throw new Failure('command-failed', `rsync on ${host.name} from ${from} to ${to}: ${why}`, {
+  if (out.code === 0) return;
+  if (!o.mayVanish || !onlyFilesVanished(out)) throw failure(host, transfer, causeOf(out));
+  if (o.exact && out.code === PARTIAL_TRANSFER) await deleteExtraFiles(host, transfer);
+}
+
+/** Deletes what exists only in the target. This pass copies nothing and reads no attributes. */
+async function deleteExtraFiles(host: Host, transfer: Transfer): Promise<void> {
+  const flags = ['--recursive', '--links', '--delete', '--existing', '--ignore-existing', ...exceptFlags(transfer)];
+  const out = await host.run(['rsync', ...flags, '--', `${transfer.from}/`, `${transfer.to}/`]);
+  if (out.code !== 0 && !onlyFilesVanished(out)) throw failure(host, transfer, causeOf(out));
+}
+
+function failure(host: Host, { from, to }: Transfer, why: string): Failure {
+  return new Failure('command-failed', `rsync on ${host.name} from ${from} to ${to}: ${why}`, {
     hint: `check that there is enough disk space, and that the file system supports ACLs and extended attributes: ssh ${host.name} df -h ${to}`,
   });
 }

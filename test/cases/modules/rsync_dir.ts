@@ -93,6 +93,42 @@ const refused = (name: string, params: ModuleCase['params'], answers: Answers, m
   expect: { failure: { code: 'task-failed', message } },
 });
 
+const VANISHED = [
+  'rsync: [sender] get_acl: sys_acl_get_file(./a, ACL_TYPE_ACCESS): No such file or directory (2)',
+  `rsync: [sender] get_xattr_names: llistxattr("${CONFIG}/./b",1024) failed: No such file or directory (2)`,
+  `file has vanished: "${CONFIG}/c"`,
+  // rsync may end its line of progress here.
+  '',
+  `directory has vanished: "${CONFIG}/d"`,
+];
+const COPY_COMMANDS = ['node003: mkdir -p -- /backup/etc', `node003: ${copying(CONFIG, '/backup/etc')}`];
+const DELETING = `rsync --recursive --links --delete --existing --ignore-existing -- ${CONFIG}/ /backup/etc/`;
+
+function partialTransfer(lines: readonly string[]): Answer {
+  const summary = 'rsync error: some files/attrs were not transferred (see previous errors) (code 23) at main.c(1347)';
+  return { code: 23, stderr: `${[...lines, summary].join('\n')}\n` };
+}
+
+/** Files vanish while the directories are compared, and the copy then prints `lines`. */
+const sourceInUse = (lines: readonly string[], expected: ModuleCase['expect']) => ({
+  params: { src: CONFIG, dest: '/backup/etc' },
+  ...on({
+    [list(CONFIG)]: `${CONFIG}/:\nmember.pem\n`,
+    [list('/backup/etc')]: '/backup/etc/:\nmember.pem\n',
+    [compare(CONFIG, '/backup/etc')]: { ...partialTransfer(VANISHED), later: [{ code: 0, stdout: '', stderr: '' }] },
+    'mkdir -p -- /backup/etc': '',
+    [copying(CONFIG, '/backup/etc')]: partialTransfer(lines),
+    'cat -- /backup/etc.progress': '',
+    [DELETING]: '',
+  }),
+  expect: {
+    changes: [{ what: '/backup/etc', before: '1 entries differ, 0 to delete', after: `as ${CONFIG}` }],
+    risks: [],
+    runs: COPY_COMMANDS,
+    ...expected,
+  },
+});
+
 export const cases: readonly ModuleCase[] = [
   {
     name: 'a member backed up: copied beside, compared, named, marked',
@@ -315,6 +351,24 @@ export const cases: readonly ModuleCase[] = [
       runs: ['node003: mkdir -p -- /backup/etc', `node003: ${copying(CONFIG, '/backup/etc').replace('--delete ', '')}`],
       result: { member_id: '', last_index: 0 },
     },
+  },
+  {
+    name: 'files may vanish while their attributes are read, and the deletions that rsync then skips are made up for',
+    ...sourceInUse(VANISHED, {
+      runs: [...COPY_COMMANDS, `node003: ${DELETING}`],
+    }),
+  },
+  {
+    name: 'another error among vanished files fails the copy, and is named',
+    ...sourceInUse([...VANISHED, 'rsync: [receiver] mkstemp "/backup/etc/.e" failed: Read-only file system (30)'], {
+      failure: { code: 'command-failed', message: /Read-only file system/ },
+    }),
+  },
+  {
+    name: 'a source that has vanished as a whole fails the copy',
+    ...sourceInUse([`rsync: [sender] change_dir "${CONFIG}" failed: No such file or directory (2)`], {
+      failure: { code: 'command-failed', message: /change_dir/ },
+    }),
   },
   {
     name: 'one inside the other, through a link',
