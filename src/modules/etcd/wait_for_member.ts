@@ -1,7 +1,7 @@
 import { commandFor, nameToRepeat } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
@@ -12,7 +12,9 @@ import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
-import type { ObservedMember } from '../../etcd/model/cluster.ts';
+import { readStoredCluster } from '../../etcd/client/survey/survey.ts';
+import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
+import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { examineNode } from '../../facts/host/examine.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -47,7 +49,9 @@ const returns = Type.Object({
     description: 'False only if the member runs, but the cluster has no quorum because other members are stopped.',
   }),
   role: Type.Enum(['voter', 'learner', 'unknown'], { description: '`unknown` without quorum.' }),
-  stopped: Type.Array(Type.String(), { description: 'Without quorum: the other nodes on which etcd is stopped.' }),
+  stopped: Type.Array(Type.String(), {
+    description: "Without quorum: the other voters' nodes on which etcd is stopped.",
+  }),
 });
 
 type Params = Static<typeof params>;
@@ -63,7 +67,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
     'A voter is healthy if it answers linearizable reads, a learner if it answers at all. Other members and alarms are ignored: to check the whole',
     'cluster, use `etcd_health`.',
     '',
-    'A started member waits until there is a quorum. If etcd is stopped on so many nodes of the group `etcd` that no quorum is possible, the wait',
+    'A started member waits until there is a quorum. If etcd is stopped on the nodes of so many voters that no quorum is possible, the wait',
     'ends at once, and `stopped` names these nodes.',
   ].join('\n'),
   params,
@@ -151,15 +155,20 @@ async function etcdRuns(probe: Probe, host: string): Promise<boolean> {
 }
 
 /**
- * Returns the nodes on which etcd is stopped if there are so many that no quorum is possible, and an empty list
+ * Returns the voters' nodes on which etcd is stopped if there are so many that no quorum is possible, and an empty list
  * otherwise.
  */
-async function nodesMissingForQuorum(probe: Probe, { name, via = [] }: Params): Promise<readonly string[]> {
+async function nodesMissingForQuorum(probe: Probe, p: Params): Promise<readonly string[]> {
   // Add the hosts in `via`, because the inventory group lacks the nodes that this run has put back into the overlay.
-  const hosts = [...new Set([...probe.group('etcd'), ...via])];
-  const run = await Promise.all(hosts.map(host => (host === name ? true : etcdRuns(probe, host))));
+  const hosts = [...new Set([...probe.group('etcd'), ...(p.via ?? [])])];
+  const run = await Promise.all(hosts.map(host => (host === p.name ? true : etcdRuns(probe, host))));
   const stopped = hosts.filter((_, i) => run[i] !== true);
-  return hosts.length - stopped.length > hosts.length / 2 ? [] : stopped;
+  if (stopped.length < hosts.length / 2) return [];
+  // The group may also have spare hosts. If no database can be read, every host has to count as a voter.
+  const stored = await orNothing(() => readStoredCluster(probe, accessOf(probe, p)));
+  const voters = stored ? votersOf(stored.members).map(voter => nodeOf(probe, voter)) : hosts;
+  const running = hosts.filter(host => voters.includes(host) && !stopped.includes(host));
+  return running.length >= quorumOf(voters.length) ? [] : stopped.filter(host => voters.includes(host));
 }
 
 function addCommand(probe: Probe, p: Params): string {
