@@ -2,8 +2,9 @@
 # unit if necessary. Starting a dead member is never refused. Without quorum, name all stopped members, because they wait for each other.
 # Fails if the cluster still has no quorum.
 #
-# A node that is missing from its configuration overlay is put back into it, because its next boot would delete the member. A second voter
-# that was added and has never joined is started with the state `existing`.
+# A node that is missing from its configuration overlay is put back into it, because its next boot would delete the member. BCM restarts
+# the other voters for that, so it has to wait if one of them is down. A second voter that was added and has never joined is started with
+# the state `existing`.
 #
 #   quorate run start-member -e node=node002
 - name: Start members of an etcd cluster
@@ -88,9 +89,5 @@
           etcd_postconditions: { healthy: "{{ node }}", via: "{{ groups.etcd | default([]) | union(node) }}" }
           when: not check_mode
 
-    - when: outside != [] and plan.has_quorum and plan.has_head_node
-      block:
-        - import_tasks: steps/read-site.yml
-        - include_tasks: steps/give-role.yml
-          loop: "{{ outside | difference(site.configured_nodes) }}"
-          loop_control: { loop_var: node }
+    - include_tasks: steps/give-roles-back.yml
+      when: outside != [] and plan.has_quorum and plan.has_head_node

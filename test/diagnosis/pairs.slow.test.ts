@@ -35,8 +35,9 @@ function isHopelessAlone(platform: PlatformName, names: readonly string[]): bool
 
 /** The pairs that are tried besides the sample, because the advice has to take an unusual way. */
 const ALWAYS_TRIED: Partial<Record<PlatformName, RegExp>> = {
-  bcm: /^[13] voters: \w+ retired, \w+ (with a new disk|with a damaged log|off)$/,
-  systemd: /^3 voters: \w+ over its quota, \w+ with a forgotten learner$/,
+  bcm: /^[135] voters: \w+ retired, \w+ (with a new disk|with a damaged log|off)$/,
+  systemd:
+    /^3 voters: \w+ over its quota, \w+ with a forgotten learner$|^1 voters: .* never started, \w+ with a full disk$/,
   kubeadm: /^1 voters: \w+ with a voter that never started, \w+ off$/,
 };
 

@@ -1,6 +1,7 @@
 // Remedies that keep all members and their data.
 
 import { votersOf } from '../../etcd/model/cluster.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { hasOnlyStaleAlarms, isFullOfData, isNear, spaceOf } from '../checks/alarms.ts';
 import { issuesCertificates } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
@@ -40,6 +41,23 @@ function takeOutEmptyNodes(state: PlanState, { nodes, site, overlay }: ClusterEv
   };
 }
 
+/** `start-member` leaves the started nodes outside the overlay while another voter is down. A later step puts them back. */
+function withRolesToGive(state: PlanState, started: readonly Finding[], { nodes, site }: ClusterEvidence): PlanState {
+  const isVoterDown = votersOf(settled(state).cluster.members).some(({ health }) => health !== 'healthy');
+  if (!isVoterDown || !platformOf(site.cluster).traits.has_head_node) return state;
+  const outside = nodes
+    .filter(({ name, role }) => role === null && nodesOf(started).includes(name))
+    .map(
+      ({ name }): Finding => ({
+        kind: 'outside-overlay',
+        node: name,
+        text: `${name} is in no overlay`,
+        isImplied: true,
+      }),
+    );
+  return { ...state, open: [...state.open, ...outside] };
+}
+
 const start: Remedy = {
   cures: STOPPED,
   propose(finding, state, evidence) {
@@ -67,6 +85,7 @@ const start: Remedy = {
       action: `start etcd on ${node.join(', ')}`,
       run: { playbook: 'start-member', inputs: { node }, allow },
       cures,
+      effect: now => (refillsOverlay ? now : withRolesToGive(now, cures, evidence)),
     };
   },
 };

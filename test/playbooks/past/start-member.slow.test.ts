@@ -1,0 +1,50 @@
+// `start-member` on clusters where the named member is not the only one that is down.
+import { describe, expect, test } from 'vitest';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { MANAGED } from '../../../src/stage/stage.ts';
+import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
+import { said } from '../maintenance/watch.ts';
+import { SETTLE_S } from './witness.ts';
+
+describe('a member outside the overlay, beside a voter that has lost its data', () => {
+  async function twoDown() {
+    const cluster = await memoryCluster({ voters: 5 });
+    const stage = stageOn(cluster);
+    await stage.status();
+    await stage.retire('node002');
+    await stage.loseData('node005');
+    await cluster.pass(SETTLE_S);
+    return { cluster, stage };
+  }
+
+  test('is started, with a warning that its role has to wait', async () => {
+    const { cluster } = await twoDown();
+    const run = await runOn(cluster, 'start-member', { node: 'node002' });
+    expect(said(run)).toBe('');
+    expect(cluster.healthyVoters).toHaveLength(4);
+    expect(JSON.stringify(run.events)).toContain('Do not reboot node002');
+  });
+
+  test('is refused if it runs already, because only the role is left to give', async () => {
+    const { cluster } = await twoDown();
+    await runOn(cluster, 'start-member', { node: 'node002' });
+    expect(said(await runOn(cluster, 'start-member', { node: 'node002' }))).toContain('voters-down');
+  });
+
+  test('gets its role from the first plan of status, whose commands work one after the other', async () => {
+    const { cluster, stage } = await twoDown();
+    for (const { command } of (await stage.status()).plan) {
+      expect(await stage.type(command), command).toMatchObject({ exitCode: 0 });
+      await stage.settle();
+    }
+    expect(cluster.healthyVoters).toHaveLength(5);
+    expect((await stage.status()).causes.map(({ kind }) => kind)).not.toContain('outside-overlay');
+  });
+});
+
+test.each(MANAGED)('on %s, spare hosts are not named as missing for a quorum', async platform => {
+  const cluster = await memoryCluster({ platform, voters: 3 });
+  await stageOn(cluster).stop('node001', 'node002', 'node003');
+  const run = await runOn(cluster, 'start-member', { node: 'node001' });
+  expect(said(run)).toContain('because it is stopped on node002, node003.');
+});
