@@ -20,6 +20,7 @@ const RELEASES = [
   { commit: '4a95258d', killedIn: 'Start node002' },
   { commit: '89a3474f', killedIn: 'Start node002' },
   { commit: '784cf994', killedIn: 'Start node002' },
+  { commit: 'e306d91a', killedIn: 'Start node002' },
 ];
 
 const nodes = ['node001', 'node002', 'node003'];

@@ -60,6 +60,8 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['89a3474f', 'systemd'],
   ['784cf994', 'bcm'],
   ['784cf994', 'systemd'],
+  ['e306d91a', 'bcm'],
+  ['e306d91a', 'systemd'],
 ];
 
 describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', (commit, platform) => {

@@ -1,0 +1,93 @@
+# Starts etcd on the nodes of members, for example after it was stopped by hand. Restarts it if it runs but does not answer, and unmasks its
+# unit if necessary. Starting a dead member is never refused. Without quorum, name all stopped members, because they wait for each other.
+# Fails if the cluster still has no quorum.
+#
+# A node that is missing from its configuration overlay is put back into it, because its next boot would delete the member. BCM restarts
+# the other voters for that, so it has to wait if one of them is down. A second voter that was added and has never joined is started with
+# the state `existing`.
+#
+#   quorate run start-member -e node=node002
+- name: Start members of an etcd cluster
+  hosts: headnode
+  expect_hosts: 1
+  params:
+    node: { type: nodes, minItems: 1, description: "The node on which to start etcd, or several" }
+    start_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for a member to be healthy }
+  common_params: [etcd_cluster, overlay, learners_overlay, backup_dir, keep, stable_for, stall_timeout, stop_timeout]
+  vars:
+    outside: "{{ node | difference(groups.etcd | default([])) }}"
+  tasks:
+    - name: Check the cluster
+      block:
+        - name: Check the cluster
+          etcd_preconditions: { of: start-member, nodes: "{{ node }}" }
+          register: plan
+        - import_tasks: steps/check-other-clusters.yml
+
+    - include_tasks: steps/join-voter.yml
+      loop: "{{ plan.to_join }}"
+      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
+      vars: { node: "{{ failed_attempt.node }}" }
+
+    - name: Start {{ node | join(', ') }}
+      when: plan.to_join == []
+      block:
+        - include_tasks: steps/refill-overlay.yml
+          when: outside != [] and (plan.has_head_node or not plan.has_quorum)
+        # Unmasking can expose a unit that would start a new, separate cluster.
+        - name: Check that etcd will find its data on {{ item }}
+          etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}", unit_required: "{{ item not in outdated | default([]) }}" }
+          delegate_to: "{{ item }}"
+          loop: "{{ node }}"
+          register: units
+        - include_tasks: platforms/{{ plan.steps }}/start-etcd.yml
+          vars:
+            nodes: "{{ node | difference(outdated | default([])) }}"
+            repairs: true
+            # Unhealthy members count as hanging, unless the platform has only just started them.
+            hanging: "{{ plan.unhealthy_nodes if plan.has_quorum or node is subset(groups.etcd | default([])) else [] }}"
+
+    - name: Verify
+      block:
+        - name: Wait until {{ item }} is healthy
+          wait_for_member:
+            name: "{{ item }}"
+            stable_for: "{{ stable_for }}"
+            timeout: "{{ start_timeout }}"
+            data_dir: "{{ units.results[node.index(item)].data_dir | default(omit, true) if plan.to_join == [] else omit }}"
+            via: "{{ groups.etcd | default([]) | union(node) }}"
+          loop: "{{ node }}"
+          register: waited
+          # A member that founds a new cluster needs no others, but has a quorum only once it has elected itself.
+          until: check_mode or waited.healthy or 'new-cluster' not in allowed_risks
+          retries: 10
+          delay: 1
+        - name: Check that there is a quorum
+          assert:
+            that: waited.results[0].healthy
+            fail_msg: >-
+              etcd runs on {{ node | join(', ') }}, but waits for a quorum, because it is stopped on {{ waited.results[0].stopped | join(', ') }}.
+              To start it there
+            next: { playbook: start-member, inputs: { node: "{{ waited.results[0].stopped }}" } }
+          when: not check_mode
+        # A member that founds a cluster of its own is healthy too, and can keep the ID of the old one.
+        - name: Check that {{ item }} is in the same cluster as before
+          etcd_status: { via: ["{{ item }}"] }
+          loop: "{{ node }}"
+          when: not check_mode and plan.members != [] and 'new-cluster' not in allowed_risks
+          register: after
+        - name: Check that {{ item.item }} knows the other members
+          assert:
+            that: item.cluster_id == plan.cluster_id and plan.peer_urls is subset(item.peer_urls)
+            fail_msg: >-
+              etcd on {{ item.item }} runs, but in a cluster of {{ item.member_names | sort | join(', ') }}, not with
+              {{ plan.member_names | sort | join(', ') }}
+            next: status
+          loop: "{{ after.results | reject('skipped') | list }}"
+          loop_control: { label: "{{ item.item }}" }
+        - name: Check that the members are healthy
+          etcd_postconditions: { healthy: "{{ node }}", via: "{{ groups.etcd | default([]) | union(node) }}" }
+          when: not check_mode
+
+    - include_tasks: steps/give-roles-back.yml
+      when: outside != [] and plan.has_quorum and plan.has_head_node
