@@ -28,8 +28,24 @@ export function refoundingIn(evidence: ClusterEvidence): Refounding | undefined 
   // writes again.
   const recorded = loss?.foundedMs === undefined ? [] : [loss.foundedMs - 1];
   const past = { sightingsMs: [...withData, ...recorded], settledMs };
-  const hosts = nodes.map(node => ({ ...hostData(node), isAhead: isAhead(node, evidence) }));
+  const hosts = nodes
+    .filter(node => !isStrayFounder(node, evidence))
+    .map(node => ({ ...hostData(node), isAhead: isAhead(node, evidence) }));
   return findRefounding(hosts, votersOf(cluster.members).length, past);
+}
+
+/**
+ * True for a node that has started empty beside the cluster, and not in place of it: it has no vote there, or the
+ * cluster serves from older data.
+ */
+function isStrayFounder({ name, report }: NodeState, evidence: ClusterEvidence): boolean {
+  const { cluster, nodes } = evidence;
+  if (!report?.data.isFounder) return false;
+  if (memberOn(name, evidence)?.role === 'learner') return true;
+  const { owner, createdMs = 0 } = report.data;
+  if (!cluster.linearizable || owner?.clusterId === cluster.id) return false;
+  const serving = nodes.filter(node => memberOn(node.name, evidence)?.health === 'healthy');
+  return serving.some(node => (node.report?.data.createdMs ?? 0) < createdMs);
 }
 
 /** A database that is still being written may only be ahead because it was read after the cluster. */
