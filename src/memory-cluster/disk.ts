@@ -15,6 +15,8 @@ export type Entry = Content & {
   /** By default, the group has the same name as the owner. */
   readonly group?: string | undefined;
   readonly modifiedAtMs: number;
+  /** A change or a move keeps this time, and a copy gets a new one. */
+  readonly createdAtMs: number;
 };
 
 export const groupOf = ({ group, owner }: Entry): string => group ?? owner;
@@ -102,7 +104,7 @@ export class Disk {
   }
 
   write(path: string, content: Content, mode = 0o600, owner = 'root'): void {
-    this.set(path, { ...content, mode, owner, modifiedAtMs: this.#now() });
+    this.set(path, { ...content, mode, owner, modifiedAtMs: this.#now(), createdAtMs: this.#now() });
   }
 
   /** Writes a text file, creating its parent directories. */
@@ -111,7 +113,12 @@ export class Disk {
     this.write(path, { kind: 'text', text }, mode, owner);
   }
 
+  /** Creates or changes a file. */
   set(path: string, entry: Entry): void {
+    this.#put(path, { ...entry, createdAtMs: this.find(path)?.createdAtMs ?? this.#now() });
+  }
+
+  #put(path: string, entry: Entry): void {
     const name = plain(path);
     if (name !== '/') this.get(posix.dirname(name));
     this.#entriesFor(name).set(name, entry);
@@ -145,14 +152,15 @@ export class Disk {
     for (const name of [path, ...paths].map(plain)) this.#entriesFor(name).delete(name);
   }
 
-  /** Copies recursively, preserving modes and times. Files that exist only in `to` are kept. */
+  /** Copies recursively, preserving modes and times of change. Files that exist only in `to` are kept. */
   copy(from: string, to: string): void {
     this.set(to, this.get(from));
     for (const [name, entry] of this.below(from)) this.set(`${to}/${name}`, entry);
   }
 
   move(from: string, to: string): void {
-    this.copy(from, to);
+    this.#put(to, this.get(from));
+    for (const [name, entry] of this.below(from)) this.#put(`${to}/${name}`, entry);
     this.remove(from);
   }
 
@@ -170,7 +178,7 @@ export class Disk {
     if (mount.isMounted === isMounted) return;
     this.#mounts.set(path, { isMounted, hidden: this.below(path) });
     this.empty(path);
-    for (const [name, entry] of mount.hidden) this.set(`${path}/${name}`, entry);
+    for (const [name, entry] of mount.hidden) this.#put(`${path}/${name}`, entry);
   }
 
   /** Removes the contents of a directory. */

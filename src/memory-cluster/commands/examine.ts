@@ -70,12 +70,12 @@ function memberData(machine: Machine, directory: string, wal: string): readonly 
   const { disk } = machine;
   const find = (path: string) => (machine.mayRead(path) ? disk.find(path) : undefined);
   const [segment] = find(wal) ? disk.below(wal).values() : [];
-  const isEmptyStart = find(wal) !== undefined && find(wal)?.modifiedAtMs === machine.startedEmptyAtMs;
+  const isEmptyStart = find(wal) !== undefined && find(wal)?.createdAtMs === machine.startedEmptyAtMs;
   return [
     machine.mayRead(wal) ? '' : 'denied=yes',
     `wal=${segment ? bytesOf(segment).toString('hex') : ''}`,
     `written=${(find(`${directory}/member/snap/db`)?.modifiedAtMs ?? 0) / 1000}`,
-    `created=${(find(wal)?.modifiedAtMs ?? 0) / 1000}`,
+    `created=${(find(wal)?.createdAtMs ?? 0) / 1000}`,
     `empty-start=${isEmptyStart ? 'yes' : 'no'}`,
     disk.mountPoints.get(directory) === false ? `unmounted=${directory}` : '',
   ];

@@ -1,5 +1,6 @@
 // Simulates coreutils, find and rsync, with the options that quorate uses.
 import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { modeAfter } from '../../modules/files/file-mode.ts';
 import { type Disk, type Entry, groupOf } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
@@ -198,6 +199,9 @@ const find: Program = (words, shell) => {
 const RSYNC_OPTIONS =
   'archive hard-links acls xattrs delete sparse checksum dry-run itemize-changes info= no-inc-recursive';
 
+const isCopyOf = (source: Entry, copy: Entry | undefined): boolean =>
+  isDeepStrictEqual(source, { ...copy, createdAtMs: source.createdAtMs });
+
 const rsync: Program = (words, { machine: { disk } }) => {
   const { flags, operands } = optionsOf(words, RSYNC_OPTIONS);
   const [from = '', to = ''] = operands;
@@ -205,7 +209,7 @@ const rsync: Program = (words, { machine: { disk } }) => {
   const target = disk.find(to) ? disk.below(to) : new Map<string, Entry>();
   const surplus = flags.has('delete') ? [...target.keys()].filter(name => !source.has(name)) : [];
   if (flags.has('dry-run')) {
-    const differing = [...source].filter(([name, entry]) => target.get(name) !== entry);
+    const differing = [...source].filter(([name, entry]) => !isCopyOf(entry, target.get(name)));
     return lines([...surplus.map(name => `*deleting   ${name}`), ...differing.map(([name]) => `>fcst...... ${name}`)]);
   }
   for (const name of surplus) disk.remove(`${to}/${name}`);
