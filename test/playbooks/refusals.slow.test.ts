@@ -6,6 +6,7 @@ import {
   leadingServer,
   loseData,
   memberOn,
+  removeNode,
   stopForGood,
 } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
@@ -19,6 +20,8 @@ const healthy: Prepare = () => undefined;
 const learner: Prepare = cluster => addLearner(cluster, 'node004');
 const failed: Prepare = cluster => loseData(cluster, 'node003');
 const stopped: Prepare = cluster => stopForGood(cluster, 'node003');
+const backedUp: Prepare = cluster => runOn(cluster, 'backup-member', { node: 'node003' });
+const removed: Prepare = cluster => removeNode(cluster, 'node003');
 const off: Prepare = cluster => cluster.machine('node003').powerOff();
 const unstarted: Prepare = cluster => announceLearner(cluster, 'node004');
 const wrongUrl: Prepare = cluster =>
@@ -51,6 +54,16 @@ describe('after a refusal, the first of the next commands succeeds', () => {
     ['replace-failed-member -e node=node003', 3, stopped, 'its data is intact'],
     ['migrate-member -e from=node004 -e to=node003', 3, healthy, 'node004 is not a member, but node003 is'],
     ['migrate-member -e from=node003 -e to=node002', 3, healthy, 'node002 is already a voter'],
+    ['migrate-member -e from=node003 -e to=node002', 4, healthy, 'node002 is already a voter'],
+    ['migrate-member -e from=node003 -e to=node002', 3, backedUp, 'node002 is already a voter'],
+    ['migrate-member -e from=node003 -e to=node002', 4, backedUp, 'node002 is already a voter'],
+    ['migrate-member -e from=node003 -e to=node002', 3, removed, 'node002 is already a voter'],
+    [
+      'replace-failed-member -e node=node003 -e replacement=node002 -e despite_data=true',
+      3,
+      backedUp,
+      'node002 is already a voter',
+    ],
     ['replace-online-member -e node=node003', 3, healthy, 'this wipes the disk of node003'],
     [`replace-online-member -e node=node003 -e boot=${OTHER_BOOT}`, 3, healthy, 'has rebooted since'],
     [`replace-online-member -e node=node004 -e boot=${OTHER_BOOT}`, 3, learner, 'has rebooted since'],

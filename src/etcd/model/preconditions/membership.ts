@@ -202,7 +202,13 @@ export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situat
       run('If you swapped the two', 'migrate-member', { from: to, to: from }),
     );
   if (!isUnderWay) yield* needsMember(from, situation, to);
-  yield* needsNewVoter(to, from, situation, spare => run(`To use ${spare}`, 'migrate-member', { from, to: spare }));
+  // etcd adds no member beside a voter that is down, so that one has to be removed first.
+  const isDown = isVoter(from, situation) && !isHealthyVoter(from, situation);
+  yield* needsNewVoter(to, from, situation, spare =>
+    isDown
+      ? run(`To use ${spare}`, 'replace-failed-member', { node: from, replacement: spare, despite_data: true })
+      : run(`To use ${spare}`, 'migrate-member', { from, to: spare }),
+  );
   yield* needsEqualData(situation);
   yield* needsMembersOptions([to], situation);
   yield* needsRoomFor([to], situation, memberOn(from, situation) ? '' : from);

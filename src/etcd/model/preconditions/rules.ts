@@ -3,7 +3,7 @@
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../cluster.ts';
 import { describeNode } from '../node-table.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
-import { isFinishedVoter, isPartlyRemoved, stateOf } from './node-states.ts';
+import { isFinishedVoter, stateOf } from './node-states.ts';
 import {
   differingVoters,
   isVoter,
@@ -131,24 +131,30 @@ export function addition(node: string, { members }: StartingState): SuggestedAct
 }
 
 /**
- * Refuses a replacement node that is already a voter, because the cluster would lose `leaving` and gain nothing. That
- * does not apply if the nodes or the number of voters show that the exchange is half done.
+ * True if the voter on `node` has evidently been added in place of `leaving`. A stopped `leaving` proves nothing, and
+ * neither does the number of voters alone, because the name of the node may be mistyped in either case.
  */
+function isSuccessor(node: string, leaving: string, situation: StartingState): boolean {
+  if (situation.isRepeated || memberOn(node, situation)?.name === '') return true;
+  const isOdd = votersOf(situation.members).length % 2 === 1;
+  if (!isVoter(leaving, situation)) return isOdd || !isFinishedVoter(node, situation);
+  return !isOdd && situation.site.joining_nodes.join() === node;
+}
+
+/** Refuses a replacement node that is already a voter, because the cluster would lose `leaving` and gain nothing. */
 export function* needsNewVoter(
   node: string,
   leaving: string,
   situation: StartingState,
   withNode: (spare: string) => SuggestedAction,
 ): Refusals {
-  if (!isVoter(node, situation) || situation.isRepeated) return;
-  const voters = votersOf(situation.members).length;
-  const hasOneTooMany = voters > 2 && voters % 2 === 0;
-  if (hasOneTooMany || !isFinishedVoter(node, situation) || isPartlyRemoved(leaving, situation)) return;
-  const [spare] = spareNodes(situation);
+  if (!isVoter(node, situation) || isSuccessor(node, leaving, situation)) return;
+  const spares = spareNodes(situation, [leaving]);
+  const [spare] = spares;
   yield refusal(
-    `${node} is already a voter, so the cluster would lose ${leaving} without gaining a member. Nodes without etcd: ${listOf(spareNodes(situation))}`,
+    `${node} is already a voter, so the cluster would lose ${leaving} without gaining a member. Nodes without etcd: ${listOf(spares)}`,
     spare === undefined ? undefined : withNode(spare),
-    run('To shrink the cluster by one member', 'remove-member', { node: leaving }),
+    run(`If ${node} has already taken its place, or to shrink the cluster`, 'remove-member', { node: leaving }),
   );
 }
 
