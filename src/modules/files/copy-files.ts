@@ -1,3 +1,4 @@
+import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { fileRisk } from '../../core/guard.ts';
@@ -5,13 +6,13 @@ import type { Host, LocalFile, Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change, Observation } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
-import { withoutUndefined } from '../../core/without-undefined.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { plainPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
-import { permissionCommands, type WantedPermissions } from './file-permissions.ts';
-import { fileStatus } from './file-status.ts';
+import { directoryCommands, type NewDirectory, type WantedPermissions } from './file-permissions.ts';
+import { fileStatus, missingParents } from './file-status.ts';
 import {
+  directoryModeOf,
   type FileState,
   type FileToWrite,
   observeFile,
@@ -26,7 +27,7 @@ type Result = Static<typeof writeResult>;
 /** The state that `copy` finds on the host, for one file or for a whole directory. */
 export interface CopyState {
   /** Directories that do not exist yet, outermost first. */
-  readonly newDirectories: readonly { readonly path: string; readonly mode?: string }[];
+  readonly newDirectories: readonly NewDirectory[];
   /** Symbolic links that differ or do not exist yet. */
   readonly newLinks: readonly { readonly path: string; readonly target: string }[];
   readonly parts: readonly { readonly file: FileToWrite; readonly found: FileState; readonly differs: boolean }[];
@@ -82,26 +83,31 @@ export async function entriesOnHost(probe: Probe, directory: string): Promise<re
   );
 }
 
-const keptMode = ({ hostFile, mode }: Entry): string | undefined => (hostFile === undefined ? undefined : mode);
+/** Returns the mode of a directory that is copied. */
+function modeOfCopy(probe: Probe, { path, hostFile, mode }: Entry, wanted: FileToWrite): string | undefined {
+  if (hostFile === undefined) return directoryModeOf(wanted);
+  if (!isAsInAnsible(probe)) return directoryModeOf(wanted) ?? mode;
+  return path === '' && wanted.mode !== 'preserve' ? (wanted.mode ?? mode) : mode;
+}
 
 /** Compares a directory with the one at `dest`. `mode` is that of the files. */
 export async function observeDirectory(
   probe: Probe,
   { src = '', dest }: { readonly src?: string; readonly dest: string },
-  { mode, ...wanted }: FileToWrite,
+  wanted: FileToWrite,
   entries: readonly Entry[],
 ): Promise<Observation<CopyState, Result>> {
   const top = plainPath(src.endsWith('/') ? dest : `${dest}/${wanted.name}`);
   const below = entries.filter(one => one.isDirectory);
   const modes = new Map([
-    [top, undefined],
-    ...below.map(one => [plainPath(`${top}/${one.path}`), keptMode(one)] as const),
+    ...[...(await missingParents(probe, top)), top].map(path => [path, directoryModeOf(wanted)] as const),
+    ...below.map(one => [plainPath(`${top}/${one.path}`), modeOfCopy(probe, one, wanted)] as const),
   ]);
-  const newDirectories: CopyState['newDirectories'][number][] = [];
-  for (const [path, kept] of modes) {
+  const newDirectories: NewDirectory[] = [];
+  for (const [path, mode] of modes) {
     const status = await fileStatus(probe, path, true);
     if (status !== undefined && 'why' in status) return { kind: 'unknown', why: status.why };
-    if (status === undefined) newDirectories.push(kept === undefined ? { path } : { path, mode: kept });
+    if (status === undefined) newDirectories.push({ path, mode });
   }
   const newLinks: CopyState['newLinks'][number][] = [];
   for (const { path, target } of entries) {
@@ -111,7 +117,7 @@ export async function observeDirectory(
   }
   const files = entries.flatMap((one): readonly FileToWrite[] => {
     if (one.isDirectory || one.target !== undefined) return [];
-    const ownMode = mode === 'preserve' ? one.mode : mode;
+    const ownMode = wanted.mode === 'preserve' ? one.mode : wanted.mode;
     const part = { ...wanted, name: undefined, dest: `${top}/${one.path}` };
     const content: Pick<FileToWrite, 'bytes' | 'hostFile' | 'newMode'> = one.bytes
       ? { bytes: one.bytes }
@@ -151,30 +157,22 @@ export function risksOfCopy({ parts }: CopyState): readonly Risk[] {
   );
 }
 
-/** The owner, group and mode of the directories that a task creates. */
-type OfDirectories = Pick<WantedPermissions, 'owner' | 'group'> & { readonly directory_mode?: string };
-
 /** The commands that create directories and links. */
 function preparations(
   { newDirectories, newLinks }: CopyState,
-  { directory_mode: given, owner, group }: OfDirectories,
+  given: WantedPermissions,
 ): readonly (readonly string[])[] {
-  const modeOption = (directory?: { readonly mode?: string }) => {
-    const mode = given === undefined || given === 'preserve' ? directory?.mode : given;
-    return mode === undefined ? [] : ['-m', mode];
-  };
-  // A directory that keeps its mode gets a command of its own.
-  const groups = [...Map.groupBy(newDirectories, ({ path, mode }) => mode && path).values()];
-  const paths = newDirectories.map(({ path }) => path);
-  const ownership = withoutUndefined({ owner, group });
   return [
-    ...groups.map(group => ['mkdir', '-p', ...modeOption(group[0]), '--', ...group.map(({ path }) => path)]),
-    ...(paths.length > 0 ? permissionCommands(paths, ownership) : []),
+    ...directoryCommands(newDirectories, given),
     ...newLinks.map(({ path, target }) => ['ln', '-sfnT', '--', target, path]),
   ];
 }
 
-export async function writeCopy(host: Host, state: CopyState, given: OfDirectories): Promise<{ backup_file?: string }> {
+export async function writeCopy(
+  host: Host,
+  state: CopyState,
+  given: WantedPermissions,
+): Promise<{ backup_file?: string }> {
   const { parts } = state;
   for (const argv of preparations(state, given)) await runChecked(host, argv);
   let written: { backup_file?: string } = {};
@@ -184,7 +182,7 @@ export async function writeCopy(host: Host, state: CopyState, given: OfDirectori
 }
 
 /** Returns the shell commands for a copy, or none if one of the files cannot be typed. */
-export function stepsOfCopy(host: string, state: CopyState, given: OfDirectories): readonly ManualStep[] {
+export function stepsOfCopy(host: string, state: CopyState, given: WantedPermissions): readonly ManualStep[] {
   const { parts } = state;
   const steps = parts.map(({ file, found }) => stepsOfWriting(file, host, found));
   if (steps.some((one, i) => one.length === 0 && parts[i]?.found.same === false)) return [];

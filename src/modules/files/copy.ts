@@ -54,7 +54,7 @@ const params = Type.Object(
       Type.String({
         'x-quorate-mode': true,
         pattern: `${FILE_MODE.pattern}|^preserve$`,
-        description: 'The mode of new directories when a directory is copied.',
+        description: 'The mode of the directories that the task creates.',
       }),
     ),
     local_follow: Type.Boolean({

@@ -57,3 +57,23 @@ export function permissionCommands(
     ...(mode === undefined || ofLink ? [] : [['chmod', mode, '--', ...paths]]),
   ];
 }
+
+/** A directory that a task creates. Without a mode, the umask decides. */
+export interface NewDirectory {
+  readonly path: string;
+  readonly mode?: string | undefined;
+}
+
+/** Returns the commands that create directories, which must be listed outermost first. */
+export function directoryCommands(directories: readonly NewDirectory[], { owner, group }: WantedPermissions): Commands {
+  if (directories.length === 0) return [];
+  const commands: string[][] = [];
+  for (const [index, { path, mode }] of directories.entries()) {
+    // Neighbours with the same mode share one command.
+    if (index === 0 || directories[index - 1]?.mode !== mode)
+      commands.push(['mkdir', '-p', ...(mode === undefined ? [] : ['-m', mode]), '--']);
+    commands.at(-1)?.push(path);
+  }
+  const paths = directories.map(({ path }) => path);
+  return [...commands, ...permissionCommands(paths, { owner, group })];
+}

@@ -6,7 +6,7 @@ import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.t
 import { isSystemDirectory, plainPath } from '../common/paths.ts';
 import { modeAfter } from './file-mode.ts';
 import type { WantedPermissions } from './file-permissions.ts';
-import { type FileStatus, fileStatus } from './file-status.ts';
+import { type FileStatus, fileStatus, missingParents } from './file-status.ts';
 
 /** The parameters of `file` that decide what must be read. */
 interface Wanted extends WantedPermissions {
@@ -113,12 +113,6 @@ async function isSameFile(
   const isSame = status !== undefined && source.inode === status.inode && source.device === status.device;
   if (isSame || status === undefined || force) return isSame;
   throw new Failure('task-failed', `${path} on ${probe.name} is another file; \`force\` replaces it`);
-}
-
-async function missingParents(probe: Probe, path: string): Promise<readonly string[]> {
-  const parent = plainPath(path).replace(/\/[^/]*$/, '');
-  if (parent === '' || (await fileStatus(probe, parent, true)) !== undefined) return [];
-  return [...(await missingParents(probe, parent)), parent];
 }
 
 /** Counts the entries below a directory that don't have the wanted permissions. A link has an owner, and no mode. */

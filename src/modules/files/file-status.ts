@@ -1,5 +1,6 @@
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { plainPath } from '../common/paths.ts';
 
 /** The output of `stat` for a file. Times are in seconds since the epoch. */
 export interface FileStatus {
@@ -55,4 +56,11 @@ export async function fileStatus(
   const nameOr = (name: string, id: number) => (name === 'UNKNOWN' ? String(id) : name);
   const names = { owner: nameOr(owner, uid), group: nameOr(group, gid) };
   return { type, mode, ...names, uid, gid, size, inode, device, links, atime, mtime, ctime };
+}
+
+/** Returns the directories above a path that do not exist, outermost first. */
+export async function missingParents(probe: Probe, path: string): Promise<readonly string[]> {
+  const parent = plainPath(path).replace(/\/?[^/]*$/, '');
+  if (parent === '' || (await fileStatus(probe, parent, true)) !== undefined) return [];
+  return [...(await missingParents(probe, parent)), parent];
 }

@@ -17,8 +17,15 @@ import { HOST_PATH } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { MAX_TEXT_BYTES, withTexts } from '../common/texts.ts';
 import { permissionParams } from './file-params.ts';
-import { modeArgument, permissionChanges, permissionCommands, type WantedPermissions } from './file-permissions.ts';
-import { type FileStatus, fileStatus } from './file-status.ts';
+import {
+  directoryCommands,
+  modeArgument,
+  type NewDirectory,
+  permissionChanges,
+  permissionCommands,
+  type WantedPermissions,
+} from './file-permissions.ts';
+import { type FileStatus, fileStatus, missingParents } from './file-status.ts';
 import { checksumOf } from './stat.ts';
 
 /** The parameters that `copy` and `template` share. */
@@ -80,6 +87,7 @@ export interface FileToWrite extends WantedPermissions {
   readonly isPrivate: boolean;
   /** The mode for a new file if the task does not specify one. */
   readonly newMode?: string;
+  readonly directory_mode?: string;
   readonly force: boolean;
   readonly follow: boolean;
   readonly backup: boolean;
@@ -93,8 +101,8 @@ export interface FileState {
   readonly path: string;
   /** The existing file's status, or undefined if there is no such file. */
   readonly status: FileStatus | undefined;
-  /** The parent directory, if it must be created first. */
-  readonly newDirectory?: string | undefined;
+  /** The directories above the file that must be created first. */
+  readonly newDirectories?: readonly NewDirectory[] | undefined;
   readonly same: boolean;
   /** The SHA-256 of the new content. */
   readonly wanted: string;
@@ -104,6 +112,9 @@ export interface FileState {
   readonly mode: string;
 }
 
+export const directoryModeOf = ({ directory_mode }: FileToWrite): string | undefined =>
+  directory_mode === 'preserve' ? undefined : directory_mode;
+
 /** Compares the file on the host with the one to write. */
 export async function observeFile(
   probe: Probe,
@@ -111,7 +122,7 @@ export async function observeFile(
 ): Promise<Observation<FileState, Static<typeof writeResult>>> {
   const target = await findTarget(probe, given.dest, given.name, given.follow);
   if ('why' in target) return { kind: 'unknown', why: target.why };
-  const { path, status, newDirectory } = target;
+  const { path, status, missing } = target;
   if (status !== undefined && status.type !== 'file' && status.type !== 'link') {
     throw new Failure('task-failed', `${path} on ${probe.name} is not a regular file but a ${status.type}`);
   }
@@ -135,7 +146,7 @@ export async function observeFile(
     wanted,
     lines,
     mode,
-    newDirectory,
+    newDirectories: missing?.map(directory => ({ path: directory, mode: directoryModeOf(given) })),
   };
   const [content, ...others] = isKept ? [] : changesFrom(found, given);
   const changes =
@@ -165,12 +176,12 @@ export function risksOfWriting(
 
 /** Validates the new content, backs up the old file if requested, and replaces the file atomically. */
 export async function writeFile(host: Host, given: FileToWrite, found: FileState): Promise<{ backup_file?: string }> {
-  const { path, status, same, mode, newDirectory } = found;
+  const { path, status, same, mode, newDirectories = [] } = found;
   const { bytes, hostFile = '', validate } = given;
   if (!same && validate !== undefined) await checkContent(host, validate, given);
   const kept = given.backup && status !== undefined && !same ? backupPath(path, host.clock.now()) : '';
   if (kept !== '') await runChecked(host, ['cp', '-p', '--', path, kept]);
-  if (newDirectory !== undefined) await runChecked(host, ['mkdir', '-p', '--', newDirectory]);
+  for (const argv of directoryCommands(newDirectories, given)) await runChecked(host, argv);
   if (!same) {
     if (bytes) {
       await host.writeFile(path, bytes, Number.parseInt(mode, 8));
@@ -201,7 +212,7 @@ const MAX_TYPED_LENGTH = 500;
  * from another machine.
  */
 export function stepsOfWriting(given: FileToWrite, host: string, found: FileState): readonly ManualStep[] {
-  const { path, status, same, mode, newDirectory } = found;
+  const { path, status, same, mode, newDirectories = [] } = found;
   const { bytes, hostFile, backup, isTyped } = given;
   const text = bytes && isTyped ? new TextDecoder().decode(bytes) : undefined;
   if (!same && hostFile === undefined && (text === undefined || text.length > MAX_TYPED_LENGTH)) return [];
@@ -212,14 +223,14 @@ export function stepsOfWriting(given: FileToWrite, host: string, found: FileStat
       : `cp -- ${shellCommand([hostFile])} ${to}`;
   const commands = [
     ...(backup && status !== undefined && !same ? [`cp -p -- ${to} ${to}.$$.$(date -u +%F@%T)~`] : []),
-    ...(newDirectory === undefined ? [] : [shellCommand(['mkdir', '-p', '--', newDirectory])]),
+    ...directoryCommands(newDirectories, given).map(shellCommand),
     ...(same ? [] : [written]),
     ...permissionCommands([path], { ...ownership(given, status), mode }).map(shellCommand),
   ];
   return commands.map(command => ({ host, command }));
 }
 
-type Target = Pick<FileState, 'path' | 'status' | 'newDirectory'>;
+type Target = Pick<FileState, 'path' | 'status'> & { readonly missing?: readonly string[] };
 
 /**
  * Resolves the path to write. It is inside `dest` if that is a directory. With `follow`, a link resolves to its target.
@@ -233,7 +244,8 @@ async function findTarget(
   const isDirectoryName = dest.endsWith('/') && name !== undefined;
   const found = await fileStatus(probe, dest, isDirectoryName);
   if (found !== undefined && 'why' in found) return found;
-  if (found === undefined && isDirectoryName) return { path: `${dest}${name}`, status: undefined, newDirectory: dest };
+  if (found === undefined && isDirectoryName)
+    return { path: `${dest}${name}`, status: undefined, missing: [...(await missingParents(probe, dest)), dest] };
   const end = found?.type === 'link' ? await fileStatus(probe, dest, true) : found;
   if (end !== undefined && 'why' in end) return end;
   if (end?.type === 'directory' && name !== undefined) {

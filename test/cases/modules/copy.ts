@@ -319,6 +319,7 @@ export const cases: readonly ModuleCase[] = [
     params: { dest: '/srv', src: 'd', mode: '0600', directory_mode: '0700' },
     localFiles: { src: { sub: null, 'sub/a': 'hello\n' } },
     hosts: on({
+      [look('/srv')]: folder,
       [look('/srv/d')]: { ...gone, later: [{ stdout: folder }] },
       [look('/srv/d/sub')]: { ...gone, later: [{ stdout: folder }] },
       [ask('/srv/d/sub/a')]: { ...gone, later: [{ stdout: there('600') }] },
