@@ -6,11 +6,11 @@ import { ensureImage } from '../src/lab/image/image.ts';
 import { STACK_NAMES, USUAL_STACK } from '../src/lab/kubeadm/layout.ts';
 import { thisMachine, thisProcess } from '../src/lab/machine.ts';
 import { installMissing, labRequirements, type Missing } from '../src/lab/requirements.ts';
+import { installFromConda } from './conda.ts';
 import { isInstalled } from './find-program.ts';
 import { installKubernetes } from './kubernetes.ts';
 import { NEEDS, type Step } from './programs.ts';
 import { installPromtool } from './promtool.ts';
-import { installS3Server } from './s3-server.ts';
 
 const machine = thisMachine({
   packageRoot: fileURLToPath(new URL('..', import.meta.url)),
@@ -34,13 +34,18 @@ function lackingPackages(steps: readonly Step[]): Missing[] {
   return [...names].map(name => ({ what: name, remedy: `apt-get install ${name}`, debianPackage: name }));
 }
 
-/** Fetches the programs that only run on the hosts of a practice cluster, and so are on no PATH here. */
+/** Fetches the programs that are not installed as Debian packages, and so are on no PATH here. */
 async function installFromOtherSources(steps: readonly Step[]): Promise<readonly Missing[]> {
   if (steps.includes('full')) {
     await installPromtool(machine);
-    return [...(await installKubernetes(machine, STACK_NAMES)), ...(await installS3Server(machine))];
+    return [
+      ...(await installKubernetes(machine, STACK_NAMES)),
+      ...(await installFromConda(machine, ['seaweedfs', 'check-jsonschema'])),
+    ];
   }
-  return steps.includes('e2e') ? await installKubernetes(machine, [USUAL_STACK]) : [];
+  const validator = steps.includes('integration') ? await installFromConda(machine, ['check-jsonschema']) : [];
+  const kubernetes = steps.includes('e2e') ? await installKubernetes(machine, [USUAL_STACK]) : [];
+  return [...validator, ...kubernetes];
 }
 
 /**

@@ -30,7 +30,7 @@ const playbook = (...lines: string[]) => `${line}- hosts: all\n  tasks:\n    ${l
 
 describe('in a playbook, the editor', () => {
   test('finds nothing in what quorate new writes', async () => {
-    expect(line).toMatch(/^# yaml-language-server: \$schema=file:\/\/.*\/schemas\/playbook\.schema\.json\n$/);
+    expect(line).toBe('# yaml-language-server: $schema=.schemas/playbook.schema.json\n');
     for (const file of [
       'mine.yml',
       'hosts.yml',

@@ -61,7 +61,7 @@ describe('quorate new playbook', () => {
 
 test.each([
   ['/site', 'ops/a.yml', '../node_modules/quorate/dist/schemas/tasks.schema.json'],
-  ['/site/ops', 'a.yml', 'file:///site/node_modules/quorate/dist/schemas/tasks.schema.json'],
+  ['/site/ops', 'a.yml', '.schemas/tasks.schema.json'],
 ])('in %s, %s finds its schema at %s', (cwd, file, address) => {
   const line = schemaLine({ cwd, packageRoot: '/site/node_modules/quorate' }, file, 'tasks');
   expect(line).toBe(`# yaml-language-server: $schema=${address}\n`);

@@ -58,16 +58,31 @@ describe('the schemas for validators reject what the schema for editors rejects'
     'include_procedure: add-member',
     '{ include_procedure: add-member, inputs: { node: node003, evn: true } }',
     '{ include_procedure: add-member, inputs: { node: node003, even: [true] } }',
-    'systemd_check: { state: active }',
-    'ansible.builtin.template: { src: a }',
-    '{ block: [ping: ], rescue: [{ block: [template: { src: a }] }] }',
-    'lineinfile: { path: /a, lin: b }',
-    'ansible.posix.sysctl: { nme: a }',
-    'community.general.ini_file: { path: /a, backup: perhaps }',
+    'systemd_check: { unit: etcd, stat: active }',
+    'ansible.builtin.lineinfile: { path: /a, line: b, loop: [a] }',
+    'ansible.posix.sysctl: { name: a, when: b }',
   ])('%s', text => {
     const task = parse(text);
     const verdicts = [editorAccepts(play(task)), accepts(play(task)), acceptsTasks([task])];
     expect(verdicts).toEqual([false, false, false]);
+  });
+
+  test.each([
+    'systemd_check: { state: active }',
+    'ansible.builtin.template: { src: a }',
+    '{ block: [ping: ], rescue: [{ block: [template: { src: a }] }] }',
+  ])('except in a file of tasks, whose play may have defaults: %s', text => {
+    const task = parse(text);
+    expect([editorAccepts(play(task)), accepts(play(task)), acceptsTasks([task])]).toEqual([false, false, true]);
+  });
+
+  test.each([
+    'lineinfile: { path: /a, lin: b }',
+    'ansible.posix.sysctl: { nme: a }',
+    'community.general.ini_file: { path: /a, backup: perhaps }',
+  ])('except what a newer version of the module may take: %s', text => {
+    const task = parse(text);
+    expect([editorAccepts(play(task)), accepts(play(task)), acceptsTasks([task])]).toEqual([false, true, true]);
   });
 
   test('except a choice that a newer collection has', () => {
@@ -183,11 +198,16 @@ test('forms that are rarely written are sound and valid', async () => {
     - systemd_check: { unit: etcd, state: '{% if check_mode %}active{% else %}inactive{% endif %}' }
     - ansible.builtin.include_tasks: tasks.yml
       with_items: [1]
+    - include_tasks: tasks.yml
+      args: { apply: { run_once: true } }
+    - import_role: { name: a }
+      args: { tasks_from: main }
     - ansible.legacy.ping:
 - ansible.builtin.import_playbook: other.yml
 `;
   expect(await isSound(text)).toBe(true);
   accepts(parse(text));
   expect(accepts.errors).toBeNull();
+  expect(accepts(play({ ping: null, connection: 'network_cli' }))).toBe(true);
   expect(accepts(play({ docker_image: { name: 'a' } }))).toBe(true);
 });

@@ -1,10 +1,12 @@
 // What the pages in docs/lint show is what is printed; the files for CI are run as their makers run them.
-import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { condaPrefix } from '../../scripts/conda.ts';
 import { configSchema } from '../../src/lint/config-schema.ts';
 import { readConfig } from '../../src/lint/read-config.ts';
 import { checker, plainSchema, schemaCompiler } from '../../src/sdk/custom/params.ts';
@@ -99,20 +101,40 @@ async function run(said: string, cwd: string): Promise<Printed> {
   return { printed: `${changes}${stderr}${count}`.trimEnd(), exitCode };
 }
 
-/** Wrong tasks, each with the line and the message that the recipe for a plain validator prints. */
+/** Wrong tasks, each with the place below the task and the words of the validator's first message. */
 const WRONG_TASKS = [
-  ['ping:\n      registr: answer', '4: registr is not allowed here'],
-  ['name: Nothing', '3: A task has exactly one module.'],
-  ['ping:\n      debug:', '3: ping is not allowed here'],
-  ['include_procedure: add-membr', '3: include_procedure: add-membr must be equal to one of the allowed values'],
-  ['include_procedure: add-member\n      inputs: { node: a, evn: true }', '4: evn is not allowed here'],
-  ['lineinfile:\n        path: /a\n        lin: b', '5: lin is not allowed here'],
-  ['systemd_check: { state: active }', "3: systemd_check must have required property 'unit'"],
-  [
-    'block:\n        - file: { path: /a, state: directry }',
-    '4: state: directry must be equal to one of the allowed values',
-  ],
+  ['ping:\n      registr: answer', '.registr', 'no such keyword or module'],
+  ['name: Nothing', '', 'A task has exactly one module.'],
+  ['ping:\n      debug:', '', 'A task has exactly one module.'],
+  ['include_procedure: add-membr', '.include_procedure', "'add-membr' is not one of ['add-member'"],
+  ['include_procedure: add-member\n      inputs: { node: a, evn: true }', '.inputs', "'evn' was unexpected"],
+  ['lineinfile:\n        path: /a\n        when: b', '.lineinfile.when', 'This is a keyword of the task'],
+  ['systemd_check: { state: active }', '.systemd_check', "'unit' is a required property"],
+  ['block:\n        - file: { path: /a, state: directry }', '.block[0].file.state', "'directry' is not one of"],
 ] as const;
+
+/** Runs the manual's command on its example, on the wrong tasks, and on a sound playbook with a module in `library/`. */
+async function expectUsefulMessages(command: string, folder: string): Promise<void> {
+  const writePlay = (name: string, task: string) =>
+    writeFile(join(folder, `plays/${name}.yml`), `- hosts: all\n  tasks:\n    - ${task}\n`);
+  await mkdir(join(folder, 'library'));
+  await writeFile(join(folder, 'library/rack_power.py'), '');
+  await writeFile(join(folder, 'playbook.schema.json'), (await quorate(['schema'], folder)).stdout);
+  await writePlay('sound', 'rack_power: { rack: 1 }');
+  for (const [index, [task]] of WRONG_TASKS.entries()) await writePlay(`wrong-${index}`, task);
+
+  const PATH = [join(condaPrefix('check-jsonschema'), 'bin'), process.env.PATH].join(delimiter);
+  const { exitCode, stdout } = await execa('sh', ['-c', command], { cwd: folder, env: { PATH }, reject: false });
+  const firstMessageOf = (name: string) => stdout.split('\n').find(line => line.includes(`plays/${name}.yml::`));
+  expect(exitCode).toBe(1);
+  expect(firstMessageOf('sound')).toBeUndefined();
+  expect(firstMessageOf('site')).toMatch(/\$\[0\]\.tasks\[0\]\.debgu: .*no such keyword or module/);
+  for (const [index, [, place, message]] of WRONG_TASKS.entries()) {
+    expect(firstMessageOf(`wrong-${index}`)).toContain(`$[0].tasks[0]${place}: `);
+    expect(firstMessageOf(`wrong-${index}`)).toContain(message);
+  }
+  expect(stdout).not.toContain('Best Match');
+}
 
 const runners = { action, run };
 const isRunner = (kind: string): kind is keyof typeof runners => Object.hasOwn(runners, kind);
@@ -128,23 +150,16 @@ describe.each(['docs/lint/linting.md', 'docs/lint/ci.md', 'docs/lint/schemas.md'
   }
 
   // test/e2e/install.test.ts runs the job.
-  test.each(blocks.filter(({ kind }) => !['file', 'job'].includes(kind)).map(block => [block.kind, block] as const))(
+  test.for(blocks.filter(({ kind }) => !['file', 'job'].includes(kind)).map(block => [block.kind, block] as const))(
     '%s',
-    async (kind, { said, text }) => {
+    async ([kind, { said, text }], { skip }) => {
       if (isRunner(kind)) {
         const { printed, exitCode } = await runners[kind](said, folder);
         expect(`${printed}\n`).toBe(text);
         expect(exitCode).toBe(/[1-9]\d* errors?/.test(printed) ? 3 : 0);
       } else if (kind === 'validate') {
-        await copyFile('schemas/playbook.schema.json', join(folder, 'playbook.schema.json'));
-        const validate = () => step(['sh', '-c'], text, folder, { NODE_PATH: join(packageRoot, 'node_modules') });
-        expect(await validate()).toEqual({ exitCode: 1, printed: 'plays/site.yml:3: debgu is not allowed here' });
-        await writeFile(join(folder, 'plays/site.yml'), '- hosts: all\n  tasks:\n    - ping:\n');
-        expect(await validate()).toEqual({ exitCode: 0, printed: '' });
-        for (const [index, [task]] of WRONG_TASKS.entries())
-          await writeFile(join(folder, `plays/wrong-${index}.yml`), `- hosts: all\n  tasks:\n    - ${task}\n`);
-        const lines = WRONG_TASKS.map(([, message], index) => `plays/wrong-${index}.yml:${message}`);
-        expect(await validate()).toEqual({ exitCode: 1, printed: lines.join('\n') });
+        skip(!existsSync(condaPrefix('check-jsonschema')) && process.env.CI !== 'true', 'check-jsonschema is missing');
+        await expectUsefulMessages(text, folder);
       } else {
         expect(kind).toBe('config');
         const validate = checker(schemaCompiler().compile(plainSchema(configSchema)));

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { copyFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { parseDocument } from 'yaml';
-import { S3_SERVER } from '../../scripts/s3-server.ts';
+import { condaPrefix } from '../../scripts/conda.ts';
 import { MANIFEST } from '../../src/host/scripts/find-api-server.ts';
 import { hostOf, mustReadRecord } from '../../src/lab/record.ts';
 import { untilApiServerIsReady } from './kubeadm-lab.ts';
@@ -28,7 +28,7 @@ const CREDENTIALS = { accessKey: 'practice', secretKey: 'practice-secret' };
 
 /** Starts an S3 server on the head node, and gives the head node a remote `offsite` there. */
 export async function useS3AsRemote(lab: TestLab): Promise<void> {
-  await install(lab, ['headnode'], [S3_SERVER]);
+  await install(lab, ['headnode'], [`${condaPrefix('seaweedfs')}/bin/weed`]);
   const { ip } = hostOf(await mustReadRecord(lab.paths, lab.name), 'headnode');
   const identities = [{ name: 'schedule', credentials: [CREDENTIALS], actions: ['Admin', 'Read', 'Write', 'List'] }];
   await lab.must('headnode', ['sh', '-c', 'mkdir -p /srv/s3; cat > /srv/s3.json'], JSON.stringify({ identities }));

@@ -46,7 +46,7 @@ export async function newPlaybook(io: Io, given: string, folder: string): Promis
   ] as const;
   const width = Math.max(...next.map(([command]) => command.length)) + 4;
   const lines = next.map(([command, about]) => `${command.padEnd(width)}${about}\n`);
-  return await writeNew(io, files, lines.join(''), [join(folder, `${name}.yaml`)]);
+  return await writeNew(io, files, lines.join(''), [join(folder, `${name}.yaml`)], ['playbook', 'test', 'inventory']);
 }
 
 const playbookText = (name: string, typed: string): string => `# Restarts etcd on one member, if the cluster is healthy.

@@ -34,7 +34,7 @@ In a play of a playbook beside ${folder}/:
     - role: ${name}
       ${path}: /tmp/${name}
 `;
-  return await writeNew(io, files, next, [dir]);
+  return await writeNew(io, files, next, [dir], ['tasks', 'argument-specs']);
 }
 
 const tasksText = (name: string, path: string): string => `- name: There is {{ ${path} }}

@@ -4,6 +4,7 @@ import type { Module } from '../../core/module.ts';
 import { didYouMean } from '../../language/hints/did-you-mean.ts';
 import { modules } from '../../modules/index.ts';
 import { exit, type Io } from '../io.ts';
+import { libraryModulesOf } from '../load/ansible-modules.ts';
 import { findModules, missingFolders } from '../load/own-modules.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { schemaText } from '../reference/schema-text.ts';
@@ -11,7 +12,7 @@ import { isSchemaName, publishedSchema, schemas } from '../reference/schemas.ts'
 
 /**
  * Implements `quorate schema [NAME]`: prints a JSON Schema that includes the custom modules in modules/ and in
- * `folders`. `--list` lists the schemas.
+ * `folders`, and the Ansible modules in library/. `--list` lists the schemas.
  */
 export async function schemaCommand(
   io: Io,
@@ -30,7 +31,11 @@ export async function schemaCommand(
   }
   const own = await ownModules(io, options.modules ?? []);
   if (!own) return exit.invalid;
-  const variant = { playbooks: resolve(io.packageRoot, 'playbooks'), isForEditors: options.editor };
+  const variant = {
+    playbooks: resolve(io.packageRoot, 'playbooks'),
+    isForEditors: options.editor,
+    libraryModules: await libraryModulesOf(io),
+  };
   io.out.write(schemaText(publishedSchema(name, [...modules, ...own], variant)));
   return exit.done;
 }

@@ -90,6 +90,11 @@ function ansibleNames(configured: readonly string[]): (name: string, folders: re
   };
 }
 
+/** Returns the names of the Ansible modules that the project in the working directory and its roles bring along. */
+export async function libraryModulesOf(io: Io): Promise<readonly string[]> {
+  return [...(await namesInLibraries([io.cwd, join(io.cwd, 'playbooks')], librariesOf(io)))].toSorted();
+}
+
 async function namesInLibraries(
   folders: readonly string[],
   configured: readonly string[],

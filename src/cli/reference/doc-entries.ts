@@ -165,9 +165,11 @@ async function shippedPlaybooks(io: Io): Promise<readonly DocEntry[]> {
   const folder = join(io.packageRoot, 'playbooks');
   const files = (await readdir(folder)).filter(file => file.endsWith('.yml'));
   return await Promise.all(
-    files.map(async file =>
-      playbookEntry(io, file.slice(0, -'.yml'.length), await readFile(join(folder, file), 'utf8')),
-    ),
+    files.map(async file => {
+      const [name, path] = [file.slice(0, -'.yml'.length), join(folder, file)];
+      const origin = `\nIts file is \`${path}\`. To add steps of your own, call it with \`include_procedure: ${name}\`.\n`;
+      return playbookEntry(io, name, await readFile(path, 'utf8'), origin);
+    }),
   );
 }
 
@@ -177,7 +179,7 @@ export async function playbookAt(io: Io, path: string): Promise<DocEntry | undef
   return text === undefined ? undefined : playbookEntry(io, path, text);
 }
 
-function playbookEntry(io: Io, name: string, text: string): DocEntry {
+function playbookEntry(io: Io, name: string, text: string, origin = ''): DocEntry {
   const head = headOf(text);
   const read = async (): Promise<Playbook | undefined> => {
     const { value, diagnostics } = await loadPlaybook(io, name);
@@ -194,7 +196,7 @@ function playbookEntry(io: Io, name: string, text: string): DocEntry {
       const inputs = playbook && inputsReference(playbook);
       return inputs === undefined
         ? undefined
-        : `## ${name}\n\n${asMarkdown(head)}\n${inputs === '' ? '' : `\n${inputs}`}`;
+        : `## ${name}\n\n${asMarkdown(head)}\n${origin}${inputs === '' ? '' : `\n${inputs}`}`;
     },
     snippet: async () => {
       const playbook = await read();

@@ -28,6 +28,7 @@ import { ansibleArgs, ansibleModules } from './ansible-reference.ts';
 import { ofKeywords, text } from './keyword-schema.ts';
 import { argsOf, ref, requiredNamesOf, valueDefs } from './module-schema.ts';
 import type { ProcedureInputs } from './procedure-inputs.ts';
+import { forbidden } from './schema-dialects.ts';
 import { withSharedDefinitions } from './shared-definitions.ts';
 
 const jsonTypes: Readonly<Record<string, Schema>> = { type: { enum: paramTypes }, items: { $ref: '#/$defs/param' } };
@@ -49,17 +50,18 @@ const havingAnyForm = (key: string): Schema => ({
 });
 
 const loops: Schema = { '^with_[\\w.]+$': {} };
+const args: Schema = { '^args$': { type: 'object' } };
 
 /**
  * The kinds of step other than tasks and blocks, keyed by the keyword that identifies them. Each has its keywords and
  * the other keys that it accepts.
  */
 const kinds: Readonly<Record<string, readonly [Keywords, Schema]>> = {
-  include_tasks: [includeKeywords, loops],
-  import_tasks: [importKeywords, {}],
+  include_tasks: [includeKeywords, { ...loops, ...args }],
+  import_tasks: [importKeywords, args],
   include_procedure: [procedureKeywords, loops],
-  include_role: [includeRoleKeywords, loops],
-  import_role: [importRoleKeywords, {}],
+  include_role: [includeRoleKeywords, { ...loops, ...args }],
+  import_role: [importRoleKeywords, args],
   // Ansible accepts all keywords of tasks here.
   meta: [{ ...handlerKeywords, ...metaKeywords }, {}],
 };
@@ -70,6 +72,8 @@ const OLDER_FORMS = `^(action|local_action|(${PREFIX})?include)$`;
 /** The modules and procedures that a schema describes. */
 export interface Vocabulary {
   readonly modules: readonly Module[];
+  /** The Ansible modules in the project's `library/`, whose parameters are not known. */
+  readonly libraryModules: readonly string[];
   /** If true, a task need not have exactly one module, because it may be half typed. */
   readonly isForEditors: boolean;
   readProcedures(): readonly ProcedureInputs[];
@@ -87,7 +91,7 @@ function requiredParameters(modules: readonly Module[]): Schema {
 
 /**
  * Returns a schema under which the tasks of a play or a step are complete. It passes over those that can get parameters
- * from `args` or `module_defaults`.
+ * from `args` or `module_defaults`. A file of tasks is never held to it, because its play may have such defaults.
  */
 function completeTasks(modules: readonly Module[]): Schema {
   const keywords = Object.entries({ ...playKeywords, ...blockKeywords });
@@ -111,7 +115,9 @@ function withProcedures(call: ReturnType<typeof ofKeywords>, procedures: readonl
   return { ...call, properties: { ...call.properties, include_procedure: name }, allOf: procedures.map(inputsOf) };
 }
 
-function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
+const ONE_MODULE = 'A task has exactly one module.';
+
+function taskDefs({ modules, libraryModules, isForEditors }: Vocabulary): Schema {
   const others = ansibleModules(modules);
   const names = [...modules, ...others].map(({ name }) => name);
   const short = names.filter(name => !name.includes('.'));
@@ -134,9 +140,11 @@ function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
     ...Object.fromEntries(unoffered),
   };
   // Ajv refuses a pattern that matches one of the properties.
-  const otherModules = `^(?!(${Object.keys(properties).join('|')})$)((${PREFIX})?(${ansibleModulePattern()})|(?!${PREFIX})\\w+(\\.\\w+){2,})$`;
+  const otherModules = `^(?!(${Object.keys(properties).join('|')})$)((${PREFIX})?(${[ansibleModulePattern(), ...libraryModules].join('|')})|(?!${PREFIX})\\w+(\\.\\w+){2,})$`;
   const ofCollections = { properties: refs(names.filter(name => name.includes('.'))) };
-  const alone = (name: string): Schema => ({ propertyNames: { anyOf: [ref('taskKeyword'), { const: name }] } });
+  const alone = (name: string): Schema => ({
+    propertyNames: { anyOf: [forbidden(ONE_MODULE), ref('taskKeyword'), { const: name }] },
+  });
   return {
     task: {
       ...task,
@@ -148,11 +156,10 @@ function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
       type: 'string',
       pattern: `^(${Object.keys({ ...handlerKeywords, ...withoutEffect }).join('|')}|with_.*)$`,
     },
-    completeTasks: completeTasks(modules),
     oneModule: {
-      description: 'A task has exactly one module.',
+      description: ONE_MODULE,
       type: 'object',
-      not: { propertyNames: ref('taskKeyword') },
+      not: { description: ONE_MODULE, propertyNames: ref('taskKeyword') },
       dependentSchemas: Object.fromEntries(short.map(name => [name, alone(name)])),
     },
     ...Object.fromEntries(others.map(({ name, traits }) => [`module.${name}`, ansibleArgs(traits, isForEditors)])),
@@ -203,11 +210,11 @@ export function playbookSchema(vocabulary: Vocabulary): Schema {
     type: 'array',
     ...choose(
       { contains: { anyOf: [having('hosts'), isImport] } },
-      { items: choose(isImport, ref('importPlaybook'), ref('play')) },
+      { items: choose(isImport, ref('importPlaybook'), { allOf: [ref('play'), ref('completeTasks')] }) },
       { items: { type: 'object', ...ref('step'), properties: starters } },
     ),
-    items: ref('completeTasks'),
     $defs: {
+      completeTasks: completeTasks(vocabulary.modules),
       play: { ...ofKeywords(playKeywords, { '^user$': ref('scalar') }), required: ['hosts'] },
       importPlaybook: ofKeywords(importPlaybookKeywords, { [prefixed('import_playbook')]: text }),
       param: { type: 'object', properties: Object.fromEntries(param), additionalProperties: false },
@@ -224,7 +231,7 @@ export function tasksSchema(vocabulary: Vocabulary): Schema {
     title: 'Tasks of quorate',
     description: 'A list of tasks, as a playbook or a role enters it.',
     type: ['array', 'null'],
-    items: { allOf: [ref('step'), ref('completeTasks')] },
+    items: ref('step'),
     $defs: stepDefs(vocabulary),
   });
 }

@@ -40,15 +40,15 @@ export const shapes: Readonly<Record<Shape, Schema>> = {
   'become-method': { enum: ['sudo'] },
   args: { type: 'object' },
   strategy: orExpression({ enum: ['linear', 'free', 'host_pinned'] }),
-  roles: { type: 'array', items: { anyOf: [{ type: 'string' }, { $ref: '#/$defs/roleEntry' }] } },
+  roles: { type: 'array', items: { anyOf: [{ $ref: '#/$defs/roleEntry' }, { type: 'string' }] } },
   role: { $ref: '#/$defs/roleFile' },
   'included-role': { $ref: '#/$defs/includedRole' },
   apply: { $ref: '#/$defs/apply' },
   connection: { enum: ['ssh', 'local'] },
   'module-defaults': { type: 'object', additionalProperties: { type: ['object', 'null'] } },
   environment: orExpression({ type: ['object', 'array'] }),
-  include: { anyOf: [{ type: 'string' }, { $ref: '#/$defs/importedFile' }] },
-  included: { anyOf: [{ type: 'string' }, { $ref: '#/$defs/includedFile' }] },
+  include: { anyOf: [{ $ref: '#/$defs/importedFile' }, { type: 'string' }] },
+  included: { anyOf: [{ $ref: '#/$defs/includedFile' }, { type: 'string' }] },
 };
 
 export const text: Schema = { type: 'string' };
@@ -73,7 +73,7 @@ const alsoAccepted: Partial<Readonly<Record<Shape, readonly Schema[]>>> = {
   vars: [{ type: 'array', items: { type: 'object' } }],
   order: [ref('expression'), { type: 'string', pattern: '^shuffle$' }],
   strategy: [{ type: 'string', pattern: '^(ansible\\.\\w+\\.\\w+|debug)$' }],
-  connection: [{ type: 'string', pattern: '^(ansible\\.\\w+\\.\\w+|smart|paramiko(_ssh)?)$' }],
+  connection: [text],
   'become-method': [{}],
   role: [ref('pairs')],
   'included-role': [ref('pairs')],

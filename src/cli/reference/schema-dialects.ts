@@ -69,3 +69,21 @@ function withoutUnionType(schema: Schema): Schema {
     Object.fromEntries(Object.entries(rest).filter(([key]) => TYPE_OF_KEYWORD[key] === type));
   return { ...keywordsOf(undefined), anyOf: types.map(type => ({ type, ...keywordsOf(type) })) };
 }
+
+/** A schema that nothing passes. Validators quote either it or its `not`, so both have the reason. */
+export const forbidden = (description: string): Schema => ({ description, not: { description } });
+
+/**
+ * Rewrites a schema so that a validator's first message names the mistake, without changing what is valid. A failed
+ * `anyOf` is reported as a whole, with the whole value, so only its first choice is left to report errors. For an unknown
+ * key, some validators would list all patterns of the known ones.
+ */
+export function withPlainErrors(schema: Schema): Schema {
+  const inner = mapSubschemas(schema, (one, name) => (name === 'if' ? one : withPlainErrors(one)));
+  if (inner.additionalProperties === false && inner.patternProperties !== undefined)
+    return { ...inner, additionalProperties: forbidden('There is no such keyword or module here.') };
+  const { anyOf, ...rest } = inner;
+  if (!Array.isArray(anyOf) || 'if' in rest) return inner;
+  const [usual, ...others] = anyOf;
+  return { ...rest, if: others.length > 1 ? { anyOf: others } : (others[0] ?? false), else: usual };
+}

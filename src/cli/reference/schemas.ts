@@ -12,7 +12,7 @@ import { journalSchema } from '../../runner/journal/schema.ts';
 import { plainSchema } from '../../sdk/custom/params.ts';
 import { playbookSchema, tasksSchema, type Vocabulary } from './editor-schema.ts';
 import { readProcedureInputs } from './procedure-inputs.ts';
-import { forEditors, standard } from './schema-dialects.ts';
+import { forEditors, standard, withPlainErrors } from './schema-dialects.ts';
 
 const DRAFT = 'https://json-schema.org/draft/2020-12/schema';
 
@@ -61,6 +61,8 @@ function groupsInGroups(): Schema {
 interface SchemaOptions {
   /** The folder of the shipped playbooks. */
   readonly playbooks: string;
+  /** The names of the project's own Ansible modules. */
+  readonly libraryModules?: readonly string[];
   /** Selects the variant for editors, which has keywords that strict validators refuse. */
   readonly isForEditors?: boolean | undefined;
 }
@@ -69,12 +71,14 @@ interface SchemaOptions {
 export function publishedSchema(
   name: SchemaName,
   modules: readonly Module[],
-  { playbooks, isForEditors = false }: SchemaOptions,
+  { playbooks, isForEditors = false, libraryModules = [] }: SchemaOptions,
 ): Schema {
   const { version, make }: Published = schemas[name];
-  const schema = make({ modules, isForEditors, readProcedures: () => readProcedureInputs(playbooks) });
-  if (!isForEditors) return schemaWithId(`${name}:${version}`, schema);
-  return { $schema: DRAFT, $id: `urn:quorate:schema:editor:${name}:${version}`, ...forEditors(schema) };
+  const schema = make({ modules, libraryModules, isForEditors, readProcedures: () => readProcedureInputs(playbooks) });
+  if (isForEditors)
+    return { $schema: DRAFT, $id: `urn:quorate:schema:editor:${name}:${version}`, ...forEditors(schema) };
+  const published = schemaWithId(`${name}:${version}`, schema);
+  return name === 'playbook' || name === 'tasks' ? withPlainErrors(published) : published;
 }
 
 /**

@@ -1,0 +1,36 @@
+// Programs for the tests that Debian does not have. Each comes from conda-forge, into an environment of its own.
+import { existsSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import { hasMicromamba, NO_MICROMAMBA } from '../src/lab/kubeadm/programs.ts';
+import { type Machine, must } from '../src/lab/machine.ts';
+import type { Missing } from '../src/lab/requirements.ts';
+
+/** The packages that the tests use, with their versions. */
+const VERSIONS = {
+  /** The S3 server that receives off-site copies. */
+  seaweedfs: '4.18',
+  /** The validator that the manual recommends for the schemas. */
+  'check-jsonschema': '0.35.0',
+} as const;
+
+export type CondaPackage = keyof typeof VERSIONS;
+
+export const condaPrefix = (name: CondaPackage): string => `/var/cache/quorate/conda/${name}-${VERSIONS[name]}`;
+
+/** An environment cannot be moved into place, so this file shows that it is complete. */
+const markerOf = (name: CondaPackage): string => `${condaPrefix(name)}/complete`;
+
+/** Installs the packages that this machine lacks, and returns what is still missing. */
+export async function installFromConda(machine: Machine, names: readonly CondaPackage[]): Promise<readonly Missing[]> {
+  const lacking = names.filter(name => !existsSync(markerOf(name)));
+  if (lacking.length > 0 && !(await hasMicromamba(machine)))
+    return lacking.map(name => ({ what: `${name}, from micromamba`, remedy: NO_MICROMAMBA.remedy }));
+  for (const name of lacking) {
+    machine.say(`fetching ${name} ${VERSIONS[name]} from conda-forge (once)`);
+    await rm(condaPrefix(name), { recursive: true, force: true });
+    const source = ['--override-channels', '--channel', 'conda-forge', `${name}=${VERSIONS[name]}`];
+    await must(machine, ['micromamba', 'create', '--quiet', '--yes', '--prefix', condaPrefix(name), ...source]);
+    await writeFile(markerOf(name), '');
+  }
+  return [];
+}

@@ -1,0 +1,42 @@
+// A valid file that the schemas of a release accepted stays accepted.
+import { globSync, readFileSync } from 'node:fs';
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { ansibleModules } from '../../src/cli/reference/ansible-reference.ts';
+import { modules } from '../../src/modules/index.ts';
+
+const validatorOf = (name: string) =>
+  new Ajv2020().compile(JSON.parse(readFileSync(`schemas/${name}.schema.json`, 'utf8')));
+const acceptsPlaybook = validatorOf('playbook');
+const acceptsTasks = validatorOf('tasks');
+
+test.each([
+  // site/site.yml is left out, because only the schema of its own project has its custom module.
+  ['{playbooks/*,site/starter,site/plays/*}.yml', acceptsPlaybook],
+  ['{playbooks/{steps,platforms,procedures}/**,site/roles/*/{tasks,handlers}}/*.yml', acceptsTasks],
+  ['**/*.test.yml', validatorOf('test')],
+  ['site/hosts.yml', validatorOf('inventory')],
+  ['site/quorate.yml', validatorOf('config')],
+  ['site/roles/*/meta/argument_specs.yml', validatorOf('argument-specs')],
+])('the files %s of every release', (pattern, accepts) => {
+  const paths = globSync(`test/compatibility/*releases/*/${pattern}`);
+  expect(paths.length).toBeGreaterThan(0);
+  expect(paths.filter(path => !accepts(parse(readFileSync(path, 'utf8'), { merge: true })))).toEqual([]);
+});
+
+describe.each([
+  ['playbook', acceptsPlaybook],
+  ['tasks', acceptsTasks],
+])('the schema %s passes what only another file or version can decide', (_name, accepts) => {
+  test("a newer parameter of each of Ansible's modules", () => {
+    const names = ansibleModules(modules).map(({ name }) => name);
+    expect(names.filter(name => !accepts([{ [name]: { added_later: true } }]))).toEqual([]);
+  });
+
+  test("each of quorate's modules, with its parameters in the play's module_defaults", () => {
+    // The parameters of `set_fact` are the variables that it sets, so it has none to leave out.
+    const names = modules.map(({ name }) => name).filter(name => name !== 'set_fact');
+    expect(names.filter(name => !accepts([{ [name]: {} }]))).toEqual([]);
+  });
+});
