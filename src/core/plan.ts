@@ -249,6 +249,15 @@ export interface RoleScope {
   readonly argumentSpecs?: ArgumentSpecs;
 }
 
+/** Identifies a use of a role. Uses with the same identity run once for each play and host, unless they allow duplicates. */
+export interface RoleIdentity {
+  /** The role's folder, its entry files, and the parameters, variables, conditions and tags that are written beside it. */
+  readonly key: string;
+  /** The other keywords beside it, such as `become`. They do not count with Ansible's semantics. */
+  readonly keywords: string;
+  readonly allowsDuplicates: boolean;
+}
+
 /** A task's user and connection settings, which override the inventory's. */
 export interface LoginTemplates {
   readonly connection?: 'ssh' | 'local';
@@ -320,8 +329,8 @@ export interface Include extends StepBase {
   readonly runOnce?: Template;
   /** If true, hosts continue when the include cannot be entered. */
   readonly ignoreErrors?: Template;
-  /** For a role that runs only once per play and host: the key that identifies it. */
-  readonly once?: string;
+  /** For a role: decides whether this use repeats an earlier one. */
+  readonly identity?: RoleIdentity;
   /** The name under which the result of the include itself is kept. */
   readonly register?: string;
   /** For a handler: the roles it belongs to, outermost first. */

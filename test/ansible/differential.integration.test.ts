@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
 import { generatedProject } from './generated-project.ts';
+import { generatedRoles } from './generated-roles.ts';
 
 const [first = 1, last = first] = (process.env.QUORATE_SEEDS ?? '1-2').split('-').map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
@@ -16,4 +17,14 @@ test.each(seeds)('the project of seed %i', { timeout: 180_000 }, async seed => {
   const ours = await here.quorate('run', ...args);
   expect(theirs.exitCode, theirs.said).toBe(0);
   expect(reportsIn(ours.stdout), ours.stderr).toEqual(reportsIn(theirs.said));
+});
+
+test.each(seeds)('the same roles run on each host, in the graphs of seed %i', async seed => {
+  const { files, args } = generatedRoles(seed);
+  const here = await siteWithFakeSsh(files);
+  const theirs = await ansiblePlaybook(here, ...args);
+  const ours = await here.quorate('run', ...args);
+  const byGraphAndHost = (said: string) => Object.groupBy(reportsIn(said), report => report.split(':')[0] ?? '');
+  expect([theirs.exitCode, ours.exitCode], theirs.said + ours.stderr).toEqual([0, 0]);
+  expect(byGraphAndHost(ours.stdout)).toEqual(byGraphAndHost(theirs.said));
 });

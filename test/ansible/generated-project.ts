@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { randomFrom } from '../../src/runner/recovery/simulation/random.ts';
+import { Dice } from './dice.ts';
 
 const HOSTS = ['ash', 'birch', 'cedar', 'elm', 'fir', 'oak', 'pine'];
 const GROUPS = ['north', 'south', 'west', 'inner'];
@@ -19,52 +19,24 @@ export interface Project {
   readonly args: readonly string[];
 }
 
-class Dice {
-  readonly #next: () => number;
-
-  constructor(seed: number) {
-    this.#next = randomFrom(seed);
-  }
-
-  chance(share: number): boolean {
-    return this.#next() < share;
-  }
-
-  shuffled<T>(items: readonly T[]): readonly T[] {
-    return items
-      .map(item => ({ item, place: this.#next() }))
-      .toSorted((a, b) => a.place - b.place)
-      .map(({ item }) => item);
-  }
-
-  some<T>(items: readonly T[], least: number, most: number): readonly T[] {
-    return this.shuffled(items).slice(0, least + Math.floor(this.#next() * (most - least + 1)));
-  }
-
-  /** One of the entries, with this chance. */
-  maybe(share: number, key: string, values: readonly unknown[]): Readonly<Record<string, unknown>> {
-    return this.chance(share) ? { [key]: this.shuffled(values)[0] } : {};
-  }
-
-  /** Variables whose values name the place. */
-  vars(place: string, share = 0.2): Readonly<Record<string, string | number>> {
-    const names = NAMES.filter(name => this.chance(name.startsWith('ansible_') ? share / 2 : share));
-    return Object.fromEntries(names.map(name => [name, name === 'ansible_port' ? 2000 + place.length : place]));
-  }
+/** Variables whose values name the place. */
+function varsAt(dice: Dice, place: string, share = 0.2): Readonly<Record<string, string | number>> {
+  const names = NAMES.filter(name => dice.chance(name.startsWith('ansible_') ? share / 2 : share));
+  return Object.fromEntries(names.map(name => [name, name === 'ansible_port' ? 2000 + place.length : place]));
 }
 
 const pairs = (vars: Readonly<Record<string, string | number>>): readonly string[] =>
   Object.entries(vars).map(([name, value]) => `${name}=${value}`);
 
 function inventoryOf(dice: Dice): string {
-  const hostLine = (host: string) => [host, ...pairs(dice.vars(`line-${host}`))].join(' ');
+  const hostLine = (host: string) => [host, ...pairs(varsAt(dice, `line-${host}`))].join(' ');
   const sections = dice
     .shuffled(GROUPS)
     .flatMap(group => [
       `[${group}]`,
       ...dice.some(HOSTS, 2, 4).map(hostLine),
       `[${group}:vars]`,
-      ...pairs(dice.vars(`section-${group}`)),
+      ...pairs(varsAt(dice, `section-${group}`)),
     ]);
   // Below several children, the order of Ansible's grandchildren is that of a Python set.
   return [...dice.some(HOSTS, 0, 2), ...sections, '[both:children]', ...dice.some(GROUPS, 2, 3), ''].join('\n');
@@ -90,32 +62,32 @@ function reports(dice: Dice, label: string): readonly unknown[] {
     ...dice.maybe(0.2, 'delegate_to', ['{{ groups.west[0] }}']),
   };
   return [
-    { raw: 'echo "$REACHED"', register: 'reached', vars: dice.vars('task'), ...login },
+    { raw: 'echo "$REACHED"', register: 'reached', vars: varsAt(dice, 'task'), ...login },
     {
       debug: { msg: `<<${label} {{ inventory_hostname }} {{ reached.stdout | trim }} ${seen}>>` },
-      vars: dice.vars('task'),
+      vars: varsAt(dice, 'task'),
       ...once,
     },
   ];
 }
 
 function playOf(dice: Dice, number: number): unknown {
-  const facts = dice.vars('fact', 0.1);
+  const facts = varsAt(dice, 'fact', 0.1);
   return {
     hosts: patternOf(dice),
     gather_facts: false,
     ...dice.maybe(0.6, 'serial', [1, 2, '50%', [1, 3]]),
     ...dice.maybe(0.3, 'order', ['sorted', 'reverse_inventory']),
-    vars: dice.vars('play'),
+    vars: varsAt(dice, 'play'),
     ...dice.maybe(0.4, 'vars_files', [
       ['common.yml'],
       ["{{ 'common' if 'e' in inventory_hostname else 'other' }}.yml"],
     ]),
-    roles: dice.chance(0.4) ? [{ role: 'report', ...dice.vars('parameter') }] : [],
+    roles: dice.chance(0.4) ? [{ role: 'report', ...varsAt(dice, 'parameter') }] : [],
     tasks: [
       ...(Object.keys(facts).length > 0 ? [{ set_fact: facts }] : []),
-      { block: reports(dice, `play${number}`), vars: dice.vars('block') },
-      ...(dice.chance(0.4) ? [{ include_tasks: 'report.yml', vars: dice.vars('include') }] : []),
+      { block: reports(dice, `play${number}`), vars: varsAt(dice, 'block') },
+      ...(dice.chance(0.4) ? [{ include_tasks: 'report.yml', vars: varsAt(dice, 'include') }] : []),
       {
         debug: {
           msg: "<<groups {{ groups.all | join('+') }} {{ groups.both | join('+') }} {{ play_hosts | join('+') }}>>",
@@ -130,13 +102,13 @@ function playOf(dice: Dice, number: number): unknown {
 export function generatedProject(seed: number): Project {
   const dice = new Dice(seed);
   const yaml = (value: unknown) => stringify(value, { lineWidth: 0, aliasDuplicateObjects: false });
-  const varsFile = (path: string) => [`${path}.yml`, yaml(dice.vars(path.replaceAll(/[/_]/g, '-')))];
+  const varsFile = (path: string) => [`${path}.yml`, yaml(varsAt(dice, path.replaceAll(/[/_]/g, '-')))];
   const varsFiles = [
     ...['common', 'other', 'roles/report/defaults/main', 'roles/report/vars/main'],
     ...['all', ...GROUPS].map(group => `group_vars/${group}`),
     ...HOSTS.map(host => `host_vars/${host}`),
   ];
-  const extraVars = pairs(dice.vars('extra', 0.15)).flatMap(pair => ['-e', pair]);
+  const extraVars = pairs(varsAt(dice, 'extra', 0.15)).flatMap(pair => ['-e', pair]);
   return {
     files: {
       ...Object.fromEntries(varsFiles.map(varsFile)),

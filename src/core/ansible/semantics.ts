@@ -29,6 +29,11 @@ export const meanings = {
     quorate: 'also runs after `meta: end_host` and the like, and at a `flush_handlers` whose condition is false',
     ansible: 'runs in neither case',
   },
+  roles: {
+    subject: 'a role that is listed again with only a keyword like `become` changed',
+    quorate: 'runs again',
+    ansible: 'runs once',
+  },
   numbers: {
     subject: 'a number',
     quorate:
@@ -82,6 +87,11 @@ export const meanings = {
     subject: 'the mode of a file',
     quorate: 'is not set through links by `recurse`, and is 0600 for a new one with a secret or a private source',
     ansible: 'is set through links unless `follow` is false, and is 0644 for a new one',
+  },
+  'copied-folders': {
+    subject: 'a folder that `copy` copies with `remote_src`',
+    quorate: 'gets `directory_mode`',
+    ansible: "keeps its source's mode, except that the outermost one gets `mode`",
   },
   attempts: {
     subject: '`attempts` of a task whose retries have run out',

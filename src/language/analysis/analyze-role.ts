@@ -2,11 +2,9 @@ import { switchOf } from '../../core/ansible/connection-vars.ts';
 import type { Include, Step } from '../../core/plan.ts';
 import { isMap } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import type { Node } from '../syntax/document.ts';
 import type { Vars } from '../syntax/parse-values.ts';
 import { findRole, type Role, roleFolders } from '../syntax/role.ts';
 import { type RolePart, type RoleUse, roleUseOf } from '../syntax/role-use.ts';
-import { toJson } from '../syntax/to-json.ts';
 import type { RoleEntry, RoleInclude } from '../syntax/tree.ts';
 import { literalTemplate, type TypedTemplate } from '../templates/template.ts';
 import { ENTRY_WEIGHT } from './analysis.ts';
@@ -17,7 +15,6 @@ import {
   type RoleEntrance,
   type TypedRoleScope,
   tagsOf,
-  textOf,
   withLoopOfInclude,
 } from './context.ts';
 import { handledBy, handledFailure, notHandled } from './handled-failures.ts';
@@ -28,6 +25,7 @@ import { registerOf } from './names/registers.ts';
 import { namesOfRole } from './names/role-names.ts';
 import { isRequired } from './requirements.ts';
 import { argumentsTask, secretSpecsOf } from './role-arguments.ts';
+import { identityOf } from './role-identity.ts';
 
 /**
  * Analyzes a play's roles or a role's dependencies. Each runs once, unless its arguments differ or it allows
@@ -53,7 +51,6 @@ export function analyzeRoles(
       vars,
       params: entry.params,
       exposes,
-      once: identityOf(entry.node),
     });
   });
 }
@@ -67,10 +64,8 @@ export function analyzeRoleInclude(context: Context, include: RoleInclude, id: s
   const { name, vars = new Map(), when = [], tags: own, module_defaults } = include.values;
   if (mode === 'include' && mayStayMissing(context, use, when))
     return analyzeLateRole(context, include, literalTemplate({ name: use.name }, use.node.span), id);
-  const given = JSON.stringify([...vars].map(([key, template]) => [key, textOf(template)]));
-  // As in Ansible, a loop runs the role once for each item.
-  const once = include.runsOnce && !include.loop ? { once: `include ${given}` } : {};
-  const common = { use, id, node: map, name, tags: tagsOf(context, own), isChecked: include.isChecked, ...once };
+  const { isChecked, runsOnce } = include;
+  const common = { use, id, node: map, name, tags: tagsOf(context, own), isChecked, allowsDuplicates: !runsOnce };
   if (mode === 'import') {
     return enterRole(context, {
       ...common,
@@ -211,11 +206,11 @@ function enterRole(context: Context, entrance: RoleEntrance): readonly Include[]
       tags,
       file: use.name,
       role: scope,
+      identity: identityOf(role, entrance),
       body,
       ...withoutUndefined({
         name: entrance.name,
         exposes: exposes ? (true as const) : undefined,
-        once: entrance.once === undefined || meta?.allowsDuplicates ? undefined : `${dir} ${entrance.once}`,
       }),
     },
   ];
@@ -316,10 +311,4 @@ export function exposeRole(
   for (const [name, template] of scope.vars) rolesOfPlay.vars.set(name, template);
   for (const [name, template] of scope.defaults) rolesOfPlay.defaults.set(name, template);
   names.variables.changed();
-}
-
-/** Returns a key that identifies an item of `roles` by the arguments passed to the role. */
-function identityOf(node: Node): string {
-  const given = (node.kind === 'map' ? node.entries : []).filter(({ key }) => key !== 'role' && key !== 'name');
-  return JSON.stringify(given.map(({ key, value }) => [key, toJson(value)]));
 }

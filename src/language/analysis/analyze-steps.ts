@@ -20,6 +20,7 @@ import { canWait } from './modules/optional.ts';
 import { rescueNames } from './names/layers.ts';
 import { registerOf } from './names/registers.ts';
 import { nestedPlay } from './nested-play/nested-play.ts';
+import { reportMissingSteps } from './shipped/missing-steps.ts';
 import { platformFiles } from './shipped/platform-files.ts';
 import { analyzeProcedureCall } from './shipped/procedure-call.ts';
 
@@ -204,7 +205,10 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
     isRecursive ||
     playOn !== undefined ||
     (mode === 'include' && mayStayMissing(context, name, include));
-  if (name === undefined && include.file && !choice) analysis.unfollowed.push(include.file.span);
+  if (name === undefined && include.file && !choice) {
+    analysis.unfollowed.push(include.file.span);
+    if (when.length === 0) reportMissingSteps(analysis, textOf(include.file), context.path[0] ?? '', include.file.span);
+  }
   const open = (known: string) => {
     analysis.mayBeSkipped ||= when.length > 0;
     return openTasksFile(context, known, include, false);
@@ -367,6 +371,7 @@ function openTasksFile(
   }
   const parsed = stepsIn(analysis.files, found);
   if (!parsed) {
+    if (reportMissingSteps(analysis, name, path[0] ?? '', span)) return undefined;
     analysis.missing(span, [found], `there is no file ${found} that can be read`, {
       hint: formerProcedureHint(found),
       absent: { kind: 'file', name },

@@ -246,6 +246,6 @@ export interface RoleEntrance {
   readonly isDynamic?: true;
   /** If false, the role's arguments are not validated. */
   readonly isChecked?: boolean;
-  /** A key derived from the role's arguments. The role runs once per distinct key. */
-  readonly once?: string;
+  /** The `allow_duplicates` of an `include_role` or `import_role`, which overrides the role's own. */
+  readonly allowsDuplicates?: boolean;
 }

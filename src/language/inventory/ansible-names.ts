@@ -35,7 +35,7 @@ const replacements: readonly (readonly [pattern: RegExp, hint: string, harmless?
   [/^ansible_(shell_type|shell_executable|shell_allow_world_readable_temp|remote_tmp)$/, NO_SHELL, 'harmless'],
   [
     /^ansible_(winrm|psrp|httpapi|netconf|network|docker|paramiko)_\w+$/,
-    'hosts are reached by ssh, or are this machine',
+    'quorate has only the connections `ssh` and `local`',
   ],
 ];
 

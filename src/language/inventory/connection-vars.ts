@@ -34,10 +34,10 @@ export function connectionVarsOf(
       continue;
     }
     reached = { ...reached, ...read };
-    if (read.unsupportedConnection === undefined) continue;
+    if (read.unsupportedConnection === undefined || !found.isFirst(`connection ${value}`)) continue;
     const message = `${host} cannot be reached: quorate has no connection \`${value}\``;
     found.warning('invalid-inventory', entry.value.span, message, {
-      hint: 'hosts are reached by ssh, or are this machine',
+      hint: 'this holds for every host with that connection; quorate has only `ssh` and `local`',
     });
   }
   return reached;

@@ -55,6 +55,8 @@ function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
     ...differing.map(({ step }) => ['run-once', step.span] as const),
     ...steps.flatMap(({ step }) => (recurses(step) ? [['modes', step.span] as const] : [])),
     ...(/\{[{%]/.test(JSON.stringify(play.extraVars ?? {})) ? [['extra-vars', play.span] as const] : []),
+    ...steps.flatMap(({ step }) => (copiesFolderOnHost(step) ? [['copied-folders', step.span] as const] : [])),
+    ...rolesWithOtherKeywords(steps.map(({ step }) => step)).map(({ span }) => ['roles', span] as const),
     ...flushes.map(({ step }) => ['handlers', step.span] as const),
     ...ends.map(({ step }) => ['handlers', step.span] as const),
     // If a play's hosts are chosen only when it begins, assume that their order may differ from Ansible's. A play
@@ -74,6 +76,23 @@ function recurses(step: Step): boolean {
   if (step.kind !== 'task' || step.module.name !== 'file') return false;
   const given = new Set(step.args.entries?.map(([name]) => name));
   return given.has('recurse') && !given.has('follow');
+}
+
+function copiesFolderOnHost(step: Step): boolean {
+  if (step.kind !== 'task' || step.module.name !== 'copy') return false;
+  const given = new Set(step.args.entries?.map(([name]) => name));
+  return given.has('remote_src') && given.has('directory_mode');
+}
+
+/** Returns the uses of roles that differ from an earlier use only in keywords that Ansible does not compare. */
+function rolesWithOtherKeywords(steps: readonly Step[]): readonly Step[] {
+  const firstKeywords = new Map<string, string>();
+  return steps.filter(step => {
+    if (step.kind !== 'include' || !step.identity || step.identity.allowsDuplicates) return false;
+    const { key, keywords } = step.identity;
+    if (!firstKeywords.has(key)) firstKeywords.set(key, keywords);
+    return firstKeywords.get(key) !== keywords;
+  });
 }
 
 const isMeaning = (name: string): name is MeaningName => Object.hasOwn(meanings, name);

@@ -16,11 +16,11 @@ const special = new Set(['all', 'tagged', 'untagged', 'always', 'never']);
  * Filters tasks by tags, as Ansible does. A task tagged `always` is kept unless it is skipped, and a task tagged
  * `never` is dropped unless one of its tags is requested. Blocks and includes that become empty are dropped too.
  */
-export function selectSteps(steps: readonly Step[], selection: Selection): readonly Step[] {
-  return steps.flatMap(step => selectStep(step, selection) ?? []);
+export function selectSteps(steps: readonly Step[], selection: Selection, isInRole = false): readonly Step[] {
+  return steps.flatMap(step => selectStep(step, selection, isInRole) ?? []);
 }
 
-function selectStep(step: Step, selection: Selection): Step | undefined {
+function selectStep(step: Step, selection: Selection, isInRole: boolean): Step | undefined {
   switch (step.kind) {
     case 'task':
     case 'flush':
@@ -34,15 +34,16 @@ function selectStep(step: Step, selection: Selection): Step | undefined {
         const read = (name: Value) => selectSteps(late.read(name), selection);
         return isSelected(step.tags, selection) ? { ...step, late: { ...late, read } } : undefined;
       }
-      const body = selectSteps(step.body, selection);
-      // A public role without tasks still gives the play its variables.
-      const isNeeded = body.length > 0 || (step.mode === 'include' && step.exposes);
+      const body = selectSteps(step.body, selection, isInRole || step.role !== undefined);
+      // Even without tasks, an include can expose variables, register a result, or make its role count as run.
+      const hasEffect = step.exposes || step.register !== undefined || isInRole;
+      const isNeeded = body.length > 0 || (step.mode === 'include' && hasEffect);
       return isNeeded ? { ...step, body } : undefined;
     }
     case 'block': {
-      const body = selectSteps(step.body, selection);
-      const rescue = body.length > 0 ? selectSteps(step.rescue, selection) : [];
-      const always = selectSteps(step.always, selection);
+      const body = selectSteps(step.body, selection, isInRole);
+      const rescue = body.length > 0 ? selectSteps(step.rescue, selection, isInRole) : [];
+      const always = selectSteps(step.always, selection, isInRole);
       return body.length + always.length > 0 ? { ...step, body, rescue, always } : undefined;
     }
   }

@@ -54,7 +54,9 @@ export function whyMissing(value: Value, key: Value, written?: string): OperandE
 }
 
 function explainMissing(value: Value, key: Value): OperandError {
-  const shown = typeof key === 'string' || typeof key === 'number' ? `\`${key}\`` : kindOf(key);
+  if (typeof key !== 'string' && typeof key !== 'number')
+    return new OperandError(`a key or an index must be a string or a number, not ${kindOf(key)}`);
+  const shown = `\`${key}\``;
   if (isMap(value)) {
     const ended = howItEnded(value);
     if (ended)

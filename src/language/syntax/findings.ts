@@ -29,6 +29,8 @@ export class Findings {
 
   private readonly hidden: Span[] = [];
 
+  private readonly causes = new Set<string>();
+
   get diagnostics(): readonly Diagnostic[] {
     const all = [...this.found.values()];
     if (this.hidden.length === 0) return all;
@@ -39,6 +41,13 @@ export class Findings {
       const { fix, ...shown } = { ...d, span: { ...d.span, source } };
       return fix && !this.isHidden(fix.span) ? { ...shown, fix } : shown;
     });
+  }
+
+  /** True the first time that it is asked about a cause, so that a cause with many places is reported once. */
+  isFirst(cause: string): boolean {
+    if (this.causes.has(cause)) return false;
+    this.causes.add(cause);
+    return true;
   }
 
   /** Marks a span as secret, so that no diagnostic shows its text. */

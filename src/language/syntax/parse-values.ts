@@ -164,9 +164,21 @@ export function parseConditions(parser: Parser, node: Node, what: string): reado
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     return [compiled(parser, node, compileCondition(node.value, node.locate))];
   }
+  if (node.kind === 'map') reportMapAsCondition(parser, node, what);
   // Ansible accepts a number as a truth value and skips an empty item.
-  parser.unusable(node, what, 'an expression, a boolean, or a list of these', node.kind === 'scalar');
+  else parser.unusable(node, what, CONDITIONS, true);
   return [];
+}
+
+const CONDITIONS = 'an expression, a boolean, or a list of these';
+
+export function reportMapAsCondition(findings: Findings, node: Node, what: string): void {
+  findings.invalid(
+    node,
+    what,
+    CONDITIONS,
+    'YAML reads a line with `: ` as a map; put the whole condition in quotes, or below `>-`',
+  );
 }
 
 /** Parses a string that may contain expressions. */

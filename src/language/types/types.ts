@@ -24,6 +24,8 @@ export interface MaybeUndefined {
 export interface Property {
   readonly type: Type;
   readonly optional: boolean;
+  /** True for a rarely used property, which messages leave out when they list the others. */
+  readonly isUnlisted?: true;
 }
 
 /**
@@ -158,7 +160,7 @@ export function describe(type: Type): string {
     case 'list':
       return isOpen(type.items) || type.items.kind === 'union' ? 'a list' : `a list of ${plural(type.items)}`;
     case 'map': {
-      const names = [...type.properties.keys()];
+      const names = [...type.properties].flatMap(([name, { isUnlisted }]) => (isUnlisted ? [] : name));
       return names.length > 0 && names.length <= 8 ? `a map with ${names.join(', ')}` : 'a map';
     }
     case 'union':

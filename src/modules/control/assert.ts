@@ -1,6 +1,7 @@
 import { control } from '../../core/module.ts';
 import type { RunEffect } from '../../core/modules/run-effect.ts';
 import { Type } from '../../core/schema.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 import { nextCommandOf, nextParam } from './next-param.ts';
 
 export const assert = control({
@@ -17,7 +18,14 @@ export const assert = control({
       that: Type.Union([Type.Boolean(), Type.Array(Type.Boolean(), { minItems: 1 })], {
         description: 'An expression, or a list of expressions that must all be true.',
         'x-quorate-expression': true,
+        'x-quorate-written-to': 'written',
       }),
+      written: Type.Optional(
+        Type.Union([Type.String(), Type.Array(Type.String())], {
+          'x-quorate-made': true,
+          description: 'The text of `that`; set by quorate.',
+        }),
+      ),
       fail_msg: Type.Optional(
         Type.Union([Type.String(), Type.Array(Type.String())], {
           description: 'The message if a condition is false; a list has a line each.',
@@ -40,7 +48,11 @@ export const assert = control({
     },
     { additionalProperties: false },
   ),
-  returns: Type.Object({ msg: Type.String({ description: '`fail_msg`, `success_msg`, or what stands for them.' }) }),
+  returns: Type.Object({
+    msg: Type.String({ description: '`fail_msg`, `success_msg`, or what stands for them.' }),
+    assertion: Type.Optional(Type.String({ description: 'The first condition that is false.' })),
+    evaluated_to: Type.Optional(Type.Boolean({ description: 'False, if a condition is false.' })),
+  }),
   answer: () => true,
   examples: [
     {
@@ -55,7 +67,7 @@ export const assert = control({
     },
   ],
   isInstant: true,
-  control({ that, fail_msg, success_msg, again_with, next, quiet }): readonly RunEffect[] {
+  control({ that, written = [], fail_msg, success_msg, again_with, next, quiet }): readonly RunEffect[] {
     const conditions = typeof that === 'boolean' ? [that] : that;
     const failed = conditions.indexOf(false);
     if (failed < 0) {
@@ -68,7 +80,8 @@ export const assert = control({
     // The condition's number goes in parentheses, because `fail_msg` often ends with a command to copy.
     let message = text ?? which ?? 'the condition is false';
     if (text !== undefined && which) message = `${text} (${which})`;
-    const fields = { msg: text ?? 'Assertion failed', evaluated_to: false };
+    const assertion = [written].flat()[failed];
+    const fields = withoutUndefined({ msg: text ?? 'Assertion failed', evaluated_to: false, assertion });
     return [{ kind: 'check', that: false, message, fields, againWith: again_with, next: nextCommandOf(next) }];
   },
 });

@@ -1,6 +1,7 @@
 import type { ErrorReport } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import { positionOf, type Span } from '../../core/source.ts';
+import type { ValueMap } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 
 /** The reason why a host stopped running tasks. */
@@ -11,6 +12,8 @@ export interface TaskFault {
   readonly task?: string;
   /** The module of the task in which the fault occurred. */
   readonly module?: string;
+  /** The registered result of that task, unless it has `no_log`. */
+  readonly register?: ValueMap;
 }
 
 /** Maps each host to the fault that stopped it. */

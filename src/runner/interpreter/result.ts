@@ -6,6 +6,7 @@ import type { Task } from '../../core/plan.ts';
 import type { Scope } from '../../core/template.ts';
 import { isMap, Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { isCatchable, type TaskFault } from './fault.ts';
+import type { Iteration } from './variables/loop.ts';
 
 /** The result of a module that ran. */
 export interface Done {
@@ -97,7 +98,10 @@ export function withReachability({ ignoreUnreachable }: Task, result: ValueMap, 
 }
 
 export function skippedRegister(): ValueMap {
-  return commonFields({ changed: false, skipped: true, message: 'its condition is false' });
+  return commonFields(
+    { changed: false, skipped: true, message: 'its condition is false' },
+    { skip_reason: 'Conditional result was False' },
+  );
 }
 
 /** The registered value after a failure: the message, and the part of the result that is known. */
@@ -146,14 +150,17 @@ export function statusOf(fault: TaskFault, caught: { ignored: boolean; rescued: 
 export function loopResult(results: readonly Value[]): Value {
   const failed = results.filter(result => isMap(result) && result.failed === true).length;
   const failures = failed > 0 ? `${failed} of ${results.length} items failed` : '';
-  return {
+  const skipped = negate(anyHas(results, 'skipped', false));
+  const ending = skipped === true ? 'All items skipped' : 'All items completed';
+  const result = {
     changed: anyHas(results, 'changed', true),
     failed: anyHas(results, 'failed', true),
-    skipped: negate(anyHas(results, 'skipped', false)),
-    msg: failed > 0 ? 'One or more items failed' : 'All items completed',
-    message: results.length === 0 ? 'no items' : failures,
+    skipped,
+    msg: failed > 0 ? 'One or more items failed' : ending,
+    message: failures,
     results,
   };
+  return results.length > 0 ? result : { ...result, message: 'no items', skipped_reason: 'No items in the list' };
 }
 
 /** True if the field is `wanted` in any result; otherwise unknown if it is unknown in one of them. */
@@ -166,10 +173,10 @@ function negate(value: boolean | Unknown): boolean | Unknown {
   return value instanceof Unknown ? value : !value;
 }
 
-/** Adds the loop's item to a result, also under the name that it has in the loop. */
-export function withItem(result: Value, item: Value | undefined, variable = 'item'): Value {
+/** Adds the variables of a loop to the result of an item. The item is also `item` if the loop gives it another name. */
+export function withItem(result: Value, { item, loopVars }: Iteration): Value {
   if (!isMap(result) || item === undefined) return result;
-  return { ...result, item, [variable]: item, ansible_loop_var: variable };
+  return { ...result, item, ...loopVars };
 }
 
 /** The status of a loop: the worst of its items. */

@@ -49,12 +49,13 @@ describe('a role', () => {
 
   test('is done once a host where it says so, again where it failed', async () => {
     const log: string[] = [];
-    const entry = (id: string) => include([task(notes(log, id))], { ...import_, role: role(), once: 'web' });
+    const identity = { key: 'web', keywords: '', allowsDuplicates: false };
+    const entry = (id: string) => include([task(notes(log, id))], { ...import_, role: role(), identity });
     await runSteps([entry('a'), entry('b')]);
     expect(log).toEqual(['a@node001']);
-    const failing = include([task(fails)], { ...import_, role: role(), once: 'web' });
+    const failing = include([task(fails)], { ...import_, role: role(), identity });
     const again: string[] = [];
-    const rescue = [include([task(notes(again, 'again'))], { ...import_, role: role(), once: 'web' })];
+    const rescue = [include([task(notes(again, 'again'))], { ...import_, role: role(), identity })];
     await runSteps([block([failing], { rescue })]);
     expect(again).toEqual(['again@node001']);
   });

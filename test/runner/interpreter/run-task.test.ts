@@ -42,7 +42,13 @@ describe('registers', () => {
     ]);
     expect(eventsOf(events, 'ended').map(event => event.result)).toEqual([
       { rc: 0, changed: false, failed: false, message: '' },
-      { changed: false, failed: false, skipped: true, message: 'its condition is false' },
+      {
+        changed: false,
+        failed: false,
+        skipped: true,
+        message: 'its condition is false',
+        skip_reason: 'Conditional result was False',
+      },
       { rc: 1, changed: false, failed: true, message: 'rc 1', msg: 'rc 1' },
     ]);
   });

@@ -8,6 +8,8 @@ const fields: ReadonlySet<string> = new Set([
   'changed',
   'failed',
   'skipped',
+  'skip_reason',
+  'skipped_reason',
   'message',
   'msg',
   'unreachable',

@@ -12,7 +12,13 @@ import { explain, nodeAt, type SchemaViolation } from '../../schemas/schema-erro
 import { alternativesOf, at, below, isSchema, type Schema } from '../../schemas/schema-walk.ts';
 import { entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
 import { Findings } from '../../syntax/findings.ts';
-import { compiled, numberKeysOf, parseBooleanWord, parseScalar } from '../../syntax/parse-values.ts';
+import {
+  compiled,
+  numberKeysOf,
+  parseBooleanWord,
+  parseScalar,
+  reportMapAsCondition,
+} from '../../syntax/parse-values.ts';
 import {
   compileCondition,
   compileExpression,
@@ -53,6 +59,8 @@ export interface Hole {
   readonly wanted?: Type | undefined;
   /** The text that replaces the value if it is undefined. */
   readonly shownAs?: string;
+  /** True for a condition, which is evaluated only if those before it are true. */
+  readonly isCondition?: boolean;
 }
 
 export interface CompiledArgs {
@@ -101,23 +109,24 @@ class ArgsCompiler extends Findings {
   build(node: Node, schemas: readonly Schema[], path: readonly string[], bare = false): Built {
     const expression = bare || schemas.some(s => s[BARE] === true);
     if (node.kind === 'scalar') return this.leaf(node, schemas, path, expression);
+    const isCondition = expression && schemas.flatMap(alternativesOf).some(({ type }) => type === 'boolean');
     const inside = (value: Node, key: string): Built =>
       this.build(value, below(schemas, key).filter(isSchema), [...path, key], expression);
     if (node.kind === 'list') {
       const items = node.items.map((item, i) => inside(item, String(i)));
-      return {
-        template: listTemplate(
-          items.map(i => i.template),
-          node.span,
-        ),
-        json: items.map(i => i.json),
-      };
+      const templates = items.map(item => item.template);
+      const template = isCondition ? conditionsTemplate(templates, node.span) : listTemplate(templates, node.span);
+      return { template, json: items.map(item => item.json) };
+    }
+    if (isCondition) {
+      reportMapAsCondition(this, node, `\`${path[0]}\``);
+      return { template: literalTemplate(true, node.span), json: true };
     }
     const entries = node.entries.map(e => [e.key, inside(e.value, e.key)] as const);
     const written = node.entries.flatMap(({ key, value }): readonly (readonly [string, Built])[] => {
       const into = below(schemas, key).find(isSchema)?.[WRITTEN_TO];
-      if (typeof into !== 'string' || value.kind !== 'scalar') return [];
-      const text = String(value.value);
+      if (typeof into !== 'string') return [];
+      const text = value.kind === 'list' ? value.items.map(writtenText) : writtenText(value);
       return [[into, { template: literalTemplate(text, value.span), json: text }]];
     });
     const parts = [...entries, ...written].map(([key, built]) => [key, built.template] as const);
@@ -146,7 +155,8 @@ class ArgsCompiler extends Findings {
       const template = compiled(this, node, { ...outcome, diagnostics });
       const instead = schemas.map(schema => schema[UNDEFINED]).find(text => typeof text === 'string');
       // Expressions in braces are evaluated first and must be defined.
-      if (instead === undefined || value.includes('{{')) return this.hole({ span, template, path });
+      if (instead === undefined || value.includes('{{'))
+        return this.hole({ span, template, path, isCondition: conditions });
       return this.hole({ span, template: ifUndefined(template, instead), path, shownAs: instead });
     }
     if (wanted.length > 0 && wanted.every(s => s.type === 'boolean')) {
@@ -163,6 +173,18 @@ class ArgsCompiler extends Findings {
     this.holes.push(hole);
     return { template: hole.template, json: '' };
   }
+}
+
+const writtenText = (node: Node): string => (node.kind === 'scalar' ? String(node.value) : '');
+
+/** Combines conditions into a list. Those after a false one count as false, because they may rely on it. */
+function conditionsTemplate(conditions: readonly TypedTemplate[], span: Span): TypedTemplate {
+  const render = (scope: Scope): Value => {
+    const values: Value[] = [];
+    for (const condition of conditions) values.push(values.at(-1) === false ? false : condition.render(scope));
+    return values;
+  };
+  return { ...listTemplate(conditions, span), render };
 }
 
 /** Warns about a file mode such as `mode: 644`, which Ansible reads as a decimal number although octal is intended. */

@@ -148,7 +148,9 @@ function checkArgs(
 ): ModuleArgs {
   const { template, parts, map } = args;
   analysis.report(...args.diagnostics);
-  const types = args.holes.map(hole => checkHole(analysis, module, hole, names));
+  const conditions = args.holes.flatMap(hole => (hole.isCondition ? hole.template : []));
+  if (conditions.length > 0) names.checkAssertions(conditions);
+  const types = args.holes.map(hole => (hole.isCondition ? undefined : checkHole(analysis, module, hole, names)));
   reportLiterals(analysis, args);
   for (const file of args.localFiles) {
     const isOptional = names.isOptional || analysis.isFailureHandled;

@@ -203,6 +203,18 @@ export class Names implements TypeScope {
     this.circumstances.write(conditions);
   }
 
+  /** Checks conditions that must all be true. Unlike those of `when`, only a test of a variable excuses the later ones. */
+  checkAssertions(conditions: readonly TypedTemplate[]): void {
+    this.inScope(() => {
+      for (const condition of conditions) {
+        this.check(condition);
+        const { source, start, end } = condition.span;
+        if (/\bis +(?:not +)?(?:(?:un)?defined|skipped|succeeded|failed)\b/.test(source.text.slice(start, end)))
+          this.suppose(condition);
+      }
+    });
+  }
+
   /** Runs `inside` assuming that the conditions hold. They are checked elsewhere. */
   supposing<T>(conditions: readonly TypedTemplate[], inside: () => T): T {
     return this.inScope(() => {

@@ -17,6 +17,7 @@ import {
 import type { Context } from '../context.ts';
 
 const sure = (type: Type): Property => ({ type, optional: false });
+const unlisted = (type: Type, optional = false): Property => ({ type, optional, isUnlisted: true });
 
 /** The fields that every result has. */
 const statuses: readonly (readonly [string, Property])[] = [
@@ -26,6 +27,7 @@ const statuses: readonly (readonly [string, Property])[] = [
   ['message', sure(stringType)],
   // `msg` holds the failure message. Some modules use it for something else.
   ['msg', { type: anything, optional: true }],
+  ['skip_reason', unlisted(stringType, true)],
 ];
 
 /**
@@ -64,9 +66,22 @@ export function resultType(
     ['item', sure(item)],
     [loop?.variable ?? 'item', sure(item)],
     ['ansible_loop_var', sure(stringType)],
+    ...positionFields(loop),
   ] as const;
   const round: Type = { ...result, properties: new Map([...result.properties, ...ofItem]) };
-  return { kind: 'map', properties: new Map([...common, ['results', sure(listOf(round))]]) };
+  return {
+    kind: 'map',
+    properties: new Map([...common, ['results', sure(listOf(round))], ['skipped_reason', unlisted(stringType, true)]]),
+  };
+}
+
+/** The fields that `index_var` and `extended` add to the result of an item. */
+function positionFields(loop: Loop | undefined): ReadonlyMap<string, Property> {
+  const fields = new Map<string, Property>();
+  if (loop?.indexVariable)
+    fields.set(loop.indexVariable, unlisted(integerType)).set('ansible_index_var', unlisted(stringType));
+  if (loop?.extended) fields.set('ansible_loop', unlisted(anyMap));
+  return fields;
 }
 
 const resultOfLoop: Type = {

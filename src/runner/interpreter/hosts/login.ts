@@ -7,6 +7,7 @@ import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import { OMIT, Unknown, type Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
+import { unnamedAddress } from '../variables/run-inventory.ts';
 import { type Layer, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { allHold, numberIfKnown, textOf } from '../variables/values.ts';
 
@@ -90,7 +91,7 @@ function withVariables(
     const read = readConnectionVar(name, value);
     if ('wanted' in read) throw new Failure('invalid-value', `\`${name}\` must be ${read.wanted}`, { hint: read.hint });
     // `ansible_host` defaults to the host's name.
-    const written = host.vars[name] ?? (name === 'ansible_host' ? host.name : undefined);
+    const written = host.vars[name] ?? (name === 'ansible_host' ? (unnamedAddress(host) ?? host.name) : undefined);
     const isOfInventory = host.templates?.has(name)
       ? isDeepStrictEqual(read[property], host[property])
       : value === written;

@@ -9,6 +9,7 @@ import type { RunInventory } from '../variables/run-inventory.ts';
 import { type Layer, Names, valuesLayer, varsLayer } from '../variables/scope.ts';
 import type { Batch } from './batch.ts';
 import { forksOf, type Pass } from './pass.ts';
+import type { RoleRun } from './role-runs.ts';
 
 /** A host that is running the steps, with the variables in scope at this point. */
 export interface HostContext {
@@ -29,6 +30,8 @@ export interface StepContext {
   readonly cleaning: boolean;
   /** True in an `undo` section. */
   readonly isUndo?: true;
+  /** The innermost role around the step. A handler has none, because it runs whenever it is notified. */
+  readonly roleRun?: RoleRun | undefined;
   /** Inside a role: the hosts for which `end_role` has ended it. */
   readonly endedRole?: Set<string>;
   /** The name of the outermost enclosing named block that belongs to a shipped procedure. */

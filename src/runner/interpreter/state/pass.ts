@@ -11,6 +11,7 @@ import type { HiddenTasks } from './no-log.ts';
 import { NotifiedHandlers } from './notified-handlers.ts';
 import { Progress } from './progress.ts';
 import { ReadAhead } from './read-ahead-state.ts';
+import { RoleRuns } from './role-runs.ts';
 
 const DEFAULT_FORKS = 50;
 
@@ -18,8 +19,7 @@ const DEFAULT_FORKS = 50;
 interface Shared {
   /** The results of tasks with `run_once`, by task and items, and the batch in which each ran. */
   readonly runOnceResults: Map<string, { readonly result: ExecutionResult; readonly batch: Batch }>;
-  /** The roles that run only once and are completed, by role, play and host. */
-  readonly rolesDone: Set<string>;
+  readonly roleRuns: RoleRuns;
   /** The user's answers to prompts, by task and items. */
   readonly promptAnswers: Map<string, Promise<string>>;
   /** One semaphore for each task, which enforces `throttle` under the strategy `free`. */
@@ -57,7 +57,7 @@ export function newPass(surroundings: PassSurroundings, hosts: Iterable<string>)
     notifiedHandlers: new NotifiedHandlers(),
     jobs: new DetachedJobs(),
     readAhead: new ReadAhead(),
-    shared: { runOnceResults: new Map(), rolesDone: new Set(), promptAnswers: new Map(), throttleTurns: new Map() },
+    shared: { runOnceResults: new Map(), roleRuns: new RoleRuns(), promptAnswers: new Map(), throttleTurns: new Map() },
     evidence: [],
   };
 }

@@ -43,7 +43,13 @@ export async function runHandlers(hosts: readonly string[], stepContext: StepCon
     const pending = hosts.filter(host => !faults.has(host) && pass.notifiedHandlers.has(handler, host));
     if (pending.length === 0) continue;
     const done = new Set(pending.filter(host => pass.notifiedHandlers.isRecalled(handler, host)));
-    const handlerStepContext = { ...stepContext, within: [], conditions: [], ...(play.forceHandlers ? { done } : {}) };
+    const handlerStepContext = {
+      ...stepContext,
+      within: [],
+      conditions: [],
+      roleRun: undefined,
+      ...(play.forceHandlers ? { done } : {}),
+    };
     const runs = new Map(pending.map(host => [host, pass.notifiedHandlers.runsOf(handler, host)]));
     // A handler that is notified again, even by itself, runs at the next flush.
     for (const host of pending) pass.notifiedHandlers.done(handler, host);

@@ -33,7 +33,7 @@ interface Entry {
   readonly late?: Late | undefined;
 }
 
-/** Runs an import like a block. A role that runs only once is skipped on hosts where it is completed. */
+/** Runs an import like a block. */
 export async function runImport(
   include: Include,
   contexts: readonly HostContext[],
@@ -42,36 +42,23 @@ export async function runImport(
 ): Promise<Faults> {
   const { pass } = stepContext;
   if (contexts.length > 0) exportRole(include, stepContext);
-  const inner = contexts
-    .filter(context => !isRoleDone(include, context, stepContext))
-    .map(context => {
-      const names = context.names.with(...varsLayer(include.passesVars ? 'handed' : 'block', include.vars));
-      return { ...context, names: inRole(include, names, pass) };
-    });
+  const inner = contexts.map(context => {
+    const names = context.names.with(...varsLayer(include.passesVars ? 'handed' : 'block', include.vars));
+    return { ...context, names: inRole(include, names, pass) };
+  });
   const conditions = [...stepContext.conditions, ...include.when];
-  const inside = { ...stepContext, conditions, ...endOfRole(include) };
-  const faults = await enter(include.body, inner, inside);
-  noteRoleDone(include, inner, faults, stepContext);
-  return faults;
+  return await trackingRole(include, null, enter)(include.body, inner, { ...stepContext, conditions });
 }
 
-const endOfRole = ({ role }: Include): Pick<StepContext, 'endedRole'> => (role ? { endedRole: new Set() } : {});
-
-const roleKey = ({ once }: Include, { host }: HostContext, { play }: StepContext) =>
-  JSON.stringify([play.id, once, host]);
-
-function isRoleDone(include: Include, context: HostContext, stepContext: StepContext): boolean {
-  return include.once !== undefined && stepContext.pass.shared.rolesDone.has(roleKey(include, context, stepContext));
-}
-
-function noteRoleDone(
-  include: Include,
-  contexts: readonly HostContext[],
-  faults: Faults,
-  stepContext: StepContext,
-): void {
-  for (const context of include.once === undefined ? [] : contexts)
-    if (!faults.has(context.host)) stepContext.pass.shared.rolesDone.add(roleKey(include, context, stepContext));
+/** Wraps the function that runs the steps of a role, so that it records on which hosts the role is completed. */
+function trackingRole({ identity }: Include, item: Value, enter: RunSteps): RunSteps {
+  if (!identity) return enter;
+  return async (steps, contexts, stepContext) => {
+    const roleRun = stepContext.pass.shared.roleRuns.of(stepContext.play, identity, jsonOf(item));
+    const faults = await enter(steps, contexts, { ...stepContext, roleRun, endedRole: new Set() });
+    for (const { host } of contexts) if (roleRun.started.has(host) && !faults.has(host)) roleRun.completed.add(host);
+    return faults;
+  };
 }
 
 /** Runs an include once for each iteration of its loop. */
@@ -96,7 +83,10 @@ export async function runInclude(
         ? iterationsOfInclude(include, include.loop, context, stepContext)
         : [{ names: context.names }];
       if (iterations instanceof Unknown) reportSkipped(include, context, stepContext, iterations);
-      else iterationsByHost.set(context.host, iterations);
+      else {
+        iterationsByHost.set(context.host, iterations);
+        registers.set(context.host, []);
+      }
     } catch (error) {
       fail(context, error);
     }
@@ -115,13 +105,10 @@ export async function runInclude(
         const ofHost = registers.get(context.host) ?? [];
         registers.set(context.host, [
           ...ofHost,
-          withItem(
-            include.register === undefined ? {} : registerOf(include, inner),
-            iteration.item,
-            iteration.variable,
-          ),
+          withItem(include.register === undefined ? {} : registerOf(include, inner), iteration),
         ]);
         if (!inner) continue;
+        stepContext.roleRun?.started.add(context.host);
         const late = include.late ? lateSteps(include.late, inner.names, known) : chosenSteps(include, inner.names);
         if (late instanceof Unknown) reportSkipped(include, inner, stepContext, late, iteration.label);
         else entries.push({ context: inner, iteration, late });
@@ -134,7 +121,8 @@ export async function runInclude(
       const [first] = group;
       const inner = group.map(entry => entry.context);
       const entered = first?.late ? { ...include, body: first.late.steps } : include;
-      for (const [host, fault] of await runIteration(entered, first?.iteration.label, inner, stepContext, enter))
+      const run = trackingRole(include, first?.iteration.item ?? null, enter);
+      for (const [host, fault] of await runIteration(entered, first?.iteration.label, inner, stepContext, run))
         faults.set(host, fault);
     }
   }
@@ -237,14 +225,12 @@ async function runIteration(
     within,
     hosts: contexts.map(({ host }) => host),
   });
-  const inside = { ...stepContext, within, ...endOfRole(include) };
+  const inside = { ...stepContext, within };
   const [first] = include.body;
   const nested = first?.kind === 'block' && first.play ? { ...first.play, tasks: first.body } : undefined;
   const run = (context: StepContext): Promise<Faults> =>
     nested ? runNestedPlay(nested, contexts, context, enter) : enter(include.body, contexts, context);
-  const faults = await (include.procedure ? runApart(contexts, inside, run) : run(inside));
-  noteRoleDone(include, contexts, faults, stepContext);
-  return faults;
+  return await (include.procedure ? runApart(contexts, inside, run) : run(inside));
 }
 
 /**
@@ -259,7 +245,6 @@ function enteredContext(
 ): HostContext | undefined {
   const names = iteration.names.with(...varsLayer('handed', include.vars));
   const holds = allHold([...stepContext.conditions, ...include.when], names);
-  if (holds === true && isRoleDone(include, context, stepContext)) return undefined;
   if (holds !== true) {
     reportSkipped(include, { ...context, names }, stepContext, holds, iteration.label);
     return undefined;

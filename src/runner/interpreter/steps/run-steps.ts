@@ -3,6 +3,7 @@ import type { Block, Clear, End, Flush, Step } from '../../../core/plan.ts';
 import { Unknown } from '../../../core/value.ts';
 import { type Faults, faultOf, isCatchable, type TaskFault } from '../fault.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
+import { isRepeated } from '../state/role-runs.ts';
 import { refreshInventory } from '../tasks/grow-inventory.ts';
 import { phaseOf } from '../tasks/phase.ts';
 import { runTask } from '../tasks/run-task.ts';
@@ -36,7 +37,9 @@ export async function runSteps(
       for (const context of remaining) faults.set(context.host, halted);
       break;
     }
-    for (const [host, fault] of await runStep(step, remaining, inList)) faults.set(host, fault);
+    const due = remaining.filter(({ host }) => !isRepeated(step, host, stepContext.roleRun));
+    if (due.length === 0) continue;
+    for (const [host, fault] of await runStep(step, due, inList)) faults.set(host, fault);
     countFailures(faults, step, stepContext);
   }
   return faults;
@@ -169,9 +172,17 @@ async function runSections(block: Block, inner: readonly HostContext[], inside: 
 }
 
 /** Adds the variables with which Ansible describes the failure to a `rescue` section. */
-function rescueContext(context: HostContext, { failure, task = '', module = '' }: TaskFault): HostContext {
-  const result = { ...failure.result, failed: true, changed: false, skipped: false, message: failure.message };
-  const ansible_failed_result = { msg: failure.message, ...result };
+function rescueContext(context: HostContext, { failure, register, task = '', module = '' }: TaskFault): HostContext {
+  const { message, result } = failure;
+  // A loop has its `results`, and beside them the fields of the first item that failed.
+  const fields = { ...register, msg: message, ...result };
+  const ansible_failed_result = {
+    ...fields,
+    failed: true,
+    changed: register?.changed ?? false,
+    skipped: false,
+    message,
+  };
   const failureVars = valuesLayer('handed', {
     ansible_failed_result,
     ansible_failed_task: { name: task, action: module },

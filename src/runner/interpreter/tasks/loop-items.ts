@@ -121,8 +121,8 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
   return { results, halted };
 }
 
-function withItemOf({ item = null, variable }: Iteration, result: ExecutionResult): ExecutionResult {
-  return { ...result, register: withItem(result.register, item, variable) };
+function withItemOf(iteration: Iteration, result: ExecutionResult): ExecutionResult {
+  return { ...result, register: withItem(result.register, iteration) };
 }
 
 /** Whether `break_when` ends the loop. An unknown condition does not. */

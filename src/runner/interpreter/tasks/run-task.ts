@@ -1,4 +1,5 @@
 import type { Task } from '../../../core/plan.ts';
+import { isMap } from '../../../core/value.ts';
 import type { Faults, TaskFault } from '../fault.ts';
 import { loginNamesOfKeywords } from '../hosts/login.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
@@ -40,7 +41,7 @@ export async function runTask(
   const faults: Faults = new Map();
   for (const [i, { host }] of contexts.entries()) {
     const result = results[i];
-    const fault = result ? unignoredFault(result) : pass.halted(cleaning);
+    const fault = result ? unignoredFault(task, result) : pass.halted(cleaning);
     if (fault) faults.set(host, fault);
   }
   return faults;
@@ -113,7 +114,7 @@ async function runOnce(task: Task, contexts: readonly HostContext[], stepContext
     if (task.delegateFacts) continue;
     for (const [name, value] of Object.entries(result.facts ?? {})) pass.variables.setFact(host, name, value);
   }
-  return onAllHosts(unignoredFault(result));
+  return onAllHosts(unignoredFault(task, result));
 }
 
 /** Runs a task for one host when it is its turn. Returns undefined if the run was halted before that. */
@@ -136,6 +137,7 @@ async function runOnHost(
     const execution: Execution = { ...stepContext, task, names, where };
     const result = task.loop ? await runLoopItems(execution, task.loop) : await runTaskOnHost(execution);
     registerResult(task, host, result, pass);
+    if (result.status !== 'skipped') stepContext.roleRun?.started.add(host);
     return notifyHandlers(execution, result);
   } finally {
     turn.release();
@@ -160,6 +162,7 @@ function registerResult({ register }: Task, host: string, result: ExecutionResul
   if (register !== undefined) pass.variables.hostVarsOf(host).set(register, result.register);
 }
 
-function unignoredFault({ status, fault }: ExecutionResult): TaskFault | undefined {
-  return status === 'ignored' ? undefined : fault;
+function unignoredFault({ noLog }: Task, { status, fault, register }: ExecutionResult): TaskFault | undefined {
+  if (status === 'ignored' || !fault) return undefined;
+  return isMap(register) && !noLog ? { ...fault, register } : fault;
 }

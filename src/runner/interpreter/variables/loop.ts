@@ -14,8 +14,8 @@ export interface Iteration {
   readonly names: Names;
   readonly label?: string;
   readonly item?: Value;
-  /** The name of the variable that holds the item. */
-  readonly variable?: string;
+  /** The variables that the loop sets, such as the item and its index. */
+  readonly loopVars?: ValueMap;
 }
 
 /**
@@ -46,7 +46,7 @@ export function iterationsOf(loop: Loop, names: Names): readonly Iteration[] | U
       ...(loop.extended ? { ansible_loop: positionIn(list, index, loop.extended === 'all') } : {}),
     };
     const itemNames = names.with(valuesLayer('handed', loopVars));
-    return { names: itemNames, item, variable, label: textOf(loop.label?.render(itemNames) ?? item) };
+    return { names: itemNames, item, loopVars, label: textOf(loop.label?.render(itemNames) ?? item) };
   });
 }
 

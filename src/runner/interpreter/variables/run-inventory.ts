@@ -1,5 +1,6 @@
 import type { Inventory, InventoryHost } from '../../../core/inventory.ts';
 import type { ValueMap } from '../../../core/value.ts';
+import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { jsonOf } from './values.ts';
 
 /** The inventory of one pass: tasks such as `add_host` and `group_by` add hosts and groups to it. */
@@ -56,8 +57,8 @@ export class RunInventory implements Inventory {
   }
 
   /** Returns a host's literal variables. Values added by tasks keep type details that JSON would lose. */
-  valuesOf({ name, vars }: InventoryHost): ValueMap {
-    return { ...vars, ...this.#vars.get(name) };
+  valuesOf(host: InventoryHost): ValueMap {
+    return { ...withoutUndefined({ ansible_host: unnamedAddress(host) }), ...host.vars, ...this.#vars.get(host.name) };
   }
 
   /** Adds a host to a group and its ancestors. Returns true if the host is new to the group. */
@@ -110,4 +111,10 @@ export class RunInventory implements Inventory {
     const host = this.#given.grownHost?.(name, { vars, groups, parentsOf: group => this.#parentsOf(group) });
     this.hosts.set(name, host ?? { ...(this.hosts.get(name) ?? { name, connection: 'ssh', address: name }), vars });
   }
+}
+
+/** Returns a host's address if no variable gives it, as in the inventory of BCM. Playbooks get it as `ansible_host`. */
+export function unnamedAddress({ name, address, vars, templates, isImplicit }: InventoryHost): string | undefined {
+  const isNamed = ['ansible_host', 'ansible_ssh_host'].some(key => Object.hasOwn(vars, key) || templates?.has(key));
+  return isNamed || isImplicit || address === name ? undefined : address;
 }

@@ -1,0 +1,40 @@
+// Decides which uses of a role are the same, by Ansible's rules.
+import type { RoleIdentity } from '../../core/plan.ts';
+import { isMap, type Json } from '../../core/value.ts';
+import { entry, type Node } from '../syntax/document.ts';
+import type { Role } from '../syntax/role.ts';
+import { toJson } from '../syntax/to-json.ts';
+import type { RoleEntrance } from './context.ts';
+
+const NAMING_KEYS = ['role', 'name', 'when', 'tags', 'vars'];
+
+export function identityOf(role: Role, { use, node, params, allowsDuplicates }: RoleEntrance): RoleIdentity {
+  const vars = writtenValue(node, 'vars') ?? {};
+  // Only `include_role` and `import_role` decide on duplicates themselves. Their other keywords belong to the task.
+  if (allowsDuplicates !== undefined)
+    return { key: canonicalText([role.dir, { ...use.from }, vars]), keywords: '', allowsDuplicates };
+
+  const others =
+    node.kind === 'map' ? node.entries.map(({ key }) => key).filter(key => !NAMING_KEYS.includes(key)) : [];
+  const valuesOf = (keys: readonly string[]): Json =>
+    Object.fromEntries(keys.map(key => [key, writtenValue(node, key)]));
+  const listOf = (key: string): Json => [writtenValue(node, key) ?? []].flat();
+  const parameters = valuesOf(others.filter(key => params?.has(key)));
+  return {
+    key: canonicalText([role.dir, parameters, vars, listOf('when'), listOf('tags')]),
+    keywords: canonicalText(valuesOf(others.filter(key => !params?.has(key)))),
+    allowsDuplicates: role.meta?.tree?.allowsDuplicates === true,
+  };
+}
+
+function writtenValue(node: Node, key: string): Json {
+  const value = node.kind === 'map' ? entry(node, key)?.value : undefined;
+  return value ? toJson(value) : null;
+}
+
+/** Returns JSON that does not depend on the order in which the keys of a map are written. */
+function canonicalText(json: Json): string {
+  return JSON.stringify(json, (_key, value: Json) =>
+    isMap(value) ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => a.localeCompare(b))) : value,
+  );
+}
