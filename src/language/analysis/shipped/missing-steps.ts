@@ -11,6 +11,15 @@ const STEP_FOLDERS = ['steps', 'platforms'];
  * Returns false if that file exists, or if quorate ships no such step.
  */
 export function reportMissingSteps(analysis: Analysis, name: string, playbook: string, span: Span): boolean {
+  // A step that is linted by itself has no playbook beside which the others could be looked for.
+  if (
+    posix
+      .dirname(playbook)
+      .split('/')
+      .slice(-2)
+      .some(folder => STEP_FOLDERS.includes(folder))
+  )
+    return false;
   const { shipped } = analysis.files;
   const written = name.replace(/\{\{ ?site\.steps ?\}\}/, 'bcm');
   const step = written.replace(/^(?:\.\.\/)+/, '');
