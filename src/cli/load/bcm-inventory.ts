@@ -6,18 +6,11 @@ import { readCommand } from '../../host/read-command.ts';
 import { inventoryFromDevices } from '../../language/inventory/devices.ts';
 import type { ParsedInventory } from '../../language/inventory/parsed-inventory.ts';
 import { bcmClusters } from '../../platforms/bcm/cluster.ts';
-import {
-  type Device,
-  deviceQuestions,
-  type EffectiveRole,
-  effectiveRolesQuestion,
-  type Question,
-  winningRole,
-} from '../../platforms/bcm/devices.ts';
+import { type Device, type EffectiveRole, hostQuestions, winningRole } from '../../platforms/bcm/devices.ts';
 import { etcdClusterNamesQuestion, etcdClusterQuestion } from '../../platforms/bcm/etcd-role.ts';
 import { activeHead, CMHA_PATHS } from '../../platforms/bcm/head-nodes.ts';
-import { problemIn } from '../../platforms/bcm/output.ts';
 import { invocation, scriptText } from '../../platforms/bcm/script.ts';
+import { answerTo, type RunCmsh, readSiteRoles } from '../../platforms/bcm/site-roles.ts';
 
 const TIMEOUT_MS = 30_000;
 
@@ -44,19 +37,27 @@ export async function readBcmInventory(
   { cmsh, local, forChanges }: BcmInventoryOptions,
 ): Promise<BcmInventory> {
   const signal = new AbortController().signal;
-  const asking = { connection, cmsh, signal };
-  const devices = await ask('devices', asking, deviceQuestions);
+  let jobs = 0;
+  const run: RunCmsh = commands => {
+    const command = readCommand(invocation(INPUT_FILE, cmsh), { input: scriptText(commands), timeoutMs: TIMEOUT_MS });
+    jobs += 1;
+    return connection.execute({ ...command, id: `cmsh-${jobs}`, signal });
+  };
+  const devices = await readHosts(run);
   if (typeof devices === 'string') return refused(`cmsh does not list the devices: ${devices}`);
   const [roles, listed, active] = await Promise.all([
-    ask('roles', asking, [effectiveRolesQuestion(devices.map(({ name }) => name))]),
-    ask('clusters', asking, [etcdClusterNamesQuestion]),
-    findActiveHead(devices, local, asking),
+    readSiteRoles(
+      run,
+      devices.flatMap(({ name, isUnmanaged }) => (isUnmanaged ? [] : name)),
+    ),
+    answerTo(run, etcdClusterNamesQuestion),
+    findActiveHead(devices, local, connection, signal),
   ]);
   if (typeof roles === 'string') return refused(`cmsh does not list the roles: ${roles}`);
   // BCM's list includes clusters without members, as during a restore. If it is unavailable, the names come from the
   // roles.
   const known = typeof listed === 'string' ? [] : listed;
-  const members = await clusterOfEachNode(roles, known, asking);
+  const members = await clusterOfEachNode(roles, known, run);
   if (typeof members === 'string') return refused(`cmsh does not list the etcd clusters: ${members}`);
   const names = [...new Set([...known, ...members.values()])];
   const clusters = bcmClusters(names);
@@ -97,12 +98,6 @@ function passiveHere(local: string, active: string, forChanges: boolean): Diagno
 const short = (name: string): string => name.replace(/\..*/s, '');
 const isSameHost = (one: string, other: string): boolean => short(one) === short(other);
 
-interface Asking {
-  readonly connection: Connection;
-  readonly cmsh: string;
-  readonly signal: AbortSignal;
-}
-
 /**
  * Returns the active head node, or undefined if there is only one. If BCM does not report which is active, this machine
  * counts as active.
@@ -110,7 +105,8 @@ interface Asking {
 async function findActiveHead(
   devices: readonly Device[],
   local: string,
-  { connection, signal }: Asking,
+  connection: Connection,
+  signal: AbortSignal,
 ): Promise<string | undefined> {
   const heads = devices.filter(({ kind }) => kind === 'head').map(({ name }) => name);
   const own = heads.find(name => isSameHost(name, local));
@@ -128,7 +124,7 @@ async function findActiveHead(
 async function clusterOfEachNode(
   roles: ReadonlyMap<string, readonly EffectiveRole[]>,
   [only, ...others]: readonly string[],
-  asking: Asking,
+  run: RunCmsh,
 ): Promise<ReadonlyMap<string, string> | string> {
   const winning = [...roles].flatMap(([node, all]) => {
     const role = winningRole(all, 'Etcd::Host');
@@ -137,8 +133,8 @@ async function clusterOfEachNode(
   const sources = [...new Map(winning.map(one => [one.source, one])).values()];
   if (only !== undefined && others.length === 0) return new Map(winning.map(({ node }) => [node, only]));
   const names = new Map<string, string>();
-  const asked = sources.map(async (one, i) => {
-    const answer = await ask(`cluster-${i}`, asking, [etcdClusterQuestion(one)]);
+  const asked = sources.map(async one => {
+    const answer = await answerTo(run, etcdClusterQuestion(one));
     if (typeof answer === 'string') return answer;
     names.set(one.source, answer.etcdCluster);
     return undefined;
@@ -148,23 +144,13 @@ async function clusterOfEachNode(
   return new Map(winning.map(({ node, source }) => [node, names.get(source) ?? '']));
 }
 
-/** Tries the cmsh queries in order and returns the first response that can be parsed, or else an error message. */
-async function ask<T>(
-  name: string,
-  { connection, cmsh, signal }: Asking,
-  questions: readonly Question<T>[],
-): Promise<T | string> {
-  let why = 'its answer cannot be parsed';
-  for (const [i, question] of questions.entries()) {
-    const command = readCommand(invocation(INPUT_FILE, cmsh), {
-      input: scriptText(question.commands),
-      timeoutMs: TIMEOUT_MS,
-    });
-    const out = await connection.execute({ ...command, id: `${name}-${i}`, signal });
-    const problem = problemIn(out);
-    const answer = problem ? undefined : question.parse(out.stdout);
-    if (answer !== undefined) return answer;
-    why = problem?.message ?? why;
+/** Tries the queries for the hosts in order, and returns the first answer that can be parsed, or else the last error. */
+async function readHosts(run: RunCmsh): Promise<readonly Device[] | string> {
+  let why = '';
+  for (const question of hostQuestions) {
+    const answer = await answerTo(run, question);
+    if (typeof answer !== 'string') return answer;
+    why = answer;
   }
   return why;
 }

@@ -30,7 +30,7 @@ export async function nodesWithApiServer(
   return (await Promise.all(found)).flat();
 }
 
-function controlPlaneQuestion(source: RoleSource, role: string): Question<boolean> {
+export function controlPlaneQuestion(source: RoleSource, role: string): Question<boolean> {
   const path = rolePathAt(source, role.toLowerCase());
   return {
     commands: readTogether(path, ['controlplane']),

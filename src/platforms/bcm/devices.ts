@@ -9,6 +9,8 @@ export interface Device {
   /** The node's category, or '' for a head node. */
   readonly category: string;
   readonly kind: 'head' | 'node';
+  /** Set for a lite or unmanaged node, which BCM does not provision, and which may have no roles. */
+  readonly isUnmanaged?: true;
 }
 
 /** A cmsh query: its commands, and a parser that returns undefined for output that it does not recognize. */
@@ -20,11 +22,14 @@ export interface Question<T> {
 const COLUMNS = 'hostname,ip,category,type';
 const DELIMITER = '@';
 
+/** The width of a column for which `-f` names none. A longer cell may be cut, and then ends in `+`. */
+const DEFAULT_WIDTH = 20;
+
 /**
- * Queries that list all devices, the most reliable first: JSON, delimited cells, and the human-readable table. Try the
+ * Queries that list all hosts, the most reliable first: JSON, delimited cells, and the human-readable table. Try the
  * next one if cmsh rejects a query or its output can't be parsed (an older cmsh, or a truncated cell).
  */
-export const deviceQuestions: readonly Question<readonly Device[]>[] = [
+export const hostQuestions: readonly Question<readonly Device[]>[] = [
   { commands: ['device', `list -d {} -f ${COLUMNS}`], parse: text => devicesFrom(jsonRows(text)) },
   { commands: ['device', `list -d ${DELIMITER} -f ${COLUMNS}`], parse: text => devicesFrom(delimitedRows(text)) },
   {
@@ -32,6 +37,12 @@ export const deviceQuestions: readonly Question<readonly Device[]>[] = [
     parse: text => devicesFrom(tableRows(text)),
   },
 ];
+
+/** The same queries for the head nodes and the nodes that BCM manages, which are those that can run etcd. */
+export const deviceQuestions: readonly Question<readonly Device[]>[] = hostQuestions.map(({ commands, parse }) => ({
+  commands,
+  parse: text => parse(text)?.filter(({ isUnmanaged }) => !isUnmanaged),
+}));
 
 /** Rows of cells in the order of COLUMNS, or undefined if the output can't be parsed. */
 type Rows = readonly (readonly string[])[] | undefined;
@@ -64,11 +75,19 @@ function tableRows(text: string): Rows {
   const rows = cleanLines(text).filter(line => !isRule(line) && !/^hostname\b/i.test(line));
   const cells = rows.map(line => line.trim().split(/\s+/));
   if (cells.flat().some(cell => cell.endsWith('+'))) return undefined;
-  // No cell contains a space and only the category may be empty, so the cells can be identified by position and format.
+  // Only the category may be empty or contain spaces, so the cells can be identified by position and format.
   return cells.map(([name = '', ...rest]) => {
     const ip = rest.find(isAddress) ?? '';
     const type = rest.at(-1) ?? '';
-    return [name, ip, rest.slice(0, -1).find(cell => cell !== ip) ?? '', type];
+    return [
+      name,
+      ip,
+      rest
+        .slice(0, -1)
+        .filter(cell => cell !== ip)
+        .join(' '),
+      type,
+    ];
   });
 }
 
@@ -78,7 +97,9 @@ function devicesFrom(rows: Rows): readonly Device[] | undefined {
     // Skip devices that are not nodes, such as switches and power distribution units.
     if (!/node|head/i.test(type)) continue;
     if (!/^[A-Za-z0-9_.-]+$/.test(name) || (ip !== '' && !isAddress(ip))) return undefined;
-    devices.push({ name, ip, category, kind: /head|master/i.test(type) ? 'head' : 'node' });
+    if (category.length >= DEFAULT_WIDTH && category.endsWith('+')) return undefined;
+    const device: Device = { name, ip, category, kind: /head|master/i.test(type) ? 'head' : 'node' };
+    devices.push(/lite|unmanaged/i.test(type) ? { ...device, isUnmanaged: true } : device);
   }
   return devices.length > 0 ? devices : undefined;
 }

@@ -1,7 +1,7 @@
 import type { Question } from './devices.ts';
 import { cleanLines, isRule } from './output.ts';
 import { type ObjectPath, readOne, type Values } from './reading.ts';
-import { command, isName } from './script.ts';
+import { command, isName, useCommand } from './script.ts';
 import { readNames } from './values.ts';
 
 /** The object that gives nodes a role, as `list -p` names it: an overlay, a category, or a node itself. */
@@ -49,7 +49,7 @@ const modes: Readonly<Record<string, string>> = {
 /** Returns the cmsh path to a role inside the object that assigns it. */
 export function rolePathAt({ from, name }: RoleSource, role: string): ObjectPath {
   return {
-    enter: [modes[from] ?? from, command(['use', name]), 'roles', command(['use', role])],
+    enter: [modes[from] ?? from, useCommand(name), 'roles', command(['use', role])],
     name: role,
     nameProperty: 'name',
   };

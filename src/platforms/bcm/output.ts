@@ -25,7 +25,11 @@ const ERRORS: readonly (readonly [CmshProblem['kind'], RegExp])[] = [
   ['not-connected', /Not connected|CMMain::/],
   ['missing', /Unable to find/],
   ['refused', /Command not found|Illegal option|No such property/],
+  ['refused', /^\s*error:|elements? (?:was|were) not found|(?:above|exceeds|greater than) (?:the |its )?maximum/i],
 ];
+
+/** Matches the status of a device. Its remark can quote any error, which is not one of cmsh. */
+const DEVICE_STATUS = /^\s*[\w.-]+ \.+ +\[/;
 
 /** Returns the non-empty lines of cmsh's output, without colours, event messages and trailing spaces. */
 export function cleanLines(text: string): string[] {
@@ -41,7 +45,7 @@ export function cleanLines(text: string): string[] {
  * on stdout. The absence of an error does not prove that a change was made, so read the change back.
  */
 export function problemIn({ code, stdout, stderr }: CmshOutput): CmshProblem | undefined {
-  const lines = [...cleanLines(stderr), ...cleanLines(stdout)];
+  const lines = [...cleanLines(stderr), ...cleanLines(stdout)].filter(line => !DEVICE_STATUS.test(line));
   for (const [kind, pattern] of ERRORS) {
     const message = lines.find(line => pattern.test(line));
     if (message !== undefined) return { kind, message };

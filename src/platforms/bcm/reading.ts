@@ -3,7 +3,7 @@
 // by its own process.
 
 import { cleanLines } from './output.ts';
-import { command } from './script.ts';
+import { command, useCommand } from './script.ts';
 
 /**
  * Locates a cmsh object: the commands that enter it, and its name as `get name` prints it (`get hostname` for a
@@ -31,7 +31,7 @@ export function devicePath(name: string): ObjectPath {
 }
 
 export function categoryPath(name: string): ObjectPath {
-  return { enter: ['category', command(['use', name])], name, nameProperty: 'name' };
+  return { enter: ['category', useCommand(name)], name, nameProperty: 'name' };
 }
 
 /** Commands that read all `properties` in one process; `parseTogether` reads the answer. */

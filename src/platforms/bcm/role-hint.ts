@@ -24,7 +24,7 @@ export function roleHint({ overlay, unnamed, others, differing }: RoleSources): 
       ...etcdRolePath(source).enter,
       'show',
     ]);
-    return `the role Etcd::Host of the ${first.from} ${first.name} has other settings than that of ${overlay}; make them equal first. To compare them: cmsh -c "${shown.join('; ')}"`;
+    return `the role Etcd::Host of the ${first.from} ${first.name} has other settings than that of ${overlay}; make them equal first. To compare them: ${commandLine(shown)}`;
   }
   const naming = [
     'configurationoverlay',
@@ -41,5 +41,8 @@ export function roleHint({ overlay, unnamed, others, differing }: RoleSources): 
   ]);
   const commands = [...(unnamed.length > 0 ? naming : []), ...unassigning];
   if (commands.length === 0) return '';
-  return `let only ${overlay} give the members their role, by name, which changes no setting of etcd: cmsh -c "${commands.join('; ')}"`;
+  return `let only ${overlay} give the members their role, by name, which changes no setting of etcd: ${commandLine(commands)}`;
 }
+
+const commandLine = (commands: readonly string[]): string =>
+  `cmsh -c "${commands.join('; ').replaceAll(/["$\\]/g, '\\$&')}"`;

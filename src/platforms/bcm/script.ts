@@ -30,6 +30,10 @@ export function command(words: readonly string[], values: readonly string[] = []
   return [...words, ...values.map(value => `"${value}"`)].join(' ');
 }
 
+/** Builds the command that enters an object. The name of a category can contain spaces, and is then quoted. */
+export const useCommand = (name: string): string =>
+  name.includes(' ') ? command(['use'], [name]) : command(['use', name]);
+
 /**
  * Returns the cmsh command line that runs a file of commands. It skips start-up files (`-n`) and the exit prompt
  * (`-Q`), and stops at the first error (`-q`), so that a final `commit` runs only if everything else succeeded. It uses

@@ -11,7 +11,6 @@ import {
   type Device,
   deviceQuestions,
   type EffectiveRole,
-  effectiveRolesQuestion,
   interfacesQuestion,
   type NodeInterface,
   type Provisioning,
@@ -37,6 +36,7 @@ import {
   type Values,
 } from './reading.ts';
 import { invocation, scriptText } from './script.ts';
+import { type RolesByDevice, readSiteRoles } from './site-roles.ts';
 import { readInherited, readYesNo } from './values.ts';
 
 /** cmsh usually takes less than a second, but much longer if CMDaemon is busy. */
@@ -50,13 +50,17 @@ export class Unreadable extends Error {}
  * Runs read-only commands. Returns undefined if the object does not exist; throws `Unreadable` for any other problem.
  */
 export async function ask(probe: Probe, cmsh: string, commands: readonly string[]): Promise<string | undefined> {
-  const path = await pathOf(probe, cmsh);
-  const options: RunOptions = { input: scriptText(commands), timeoutMs: READ_LIMIT_MS };
-  const out = await sharedOutput(probe, 'setup', readCommand(invocation(INPUT_FILE, path), options));
+  const out = await outputOf(probe, cmsh, commands);
   const problem = problemIn(out);
   if (problem === undefined) return out.stdout;
   if (problem.kind === 'missing') return undefined;
   throw new Unreadable(complaint(probe.name, problem));
+}
+
+async function outputOf(probe: Probe, cmsh: string, commands: readonly string[]): Promise<CmshOutput> {
+  const path = await pathOf(probe, cmsh);
+  const options: RunOptions = { input: scriptText(commands), timeoutMs: READ_LIMIT_MS };
+  return await sharedOutput(probe, 'setup', readCommand(invocation(INPUT_FILE, path), options));
 }
 
 /** Runs commands that change something. If it throws Failure `bcm-refused`, nothing was committed. */
@@ -197,13 +201,11 @@ export async function readInterfaces(
   }
 }
 
-/** Reads the roles in effect on each of `nodes`. */
-export function readEffectiveRoles(
-  probe: Probe,
-  cmsh: string,
-  nodes: readonly string[],
-): Promise<ReadonlyMap<string, readonly EffectiveRole[]>> {
-  return askFirstSupported(probe, cmsh, [effectiveRolesQuestion(nodes)], 'the roles in effect');
+/** Reads the roles in effect on `nodes`, as far as `readSiteRoles` does. */
+export async function readEffectiveRoles(probe: Probe, cmsh: string, nodes: readonly string[]): Promise<RolesByDevice> {
+  const roles = await readSiteRoles(commands => outputOf(probe, cmsh, commands), nodes);
+  if (typeof roles !== 'string') return roles;
+  throw new Unreadable(`cannot read the roles in effect from cmsh on ${probe.name}: ${roles}`);
 }
 
 async function askFirstSupported<T>(

@@ -5,20 +5,16 @@ import { readCommand } from '../../host/read-command.ts';
 import type { EtcdRoleSource } from '../manual-steps.ts';
 import type { PlatformNodes } from '../platform.ts';
 import { nodesWithApiServer } from './control-plane.ts';
-import {
-  deviceStatusesQuestion,
-  type EffectiveRole,
-  effectiveRolesQuestion,
-  type Question,
-  winningRole,
-} from './devices.ts';
+import { deviceStatusesQuestion, type EffectiveRole, type Question, winningRole } from './devices.ts';
 import { etcdRolePath, LEARNERS_SUFFIX, TRIAL_SUFFIX } from './etcd-role.ts';
 import { type CmshOutput, problemIn } from './output.ts';
 import { parseTogether, readTogether } from './reading.ts';
 import { invocation, scriptText } from './script.ts';
+import { type RunCmsh, readSiteRoles } from './site-roles.ts';
 import { RELEASE_FILE, versionInRelease, versionQuestion } from './version.ts';
 
 const LIMIT_MS = 5000;
+const NO_ANSWER: CmshOutput = { code: 1, stdout: '', stderr: 'cmsh did not answer' };
 
 /**
  * Reads BCM's view of the nodes, with concurrent cmsh queries on the head node. `cmsh` is the program's path. `known`
@@ -30,16 +26,19 @@ export async function readBcmSite(
   nodes: readonly string[],
   known?: ReadonlyMap<string, readonly EffectiveRole[]>,
 ): Promise<PlatformNodes> {
+  const run: RunCmsh = async commands =>
+    (await readOrNothing(head, invocation(INPUT_FILE, cmsh), scriptText(commands))) ?? NO_ANSWER;
   const ask = async <T>({ commands, parse }: Question<T>): Promise<T | undefined> => {
-    const out = await readOrNothing(head, invocation(INPUT_FILE, cmsh), scriptText(commands));
-    return out && !problemIn(out) ? parse(out.stdout) : undefined;
+    const out = await run(commands);
+    return problemIn(out) ? undefined : parse(out.stdout);
   };
   const asked = ask(deviceStatusesQuestion);
   // Try the release file first, because that is faster than another cmsh process.
   const versionAsked = readOrNothing(head, ['cat', RELEASE_FILE]).then(
     out => versionInRelease(out?.stdout ?? '') ?? ask(versionQuestion),
   );
-  const roles = known ?? (await ask(effectiveRolesQuestion(nodes)));
+  const read = known ?? (await readSiteRoles(run, nodes));
+  const roles = typeof read === 'string' ? undefined : read;
   const sources = [...(roles ?? [])].map(([node, all]): [string, EtcdRoleSource | null] => {
     const role = winningRole(all, 'Etcd::Host');
     if (!role) return [node, null];

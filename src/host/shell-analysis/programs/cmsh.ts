@@ -10,12 +10,15 @@ const MODES = /^(configurationoverlay|device|category|etcd|kubernetes|partition|
 const LOOKS =
   /^(use|get|show|list|status|interfaces|excludelist|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
 
+/** Matches a line that prints a property of each device with a role, or in an overlay. */
+const READING_GROUP = /^foreach -[le] [\w.:-]+ \(get \w+\)$/gm;
+
 /** Analyses a cmsh script, given either after `-c` or on stdin. */
 export const cmsh: Judge = ({ args, input }) => {
   const { given, operands, understood } = readOptions(args, OPTIONS, 'anywhere');
   const script = given.get('-c')?.join('\n') ?? (given.has('-f') ? undefined : input);
   if (script === undefined) return given.has('--version') ? 'looks' : undefined;
-  const { effects, looks } = readLines(script);
+  const { effects, looks } = readLines(script.replaceAll(READING_GROUP, ''));
   if (effects.length > 0) return effects;
   if (looks && understood && operands.length === 0) return 'looks';
   return looks ? undefined : 'changes';

@@ -45,7 +45,7 @@ function overlayPriority(overlay: CmObject): number {
   return typeof overlay.values.priority === 'number' ? overlay.values.priority : 500;
 }
 
-function appliesTo(overlay: CmObject, device: CmObject): boolean {
+export function appliesTo(overlay: CmObject, device: CmObject): boolean {
   const { nodes, categories, allheadnodes } = overlay.values;
   if (Array.isArray(nodes) && nodes.includes(device.name)) return true;
   if (allheadnodes === true && device.values.type === 'HeadNode') return true;

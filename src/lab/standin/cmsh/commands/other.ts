@@ -1,4 +1,5 @@
 import { parseNodeList } from '../../../../host/node-list.ts';
+import { appliesTo, effectiveRoles } from '../../cmdaemon/effective-roles.ts';
 import { formatEvent } from '../../events.ts';
 import type { CmObject, ObjectKind, Role } from '../../state.ts';
 import { KINDS, type Kind, kindOfRole, readProperty } from '../properties.ts';
@@ -44,17 +45,18 @@ export const otherCommands: readonly CommandDescription[] = [
   },
   {
     names: ['foreach'],
-    usage: 'foreach [-n nodes | object ... | *] (commands)',
+    usage: 'foreach [-n nodes | -l role | -e overlay | object ... | *] (commands)',
     summary: 'Run commands in each of several objects',
     levels: ['mode'],
     run: async (session, words, execute) => {
       const { mode } = session.location;
       const group = words.find(word => word.group);
       if (mode === undefined || group === undefined) return failure('Usage: foreach <object> ... (commands)');
-      const { options, rest, illegal } = takeOptions(texts(words.filter(word => !word.group)), [], ['-n']);
+      const { options, rest, illegal } = takeOptions(texts(words.filter(word => !word.group)), [], ['-n', '-l', '-e']);
       if (illegal !== undefined) return failure(`Illegal option: ${illegal}`);
       const all = session.drafts.list(session.state, mode).map(object => object.name);
-      const names = rest.includes('*') ? all : parseNodeList([options.get('-n') ?? '', ...rest].join(' ')).nodes;
+      const named = rest.includes('*') ? all : parseNodeList([options.get('-n') ?? '', ...rest].join(' ')).nodes;
+      const names = [...named, ...devicesWith(session, options.get('-l'), options.get('-e'))];
       const before = session.location;
       const answers: CommandOutput[] = [];
       for (const name of names) {
@@ -105,6 +107,16 @@ export const otherCommands: readonly CommandDescription[] = [
     },
   },
 ];
+
+/** Returns the devices that have a role from any source, or that an overlay applies to. */
+function devicesWith({ state }: Session, roleName: string | undefined, overlayName: string | undefined): string[] {
+  const overlay = state.objects.configurationoverlay.find(({ name }) => name === overlayName);
+  const hasRole = (device: CmObject): boolean =>
+    effectiveRoles(state, device).some(({ role }) => role.name.toLowerCase() === roleName?.toLowerCase());
+  return state.objects.device
+    .filter(device => hasRole(device) || (overlay && appliesTo(overlay, device)))
+    .map(({ name }) => name);
+}
 
 /** Formats a status line: `node001 .............. [   UP   ]`. */
 function statusLine(device: CmObject): string {
