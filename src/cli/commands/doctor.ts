@@ -19,7 +19,7 @@ import { Transcript } from '../doctor/transcript.ts';
 import { REMOVE_BY_HAND, TRIAL_OVERLAY, Trial } from '../doctor/trial.ts';
 import { exit, type Io } from '../io.ts';
 import { connector } from '../load/connector.ts';
-import { findCmsh, loadInventory } from '../load/hosts.ts';
+import { findCmsh, type LoadedInventory, loadInventory } from '../load/hosts.ts';
 import { visible } from '../output/text/format.ts';
 import { packageVersion } from '../package.ts';
 import { replaceFile } from '../replace-file.ts';
@@ -35,7 +35,7 @@ const LIMIT_MS = 30_000;
 
 /**
  * Implements `quorate doctor`: checks quorate's assumptions about BCM, etcd and Kubernetes from this head node. It
- * changes nothing without `--try-writes`. Returns 4 if an assumption is wrong.
+ * changes nothing without `--try-writes`. Returns 4 if an assumption is wrong or could not be checked.
  */
 export async function doctorCommand(io: Io, options: DoctorOptions): Promise<number> {
   const cmsh = await findCmsh(io);
@@ -44,7 +44,8 @@ export async function doctorCommand(io: Io, options: DoctorOptions): Promise<num
     return exit.invalid;
   }
   // Without a list of devices, cmsh itself can still be examined.
-  const inventory = (await loadInventory(io, undefined)).value ?? onlyThisHost();
+  const loaded = await loadInventory(io, undefined);
+  const inventory = loaded.value ?? onlyThisHost();
   const clusters = clustersOf(inventory);
   const transcript = new Transcript();
   const connect = connector(io, `doctor-${io.random(4)}`);
@@ -65,7 +66,7 @@ export async function doctorCommand(io: Io, options: DoctorOptions): Promise<num
   const { stop, abort } = io.catchInterrupts();
   let trial: Trial | undefined;
   try {
-    const site = await readSite(probeOf(local, { ...context, signal: stop }), cmsh, inventory);
+    const site = await readSite(probeOf(local, { ...context, signal: stop }), cmsh, loaded);
     if (options.tryWrites) {
       const overlay = await confirmedOverlay(io, site, options);
       if (overlay === undefined) return exit.refused;
@@ -86,13 +87,19 @@ export async function doctorCommand(io: Io, options: DoctorOptions): Promise<num
   }
 }
 
-async function readSite(head: Probe, cmsh: string, inventory: Inventory): Promise<ExaminedSite> {
-  const hosts = [...inventory.hosts.keys()];
+async function readSite(
+  head: Probe,
+  cmsh: string,
+  { value, diagnostics, roles }: LoadedInventory,
+): Promise<ExaminedSite> {
+  const hosts = [...(value?.hosts.keys() ?? [head.name])];
+  const causes = diagnostics.flatMap(({ message, hint }) => [message, hint ?? '']);
   return {
     head,
     cmsh,
     nodes: hosts.filter(name => name !== head.name),
-    bcm: await readBcmSite(head, cmsh, hosts),
+    bcm: await readBcmSite(head, cmsh, hosts, roles),
+    whyNoInventory: value ? undefined : causes.join('\n'),
     ask: commands =>
       head.read(readCommand(invocation(INPUT_FILE, cmsh), { input: scriptText(commands), timeoutMs: LIMIT_MS })),
   };

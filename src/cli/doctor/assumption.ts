@@ -1,3 +1,4 @@
+import { Cancelled } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import type { CmshOutput } from '../../platforms/bcm/output.ts';
@@ -11,6 +12,8 @@ export interface ExaminedSite {
   /** All nodes that BCM lists. Empty if the list can't be read. */
   readonly nodes: readonly string[];
   readonly bcm: PlatformNodes;
+  /** The reason why the inventory could not be read from BCM, if it could not. */
+  readonly whyNoInventory?: string | undefined;
   /** Runs read-only commands in a single cmsh process. */
   ask(commands: readonly string[]): Promise<CmshOutput>;
 }
@@ -18,9 +21,14 @@ export interface ExaminedSite {
 export interface AssumptionResult {
   /** Whether the assumption holds. Absent if it can't be checked, for example because the site lacks the feature. */
   readonly asExpected?: boolean | undefined;
+  /** Set if the check itself failed, so that nothing is known. This counts as not expected. */
+  readonly isUnread?: boolean;
   /** The site's response, verbatim. */
   readonly said: string;
 }
+
+/** The jobs on which `doctor` gives its verdict. Each needs all that those before it need. */
+export const JOBS = ['take a snapshot', 'change members', 'reinstall a node'] as const;
 
 /** Something that quorate assumes of a site with BCM. */
 export interface Assumption {
@@ -28,6 +36,8 @@ export interface Assumption {
   readonly text: string;
   /** The source of the assumption, as one of the letters defined in docs/develop/cmsh.md. */
   readonly source: 'S' | 'D' | 'C' | 'I';
+  /** The first of the jobs that cannot be done if the assumption is wrong. */
+  readonly neededTo?: (typeof JOBS)[number];
   check(site: ExaminedSite): Promise<AssumptionResult>;
 }
 
@@ -42,9 +52,25 @@ export async function onEachMember(
   check: (host: Probe) => Promise<AssumptionResult>,
 ): Promise<AssumptionResult> {
   const hosts = [...site.bcm.clusters.keys()];
-  if (hosts.length === 0) return { said: 'BCM runs etcd on no node' };
-  const answers = await Promise.all(hosts.map(host => check(otherHost(site.head, host))));
+  if (hosts.length === 0) return { said: 'no node with the role Etcd::Host is known' };
+  const answers = await Promise.all(hosts.map(host => checkOrExplain(site, () => check(otherHost(site.head, host)))));
   const said = answers.map((answer, index) => `${hosts[index]}: ${answer.said}`).join('\n');
   const verdicts = answers.flatMap(({ asExpected }) => asExpected ?? []);
-  return verdicts.length === 0 ? { said } : { asExpected: !verdicts.includes(false), said };
+  const failed = answers.filter(({ asExpected }) => asExpected === false);
+  if (failed.length > 0) return { asExpected: false, isUnread: failed.every(({ isUnread }) => isUnread), said };
+  return { asExpected: verdicts[0], said };
+}
+
+/** Runs a check, and turns an exception into a result with the cause. */
+export async function checkOrExplain(
+  { head }: ExaminedSite,
+  check: () => Promise<AssumptionResult>,
+): Promise<AssumptionResult> {
+  try {
+    return await check();
+  } catch (error) {
+    if (head.signal.aborted) throw new Cancelled('doctor was interrupted');
+    const cause = error instanceof Error ? error.message : String(error);
+    return { asExpected: false, isUnread: true, said: `could not be checked: ${cause}` };
+  }
 }

@@ -8,15 +8,27 @@ import {
 import { etcdRolePath, etcdRoleProperties, overlayNamesQuestion, readEtcdRole } from '../../platforms/bcm/etcd-role.ts';
 import { cleanLines, problemIn } from '../../platforms/bcm/output.ts';
 import { overlayPath, parseTogether, readTogether } from '../../platforms/bcm/reading.ts';
+import { answerTo, groupQuestion } from '../../platforms/bcm/site-roles.ts';
 import { RELEASE_FILE, versionInRelease, versionQuestion } from '../../platforms/bcm/version.ts';
 import type { EtcdRoleSource } from '../../platforms/manual-steps.ts';
 import { type Assumption, type AssumptionResult, type ExaminedSite, shown } from './assumption.ts';
 import { TRIAL_OVERLAY } from './trial.ts';
 
 const NO_OVERLAY = 'quorate-doctor';
+const MOST_NODES_ASKED = 50;
 const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
 
 export const aboutCmsh: readonly Assumption[] = [
+  {
+    text: 'cmsh names the nodes, and those among them that run etcd',
+    source: 'D',
+    neededTo: 'take a snapshot',
+    async check({ whyNoInventory, bcm }) {
+      if (whyNoInventory !== undefined) return { asExpected: false, said: whyNoInventory };
+      const members = [...bcm.clusters.keys()];
+      return { asExpected: members.length > 0, said: members.join(', ') || 'no node has the role Etcd::Host' };
+    },
+  },
   {
     text: `cmsh is installed as ${INSTALLED}`,
     source: 'C',
@@ -56,11 +68,13 @@ export const aboutCmsh: readonly Assumption[] = [
   {
     text: '`device; status` has a line for each device with its status in brackets',
     source: 'D',
+    neededTo: 'reinstall a node',
     check: site => isUnderstood(site, deviceStatusesQuestion),
   },
   {
     text: '`use` of an object that does not exist says "Unable to find"',
     source: 'C',
+    neededTo: 'change members',
     async check({ ask }) {
       const out = await ask(overlayPath(NO_OVERLAY).enter);
       return { asExpected: problemIn(out)?.kind === 'missing', said: shown(out) };
@@ -77,6 +91,31 @@ export const aboutCmsh: readonly Assumption[] = [
     },
   },
   {
+    text: 'The other nodes show their roles too; one that does not is taken to run no etcd',
+    source: 'I',
+    async check({ ask, bcm }) {
+      const sample = [...bcm.roles.keys()].slice(0, MOST_NODES_ASKED);
+      if (sample.length === 0) return { said: 'BCM names no node' };
+      const roles = await answerTo(ask, effectiveRolesQuestion(sample));
+      return typeof roles === 'string'
+        ? { asExpected: false, said: roles }
+        : { asExpected: true, said: `${roles.size} were asked` };
+    },
+  },
+  {
+    text: '`foreach -l etcd::host` lists the nodes with that role, so that a large site need not be asked node by node',
+    source: 'C',
+    async check({ ask, bcm }) {
+      const listed = await answerTo(ask, groupQuestion('-l', 'etcd::host'));
+      if (typeof listed === 'string') return { asExpected: false, said: listed };
+      const members = [...bcm.clusters.keys()];
+      return {
+        asExpected: members.length === 0 ? undefined : members.every(node => listed.includes(node)),
+        said: listed.join(', '),
+      };
+    },
+  },
+  {
     text: 'cmsh lists the configuration overlays',
     source: 'D',
     async check(site) {
@@ -88,6 +127,7 @@ export const aboutCmsh: readonly Assumption[] = [
   {
     text: 'The role Etcd::Host has the properties of the article, and `get name` separates their values',
     source: 'S',
+    neededTo: 'change members',
     async check({ bcm, ask }) {
       const source = etcdSource(bcm.roles);
       if (!source) return { said: 'no node has the role' };
@@ -100,6 +140,7 @@ export const aboutCmsh: readonly Assumption[] = [
   {
     text: 'An overlay gives the members their role',
     source: 'D',
+    neededTo: 'change members',
     async check({ bcm }) {
       const sources = [
         ...new Set([...bcm.roles.values()].flatMap(role => (role ? [`${role.from} ${role.name}`] : []))),

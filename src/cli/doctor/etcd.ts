@@ -6,27 +6,28 @@ import { examineNode } from '../../facts/host/examine.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
 import { describeCluster } from '../../platforms/describe.ts';
-import type { Assumption, ExaminedSite } from './assumption.ts';
+import { type Assumption, type ExaminedSite, onEachMember } from './assumption.ts';
 
 /** Returns the first node on which BCM runs etcd. */
 const member = ({ bcm }: ExaminedSite): string | undefined => [...bcm.roles].find(([, role]) => role !== null)?.[0];
 
-const NO_MEMBER = { said: 'BCM runs etcd on no node' };
+const NO_MEMBER = { said: 'no node with the role Etcd::Host is known' };
 
 export const aboutEtcd: readonly Assumption[] = [
   {
     text: 'root on the head node reaches the nodes by ssh without a password',
     source: 'S',
-    async check(site) {
-      const node = member(site);
-      if (node === undefined) return NO_MEMBER;
-      const { code, stdout, stderr } = await site.head.peer(node).read(readCommand(['hostname']));
-      return { asExpected: code === 0, said: `${stdout}${stderr}`.trim() };
-    },
+    neededTo: 'change members',
+    check: site =>
+      onEachMember(site, async host => {
+        const { code, stderr } = await host.read(readCommand(['true']));
+        return { asExpected: code === 0, said: stderr.trim() || 'yes' };
+      }),
   },
   {
     text: 'etcd runs as the systemd unit `etcd`, with its settings on the command line or in files that the unit names',
     source: 'S',
+    neededTo: 'change members',
     async check(site) {
       const node = member(site);
       if (node === undefined) return NO_MEMBER;
@@ -53,15 +54,17 @@ export const aboutEtcd: readonly Assumption[] = [
     },
   },
   {
-    text: 'The environment module `etcd/CLUSTER` brings etcdctl with its certificates, and etcd answers',
+    text: 'etcdctl reaches a healthy member, with the module `etcd/CLUSTER` or else with the settings of its etcd',
     source: 'S',
+    neededTo: 'take a snapshot',
     async check(site) {
+      if (member(site) === undefined) return NO_MEMBER;
       const seen = await readMembers({ ...site.head, cluster: clusterNamed(site.head, cluster(site)) });
       if ('failure' in seen)
         return { asExpected: false, said: `${seen.failure.message}\n${seen.failure.hint ?? ''}`.trim() };
       const { members } = seen.cluster;
       return {
-        asExpected: members.length > 0,
+        asExpected: members.some(({ health }) => health === 'healthy'),
         said: members
           .map(({ name, role, health, status }) => `${name}: ${role}, ${health}, etcd ${status?.version ?? '?'}`)
           .join('\n'),

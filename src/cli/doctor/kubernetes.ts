@@ -65,6 +65,7 @@ export const aboutKubernetes: readonly Assumption[] = [
   {
     text: `Since BCM 10, ${SCRIPTS} has cm-kubeadm-manage`,
     source: 'C',
+    neededTo: 'change members',
     async check(site) {
       const isThere = await hasScript(site, 'cm-kubeadm-manage');
       return {

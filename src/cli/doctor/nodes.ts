@@ -18,6 +18,7 @@ export const aboutNodes: readonly Assumption[] = [
   {
     text: 'The package cm-etcd has its programs below /cm/local/apps/etcd',
     source: 'C',
+    neededTo: 'change members',
     check: site =>
       onEachMember(site, async host => {
         const asExpected = await hasEtcdPackage(host);
@@ -27,6 +28,7 @@ export const aboutNodes: readonly Assumption[] = [
   {
     text: '`$ip` in the URLs of the role is in the same network on all nodes, so that the peer URL of a new member can be foreseen',
     source: 'I',
+    neededTo: 'change members',
     check: site =>
       onEachMember(site, async host => {
         const description = await describeCluster(site.head, { etcd_cluster: site.bcm.clusters.get(host.name) ?? '' });
@@ -52,6 +54,7 @@ export const aboutNodes: readonly Assumption[] = [
   {
     text: `Members have the same ${SHARED} as the head node, and root may write there; if not, set \`backup_dir\``,
     source: 'I',
+    neededTo: 'take a snapshot',
     async check(site) {
       const here = await identityOf(site.head, SHARED);
       return await onEachMember(site, async host => {

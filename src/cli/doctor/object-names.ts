@@ -19,7 +19,7 @@ const WITHOUT_NAMES = /^versioninfo$/m;
  */
 export function objectNamesIn(exchanges: readonly Exchange[]): readonly string[] {
   return exchanges.flatMap(({ script, stdout }) => {
-    const used = script.match(/(?<=^use ).+/gm) ?? [];
+    const used = script.match(/(?<=^use "?)[^"\n]+|(?<=^foreach -e )\S+/gm) ?? [];
     const lines = WITHOUT_NAMES.test(script) ? [] : stdout.split('\n');
     const answer = lines.filter(line => !problemIn({ code: 0, stdout: line, stderr: '' })).join('\n');
     const found = answer.match(/(?<=#).+|(?<=\[ +\w+ +\] ).+|[\p{L}\d_-]+/gu) ?? [];

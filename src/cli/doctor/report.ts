@@ -1,11 +1,13 @@
 import { Cancelled } from '../../core/failure.ts';
 import { countOf } from '../output/text/format.ts';
-import type { Assumption, AssumptionResult, ExaminedSite } from './assumption.ts';
+import { type Assumption, checkOrExplain, type ExaminedSite } from './assumption.ts';
 import { aboutCmsh } from './cmsh.ts';
 import { aboutEtcd } from './etcd.ts';
 import { aboutKubernetes } from './kubernetes.ts';
 import { aboutNodes } from './nodes.ts';
+import { aboutPrograms } from './programs.ts';
 import { aboutProvisioning, aboutSettings } from './provisioning.ts';
+import { type CheckedAssumption, verdictOn } from './verdict.ts';
 
 export type Chapter = readonly [title: string, assumptions: readonly Assumption[]];
 
@@ -14,6 +16,7 @@ export const CHAPTERS: readonly Chapter[] = [
   ['cmsh', aboutCmsh],
   ['etcd', [...aboutEtcd, ...aboutSettings]],
   ['The nodes of the members', aboutNodes],
+  ['The programs on those nodes', aboutPrograms],
   ['Provisioning', aboutProvisioning],
   ['Kubernetes', aboutKubernetes],
 ];
@@ -37,11 +40,13 @@ export async function examineSite(
 ): Promise<Report> {
   const lines = [...heading];
   const counts = { expected: 0, unexpected: 0, untold: 0 };
+  const checked: CheckedAssumption[] = [];
   for (const [title, assumptions] of chapters) {
     lines.push('', title);
     for (const assumption of assumptions) {
       if (site.head.signal.aborted) throw new Cancelled('doctor was interrupted');
-      const answer = await checkOrTell(assumption, site);
+      const answer = await checkOrExplain(site, () => assumption.check(site));
+      checked.push({ ...assumption, ...answer });
       const knownVerdict = answer.asExpected ? ('expected' as const) : ('unexpected' as const);
       const verdict = answer.asExpected === undefined ? 'untold' : knownVerdict;
       counts[verdict] += 1;
@@ -55,22 +60,11 @@ export async function examineSite(
     ...(untold > 0 ? [`${untold} can't be told here`] : []),
   ];
   lines.push('', `${countOf(expected + unexpected + untold, 'assumption')}: ${summary.join(', ')}`);
+  lines.push('', ...verdictOn(checked));
   return { text: `${lines.join('\n')}\n`, unexpected };
 }
 
 const SIGNS = { expected: '✔', unexpected: '✖', untold: '?' } as const;
-
-/**
- * Checks an assumption and reports an exception as an unexpected answer, since output that breaks quorate matters most.
- */
-async function checkOrTell(assumption: Assumption, site: ExaminedSite): Promise<AssumptionResult> {
-  try {
-    return await assumption.check(site);
-  } catch (error) {
-    if (site.head.signal.aborted) throw new Cancelled('doctor was interrupted');
-    return { asExpected: false, said: error instanceof Error ? error.message : String(error) };
-  }
-}
 
 function quoted(said: string): readonly string[] {
   const lines = said.split('\n').filter(line => line.trim() !== '');

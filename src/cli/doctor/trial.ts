@@ -43,11 +43,13 @@ export class Trial {
       {
         text: 'A clone of the overlay loses its nodes, categories and head nodes before it is committed',
         source: 'S',
+        neededTo: 'change members',
         check: () => this.#prepare(),
       },
       {
         text: 'A new cmsh process reads back the committed clone, with its new option',
         source: 'S',
+        neededTo: 'change members',
         check: () => this.#commit(),
       },
       { text: 'The clone gives no node a role', source: 'D', check: () => this.#checkRoles() },
