@@ -69,6 +69,7 @@ export const NODE_FACTS: Readonly<Record<NodeFact, string>> = {
   revision: 'the revision of the data',
   surplus: 'the comparison with the snapshot',
   database: 'the database',
+  peersWithoutData: 'the comparison with the serving cluster',
 };
 
 export const HOST_FACTS: Readonly<Record<HostFact, string>> = { ...REPORT_FACTS, ...NODE_FACTS };

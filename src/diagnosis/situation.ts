@@ -1,4 +1,5 @@
 import type { NextInputs } from '../core/commands/next-command.ts';
+import type { ValueOrReason } from '../etcd/model/answer.ts';
 import type { LockHolder } from '../core/lock.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import type { Path } from '../etcd/client/paths/follow.ts';
@@ -47,6 +48,8 @@ export interface NodeState {
   readonly surplus?: Surplus | undefined;
   /** The members and the revision in the node's database. It is read only if a node with data does not serve. */
   readonly database?: (DatabaseSummary & Partial<Pick<Database, 'members'>>) | undefined;
+  /** The hosts that serve without this node's data. They are compared only for a stopped member of a cluster with a quorum. */
+  readonly peersWithoutData?: ValueOrReason<readonly string[]> | undefined;
   /** Set if the login fails or lacks rights. The node may still be running. */
   readonly loginProblem?: LoginProblem | undefined;
   /** The minimum amount by which the node's clock is ahead of this machine's. It is negative if the clock is behind. */

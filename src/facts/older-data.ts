@@ -1,5 +1,6 @@
 // A cluster that has started empty looks like a new installation. If nothing has recorded its predecessor, the only sign
-// of the loss is older data outside the cluster: on a node without a member, or in a copy of a member's directory.
+// of the loss is older data outside the cluster: on a node without a member, in a copy of a member's directory, or one
+// folder too deep in a member's own.
 
 import type { DataPaths, Probe } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
@@ -28,6 +29,8 @@ export interface OlderData {
   readonly node?: string | undefined;
   readonly directory: string;
   readonly revision: number;
+  /** True if the directory lies inside the data directory of the member on that node. */
+  readonly isNested?: true;
 }
 
 export interface OlderDataSearch {
@@ -62,7 +65,11 @@ export async function searchOlderData(probe: Probe, serving: ServingCluster): Pr
   if (!founder) return undefined;
   const nodes = nodesAround(probe, serving.memberNodes);
   const asked = reachableHosts(probe, nodes).filter(node => !serving.isOff?.(node));
-  const reads = new Map(asked.slice(0, MOST_PLACES).map(node => [node, readNode(otherHost(probe, node), founder)]));
+  const nested = [...serving.installations].flatMap(([node, { nested }]) =>
+    nested === undefined ? [] : [[node, readNested(otherHost(probe, node), nested, founder)] as const],
+  );
+  const around = asked.slice(0, MOST_PLACES).map(node => [node, readNode(otherHost(probe, node), founder)] as const);
+  const reads = new Map([...nested, ...around]);
   const [onNodes, inCopies] = await Promise.all([
     valuesWithin(probe, SEARCH_MS, reads),
     within(probe, SEARCH_MS, readCopies(founder)),
@@ -71,7 +78,7 @@ export async function searchOlderData(probe: Probe, serving: ServingCluster): Pr
   return {
     foundedMs: founder.foundedMs,
     found: read.flatMap(({ value }) => value ?? []).toSorted((a, b) => b.revision - a.revision),
-    unsearched: nodes.length + (inCopies?.length ?? 1) - read.length,
+    unsearched: nested.length + nodes.length + (inCopies?.length ?? 1) - read.length,
   };
 }
 
@@ -86,8 +93,10 @@ function founderOf(probe: Probe, { installations, settledMs }: ServingCluster): 
     installation,
     foundedMs: installation.data?.createdMs ?? 0,
   }));
-  const [oldest] = dated.toSorted((a, b) => a.foundedMs - b.foundedMs);
-  return oldest?.installation.data?.isFounder && oldest.foundedMs > settledMs ? oldest : undefined;
+  // A member that has joined later can have the founder's time, because it has received the founder's log.
+  const oldestMs = Math.min(...dated.map(({ foundedMs }) => foundedMs));
+  if (oldestMs <= settledMs) return undefined;
+  return dated.find(({ installation, foundedMs }) => installation.data?.isFounder && foundedMs === oldestMs);
 }
 
 /** Returns the nodes that could have had a member. Those next to a member in the inventory come first. */
@@ -116,6 +125,15 @@ function readNode(host: Probe, founder: Founder): Promise<Reading> {
   });
 }
 
+async function readNested(host: Probe, directory: string, founder: Founder): Promise<Reading> {
+  const reading = await readIfOlder(host, pathsIn(directory), founder);
+  return 'value' in reading
+    ? { value: reading.value && { ...reading.value, node: host.name, isNested: true } }
+    : reading;
+}
+
+const pathsIn = (dataDir: string): DataPaths => ({ dataDir, walDir: `${dataDir}/member/wal` });
+
 /** Reads the copies on shared storage, the newest first. Returns undefined if they cannot be listed. */
 async function readCopies(founder: Founder): Promise<readonly Reading[] | undefined> {
   const { host } = founder;
@@ -126,8 +144,7 @@ async function readCopies(founder: Founder): Promise<readonly Reading[] | undefi
   return await Promise.all(
     names.map(async (name, at) => {
       if (at >= MOST_PLACES) return { why: 'there are too many copies' };
-      const dataDir = `${COPIES_DIRECTORY}/${name}/etcd`;
-      return await readIfOlder(host, { dataDir, walDir: `${dataDir}/member/wal` }, founder);
+      return await readIfOlder(host, pathsIn(`${COPIES_DIRECTORY}/${name}/etcd`), founder);
     }),
   );
 }
@@ -135,11 +152,12 @@ async function readCopies(founder: Founder): Promise<readonly Reading[] | undefi
 const hostsOfOtherClusters = (probe: Probe): readonly string[] =>
   probe.clusters.filter(({ name }) => name !== probe.cluster.name).flatMap(({ group }) => probe.group(group));
 
-async function readIfOlder(host: Probe, paths: DataPaths, { installation, foundedMs }: Founder): Promise<Reading> {
+async function readIfOlder(host: Probe, paths: DataPaths, founder: Founder): Promise<Reading> {
+  const { installation, foundedMs } = founder;
   const answer = await readInstallationWith(host, installation.settings, paths);
   if ('why' in answer) return answer;
-  const { data, dataDir } = answer.value;
-  if (!data) return { value: undefined };
+  const { data, dataDir, nested } = answer.value;
+  if (!data) return nested === undefined ? { value: undefined } : await readIfOlder(host, pathsIn(nested), founder);
   const { clusterId, writtenMs, createdMs = Number.POSITIVE_INFINITY } = data;
   if (writtenMs === undefined) return { why: 'the age of the data is unknown' };
   // A former member of the serving cluster may have been the first to start, but it has written since.

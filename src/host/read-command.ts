@@ -17,14 +17,7 @@ import { READ_SETTINGS } from './scripts/read-settings.ts';
 import { PYTHON_PATH, RUN_ANSIBLE } from './scripts/run-ansible.ts';
 import { SNAPSHOT_SCHEDULE } from './scripts/snapshot-schedule.ts';
 import { LIST_COPIES } from './scripts/snapshots.ts';
-import {
-  EXAMINE_POD,
-  FIND_IMAGE_PROGRAM,
-  FIND_PLATFORM,
-  READ_POD_DATA,
-  READ_POD_LOG,
-  READ_STATIC_POD,
-} from './scripts/static-pod.ts';
+import { EXAMINE_POD, FIND_IMAGE_PROGRAM, FIND_PLATFORM, READ_POD_LOG, READ_STATIC_POD } from './scripts/static-pod.ts';
 import { LIST_BACKUPS, LIST_CONNECTIONS, LIST_PUBLIC_KEYS, READ_HANDSHAKE } from './scripts/tls.ts';
 import { staysPrivate, TRY_SETTINGS } from './scripts/try-settings.ts';
 import { WATCH_LOAD } from './scripts/watch-load.ts';
@@ -199,7 +192,6 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [EXAMINE_POD, anyArguments],
   [FIND_IMAGE_PROGRAM, anyArguments],
   [FIND_PLATFORM, anyArguments],
-  [READ_POD_DATA, anyArguments],
   [READ_POD_LOG, anyArguments],
   [READ_STATIC_POD, anyArguments],
   [FAILING_KUBELET, anyArguments],

@@ -28,6 +28,10 @@ export interface Log {
    * such field. It is absent until the first election, because such clusters have identical entries until then.
    */
   readonly history?: number | undefined;
+  /** The time in the first request of the log, which follows the first election. */
+  readonly firstRequestMs?: number | undefined;
+  /** True if the log continues a snapshot. */
+  readonly isRestored?: true;
 }
 
 export interface KeyValue {

@@ -296,8 +296,9 @@ export class Etcd {
       if (server.leader === leader && own.log.index === index) continue;
       const fileBytes = Math.max(own.database.fileBytes, inUse);
       const { flaw } = own.log.index === 0 ? database : own.database;
+      const firstRequestMs = own.log.firstRequestMs ?? log.firstRequestMs ?? this.now();
       const replicated: Data = {
-        log: { ...log, index, members, memberId: idOf(server) },
+        log: { ...log, index, members, memberId: idOf(server), firstRequestMs },
         database: { ...database, fileBytes, flaw, members: asStored(members, before, server.settings) },
       };
       const isOfOtherHistory = own.log.history !== undefined && own.log.history !== log.history;

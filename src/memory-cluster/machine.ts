@@ -1,6 +1,7 @@
 // Simulates a host: its power, network and disk, and a systemd that runs etcd according to the unit on that disk.
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { ScriptName } from '../host/scripts/named-script.ts';
 import type { ClusterClock } from './clock.ts';
 import type { Data } from './database.ts';
 import type { Disk } from './disk.ts';
@@ -32,6 +33,22 @@ const JOURNAL_LINES = 60;
  * - `unprivileged`: the user is not root, and can read only world-readable files.
  */
 export type Login = 'root' | 'hangs' | 'refused' | 'unprivileged';
+
+/**
+ * Evidence that a host does not give. The name of a script or of a program means that it fails there.
+ * - `creation-times`: `stat` has none, as before coreutils 8.31.
+ * - `lasting-journal`: the journal is kept in memory, as on RHEL and SLES.
+ * - `first-segment`: etcd has deleted the beginning of its write-ahead log.
+ * - `module`: there is no environment module for etcd.
+ */
+export type Lack =
+  | 'creation-times'
+  | 'lasting-journal'
+  | 'first-segment'
+  | 'module'
+  | 'curl'
+  | 'journalctl'
+  | ScriptName;
 
 export interface HostSpec {
   readonly name: string;
@@ -65,8 +82,7 @@ export class Machine implements EtcdHost {
   login: Login = 'root';
   /** True if the disk has no space left for etcd. */
   isFull = false;
-  /** When etcd last started without data. */
-  startedEmptyAtMs: number | undefined;
+  readonly lacks = new Set<Lack>();
   /** The version of etcd that the next start runs. */
   installedVersion: string;
   readonly users = new Set(['root']);
@@ -214,6 +230,7 @@ export class Machine implements EtcdHost {
     if (this.isOn) return;
     this.isOn = true;
     this.#boots += 1;
+    if (this.lacks.has('lasting-journal')) this.journal = [];
     this.reloadUnits();
     for (const unit of this.enabledUnits) if (this.unit(unit)) this.start(unit);
   }
@@ -271,7 +288,6 @@ export class Machine implements EtcdHost {
       this.exited(obstacle ?? `open ${this.etcdUnit}: no such file or directory`);
       return;
     }
-    if (!this.data) this.startedEmptyAtMs = this.#clock.now();
     this.etcdLaunch = launchOf(unit, this.disk);
     this.runningFlags = flags;
     this.#openPaths = undefined;

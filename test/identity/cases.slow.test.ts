@@ -154,7 +154,7 @@ describe('a loss of data', () => {
     bringBack(cluster, 'node001');
     await cluster.pass(60);
     // The log of the empty start may be gone by now.
-    for (const machine of cluster.nodes) machine.startedEmptyAtMs = undefined;
+    for (const machine of cluster.nodes) machine.lacks.add('first-segment');
     expect(await kindsOn(cluster)).toEqual(['cluster-reset']);
     expect(errorsIn(await acceptOn(cluster))).toEqual([]);
     expect(await kindsOn(cluster)).toEqual([]);
@@ -181,7 +181,7 @@ describe('a loss of data', () => {
     await runOn(cluster, onHosts('node002', service('restarted')));
     for (const node of THREE) emptyDisk(cluster, node);
     startEtcd(cluster, ...THREE);
-    for (const machine of cluster.nodes) machine.startedEmptyAtMs = undefined;
+    for (const machine of cluster.nodes) machine.lacks.add('first-segment');
     for (let i = 0; i < 30; i += 1) cluster.write();
     expect(errorsIn(await statusOn(cluster))).toMatchObject([
       { kind: 'cluster-reset', text: expect.stringContaining(IDENTITY) },

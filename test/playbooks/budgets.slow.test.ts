@@ -32,7 +32,7 @@ const BUDGETS = {
   'snapshot-without-quorum': 55,
   'start-api-servers': 60,
   'start-cluster': 250,
-  'start-member': 130,
+  'start-member': 140,
   'test-restore': 30,
   'update-api-servers': 40,
   'update-etcd': 295,

@@ -14,12 +14,15 @@ import { timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, examinedMembers, WITHOUT_QUORUM } from './check.ts';
 import { refoundingIn } from './started-empty.ts';
 
-export const checkIdentity: Check = ({ cluster, sightings = [], olderData }) => {
+export const checkIdentity: Check = ({ cluster, nodes, sightings = [], olderData }) => {
   const proof = `the same cluster as before; its revision, ${revisionOf(cluster)}, has not gone back`;
   if (!cluster.linearizable) return { gaps: [WITHOUT_QUORUM], proof };
   const gaps = sightings.length === 0 ? ['this cluster has no earlier record to compare with'] : [];
   if (olderData?.unsearched)
     gaps.push(`the search for older data has left out ${olderData.unsearched} of the other nodes and copies`);
+  for (const { name, peersWithoutData: peers } of nodes)
+    if (peers && 'why' in peers)
+      gaps.push(`the data on ${name} could not be compared with the cluster's: ${peers.why}`);
   return { gaps, proof };
 };
 
@@ -50,7 +53,7 @@ const highestFirst = (a: Sighting, b: Sighting): number => b.revision - a.revisi
 
 function refoundingLoss(evidence: ClusterEvidence): Loss | undefined {
   const refounding = refoundingIn(evidence);
-  if (!refounding?.isProven) return undefined;
+  if (!refounding?.isProven || refounding.foundedMs === undefined) return undefined;
   const { foundedMs } = refounding;
   const { cluster, sightings = [] } = evidence;
   const [seen] = sightings

@@ -3,7 +3,7 @@
 import { shellCommand } from '../../core/manual-steps.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
 import { isOfRefounding } from '../../etcd/model/survey/refounding.ts';
-import { describeOlderData } from '../../facts/older-data.ts';
+import { describeOlderData, type OlderData } from '../../facts/older-data.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, onNode, statusCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
@@ -22,7 +22,9 @@ export function olderDataOutside(evidence: ClusterEvidence): Finding | undefined
   const { foundedMs } = olderData;
   const revision = revisionOf(cluster);
   const isAccident = newest.revision > revision && nowMs - foundedMs < ACCIDENT_MS;
-  const command = setAside(evidence, foundedMs);
+  const command = [setAside(evidence, foundedMs), ...(newest.isNested ? moveUp(olderData.found, evidence) : [])].join(
+    ' && ',
+  );
   const isProvisioned = newest.node !== undefined && platformOf(site.cluster).traits.has_head_node;
   const goBack = 'Otherwise stop it and move its data aside; quorate status then shows the way back to the older data';
   const sentences = [
@@ -38,6 +40,16 @@ export function olderDataOutside(evidence: ClusterEvidence): Finding | undefined
     hint: sentences.filter(Boolean).join('. '),
     isLast: true,
   };
+}
+
+/** Returns the commands that put data which lie one folder too deep where etcd looks for them. */
+function moveUp(found: readonly OlderData[], evidence: ClusterEvidence): readonly string[] {
+  return examinedMembers(evidence).flatMap(({ node }) => {
+    const nested = found.find(one => one.isNested && one.node === node.name);
+    return nested
+      ? [onNode(node, shellCommand(['mv', `${nested.directory}/member`, `${node.report.data.directory}/member`]))]
+      : [];
+  });
 }
 
 /** If the new data stayed in place, the next check would advise starting their members again. */

@@ -6,7 +6,14 @@ import type { RecordedLoss } from '../../core/survey/cluster-memory.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { revisionOf, votersOf } from '../../etcd/model/cluster.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
-import { findRefounding, type HostData, isOfRefounding, type Refounding } from '../../etcd/model/survey/refounding.ts';
+import {
+  describeUndated,
+  findRefounding,
+  type HostData,
+  isOfRefounding,
+  type Refounding,
+  withComparisons,
+} from '../../etcd/model/survey/refounding.ts';
 import { manualSteps, onNode } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
@@ -31,7 +38,10 @@ export function refoundingIn(evidence: ClusterEvidence): Refounding | undefined 
   const hosts = nodes
     .filter(node => !isStrayFounder(node, evidence))
     .map(node => ({ ...hostData(node), isAhead: isAhead(node, evidence) }));
-  return findRefounding(hosts, votersOf(cluster.members).length, past);
+  const lacking = new Map(
+    nodes.flatMap(({ name, peersWithoutData: peers }) => (peers && 'value' in peers ? [[name, peers.value]] : [])),
+  );
+  return withComparisons(findRefounding(hosts, votersOf(cluster.members).length, past), lacking);
 }
 
 /**
@@ -111,7 +121,10 @@ export function withSurvivor(findings: readonly Finding[], evidence: ClusterEvid
     return isLosingData(findings, evidence) ? untilAllAreRead(findings, evidence) : findings;
 
   const harmless = findings.filter(({ kind }) => !LOOKS_LOST.has(kind) && !STARTS.has(kind));
-  const cause = `${refounding.founders.join(', ')} started with empty data directories and formed a new cluster`;
+  const cause =
+    refounding.foundedMs === undefined
+      ? describeUndated(refounding)
+      : `${refounding.founders.join(', ')} started with empty data directories and formed a new cluster`;
   const founders = evidence.nodes.filter(({ name }) => refounding.founders.includes(name));
   const hidden = founders.filter(({ report }) => report?.data.unmounted !== undefined);
   if (hidden.length > 0) return [behindMounts(cause, { founders, hidden }, evidence), ...harmless.filter(isNotAbsence)];

@@ -7,6 +7,7 @@ import { within } from '../../core/limits/within.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
 import { valueIfRead } from '../../etcd/model/answer.ts';
+import type { Database } from '../../etcd/model/database/database.ts';
 import { type Examination, examineNodes } from '../../facts/host/examine.ts';
 import { hostsOfAnyEtcd } from '../../platforms/clusters.ts';
 import type { PlatformNodes } from '../../platforms/platform.ts';
@@ -46,7 +47,7 @@ export class Nodes {
   readonly #connectable = new Map<string, Promise<boolean>>();
   readonly #names: string[] = [];
   readonly #examinations: Examination[] = [];
-  readonly #databases = new Map<string, NodeState['database']>();
+  readonly #databases = new Map<string, Database | undefined>();
 
   constructor(probe: Probe, inventory: Inventory, takesConnections: (host: string) => Promise<boolean>) {
     this.#probe = probe;
@@ -104,6 +105,11 @@ export class Nodes {
         this.#databases.set(name, database && valueIfRead(database));
       }),
     );
+  }
+
+  /** The databases that `readDatabases` has opened. */
+  get databases(): ReadonlyMap<string, Database | undefined> {
+    return this.#databases;
   }
 
   /** Calls `read` on each reachable host and returns the results that are not undefined. */

@@ -1,4 +1,7 @@
 import type { Probe } from '../../core/host.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { readPeersWithoutData } from '../../etcd/client/survey/last-write.ts';
+import type { Database } from '../../etcd/model/database/database.ts';
 import { type OlderDataSearch, searchOlderData } from '../../facts/older-data.ts';
 import type { PlatformNodes } from '../../platforms/platform.ts';
 import { nodesOf } from '../finding.ts';
@@ -19,4 +22,24 @@ export async function readOlderData(
     settledMs,
     isOff: node => statuses.get(node) === 'DOWN',
   });
+}
+
+/** Adds to the node of each stopped member whether the serving cluster lacks its data. */
+export async function withStoppedCompared(
+  probe: Probe,
+  situation: Situation,
+  databases: ReadonlyMap<string, Database | undefined>,
+): Promise<Situation> {
+  const { cluster, nodes, settledMs = 0 } = situation;
+  if (!cluster?.linearizable) return situation;
+  const comparison = { access: probe.cluster.access, installations: new Map(nodes.flatMap(installationOf)), settledMs };
+  const compared = nodes.map(async node => {
+    const database = databases.get(node.name);
+    if (!database) return node;
+    return {
+      ...node,
+      peersWithoutData: await readPeersWithoutData(otherHost(probe, node.name), { ...comparison, database }),
+    };
+  });
+  return { ...situation, nodes: await Promise.all(compared) };
 }

@@ -45,7 +45,7 @@ import { readMemberCopies } from './member-copies.ts';
 import { overWindow, type Reading, readAllMetrics } from './metrics.ts';
 import { involved, overlayIn, sparesAmong, withoutQuorum } from './node-states.ts';
 import { Nodes } from './nodes.ts';
-import { readOlderData } from './older-data.ts';
+import { readOlderData, withStoppedCompared } from './older-data.ts';
 import { compareData, readContents, readLocks } from './read-data.ts';
 import { type ClusterReading, lastKnownMembers, placed, readAgreedMembers, readMembers } from './read-members.ts';
 import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
@@ -193,7 +193,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const [paths, inspected, rotation, workloads] = await measuring;
   const memberCopies = await readMemberCopies(probe, nodes.states(site), quorate, records.stoppedForBackup);
   const asksAgain = !description && !quorate && memberCopies.length > 0;
-  const situation: Situation = {
+  const gathered: Situation = {
     cluster,
     storedCluster,
     strangers,
@@ -242,6 +242,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     metrics: new Map(readings.map(reading => [reading.memberId, overWindow(reading, records.memory.samples)])),
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),
   };
+  const situation = await withStoppedCompared(probe, gathered, nodes.databases);
   const [survivorSnapshots, withData, olderData] = await Promise.all([
     readSurvivorSnapshots(probe, situation),
     withSurplus(probe, situation),

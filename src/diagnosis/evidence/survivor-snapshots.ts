@@ -41,7 +41,7 @@ async function findCopyOf(
   host: Probe,
   path: string,
   snapshots: readonly Snapshot[],
-  foundedMs: number,
+  foundedMs: number = Number.POSITIVE_INFINITY,
 ): Promise<Snapshot | undefined> {
   const data = await readDatabaseOn(host, path);
   if ('why' in data) return undefined;

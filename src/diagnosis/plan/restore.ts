@@ -257,8 +257,18 @@ const afterEmptyStart: Remedy = {
     const refounding = refoundingIn(evidence);
     const { node } = finding;
     if (!refounding || node === undefined) return undefined;
-    if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
     const snapshot = evidence.survivorSnapshots?.get(node);
+    const isSaved = snapshot !== undefined || state.savedFrom !== undefined;
+    if (isSaved && refounding.foundedMs === undefined) {
+      // The serving members may have been restored on purpose, which only the user knows.
+      const replace = runCommand(evidence.site, 'replace-failed-member', { node, despite_data: true }, ['only-copy']);
+      const how = offer(snapshot?.path ?? 'FILE', state, evidence, otherHistory(revisionOf(evidence.cluster)));
+      return deadEnd(
+        finding,
+        `If the cluster serves the data that you want: ${replace}. Otherwise restore the snapshot of ${node}${how}`,
+      );
+    }
+    if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
     if (!snapshot) return save(node, state, evidence);
     const newRevision = Math.max(...refounding.founders.map(founder => revisionOn(founder, evidence)));
     return overNewCluster(snapshot, newRevision, finding, state, evidence);

@@ -24,7 +24,7 @@ export function readNewerAccounts(data: Database, copy: Database): Promise<Value
   return attemptToRead('a database', async () => newerAccounts(await data.accounts(), await copy.accounts()));
 }
 
-function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<ValueOrReason<T>> {
+export function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<ValueOrReason<T>> {
   return attempt(async () => {
     try {
       return { value: await read() };

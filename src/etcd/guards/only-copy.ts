@@ -6,22 +6,29 @@ import { assumedData } from '../client/assumed.ts';
 import { otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
-import { readRefounding } from '../client/survey/lost-data.ts';
+import { type LostData, readLostData } from '../client/survey/lost-data.ts';
 import { readInstallation } from '../client/survey/member-data.ts';
 import { type Cluster, displayName } from '../model/cluster.ts';
 import type { MemberChange } from '../model/quorum-impact.ts';
 import type { MemberData } from '../model/survey/host.ts';
-import { isOfRefounding, type Refounding } from '../model/survey/refounding.ts';
+import { describeUndated, isOfRefounding } from '../model/survey/refounding.ts';
 import { unreadRefusals } from './hosts.ts';
 
 const NEXT = 'to see how to recover the earlier data: quorate status. Only if you accept losing it: --allow only-copy';
 
-function refusalsFor(hosts: readonly string[], refounding: Refounding | undefined, harm: string): readonly Refusal[] {
-  if (!refounding) return [];
-  const { founders, survivors, unreadable } = refounding;
+function refusalsFor(hosts: readonly string[], { refounding, uncompared }: LostData, harm: string): readonly Refusal[] {
+  const { founders = [], survivors = [], unreadable = [] } = refounding ?? {};
   const endangered = hosts.filter(host => survivors.includes(host) || unreadable.includes(host));
-  if (endangered.length === 0) return [];
-  const cause = `${founders.join(', ')} started without data and bootstrapped the cluster again`;
+  if (!refounding || endangered.length === 0)
+    return [...uncompared].map(([host, why]) => ({
+      name: 'unseen',
+      reason: `cannot determine whether ${host} has data that the cluster lacks: ${why}`,
+      next: 'to see what is wrong: quorate status',
+    }));
+  const cause =
+    refounding.foundedMs === undefined
+      ? describeUndated(refounding)
+      : `${founders.join(', ')} started without data and bootstrapped the cluster again`;
   const reason = `${endangered.join(', ')} may have the only copy of the earlier data, because ${cause}; ${harm}`;
   return [{ name: 'only-copy', reason, next: NEXT }];
 }
@@ -44,8 +51,8 @@ export async function survivorStartRefusals(probe: Probe, hosts: readonly string
   const hostsToStart = [...stopped.keys(), ...unread];
   if (hostsToStart.length === 0) return [];
   const { access } = probe.cluster;
-  const [refounding, { loss }] = await Promise.all([
-    readRefounding(probe, access, hostsToStart, reads),
+  const [{ refounding, uncompared }, { loss }] = await Promise.all([
+    readLostData(probe, access, hostsToStart, reads),
     readKnownCluster(probe, access),
   ]);
   const mayBeFounder = (host: string): boolean =>
@@ -60,7 +67,7 @@ export async function survivorStartRefusals(probe: Probe, hosts: readonly string
   }
   return refusalsFor(
     hostsToStart,
-    refounding?.isProven ? refounding : undefined,
+    { refounding: refounding?.isProven ? refounding : undefined, uncompared },
     'the newly bootstrapped members would overwrite it',
   );
 }
@@ -103,7 +110,7 @@ async function lossRefusals(
 ): Promise<readonly Refusal[]> {
   // After a restore in the same dry run, the hosts no longer show the data that the cluster would have.
   const isRestored = probe.assumed.some(risk => risk.kind === 'service' && risk.effect === 'restore');
-  return isRestored ? [] : refusalsFor(hosts, await readRefounding(probe, access, hosts), harm);
+  return isRestored ? [] : refusalsFor(hosts, await readLostData(probe, access, hosts), harm);
 }
 
 async function sharingRefusals(

@@ -7,9 +7,16 @@ import type { NodeReport } from './node-report.ts';
  * name no data directory, because the examination then looks at the usual one, and etcd would use another.
  */
 export function installationIn({ host, data, addresses }: NodeReport, clockOffsetMs: number): Installation | undefined {
-  const { directory, owner, createdMs, writtenMs, isFounder, unmounted } = data;
+  const { directory, owner, createdMs, writtenMs, isFounder, historyMs, unmounted, nested } = data;
   if (!host || host.unreadable.length > 0 || dataPathsIn(startSettings(host)).dataDir !== directory) return undefined;
-  const found = owner && { ...owner, createdMs, writtenMs: writtenMs || undefined, isFounder };
+  const found = owner && { ...owner, createdMs, writtenMs: writtenMs || undefined, isFounder, historyMs };
   const isOnTime = Math.abs(clockOffsetMs) < CLOCK_LIMIT_MS;
-  return { settings: host, dataDir: directory, data: isOnTime ? found : withoutTimes(found), unmounted, addresses };
+  return {
+    settings: host,
+    dataDir: directory,
+    data: isOnTime ? found : withoutTimes(found),
+    unmounted,
+    nested,
+    addresses,
+  };
 }

@@ -130,7 +130,11 @@ export interface NodeReport extends NodeLog {
       | undefined;
     /** The size of the newest Raft snapshot, which holds the membership and all keys of the v2 store. */
     readonly raftSnapshotBytes?: number | undefined;
-    /** The creation time of the write-ahead log. Absent if the file system does not record it. */
+    /** A folder in the data directory that has the layout of a data directory itself. */
+    readonly nested?: string | undefined;
+    /** Identifies the history of the data; see `Origin`. */
+    readonly historyMs?: number | undefined;
+    /** The earliest time at which the data are known to have existed. */
     readonly createdMs?: number | undefined;
     /** True if etcd created these data from scratch, as one of the initial members of a new cluster. */
     readonly isFounder: boolean;

@@ -69,7 +69,7 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
   const start = startSettings(host);
   // A script may add settings, which only its process shows.
   const complete = host.startScript === undefined ? start : host.running;
-  const member = parseMemberData(data, start);
+  const member = parseMemberData(data, start, clockMs);
   const owner = member && { memberId: member.memberId, clusterId: member.clusterId };
   const bootMs = clockMs - Number.parseFloat(uptime) * 1000;
   const changes = [...unit].flatMap(([name, micros]) => (name.endsWith('Monotonic') ? Number(micros) / 1000 : []));
@@ -148,6 +148,8 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
       segment: data.get('segment'),
       writtenMs: Number(data.get('written') ?? 0) * 1000,
       createdMs: member?.createdMs,
+      historyMs: member?.historyMs,
+      nested: data.get('nested'),
       isFounder: member?.isFounder ?? false,
       owner,
       elsewhere: ownersIn(parseFields(sections.get('elsewhere'))),

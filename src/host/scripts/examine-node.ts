@@ -1,20 +1,11 @@
 import { loadScript, shellVariables } from './load.ts';
 import * as patterns from './log-patterns.ts';
 import { namedScript } from './named-script.ts';
-import { FIRST_START_IN_JOURNAL, memberData } from './read-member-data.ts';
 
 /** The time after which a host ends its examination, and delivers the facts that it has. */
 const EXAMINATION_S = 9;
 /** The time limit of the whole job, which leaves the host time to deliver them. */
 export const EXAMINATION_MS = (EXAMINATION_S + 3) * 1000;
-
-/** The platform-specific parts of the script that examines a node. */
-interface PlatformParts {
-  /** The counterpart of examine-unit.sh. */
-  readonly service: string;
-  /** The shell command that prints the log of etcd's first start. It is passed to `memberData`. */
-  readonly firstStart: string;
-}
 
 const { COMPLAINT, DEFRAGMENTATION, FILE_ERROR, HARMLESS, SHUTDOWN, STACK_FRAME, SYMPTOM } = patterns;
 const LOG_SIGNS = patterns.LOG_SIGNS.map(({ pattern }) => pattern).join('|');
@@ -22,8 +13,9 @@ const LOG_SIGNS = patterns.LOG_SIGNS.map(({ pattern }) => pattern).join('|');
 /**
  * Builds a script that prints everything on a host that may explain why etcd is not running, the most important facts
  * first. It changes nothing, prints some tens of kilobytes at most, and needs nothing newer than RHEL 7 (systemd 219).
+ * `service` is the platform's counterpart of examine-unit.sh.
  */
-export function examineScript({ service, firstStart }: PlatformParts): string {
+export function examineScript(service: string): string {
   const parts = [
     shellVariables({ COMPLAINT, DEFRAGMENTATION, FILE_ERROR, HARMLESS, LOG_SIGNS, SHUTDOWN, STACK_FRAME, SYMPTOM }),
     shellVariables({ LOG_LINES: String(patterns.LOG_LINES) }),
@@ -31,14 +23,11 @@ export function examineScript({ service, firstStart }: PlatformParts): string {
     service,
     '[ ! -x "$program" ] || echo has-program=yes',
     'section data',
-    memberData(firstStart),
+    loadScript('member-data'),
     ...['disk', 'certificates', 'log', 'properties'].map(part => loadScript(`examine-${part}`)),
     'delivered properties',
   ];
   return shellVariables({ LIMIT_S: String(EXAMINATION_S), EXAMINATION: parts.join('\n') }) + loadScript('examine');
 }
 
-export const EXAMINE_NODE = namedScript(
-  'examine-node',
-  examineScript({ service: loadScript('examine-unit'), firstStart: FIRST_START_IN_JOURNAL }),
-);
+export const EXAMINE_NODE = namedScript('examine-node', examineScript(loadScript('examine-unit')));

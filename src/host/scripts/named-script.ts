@@ -47,7 +47,6 @@ const SCRIPT_NAMES = [
   'read-handshake',
   'read-manifests',
   'read-member-data',
-  'read-pod-data',
   'read-pod-log',
   'read-settings',
   'read-static-pod',

@@ -7,7 +7,6 @@ import { loadScript, shellVariables } from './load.ts';
 import { namedScript } from './named-script.ts';
 import { OWN_PIDS, ownPid } from './own-pids.ts';
 import { AS_CRI } from './pod-log.ts';
-import { memberDataScript } from './read-member-data.ts';
 import { PROXY_COMMAND } from './read-settings.ts';
 
 export const MANIFESTS = '/etc/kubernetes/manifests';
@@ -72,15 +71,6 @@ systemctl restart kubelet && echo restarted`,
 
 export const FIND_IMAGE_PROGRAM = namedScript('find-image-program');
 
-/** Prints the beginning of the pod logs that were begun around the time `$created`. Every container start has its own. */
-const FIRST_START = `${AS_CRI}
-    for log in ${POD_LOGS}; do
-      began=$(date -d "$(head -n 1 -- "$log" | as_cri | cut -d ' ' -f 1)" +%s)
-      [ "$began" -lt "$((created - 60))" ] || [ "$began" -gt "$((created + 60))" ] || head -n 100 -- "$log" | as_cri
-    done 2>/dev/null`;
-
-export const READ_POD_DATA = namedScript('read-pod-data', memberDataScript(FIRST_START));
-
 const POD = POD_FUNCTIONS + KUBELET_REFUSAL + loadScript('examine-pod');
 
-export const EXAMINE_POD = namedScript('examine-pod', examineScript({ service: POD, firstStart: FIRST_START }));
+export const EXAMINE_POD = namedScript('examine-pod', examineScript(POD));

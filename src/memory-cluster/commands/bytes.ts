@@ -61,6 +61,17 @@ function segmentOf({ memberId, clusterId, term, index }: Log): Buffer {
   ]);
 }
 
+/** Returns the first records of a log as member-data.sh prints them. */
+export function firstRecordsOf({ isRestored, firstRequestMs }: Log): string {
+  const records = [record(2, numberField(1, 1), numberField(2, 1), numberField(3, 1))];
+  if (isRestored) records.push(record(5, numberField(1, 1), numberField(2, 1)));
+  if (firstRequestMs !== undefined) {
+    const id = BigInt.asUintN(40, BigInt(Math.floor(firstRequestMs))) << 8n;
+    records.push(record(2, numberField(2, 2), numberField(3, 2), bytesField(4, numberField(1, id))));
+  }
+  return [...records.map(bytes => bytes.toString('hex', 8)), 'end'].join(' ');
+}
+
 /**
  * Encodes a WAL record, padded to a multiple of eight bytes. The top byte of the length holds the amount of padding.
  */

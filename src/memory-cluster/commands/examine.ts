@@ -5,7 +5,7 @@ import { publicKeyOf } from '../certificates.ts';
 import type { Machine } from '../machine.ts';
 import { dataPaths, flagsOf } from '../settings.ts';
 import { launchOf, readUnit } from '../units.ts';
-import { bytesOf } from './bytes.ts';
+import { bytesOf, firstRecordsOf } from './bytes.ts';
 import { lines, type Program } from './program.ts';
 import { showUnit } from './systemd.ts';
 
@@ -67,16 +67,20 @@ function processSections({ server, pids, etcdUnit, etcdLaunch, login }: Machine)
 
 /** Simulates the output of the `MEMBER_DATA` script. */
 function memberData(machine: Machine, directory: string, wal: string): readonly string[] {
-  const { disk } = machine;
+  const { disk, lacks } = machine;
   const find = (path: string) => (machine.mayRead(path) ? disk.find(path) : undefined);
   const [segment] = find(wal) ? disk.below(wal).values() : [];
-  const isEmptyStart = find(wal) !== undefined && find(wal)?.createdAtMs === machine.startedEmptyAtMs;
+  const oldestMs = lacks.has('creation-times') ? segment?.modifiedAtMs : find(wal)?.createdAtMs;
+  const nested = (find(directory) ? disk.names(directory) : []).filter(
+    name => !name.startsWith('.') && find(`${directory}/${name}/member/wal`),
+  );
   return [
     machine.mayRead(wal) ? '' : 'denied=yes',
     `wal=${segment ? bytesOf(segment).toString('hex') : ''}`,
     `written=${(find(`${directory}/member/snap/db`)?.modifiedAtMs ?? 0) / 1000}`,
-    `created=${(find(wal)?.createdAtMs ?? 0) / 1000}`,
-    `empty-start=${isEmptyStart ? 'yes' : 'no'}`,
+    `created=${Math.min(oldestMs ?? 0, segment?.modifiedAtMs ?? 0) / 1000}`,
+    segment?.kind === 'log' && !lacks.has('first-segment') ? `first-records=${firstRecordsOf(segment.log)}` : '',
+    ...nested.map(name => `nested=${directory}/${name}`),
     disk.mountPoints.get(directory) === false ? `unmounted=${directory}` : '',
   ];
 }

@@ -156,7 +156,6 @@ const scripts: Readonly<Record<ScriptName, Program>> = {
   'preview-manifests': notSimulated,
   'read-control-plane': notSimulated,
   'read-manifests': notSimulated,
-  'read-pod-data': notSimulated,
   'read-pod-log': notSimulated,
   'read-static-pod': notSimulated,
   'restart-waiting-kubelet': notSimulated,

@@ -35,7 +35,7 @@ export function snapshotTool([, verb, path = '']: readonly string[], flags: Flag
   if (machine.disk.find(directory)) return failed(1, `Error: data-dir "${directory}" exists`);
   const log = foundingLog(flags.get('name') ?? '', initialClusterFrom(flags), flags.get('initial-cluster-token') ?? '');
   const database = { ...bumped(file.database, flags), members: log.members };
-  writeData(machine.disk, dataPaths(flags), { log, database });
+  writeData(machine.disk, dataPaths(flags), { log: { ...log, isRestored: true }, database });
   return '';
 }
 

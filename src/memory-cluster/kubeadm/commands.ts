@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { nameOfScript, type ScriptName } from '../../host/scripts/named-script.ts';
 import { SAVED_LOG } from '../../host/scripts/static-pod.ts';
 import { JOIN_RECORD } from '../../modules/kubeadm/join-record.ts';
-import { examineNode, readMemberData } from '../commands/examine.ts';
+import { examineNode } from '../commands/examine.ts';
 import { failed, lines, type Program, succeedsIf } from '../commands/program.ts';
 import { etcdLog, systemctl } from '../commands/systemd.ts';
 import type { Machine } from '../machine.ts';
@@ -96,7 +96,6 @@ const scripts: Readonly<Partial<Record<ScriptName, Program>>> = {
   'read-control-plane': readControlPlane,
   'failing-kubelet': () => failed(1),
   'examine-pod': examineNode,
-  'read-pod-data': readMemberData,
   'read-pod-log': readPodLog,
   'save-pod-log': savePodLog,
   'signal-own-process': signalProcess,

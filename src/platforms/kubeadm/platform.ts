@@ -1,7 +1,8 @@
 import { onNode } from '../../core/manual-steps.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
-import { ETCD_MANIFEST, EXAMINE_POD, READ_POD_DATA } from '../../host/scripts/static-pod.ts';
+import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
+import { ETCD_MANIFEST, EXAMINE_POD } from '../../host/scripts/static-pod.ts';
 import { BACKUP_DIRECTORY } from '../clusters.ts';
 import type { Platform } from '../platform.ts';
 import { systemd } from '../systemd/platform.ts';
@@ -36,7 +37,7 @@ export const kubeadm: Platform = {
   etcd: etcdPodService,
   readSettings: async host => hostSettingsOf(await readSharedPod(host)),
   async readMemberData(host, { dataDir, walDir }) {
-    const argv = ['sh', '-c', READ_POD_DATA, 'data', dataDir, walDir];
+    const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
     return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
   },
   async examine(host, paths) {

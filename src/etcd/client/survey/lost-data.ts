@@ -6,11 +6,18 @@ import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { Installation } from '../../model/survey/host.ts';
 import { initialNames } from '../../model/survey/next-start.ts';
-import { findRefounding, type HostData, type Past, type Refounding } from '../../model/survey/refounding.ts';
+import {
+  findRefounding,
+  type HostData,
+  type Past,
+  type Refounding,
+  withComparisons,
+} from '../../model/survey/refounding.ts';
 import { reachableHosts } from '../ask-hosts.ts';
 import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
 import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { readKnownCluster } from './evidence.ts';
+import { readPeersWithoutData } from './last-write.ts';
 import { readInstallation, startSettings } from './member-data.ts';
 import { SURVEY_MS } from './survey.ts';
 
@@ -23,24 +30,48 @@ export function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownClust
   };
 }
 
+export interface LostData {
+  readonly refounding: Refounding | undefined;
+  /** The reason for each host whose data may be of another history, and could not be compared. */
+  readonly uncompared: ReadonlyMap<string, string>;
+}
+
 /**
  * Reads the data directories on the cluster's hosts and on `moreHosts`, to detect whether the cluster was bootstrapped
- * again. `justRead` holds results for hosts that need not be read again.
+ * again, or lacks the data on one of `moreHosts`. `justRead` holds results for hosts that need not be read again.
  */
-export async function readRefounding(
+export async function readLostData(
   probe: Probe,
   access: ClusterAccess,
   moreHosts: readonly string[],
   justRead: ReadonlyMap<string, Promise<ValueOrReason<Installation>>> = new Map(),
-): Promise<Refounding | undefined> {
+): Promise<LostData> {
   const hosts = [...new Set([...etcdctlHosts(probe, access), ...moreHosts])];
   const reads = new Map(hosts.map(host => [host, justRead.get(host) ?? readInstallation(otherHost(probe, host))]));
   const [known, answers] = await Promise.all([
     readKnownCluster(probe, access),
     valuesWithin(probe, SURVEY_MS, reads, reachableHosts(probe, hosts)),
   ]);
-  const installations = hosts.map(name => ({ name, answer: answers.get(name) ?? { why: 'it does not answer' } }));
   const voters = probe.clusterCache.members.get(cacheKey(access))?.memberIds.length;
+  const installations = new Map([...answers].flatMap(([name, one]) => ('value' in one ? [[name, one.value]] : [])));
+  const comparison = { access, installations, settledMs: pastOf(known).settledMs };
+  const lacking = new Map<string, readonly string[]>();
+  const uncompared = new Map<string, string>();
+  for (const host of moreHosts) {
+    const peers = await readPeersWithoutData(otherHost(probe, host), comparison);
+    if ('why' in peers) uncompared.set(host, peers.why);
+    else lacking.set(host, peers.value);
+  }
+  const all = new Map(hosts.map(name => [name, answers.get(name) ?? { why: 'it does not answer' }]));
+  return { refounding: withComparisons(await refoundingByAge(probe, all, { known, voters }), lacking), uncompared };
+}
+
+async function refoundingByAge(
+  probe: Probe,
+  answers: ReadonlyMap<string, ValueOrReason<Installation>>,
+  { known, voters }: Omit<Circumstances, 'emptyHosts'>,
+): Promise<Refounding | undefined> {
+  const installations = [...answers].map(([name, answer]) => ({ name, answer }));
   const candidates = refoundingsAmong(installations, { known, voters, emptyHosts: [] });
   if (candidates.length === 0) return undefined;
   // A member that was started first and never reached its peers also has an older data directory, but it contains no

@@ -5,6 +5,7 @@ import type { ValueOrReason } from '../../model/answer.ts';
 import type { EtcdSettings, HostSettings } from '../../model/settings.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
 import { foundingIds } from '../../model/survey/next-start.ts';
+import { originOf } from '../../model/survey/origin.ts';
 import { ownerOfWal } from '../../model/wal.ts';
 import { readSettings } from '../read-settings.ts';
 import { attempt } from '../reads.ts';
@@ -45,10 +46,19 @@ export function readInstallationWith(
     if (fields.has('denied')) return { why: `the user may not read ${walDir}` };
     const clockMs = Number(fields.get('clock')) * 1000;
     const isOnTime = clockMs > askedMs - CLOCK_LIMIT_MS && clockMs < probe.clock.now() + CLOCK_LIMIT_MS;
-    const data = parseMemberData(fields, startSettings(settings));
+    const data = parseMemberData(fields, startSettings(settings), clockMs);
     const addresses = fields.get('addresses')?.split(' ').filter(Boolean) ?? [];
     const unmounted = fields.get('unmounted');
-    return { value: { settings, dataDir, data: isOnTime ? data : withoutTimes(data), unmounted, addresses } };
+    return {
+      value: {
+        settings,
+        dataDir,
+        data: isOnTime ? data : withoutTimes(data),
+        unmounted,
+        nested: fields.get('nested'),
+        addresses,
+      },
+    };
   });
 }
 
@@ -62,18 +72,24 @@ export function parseFields(text = ''): ReadonlyMap<string, string> {
   );
 }
 
-/** Parses the output of the `memberData` script. Returns undefined if there is no write-ahead log. */
+/** A cluster that has served for a month is taken to be meant, however it began. */
+const SETTLING_MS = 30 * 86_400_000;
+
+/** Parses the output of member-data.sh. Returns undefined if there is no write-ahead log. */
 export function parseMemberData(
   fields: ReadonlyMap<string, string>,
   settings: EtcdSettings | undefined,
+  nowMs: number,
 ): MemberData | undefined {
   const owner = ownerOfWal(Buffer.from(fields.get('wal') ?? '', 'hex'));
   if (!owner) return undefined;
   const timeMs = (name: string): number | undefined => Number(fields.get(name)) * 1000 || undefined;
   // A member that was added later also starts empty, but it has another ID and receives the data of the others.
   const hasFoundingId = settings !== undefined && foundingIds(settings).memberId === owner.memberId;
-  const isFounder = fields.get('empty-start') === 'yes' && hasFoundingId;
-  return { ...owner, createdMs: timeMs('created'), writtenMs: timeMs('written'), isFounder };
+  const { isFromNothing, startedMs, historyMs } = originOf(fields.get('first-records') ?? '', owner.memberId, nowMs);
+  const [createdMs] = [startedMs, timeMs('created')].filter(atMs => atMs !== undefined).toSorted((a, b) => a - b);
+  const isFounder = isFromNothing && hasFoundingId && nowMs - (createdMs ?? 0) < SETTLING_MS;
+  return { ...owner, createdMs, writtenMs: timeMs('written'), isFounder, historyMs };
 }
 
 /** Removes the timestamps, for a host whose clock is wrong. */

@@ -45,11 +45,14 @@ const OWN_KEYS = 'quorate/';
 /** The maximum number of quorate's own writes to skip. Each run that takes the lock adds two. */
 const MOST_OWN_CHANGES = 1000;
 
-/** Finds the last client write, skipping the changes made by quorate itself or by a restore. */
-export async function lastWriteIn(database: Database): Promise<StoredChange | undefined> {
+/** Finds the last client write that is wanted, skipping the changes made by quorate itself or by a restore. */
+export async function lastWriteIn(
+  database: Database,
+  isWanted: (change: StoredChange) => boolean = () => true,
+): Promise<StoredChange | undefined> {
   const isOwn = ({ key }: StoredChange): boolean => key === '' || key.startsWith(OWN_KEYS);
   let change = await database.changeUpTo(database.revision);
-  for (let skipped = 0; change && isOwn(change) && skipped < MOST_OWN_CHANGES; skipped += 1)
+  for (let skipped = 0; change && (isOwn(change) || !isWanted(change)) && skipped < MOST_OWN_CHANGES; skipped += 1)
     change = await database.changeUpTo(Math.max(0, change.revision - 1));
   return change;
 }

@@ -6,14 +6,16 @@ import { effectiveSettings, type HostSettings } from '../settings.ts';
 import type { DataOwner } from '../wal.ts';
 
 /**
- * Describes the data that a member has on disk. The timestamps are undefined if the file system or the host's clock is
- * unreliable.
+ * Describes the data that a member has on disk. The timestamps are undefined if the host's clock is wrong.
  */
 export interface MemberData extends DataOwner {
+  /** The earliest time at which these data are known to have existed, here or in the place from which they were copied. */
   readonly createdMs: number | undefined;
   readonly writtenMs: number | undefined;
   /** True if etcd created these data from nothing, as one of the initial members of a new cluster. */
   readonly isFounder: boolean;
+  /** Identifies the history of the data; see `Origin`. */
+  readonly historyMs?: number | undefined;
 }
 
 /** The etcd that the platform runs on a host, whether it is running or not. */
@@ -24,6 +26,8 @@ export interface Installation {
   readonly data: MemberData | undefined;
   /** The file system that should hold the data directory, if it is not mounted. */
   readonly unmounted: string | undefined;
+  /** A folder in the data directory that has the layout of a data directory itself. */
+  readonly nested?: string | undefined;
   /** All IP addresses of the host. */
   readonly addresses: readonly string[];
 }

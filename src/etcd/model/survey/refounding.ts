@@ -1,5 +1,5 @@
 // Members that start without data can bootstrap their cluster again ("refounding"). It gets the same IDs as before and
-// appears healthy, so only the age of the data reveals the loss.
+// appears healthy, so only the age and the contents of the data reveal the loss.
 import type { ValueOrReason } from '../answer.ts';
 import { quorumOf } from '../quorum-status.ts';
 import type { MemberData } from './host.ts';
@@ -28,7 +28,8 @@ export interface Past {
 export interface Refounding {
   /** The hosts whose members started empty. */
   readonly founders: readonly string[];
-  readonly foundedMs: number;
+  /** It is unknown if only the contents of the data show the loss. The founders may then have been restored by hand. */
+  readonly foundedMs: number | undefined;
   /** The hosts that still have data from before the new bootstrap, the most recently written first. */
   readonly survivors: readonly string[];
   /** The hosts that could not be read, and so may still have the old data. */
@@ -78,6 +79,25 @@ export function findRefounding(hosts: readonly HostData[], voters: number, past:
     isProven,
   };
 }
+
+/**
+ * Adds what the contents of the data show to what their ages show. `lacking` has, for each stopped member that was
+ * compared, the hosts that serve without its data.
+ */
+export function withComparisons(
+  byAge: Refounding | undefined,
+  lacking: ReadonlyMap<string, readonly string[]>,
+): Refounding | undefined {
+  const lost = [...lacking].filter(([, peers]) => peers.length > 0);
+  if (lost.length === 0) return byAge;
+  const founders = [...new Set(lost.flatMap(([, peers]) => peers))];
+  const survivors = [...new Set([...(byAge?.survivors ?? []), ...lost.map(([host]) => host)])];
+  return { founders, foundedMs: byAge?.foundedMs, survivors, unreadable: byAge?.unreadable ?? [], isProven: true };
+}
+
+/** Describes the founders if the time and the manner of their start are unknown. */
+export const describeUndated = ({ founders, survivors }: Refounding): string =>
+  `${founders.join(', ')} serve without what ${survivors.join(', ')} last committed, as after an empty start or a restore by hand`;
 
 function datedData({ name, data, holdsNothing }: HostData): readonly DatedData[] {
   if ('why' in data || data.value?.createdMs === undefined) return [];

@@ -1,0 +1,126 @@
+// Finds out whether the serving cluster has what a stopped member last committed. That needs no earlier record, no journal and
+// no clock. The member's database is compared, and not its log, which may end with entries that were never committed.
+import type { ClusterAccess } from '../../../core/cluster.ts';
+import type { Probe } from '../../../core/host.ts';
+import type { ValueOrReason } from '../../model/answer.ts';
+import { votersOf } from '../../model/cluster.ts';
+import { lastWriteIn } from '../../model/database/compare.ts';
+import type { Database, StoredChange } from '../../model/database/database.ts';
+import { quorumOf } from '../../model/quorum-status.ts';
+import type { Installation, MemberData } from '../../model/survey/host.ts';
+import { fieldsOf } from '../../model/wal.ts';
+import { type Client, lastLine, openClient, otherHost, readEtcdctl } from '../client.ts';
+import { listIn, mapIn, numberIn, parseEtcdJson } from '../json.ts';
+import { attempt } from '../reads.ts';
+import { attemptToRead, databaseIn, readDatabaseOn } from '../stored-database.ts';
+
+export interface Comparison {
+  readonly access: ClusterAccess;
+  /** The installations on all hosts that could be read. */
+  readonly installations: ReadonlyMap<string, Installation>;
+  /** When the cluster was last accepted, restored or verified. */
+  readonly settledMs: number;
+  /** The member's database, if it is open already. */
+  readonly database?: Database | undefined;
+}
+
+type Peer = MemberData & { readonly host: string };
+
+const NONE = { value: [] };
+
+/**
+ * Returns the hosts of the voters that serve without the data of the stopped member on `probe`. There are none if that member
+ * is merely behind. A reason is returned only if the data may be of another history, and could not be compared.
+ */
+export async function readPeersWithoutData(
+  probe: Probe,
+  comparison: Comparison,
+): Promise<ValueOrReason<readonly string[]>> {
+  const { installations, access, settledMs } = comparison;
+  const { data, settings, dataDir = '' } = installations.get(probe.name) ?? {};
+  if (!data || settings?.running) return NONE;
+  const running = runningPeers(data, installations);
+  const kinship = kinshipOf(data, running);
+  const isSettled = [data.writtenMs, ...(kinship === 'same' ? [] : running.map(peer => peer.createdMs))].some(
+    atMs => atMs !== undefined && atMs < settledMs,
+  );
+  if (running.length === 0 || kinship === 'younger' || isSettled) return NONE;
+
+  const opened = comparison.database
+    ? { value: comparison.database }
+    : await readDatabaseOn(probe, databaseIn(dataDir));
+  // A damaged database is an ordinary reason to replace a member.
+  if ('why' in opened) return kinship === 'older' ? opened : NONE;
+  const database = opened.value;
+  const voterIds = votersOf(database.members).map(({ id }) => id);
+  const hosts = running.filter(({ memberId }) => voterIds.includes(memberId)).map(({ host }) => host);
+  if (hosts.length < quorumOf(voterIds.length)) return NONE;
+  const last = await attemptToRead(databaseIn(dataDir), () => lastWritesIn(database, kinship));
+  if ('why' in last) return kinship === 'older' ? last : NONE;
+  const writes = last.value;
+  if (!writes) return NONE;
+  if (kinship === 'older') return { value: hosts };
+
+  const [asked = ''] = hosts;
+  const lacks = await attempt(async () => await lacksWrites(await openClient(otherHost(probe, asked), access), writes));
+  if ('why' in lacks) return kinship === 'same' || NO_QUORUM.test(lacks.why) ? NONE : lacks;
+  return lacks.value ? { value: hosts } : NONE;
+}
+
+/** Members without a quorum overwrite nothing, and the stopped member may be the one that they need. */
+const NO_QUORUM = /deadline exceeded|no leader|request timed out/;
+
+function runningPeers({ clusterId }: MemberData, installations: ReadonlyMap<string, Installation>): readonly Peer[] {
+  return [...installations].flatMap(([host, { settings, data }]) =>
+    settings.running && data?.clusterId === clusterId ? [{ ...data, host }] : [],
+  );
+}
+
+/** Whether a member's history is that of its peers, or another one that is older or younger. */
+type Kinship = 'same' | 'older' | 'younger' | 'unknown';
+
+function kinshipOf({ historyMs, writtenMs = 0 }: MemberData, peers: readonly Peer[]): Kinship {
+  const histories = peers.flatMap(peer => peer.historyMs ?? []);
+  if (historyMs !== undefined && histories.length > 0) {
+    if (histories.includes(historyMs)) return 'same';
+    return historyMs < Math.min(...histories) ? 'older' : 'younger';
+  }
+  // A failed start also writes to the database, so that time says nothing about peers that began empty.
+  const wasThere = ({ createdMs = writtenMs, isFounder }: Peer): boolean => createdMs < writtenMs && !isFounder;
+  return peers.some(wasThere) ? 'same' : 'unknown';
+}
+
+interface LastWrites {
+  readonly revision: number;
+  /** The last put. It is left out within one history, where a member with other contents is the corrupt one. */
+  readonly put: StoredChange | undefined;
+}
+
+async function lastWritesIn(database: Database, kinship: Kinship): Promise<LastWrites | undefined> {
+  const last = await lastWriteIn(database);
+  const put = kinship === 'unknown' ? await lastWriteIn(database, isPlainPut) : undefined;
+  return last && { revision: last.revision, put: put && isPlainPut(put) ? put : undefined };
+}
+
+/** Returns the revision at which the key was created, or 0 for a deletion. */
+const creationOf = ({ record }: StoredChange): number => Number(fieldsOf(record).numbers.get(2) ?? 0n);
+
+/** True for a put whose key can be an argument of etcdctl. */
+const isPlainPut = (change: StoredChange): boolean => /^(?!-)[ -~]+$/.test(change.key) && creationOf(change) > 0;
+
+async function lacksWrites(client: Client, { revision, put }: LastWrites): Promise<ValueOrReason<boolean>> {
+  const get = (...flags: readonly string[]) =>
+    readEtcdctl(client, ['get', put?.key ?? 'health', '--keys-only', ...flags], { timeoutS: 3 });
+  const then = await get(`--rev=${put?.revision ?? 0}`);
+  if (then.stderr.includes('future revision')) return { value: true };
+  const isCompacted = then.stderr.includes('has been compacted');
+  const out = isCompacted ? await get() : then;
+  const { header, kvs } = mapIn(parseEtcdJson(out.stdout));
+  if (out.code !== 0 || header === undefined) return { why: lastLine(out.stderr) };
+  if (numberIn(mapIn(header).revision) < revision) return { value: true };
+  if (!put) return { value: false };
+  const entry = mapIn(listIn(kvs)[0]);
+  const [created, modified] = [numberIn(entry.create_revision), numberIn(entry.mod_revision)];
+  const mayHaveBeenDeleted = isCompacted && (created === 0 || created > put.revision);
+  return { value: !mayHaveBeenDeleted && (created !== creationOf(put) || modified < put.revision) };
+}

@@ -1,0 +1,139 @@
+// The guard of the last copy on hosts that give less evidence than Debian does, and without an earlier record.
+import { describe, expect, test } from 'vitest';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
+import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { compacted, foundingLog, withKey } from '../../src/memory-cluster/database.ts';
+import { bringBack, emptyDisk, startEtcd, takeAway } from '../../src/memory-cluster/events.ts';
+import type { Lack } from '../../src/memory-cluster/machine.ts';
+import { writeData } from '../../src/memory-cluster/settings.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
+import { memoryStage } from '../../src/stage/memory-stage.ts';
+import { runOn } from '../support/memory-cluster/runs.ts';
+import { errorsIn } from './operator.ts';
+
+const OTHERS = ['node002', 'node003'];
+const RHEL_7: readonly Lack[] = ['creation-times', 'lasting-journal'];
+const ONLY_CONTENTS: readonly Lack[] = [...RHEL_7, 'first-segment'];
+
+function put(cluster: MemoryCluster, ...keys: readonly string[]): void {
+  for (const key of keys) cluster.etcd.write(leadingServer(cluster), database => withKey(database, key, 'x'));
+}
+
+function compact(cluster: MemoryCluster): void {
+  cluster.etcd.update(leadingServer(cluster), database => compacted(database, database.revision));
+}
+
+async function clusterWithout(lacks: readonly Lack[], options: Partial<ClusterOptions> = {}): Promise<MemoryCluster> {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd', ...options });
+  for (const machine of cluster.machines) for (const lack of lacks) machine.lacks.add(lack);
+  put(cluster, 'a', 'b', 'lease');
+  await cluster.pass(60);
+  return cluster;
+}
+
+async function stopFirst(cluster: MemoryCluster): Promise<void> {
+  await cluster.platform.stop(cluster, cluster.machine('node001'));
+  await cluster.pass(10);
+}
+
+async function foundAgain(cluster: MemoryCluster): Promise<void> {
+  await stopFirst(cluster);
+  for (const node of OTHERS) emptyDisk(cluster, node);
+  startEtcd(cluster, ...OTHERS);
+  takeAway(cluster, ...OTHERS);
+  bringBack(cluster, ...OTHERS);
+  await cluster.pass(120);
+}
+
+async function expectProtected(cluster: MemoryCluster): Promise<void> {
+  for (const playbook of ['start-member', 'remove-member']) {
+    const { error } = await runOn(cluster, playbook, { node: 'node001' });
+    expect(error?.message).toContain('node001 may have the only copy');
+  }
+  expect((await statusOn(cluster)).advice.command).toContain('snapshot-without-quorum -e node=node001');
+}
+
+describe.each([
+  ['without times of creation or a lasting journal', RHEL_7],
+  ['where only the contents of the data are left to compare', ONLY_CONTENTS],
+])('%s', (_, lacks) => {
+  test.each(['bcm', 'systemd', 'local'])('the last copy is protected from a cluster that has overtaken it, under %s', async platform => {
+    const cluster = await clusterWithout(lacks, { platform });
+    await foundAgain(cluster);
+    put(cluster, 'v', 'w', 'x', 'y', 'z');
+    await expectProtected(cluster);
+  });
+
+  test('it is protected from a cluster that is still empty', async () => {
+    const cluster = await clusterWithout(lacks);
+    await foundAgain(cluster);
+    await expectProtected(cluster);
+  });
+
+  test('it is protected after the new cluster has compacted its history', async () => {
+    const cluster = await clusterWithout(lacks);
+    await foundAgain(cluster);
+    put(cluster, 'lease', 'w', 'x', 'y', 'lease');
+    compact(cluster);
+    await expectProtected(cluster);
+  });
+
+  test.each(['start-member', 'replace-failed-member'])(
+    '%s accepts a leader that crashed with uncommitted entries',
+    async playbook => {
+      const cluster = await clusterWithout(lacks);
+      const { data, host } = leadingServer(cluster);
+      const machine = cluster.machine(host.name);
+      machine.stop();
+      machine.save({ ...data, log: { ...data.log, index: data.log.index + 50 } });
+      await cluster.pass(60);
+      put(cluster, 'lease', 'later');
+      compact(cluster);
+
+      expect(errorsIn(await statusOn(cluster)).map(({ kind }) => kind)).toEqual(['etcd-stopped']);
+      const inputs = playbook === 'start-member' ? { node: host.name } : { node: host.name, despite_data: true };
+      expect(await runOn(cluster, playbook, inputs)).toMatchObject({ outcome: 'done', error: undefined });
+    },
+  );
+
+  test('after a restore by hand, the user decides, and can keep the restored data', async () => {
+    const cluster = await clusterWithout(lacks);
+    const stage = memoryStage(cluster, runOn);
+    const { database } = leadingServer(cluster).data;
+    const restored = cluster.healthyVoters.filter(({ host }) => OTHERS.includes(host.name));
+    put(cluster, 'mistake');
+    await stopFirst(cluster);
+    for (const { host, settings } of restored) {
+      const { disk, dataPaths } = cluster.machine(host.name);
+      const log = foundingLog(settings.name, settings.initialCluster, settings.token);
+      emptyDisk(cluster, host.name);
+      writeData(disk, dataPaths, { log: { ...log, isRestored: true }, database }, disk.get(dataPaths.directory).owner);
+    }
+    startEtcd(cluster, ...OTHERS);
+    await cluster.pass(60);
+    await expectProtected(cluster);
+
+    expect(await stage.type((await stage.status()).advice.command ?? '')).toMatchObject({ exitCode: 0 });
+    const { advice } = await stage.status();
+    expect(advice.command).toBeUndefined();
+    const [replace = ''] = /quorate run replace-failed-member.*?--allow only-copy/.exec(advice.reason) ?? [];
+    expect(await stage.type(replace), advice.reason).toMatchObject({ exitCode: 0, said: '' });
+    expect(cluster.healthyVoters.map(({ data }) => data.database.keys.has('mistake'))).toEqual([false, false, false]);
+  });
+});
+
+test.each([
+  ['/var/lib/etcd/etcd', 'mv /var/lib/etcd/etcd/member /var/lib/etcd/member'],
+  ['/cm/shared/etcd-backups/node001/etcd/etcd', 'mv /var/lib/etcd/member'],
+])('data that lie one folder too deep are found in %s', async (directory, command) => {
+  const cluster = await clusterWithout(RHEL_7, { voters: 1, platform: 'bcm' });
+  const machine = cluster.machine('node001');
+  machine.stop();
+  machine.disk.makeDirectory(directory);
+  machine.disk.move('/var/lib/etcd/member', `${directory}/member`);
+  await cluster.pass(60);
+
+  const report = await statusOn(cluster);
+  expect(errorsIn(report)).toMatchObject([{ kind: 'empty-members-run', text: expect.stringContaining(directory) }]);
+  expect(report.advice.command).toContain(command);
+});
