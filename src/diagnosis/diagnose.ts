@@ -12,6 +12,7 @@ import { ownClockOffset } from './checks/clocks.ts';
 import { differencesOf } from './checks/clues/differences.ts';
 import { withGuesses } from './checks/clues/guess.ts';
 import { withNamedThings } from './checks/clues/named.ts';
+import { scriptGaps } from './checks/failed-scripts.ts';
 import { lossOf } from './checks/identity.ts';
 import { quotesFrom } from './checks/member/quotes.ts';
 import { withSlips } from './checks/node-states.ts';
@@ -59,7 +60,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
     const failure = matches.find(({ rule }) => rule.check === name);
     if (failure) return { name, outcome: 'failed', text: failure.finding.text };
     const needed = RULES.filter(({ check }) => check === name).flatMap(({ needs }) => needs);
-    const missing = [gaps, describeUnread(needed, evidence) ?? []].flat();
+    const missing = [scriptGaps(name, evidence), gaps, describeUnread(needed, evidence) ?? []].flat();
     return missing.length > 0
       ? { name, outcome: 'incomplete', text: missing.join('; ') }
       : { name, outcome: 'passed', text: proof };

@@ -9,6 +9,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   storedCluster: 'the members in the databases',
   strangers: 'the other clusters on the hosts',
   undecided: 'the choice among the clusters',
+  failedScripts: 'the failures of scripts',
   cannotAsk: 'the access to the members',
   lastHosts: 'the hosts at the last check',
   lastHealthy: 'the last healthy check',

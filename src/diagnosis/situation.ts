@@ -1,11 +1,11 @@
 import type { NextInputs } from '../core/commands/next-command.ts';
-import type { ValueOrReason } from '../etcd/model/answer.ts';
 import type { LockHolder } from '../core/lock.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import type { Path } from '../etcd/client/paths/follow.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
 import type { Surplus } from '../etcd/client/snapshot/surplus.ts';
 import type { IdentityReading } from '../etcd/client/survey/identity.ts';
+import type { ValueOrReason } from '../etcd/model/answer.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
 import type { Database, DatabaseSummary } from '../etcd/model/database/database.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
@@ -17,6 +17,7 @@ import type { Surroundings } from '../facts/host/surroundings.ts';
 import type { OlderDataSearch } from '../facts/older-data.ts';
 import type { Backups, Snapshot } from '../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../facts/snapshots/schedule.ts';
+import type { FailedScript } from '../host/failed-scripts.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
 import type { Provisions } from './evidence/control-plane.ts';
@@ -205,6 +206,8 @@ export interface ClientCertificate {
 export interface ApiServerReport {
   readonly host: string;
   readonly isRunning: boolean;
+  /** True if it runs, and curl is missing or could not ask whether it is ready. */
+  readonly isUnasked?: boolean;
   /** The ID of its process, if it runs as a static pod. */
   readonly podPid?: number | undefined;
   /** How long its process has run. */
@@ -224,6 +227,7 @@ export interface ApiServerReport {
  * it, and it can be recorded. An absent field was not examined, or has nothing to report.
  */
 export interface Situation {
+  readonly failedScripts?: readonly FailedScript[] | undefined;
   /** The live cluster. Absent if no member returned a member list. */
   readonly cluster?: PlacedCluster | undefined;
   /** The members as stored in their databases, if there is no live member list and a database could be read. */

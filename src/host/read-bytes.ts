@@ -1,6 +1,7 @@
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { FILE_BYTES, readCommand } from './read-command.ts';
+import { scriptOutput } from './script-output.ts';
 
 /** The output of a command is limited, and a host keeps the answers to its last 32 commands in memory. */
 export const PART_BYTES = 2 ** 20;
@@ -22,9 +23,10 @@ export async function readBytes(
     return Buffer.concat(parts);
   }
   const argv = ['sh', '-c', FILE_BYTES, 'sh', path, String(position), String(length)];
-  const { stdout, stderr } = await probe.read(readCommand(argv, { timeoutMs: 20_000, environment: { LC_ALL: 'C' } }));
-  if (stdout === '' && /failed to open/.test(stderr)) throw new Failure('command-failed', stderr.trim());
-  return Buffer.from(stdout, 'base64');
+  const out = await probe.read(readCommand(argv, { timeoutMs: 20_000, environment: { LC_ALL: 'C' } }));
+  if (out.stdout === '' && /failed to open|not found/.test(out.stderr))
+    throw new Failure('command-failed', out.stderr.trim());
+  return Buffer.from(scriptOutput(out, path), 'base64');
 }
 
 /** The minimum read size is two database pages, so that one command fetches both header pages. */

@@ -49,16 +49,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
     [PORT_OPEN, PORT_TEXT].some(script => argv.slice(2, 6).join('\0') === ['bash', '-c', script, 'port'].join('\0')),
 };
 
-/**
- * Prints the environment after `module load $1`, separated by NULs, with the path of etcdctl as QUORATE_ETCDCTL. It
- * needs a login shell, because `module` exists only there. If the host lacks that module, it loads `$2`, if given.
- * Anything before the first NUL is output from the login.
- */
-export const MODULE_ENVIRONMENT = namedScript(
-  'module-environment',
-  '{ module load "$1" || { [ -n "$2" ] && module load "$2" 2>/dev/null; }; } >&2 && ' +
-    'printf "\\0" && exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"',
-);
+export const MODULE_ENVIRONMENT = namedScript('module-environment');
 
 /**
  * Prints the size of `$1`, the SHA-256 of all but its last 32 bytes, and these 32 bytes in hex. `snapshot status` does
@@ -153,8 +144,8 @@ const curlFlags = new Set(['--silent', '--show-error', '--fail', '--http1.1']);
 const curlFlagsWithValue = new Set(['--max-time', '--cacert', '--cert', '--key']);
 
 /**
- * True for a plain GET of one URL. `--disable` is required, and must come first: otherwise a .curlrc could add any
- * option.
+ * True for a plain GET of one URL. `-q` is required, and must come first: otherwise a .curlrc could add any option.
+ * From curl 7.50 on, `--disable` does the same.
  */
 function isPlainGet(words: readonly string[]): boolean {
   const urls: string[] = [];
@@ -163,7 +154,7 @@ function isPlainGet(words: readonly string[]): boolean {
     if (curlFlagsWithValue.has(word)) at += 1;
     else if (!curlFlags.has(word)) urls.push(word);
   }
-  return words[0] === '--disable' && urls.length === 1 && /^https?:\/\//.test(urls[0] ?? '');
+  return /^(-q|--disable)$/.test(words[0] ?? '') && urls.length === 1 && /^https?:\/\//.test(urls[0] ?? '');
 }
 
 /**

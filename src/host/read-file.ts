@@ -1,5 +1,6 @@
 import type { Probe } from '../core/host.ts';
 import { readCommand, SAME_FILE } from './read-command.ts';
+import { scriptOutput } from './script-output.ts';
 import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
 
 export async function readText(probe: Pick<Probe, 'readFile'>, path: string): Promise<string | undefined> {
@@ -33,5 +34,5 @@ export async function isSameFile(probe: Probe, a: string, b: string): Promise<bo
 export async function hasChangedSinceStart(probe: Probe, pid: number, paths: readonly string[]): Promise<boolean> {
   const out = await probe.read(readCommand(['sh', '-c', CHANGED_SINCE_START, 'changed', String(pid), ...paths]));
   // If the process has ended, report no change, because it will read the files at its next start.
-  return out.code === 0 && out.stdout !== '';
+  return out.code !== 1 && scriptOutput(out, `the times of files on ${probe.name}`) !== '';
 }

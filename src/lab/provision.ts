@@ -9,8 +9,9 @@ import { bashrc, CURRENT_ETCD, etcdConfigDirectory } from './image/files.ts';
 import { kubeadmHeadFiles, kubeadmNodeFiles } from './kubeadm/host-files.ts';
 import { CONTROL_PLANE_NAME, type KubeadmInstallation } from './kubeadm/layout.ts';
 import { type HostName, isHeadNode } from './names.ts';
-import { loginSettings, olderPrograms, proxySettings } from './site/files.ts';
+import { loginSettings, proxySettings } from './site/files.ts';
 import type { HostFile } from './site/host-file.ts';
+import { systemFiles } from './site/systems.ts';
 import { etcdAddressOf, etcdClusterOf, lacksEtcd, type SiteTraits } from './site/traits.ts';
 import { environmentModules, MODULE_DIRECTORY } from './standin/cmdaemon/environment-module.ts';
 import { DATABASE } from './standin/head-role.ts';
@@ -44,7 +45,7 @@ export function hostFiles(plan: HostPlan): HostFile[] {
     { path: '/etc/machine-id', text: `${machineId(lab, host.name)}\n`, mode: 0o444 },
     { path: '/etc/hosts', text: hostsFile(plan) },
     ...(lacksEtcd(plan, host) ? [] : [{ path: CURRENT_ETCD, linkTo: plan.etcdVersion }]),
-    ...olderPrograms(plan.site),
+    ...systemFiles(plan.site),
     // Dozens of etcd processes share a few cores. Without this limit, each would keep one thread per core spinning for
     // work.
     { path: '/etc/systemd/system.conf.d/practice.conf', text: '[Manager]\nDefaultEnvironment=GOMAXPROCS=1\n' },

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { Failure, Unreachable } from '../core/failure.ts';
 import type { Connection, Job } from '../core/transport.ts';
+import { nameOfScript } from '../host/scripts/named-script.ts';
 import { troubleOf } from '../host/transports/ssh-trouble.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { bytesToSend, contentOf } from './commands/bytes.ts';
@@ -83,6 +84,8 @@ export async function execute(
   };
   const run = async ([path = '', ...words]: readonly string[]): Promise<Exit> => {
     const name = posix.basename(path);
+    const lack = machine.lacks.values().find(one => one === name || one === nameOfScript(words[1] ?? ''));
+    if (lack) return failed(127, `${lack}: a program is not installed`);
     const forbidden =
       Object.hasOwn(filePrograms, name) &&
       words.find(

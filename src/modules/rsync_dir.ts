@@ -66,7 +66,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     '',
     'With `marker: none`, the source may be in use: files that vanish or change during the copy do not fail the task.',
     '',
-    'The guards treat restoring data as wiping a member. If the source has ACLs or extended attributes, both file systems must support them.',
+    'The guards treat restoring data as wiping a member. ACLs and extended attributes are copied if the target takes them, and never count as a difference.',
   ].join('\n'),
   params,
   returns,

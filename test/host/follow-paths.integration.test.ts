@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import { followRoutes } from '../../src/etcd/client/paths/follow.ts';
+import { followRoutes, parseAttempt } from '../../src/etcd/client/paths/follow.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-paths-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -35,9 +35,9 @@ const closedUrl = await urlOf(closed);
 closed.close();
 
 /** Follows the routes with a curl that counts its starts. An old one rejects an option of version 7.75. */
-async function follow(routes, { isOld = false } = {}) {
+async function follow(routes, { isOld = false, imitation = '' } = {}) {
   const bin = mkdtempSync(join(folder, 'bin-'));
-  const rejection = isOld ? 'case $* in *--create-file-mode*) exit 2; esac' : '';
+  const rejection = isOld ? 'case $* in *--create-file-mode*) exit 2; esac' : imitation;
   const wrapper = `#!/bin/sh\necho >> "$0.starts"\n${rejection}\nPATH=\${PATH#*:} exec curl "$@"\n`;
   writeFileSync(join(bin, 'curl'), wrapper, { mode: 0o755 });
   const read = ({ argv: [program, ...args] }) => execa(program, args, { env: { PATH: `${bin}:${process.env.PATH}` } });
@@ -70,4 +70,23 @@ test.each([false, true])('each path gets its own result (old curl: %s)', async i
     message: expect.stringMatching(/^Failed to connect/),
     reason: 'Connection refused',
   });
+});
+
+test.each([35, 58])('openssl tests the paths if a curl with NSS ends with %i on their key', async code => {
+  const imitation = `case $* in *--version) echo 'curl 7.29.0 NSS/3.53'; exit ;; *--http1.1*) exit 2 ;; *) exit ${code}; esac`;
+  const routes = [
+    { expected: 'open', url, files: own },
+    { expected: 'own-files', url, files: { ...own, key: join(folder, 'missing') } },
+    { expected: 'server-rejected', url, files: { ...own, authority: foreign.authority } },
+  ];
+  const { paths } = await follow(routes, { imitation });
+  expect(paths.map(({ end }) => end)).toEqual(routes.map(({ expected }) => expected));
+});
+
+test.each([
+  ['58 curl: (58) SSL peer cannot verify your certificate.', 'client-rejected'],
+  ['35 curl: (35) SSL received a record that exceeded the maximum permissible length.', 'scheme'],
+  ['35 curl: (35) error:140770FC:SSL routines:SSL23_GET_SERVER_HELLO:unknown protocol', 'scheme'],
+])('the answer of an old curl is understood: %s', (said, end) => {
+  expect(parseAttempt(`0 ${said}`, url).end).toBe(end);
 });

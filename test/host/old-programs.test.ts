@@ -1,4 +1,5 @@
-// RHEL 7 has OpenSSH 7.4, systemd 219 and coreutils 8.22. The practice cluster imitates them with `--site rhel7`; this finds the rest by text.
+// RHEL 7 has OpenSSH 7.4, systemd 219, coreutils 8.22, util-linux 2.23, curl 7.29 and bash 4.2. The practice cluster imitates
+// some of them with `--site rhel7`; this finds the rest by text.
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
@@ -10,6 +11,15 @@ const TOO_NEW: Readonly<Record<string, RegExp>> = {
   'sync -f without a fallback (coreutils 8.24)': /\bsync(', '| )(-f|-d|--file-system|--data)\b(?!.*\|\| sync\b)/,
   'env --chdir (coreutils 8.28)': /\benv(', '| )(-C|--chdir)\b/,
   'ssh accept-new, SetEnv (OpenSSH 7.6, 7.8)': /accept-new|\bSetEnv\b/,
+  'setpriv, which Ubuntu 18.04 lacks': /\bsetpriv(', '| )--(reuid|init-groups)/,
+  'curl --disable in place of -q (curl 7.50)': /(?<!\^)curl --disable|'--disable'/,
+  'curl --fail-with-body, --no-progress-meter, --tls-max, --retry-all-errors (curl 7.54 to 7.76)':
+    /--(fail-with-body|no-progress-meter|tls-max|retry-all-errors)\b/,
+  'head, tail or cut with -z (coreutils 8.25)': /\b(head|tail|cut) -z\b/,
+  'ip -json, ip -brief, ss -H (iproute 4)': /\bip -(j|br)|\bss -[a-z]*H/,
+  'openssl -addext, -ext (OpenSSL 1.1.1)': /\bopenssl\b.* '?-(addext|ext)\b/,
+  'wait -n, local -n, mapfile -d, the transformations with @ (bash 4.3, 4.4)':
+    /\b(wait|local|declare) -n\b|\bmapfile -d|\$\{\w+@[QEPAa]\}/,
 };
 
 /** The practice cluster runs on Debian, and the analysis of commands knows the options of all releases. */
@@ -26,4 +36,23 @@ const lines = globSync(['src/**/*.{ts,sh}', 'playbooks/**/*.yml', 'playbooks/**/
 
 test.each(Object.entries(TOO_NEW))('no host is asked for %s', (_, pattern) => {
   expect(lines.filter(({ text }) => pattern.test(text)).map(({ place }) => place)).toEqual([]);
+});
+
+/** Returns the substitutions that bash before 4.4 ends too early, at the parenthesis after a pattern of `case`. */
+function cutSubstitutions(script: string): readonly string[] {
+  return [...script.matchAll(/\$\(/g)].flatMap(({ index }) => {
+    let [depth, openCases] = [0, 0];
+    for (const [token] of script.slice(index).matchAll(/\\.|'[^']*'|"[^"]*"|\$\{[^}]*\}|[()]|\b(case|esac)\b/g)) {
+      depth += Number(token === '(') - Number(token === ')');
+      openCases += Number(token === 'case') - Number(token === 'esac');
+      if (depth === 0) break;
+    }
+    return openCases > 0 ? [script.slice(index, index + 60)] : [];
+  });
+}
+
+test('a pattern of case inside a substitution has its opening parenthesis', () => {
+  expect(cutSubstitutions('x=$(case $1 in (a) echo ")" ;; b) echo b; esac)')).toHaveLength(1);
+  const files = Map.groupBy(lines, ({ place }) => place.split(':')[0]);
+  expect([...files.values()].flatMap(own => cutSubstitutions(own.map(({ text }) => text).join('\n')))).toEqual([]);
 });

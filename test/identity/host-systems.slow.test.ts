@@ -57,12 +57,15 @@ describe.each([
   ['without times of creation or a lasting journal', RHEL_7],
   ['where only the contents of the data are left to compare', ONLY_CONTENTS],
 ])('%s', (_, lacks) => {
-  test.each(['bcm', 'systemd', 'local'])('the last copy is protected from a cluster that has overtaken it, under %s', async platform => {
-    const cluster = await clusterWithout(lacks, { platform });
-    await foundAgain(cluster);
-    put(cluster, 'v', 'w', 'x', 'y', 'z');
-    await expectProtected(cluster);
-  });
+  test.each(['bcm', 'systemd', 'local'])(
+    'the last copy is protected from a cluster that has overtaken it, under %s',
+    async platform => {
+      const cluster = await clusterWithout(lacks, { platform });
+      await foundAgain(cluster);
+      put(cluster, 'v', 'w', 'x', 'y', 'z');
+      await expectProtected(cluster);
+    },
+  );
 
   test('it is protected from a cluster that is still empty', async () => {
     const cluster = await clusterWithout(lacks);
@@ -115,7 +118,7 @@ describe.each([
 
     expect(await stage.type((await stage.status()).advice.command ?? '')).toMatchObject({ exitCode: 0 });
     const { advice } = await stage.status();
-    expect(advice.command).toBeUndefined();
+    expect(advice.command).toBeNull();
     const [replace = ''] = /quorate run replace-failed-member.*?--allow only-copy/.exec(advice.reason) ?? [];
     expect(await stage.type(replace), advice.reason).toMatchObject({ exitCode: 0, said: '' });
     expect(cluster.healthyVoters.map(({ data }) => data.database.keys.has('mistake'))).toEqual([false, false, false]);

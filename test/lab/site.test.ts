@@ -18,7 +18,7 @@ test('the first ten seeds give ten sites, with and without each trait', () => {
 });
 
 test.each([
-  ['rhel8', /"rhel8" is neither a seed nor a trait of a site: head-member, /],
+  ['rhel5', /"rhel5" is neither a seed nor a trait of a site: head-member, /],
   ['', /"" is neither/],
   ['constructor', /is neither/],
   ['edited-api-server', /needs --bcm 10 or 11/],

@@ -34,7 +34,7 @@ export const seen = (...[first, ...later]: readonly { stdout: string }[]): Recor
   [LOOK]: { ...first, later },
 });
 
-export const READYZ = `curl --disable --silent --show-error --fail --max-time 5 --cacert ${PKI}/ca.crt https://10.141.0.1:6443/readyz`;
+export const READYZ = `curl -q --silent --show-error --fail --max-time 5 --cacert ${PKI}/ca.crt https://10.141.0.1:6443/readyz`;
 const AS_CLIENT = `--cacert ${PKI}/ca.crt --cert ${PKI}/kubelet.crt --key ${PKI}/kubelet.key`;
 export const READYZ_AS_CLIENT = READYZ.replace(`--cacert ${PKI}/ca.crt`, AS_CLIENT);
 export const KUBEADM_CONFIG = READYZ_AS_CLIENT.replace(

@@ -136,7 +136,7 @@ function memberJson(m: FakeMember): string {
 }
 
 export const curl = (leader: string, page = 'debug/vars'): string =>
-  `curl --disable --silent --show-error --fail --max-time 5 --cacert /etc/ca.pem --cert /etc/client.pem --key /etc/client.key ${clientUrlOf(leader)}/${page}`;
+  `curl -q --silent --show-error --fail --max-time 5 --cacert /etc/ca.pem --cert /etc/client.pem --key /etc/client.key ${clientUrlOf(leader)}/${page}`;
 
 function metrics({ members, progress }: FakeCluster, { space: [size, inUse] = [20, 20] }: FakeMember): string {
   const lines = members.map(m => {

@@ -1,5 +1,6 @@
 // Reports members that cannot be examined, because their host is unknown or unreachable.
 
+import type { LoginProblem } from '../../facts/host/examine.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, onNode } from '../commands.ts';
 import { HOST_FACTS, lateFacts } from '../facts.ts';
@@ -45,7 +46,7 @@ export function whyUnexamined(node: NodeState, { site }: ClusterEvidence): Findi
   if (loginProblem)
     return {
       kind: 'login-fails',
-      text: `etcd on ${name} can't be examined, because the login ${loginProblem.lacksRights ? 'lacks rights' : 'fails'}: ${loginProblem.why}`,
+      text: `etcd on ${name} can't be examined, because ${describeProblem(loginProblem)}`,
       hint: sentence(loginProblem.fix),
     };
   const absence = whyAway(node);
@@ -56,6 +57,19 @@ export function whyUnexamined(node: NodeState, { site }: ClusterEvidence): Findi
     kind: absence.kind,
     text: absence.text,
     hint: `It has lost the role that runs etcd, so an ordinary boot would delete its data. Prevent that first: ${spareDisk}. ${absence.hint}`,
+  };
+}
+
+function describeProblem({ why, lacksRights, isOfScript }: LoginProblem): string {
+  return isOfScript ? why : `the login ${lacksRights ? 'lacks rights' : 'fails'}: ${why}`;
+}
+
+function failingLog(node: NodeState): { why: string; hint: string } | undefined {
+  const error = node.report?.unit.logError;
+  if (error === undefined) return undefined;
+  return {
+    why: `its log could not be read: ${error}`,
+    hint: `Find out why this fails: ${onNode(node, 'journalctl --unit=etcd')}`,
   };
 }
 
@@ -100,6 +114,8 @@ export function partlyExamined(node: NodeState): Finding | undefined {
   const { name } = node;
   const unread = [...lateFacts(node), ...TELLING_FACTS.filter(fact => node.unread?.includes(fact))];
   if (unread.length === 0) return undefined;
+  const log = failingLog(node);
+  if (log) return { kind: 'login-fails', text: `etcd on ${name} does not answer, and ${log.why}`, hint: log.hint };
   return {
     kind: 'node-slow',
     text: `etcd on ${name} does not answer, and these were not read there: ${describeFacts(unread)}`,
@@ -132,6 +148,8 @@ const HOST_UNKNOWN = {
 
 function obstacleToExamination(node: NodeState, late: readonly HostFact[]): { why: string; hint: string } {
   if (node.loginProblem) return { why: node.loginProblem.why, hint: sentence(node.loginProblem.fix) };
+  const log = failingLog(node);
+  if (log) return log;
   if (node.isSlow || late.length > 0)
     return {
       why: node.isSlow ? 'it is too slow' : `${describeFacts(late)} could not be read in time`,

@@ -51,8 +51,12 @@ export const checkApiServers: Check = evidence => {
   if (!evidence.cluster.linearizable) return { gaps: [WITHOUT_QUORUM], proof };
   const { waiting, stopped } = byState(evidence);
   const reported = [...nodesOf(ownFaults(evidence)), ...hostsDown(evidence)];
+  const unasked = evidence.apiServers?.filter(({ isUnasked }) => isUnasked) ?? [];
   return {
-    gaps: [...waiting].map(host => `the API server on ${host} gets no answer from etcd`),
+    gaps: [
+      ...[...waiting].map(host => `the API server on ${host} gets no answer from etcd`),
+      ...unasked.map(({ host }) => `curl could not ask the API server on ${host} whether it is ready`),
+    ],
     news: stopped.filter(({ host }) => !reported.includes(host)).map(describeStopped),
     proof,
   };

@@ -75,15 +75,16 @@ export async function examineApiServers(servers: readonly PlacedApiServer[]): Pr
 async function examineApiServer({ host, server }: PlacedApiServer): Promise<ApiServerState | undefined> {
   return await orNothing(async () => {
     const isRunning = server.pid !== undefined;
-    const [hangs, lastError, certificate, overrides] = await Promise.all([
-      isRunning && isSilent(host, server),
+    const [readiness, lastError, certificate, overrides] = await Promise.all([
+      isRunning ? readReadiness(host, server) : undefined,
       orNothing(() => readApiServerError(host)),
       clientCertificate(host, 'the API server', server.options.get('etcd-certfile')),
       followOverrides(host, server),
     ]);
     return {
       host: host.name,
-      hangs,
+      hangs: readiness === 'silent',
+      isUnasked: readiness === 'unknown',
       certificate,
       isRunning,
       podPid: server.runsAs === 'static pod' ? server.pid : undefined,
@@ -108,10 +109,12 @@ const SECRET_OPTION = /password|secret|token(?!-)/;
 
 const prefixOf = ({ options }: ApiServer): string => posix.resolve('/', options.get('etcd-prefix') ?? '/registry');
 
-async function isSilent(host: Probe, server: ApiServer): Promise<boolean> {
-  for (let attempt = 0; attempt < TRIES; attempt += 1)
-    if ((await askIfReady(host, server, LIMIT_S)) !== 'silent') return false;
-  return true;
+async function readReadiness(host: Probe, server: ApiServer): ReturnType<typeof askIfReady> {
+  for (let attempt = 0; attempt < TRIES; attempt += 1) {
+    const readiness = await askIfReady(host, server, LIMIT_S);
+    if (readiness !== 'silent') return readiness;
+  }
+  return 'silent';
 }
 
 /**

@@ -15,6 +15,7 @@ import { problemsOf } from '../../etcd/model/problems.ts';
 import { withoutSecrets } from '../../facts/host/secrets.ts';
 import { disksOf } from '../../facts/snapshots/on-hosts.ts';
 import { combineSchedules, readSchedule } from '../../facts/snapshots/schedule.ts';
+import { type FailedScript, reportingFailures } from '../../host/failed-scripts.ts';
 import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
@@ -82,7 +83,9 @@ export interface Gathered {
 }
 
 /** Gathers all evidence about the probe's cluster. The probe may be for any host. */
-export async function readSituation(probe: Probe, surroundings: Surroundings): Promise<Gathered> {
+export async function readSituation(given: Probe, surroundings: Surroundings): Promise<Gathered> {
+  const failedScripts: FailedScript[] = [];
+  const probe = reportingFailures(given, failed => failedScripts.push(failed));
   const { inventory, platformProblem, takesConnections } = surroundings;
   const { name } = probe.cluster;
   const platform = platformOf(probe.cluster);
@@ -198,6 +201,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     storedCluster,
     strangers,
     undecided,
+    failedScripts,
     identity,
     nodes: inspected.map(node => ({ ...node, report: node.report && withoutSecrets(node.report) })),
     paths,

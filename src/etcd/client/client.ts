@@ -2,7 +2,7 @@ import { ETCD_GROUP } from '../../core/cluster.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host, Out, Probe } from '../../core/host.ts';
-import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
@@ -24,22 +24,39 @@ export interface Client {
   };
   /** Set on a node that could run a member, but has neither one nor the means to reach one. */
   readonly isSpare?: true;
+  /** Set if the host's settings of etcd stand in for an environment module that is missing or sets no endpoints. */
+  readonly isWithoutModule?: true;
   /** The environment variables that pass the user and password to every etcdctl command that contacts a member. */
   readonly login?: Readonly<Record<string, string>> | undefined;
 }
 
 /**
  * Creates an etcdctl client for the probe's host. The environment module is loaded once per host and run, in a login
- * shell, which takes about 110 ms. Throws Failure `task-failed` if the module or etcdctl is missing, and passes on
- * errors from `read`.
+ * shell, which takes about 110 ms. Throws Failure `task-failed` if neither the module nor the host's own etcd shows how
+ * to reach a member, and passes on errors from `read`.
  */
 export async function openClient(probe: Probe, access: ClusterAccess): Promise<Client> {
   if (access.endpoints) return clientWith(probe, access);
   if (access.group !== undefined) return await clientBySettings(probe, access);
   const { module } = access;
   if (module === undefined) throw undecidedCluster(probe);
-  const environment = await probe.memo(`environment ${module}`, () => loadModule(probe, module));
-  return fromEnvironment(probe, access, module, environment);
+  try {
+    const environment = await probe.memo(`environment ${module}`, () => loadModule(probe, module));
+    return fromEnvironment(probe, access, module, environment);
+  } catch (error) {
+    rethrowUnlessFailure(error);
+    if (error.code !== 'task-failed' || !isHostOfCluster(probe, access)) throw error;
+    const own = await orNothing(() => readHostAccess(probe));
+    if (!own?.endpoints.length) throw error;
+    return { ...clientWith(probe, { ...own, ...access }), isWithoutModule: true };
+  }
+}
+
+/** False if an etcd on the host may be that of another cluster than the one meant, as when its name is misspelt. */
+function isHostOfCluster(probe: Probe, access: ClusterAccess): boolean {
+  const cluster = clusterAt(probe, access);
+  if (!cluster || (cluster.isAssumed && !cluster.isDefault)) return false;
+  return probe.clusters.every(other => other === cluster || !probe.group(other.group).includes(probe.name));
 }
 
 function clientWith(probe: Probe, access: ClusterAccess): Client {
@@ -149,7 +166,7 @@ export function curlArgv(
   const { cacert, cert, key } = client.tls;
   return [
     'curl',
-    '--disable',
+    '-q',
     '--silent',
     '--show-error',
     '--fail',

@@ -29,7 +29,7 @@ export function etcdctlOverSsh(client: Client, access: ClusterAccess, words: str
     tls,
   } = client;
   const line = etcdctlLine(
-    access.group === undefined ? access : { endpoints, etcdctl, ...withoutUndefined(tls) },
+    access.group === undefined && !client.isWithoutModule ? access : { endpoints, etcdctl, ...withoutUndefined(tls) },
     words,
   );
   // Prefer two levels of quotes, which are easier to read than the escapes that arbitrary strings need.

@@ -1,6 +1,7 @@
 // Refuses to stop a healthy member that could not start again, and to start a member with a version change that etcd
 // does not support. A login that may not inspect a host's files causes no refusal, but an inspection that fails does.
 
+import { Failure } from '../../core/failure.ts';
 import type { GuardContext, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import type { HostSettings } from '../../core/platform/settings.ts';
@@ -70,7 +71,8 @@ async function obstaclesOf(
   if (!host.running) return [];
   const next = await readNextStart(probe, host);
   if ('why' in next) return [];
-  const { facts } = next.value;
+  const { facts, whyUntried } = next.value;
+  if (whyUntried !== undefined) throw new Failure('unknown-state', whyUntried);
   const certificates = [host.running.serverCertificate, host.running.peerCertificate];
   const reissued = probe.platform.reissuesCertificates ? certificates.flatMap(({ cert, key }) => [cert, key]) : [];
   const obstacles = next.value.obstacles.filter(({ path }) => path === undefined || !reissued.includes(path));

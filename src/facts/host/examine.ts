@@ -13,6 +13,8 @@ export interface LoginProblem {
   readonly fix: string;
   /** True if the login works, but may not read the files of etcd. */
   readonly lacksRights?: true;
+  /** True if the login works, but a script fails on the node. */
+  readonly isOfScript?: true;
 }
 
 /** The report of a node, and the minimum offset of its clock from this machine's. */
@@ -28,7 +30,7 @@ export interface Examination {
    * The nodes that cannot be reached. A node that is neither here nor in `found` after a few seconds is up but slow.
    */
   readonly unreachable: ReadonlySet<string>;
-  /** The nodes on which the user is rejected or may not read etcd's files, with the reason. They may well be running. */
+  /** The nodes on which the user is rejected, may not read etcd's files or cannot run a script. They may well be running. */
   readonly locked: ReadonlyMap<string, LoginProblem>;
   /** Waits at most `limitMs` for the given nodes to answer. */
   wait(nodes: readonly string[], limitMs: number): Promise<void>;
@@ -67,6 +69,12 @@ export function examineNodes(
         else if (result instanceof Unreadable)
           locked.set(node, { why: result.message, fix: LOG_IN_AS_ROOT, lacksRights: true });
         else if (result.code === 'become-failed') locked.set(node, { why: result.message, fix: result.hint ?? '' });
+        else if (result.code === 'unknown-state')
+          locked.set(node, {
+            why: result.message,
+            fix: `repair that on ${node}; quorate doctor checks its programs`,
+            isOfScript: true,
+          });
         else if (!(result instanceof Unreachable) || result.presence === 'busy') return;
         else if (result.presence === 'locked') locked.set(node, { why: result.why, fix: result.hint ?? '' });
         else isAway();

@@ -22,6 +22,8 @@ export interface NodeReport extends NodeLog {
   /** The etcd settings used to examine the node. They may contain secrets. */
   readonly host?: HostSettings;
   readonly unit: {
+    /** The error with which the reading of the unit's log has failed. */
+    readonly logError?: string | undefined;
     /** False if there is no etcd.service, because BCM never started etcd here or has removed the unit. */
     readonly exists: boolean;
     /**

@@ -93,6 +93,7 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
     clockMs,
     host,
     unit: {
+      logError: sections.has('log-error') ? sections.get('log-error') || 'journalctl fails' : undefined,
       atBoot: unit.get('UnitFileState'),
       needsReload: unit.get('NeedDaemonReload') === 'yes',
       starterSays: isDeclined ? log.declined.text : unit.get('starter-says'),

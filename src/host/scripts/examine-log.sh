@@ -110,5 +110,9 @@ printf '%s\n' "$lines" | grep -iE "$SIGN|$COMPLAINT|$DEFRAGMENTATION|$SLOW|heade
       section("shutdowns"); latest("shutdown", 1)
       section("elections"); latest("election", 30)
     }'
-# This is the status of a command that `timeout` has ended.
-[ "$log_status" = 124 ] || delivered log
+# 124 is the status of a command that `timeout` has ended. A host without the unit need not have a journal.
+case $log_status,$load in
+  124,*) ;;
+  [!0]*,loaded) section log-error; timeout 1 journalctl --unit=etcd --no-pager --lines=1 2>&1 >/dev/null | tail -n 1 | shorten ;;
+  *) delivered log ;;
+esac

@@ -82,7 +82,7 @@ fi
 if [ "$state" = activating ] && [ -n "$kubelet" ]; then
   say "$(missing_plugin | sed 's/^/starter-says=containerd reports /')"
   kubelet_refusal etcd "$file" | sed 's/^/starter-says=/'
-  curl --disable --silent --noproxy '*' --max-time 3 --output /dev/null http://127.0.0.1:10248/healthz
+  curl -q --silent --noproxy '*' --max-time 3 --output /dev/null http://127.0.0.1:10248/healthz
   [ $? != 28 ] || echo 'starter-says=the kubelet does not answer its own health check. If that lasts: systemctl restart kubelet'
 fi 2>/dev/null
 case $arguments in *--pod-manifest-path* | *--config-dir*) ;; *)

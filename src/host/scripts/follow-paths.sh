@@ -10,7 +10,7 @@
 LC_ALL=C; export LC_ALL
 # It runs only in a subshell, which curl replaces.
 get() {
-  exec curl --disable --silent --show-error --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null \
+  exec curl -q --silent --show-error --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null \
     --write-out ' http=%{http_code} address=%{remote_ip}' "$@" --url "$url/version" 2>&1
 }
 # Starting curl costs several times as much as a connection, so one process makes the first attempt on all paths, and
@@ -29,7 +29,23 @@ get_all() {
     number=$((number + 1))
   done
   shift
-  exec curl --disable --silent --create-file-mode 600 --parallel --parallel-immediate "$@" 2>/dev/null
+  exec curl -q --silent --create-file-mode 600 --parallel --parallel-immediate "$@" 2>/dev/null
+}
+# Makes the request with openssl, and sets `code` and `said` as curl would.
+get_by_openssl() {
+  host=${url#*://}; host=${host%:*}
+  case $host in *[!0-9.]*) set -- -verify_hostname "$host" ;; *) set -- -verify_ip "$host" ;; esac
+  [ -z "$authority" ] || set -- "$@" -CAfile "$authority"
+  said=$(printf 'GET /version HTTP/1.0\r\n\r\n' | timeout 2 openssl s_client -quiet -connect "${url#*://}" \
+    -cert "$cert" -key "$key" -pass pass: -verify 9 -verify_return_error "$@" 2>&1)
+  case $said in
+    *HTTP/1.*) code=0 said='' ;;
+    *'verify error'*) code=60 ;;
+    *' alert '* | *'unknown protocol'* | *'wrong version number'*) code=35 ;;
+    *'nable to load'* | *'Could not '* | *'key values mismatch'*) code=58 ;;
+    *) code=2 ;;
+  esac
+  said=$(printf '%s\n' "$said" | grep -vE '^(depth=|verify (depth|return))' | head -n 1)
 }
 follow() {
   number=$1 url=$2 authority=$3 cert=$4 key=$5
@@ -47,6 +63,8 @@ follow() {
     # A system without any authorities rejects every certificate.
     77) [ -n "$authority" ] || code=60 ;;
   esac
+  # A curl that is built with NSS, like that of RHEL 7, cannot use an elliptic key.
+  case $code in 35 | 58) [ -z "$cert" ] || case $(curl -q --version) in *' NSS/'*) get_by_openssl; esac; esac
   case $code in 7 | 28 | 60)
     host=${url#*://}; host=${host%:*}; host=${host#"["}; host=${host%]}
     address=$(timeout 1 getent ahosts -- "$host" | awk '{ print $1; exit }')

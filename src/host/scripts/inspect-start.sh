@@ -101,9 +101,10 @@ set -f; IFS='
 writable=
 for path; do [ ! -e "$path" ] || { [ -w "$path" ] && writable="$writable$path
 "; } || echo "frozen=$path"; done
-if [ -n "$user" ] && [ "$user" != root ]; then
+if [ -n "$user" ] && [ "$user" != root ] && [ -O / ]; then
   if uid=$(id -u -- "$user" 2>/dev/null); then
-    setpriv --reuid="$uid" --regid="${group:-$(id -g -- "$user")}" --init-groups sh -c '
+    # chroot changes the user on every system; setpriv is missing or too old on some.
+    chroot --userspec="$uid:${group:-$(id -g -- "$user")}" --groups="$(id -G -- "$user" | tr ' ' ,)" / sh -c '
       for path; do
         case $path in -?) right=$path; continue; esac
         test "$right" "$path" && continue
@@ -111,7 +112,7 @@ if [ -n "$user" ] && [ "$user" != root ]; then
         # Of the directories above it, the user sees only the highest one that is closed.
         while path=$(dirname -- "$path") && [ ! -d "$path" ]; do :; done
         [ -x "$path" ] || echo "closed=$path"
-      done' sh -r $readable -w $writable 2>/dev/null
+      done' sh -r $readable -w $writable || exit
   else case $user in *[!0-9]*) echo "unknown-user=$user"; esac; fi
 fi
 read -r anywhere </proc/sys/net/ipv4/ip_nonlocal_bind

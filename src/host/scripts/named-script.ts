@@ -69,11 +69,37 @@ const SCRIPT_NAMES = [
 
 export type ScriptName = (typeof SCRIPT_NAMES)[number];
 
+const FOR_EXAMINATION = ['awk', 'date', 'df', 'grep', 'od', 'sed', 'stat', 'timeout'];
+
+/** The programs without which a script would print too little and still succeed. It fails at once if one is missing. */
+const NEEDED_PROGRAMS: Partial<Record<ScriptName, readonly string[]>> = {
+  'changed-since-start': ['cut', 'date', 'sed', 'stat', 'tr'],
+  'examine-node': FOR_EXAMINATION,
+  'examine-pod': FOR_EXAMINATION,
+  'find-api-server': ['grep', 'tr'],
+  'inspect-start': ['awk', 'find', 'grep', 'id', 'stat', 'timeout'],
+  'list-certificates': ['grep', 'readlink', 'sed'],
+  'list-own-pids': ['grep'],
+  'list-pids-outside-pods': ['grep'],
+  'list-public-keys': ['openssl'],
+  'old-data': ['grep', 'od', 'tr'],
+  'read-control-plane': ['awk', 'base64', 'grep', 'sed', 'stat'],
+  'read-member-data': ['awk', 'date', 'od', 'stat'],
+  'read-settings': ['grep', 'head', 'sed', 'tr'],
+  'read-static-pod': ['awk', 'grep', 'head', 'tr'],
+};
+
+function checkOfPrograms(name: ScriptName): string {
+  const programs = NEEDED_PROGRAMS[name];
+  if (!programs) return '';
+  return `for tool in ${programs.join(' ')}; do command -v "$tool" >/dev/null || { echo "$tool is not installed" >&2; exit 127; }; done\n`;
+}
+
 const NAME_LINE = /^# quorate: (.*)\n/;
 
 /** Returns the text to send for a script. By default, the script is the file of the same name in this folder. */
 export function namedScript(name: ScriptName, text: string = loadScript(name)): string {
-  return `# quorate: ${name}\n${text.trimEnd()}`;
+  return `# quorate: ${name}\n${checkOfPrograms(name)}${text.trimEnd()}`;
 }
 
 /** Returns the name of one of quorate's scripts, or undefined for any other text. */

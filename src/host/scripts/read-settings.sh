@@ -27,7 +27,10 @@ file() {
 }
 loaded=$(systemctl show --property=LoadState,ActiveState,MainPID,FragmentPath,WorkingDirectory,ExecStart,Environment,EnvironmentFiles \
   --property=ExecStop,ExecStopPost,"$PROPERTIES" \
-  --property=Names,UnsetEnvironment,StateDirectory,RuntimeDirectory,CacheDirectory,LogsDirectory,ConfigurationDirectory -- "$unit.service" 2>/dev/null)
+  --property=Names,UnsetEnvironment,StateDirectory,RuntimeDirectory,CacheDirectory,LogsDirectory,ConfigurationDirectory -- "$unit.service")
+# A systemd that does not answer root must not pass for one without that unit.
+# shellcheck disable=SC3067
+if [ -z "$loaded$QUORATE_FOLDER" ] && [ -d /run/systemd/system ] && [ -O / ]; then exit 1; fi
 main='' names='' program='' configuration=''
 set -f; IFS=$newline
 for line in $loaded; do
@@ -52,14 +55,15 @@ process() {
   else section "unreadable-environment /proc/$1/environ"; fi
 }
 
+# Inside a substitution, bash before 4.4 needs the opening parenthesis of each pattern.
 units=$(
   section loaded "$loaded"
   read -r name </proc/sys/kernel/hostname; section hostname "$name"
   if [ -r /etc/machine-id ] && read -r id </etc/machine-id; then section machine-id "$id"; fi
   # The unit may start a container, or a script that does.
   case $program in
-    */docker | */podman | */nerdctl) section container "$program" ;;
-    /*) read -r first 2>/dev/null <"$program"
+    (*/docker | */podman | */nerdctl) section container "$program" ;;
+    (/*) read -r first 2>/dev/null <"$program"
       [ "${first#'#!'}" != "$first" ] && section script "$program" &&
         grep -qE '^[^#]*(docker|podman|nerdctl|ctr)( +[^ ]+)* +run( |$)' -- "$program" && section container "$program" ;;
   esac
@@ -83,11 +87,11 @@ variables=$(
   patterns=$newline
   set -f; IFS=$newline
   for line in $units; do
-    case ${line%%=*} in '|'*[!A-Za-z\ ]*) continue ;; '|'*EnvironmentFile*) ;; *) continue ;; esac
+    case ${line%%=*} in ('|'*[!A-Za-z\ ]*) continue ;; ('|'*EnvironmentFile*) ;; (*) continue ;; esac
     pattern=${line#*=}; pattern=${pattern%% (ignore_errors=*}
     pattern=${pattern#"${pattern%%[! ]*}"}; pattern=${pattern%"${pattern##*[! ]}"}; pattern=${pattern#-}
-    case $pattern in *%*) pattern=$(printf '%s\n' "$pattern" | sed -e "s/%[pN]/$unit/g" -e 's|%E|/etc|g'); esac
-    case $patterns in *"$newline$pattern$newline"*) ;; *) patterns=$patterns$pattern$newline ;; esac
+    case $pattern in (*%*) pattern=$(printf '%s\n' "$pattern" | sed -e "s/%[pN]/$unit/g" -e 's|%E|/etc|g'); esac
+    case $patterns in (*"$newline$pattern$newline"*) ;; (*) patterns=$patterns$pattern$newline ;; esac
   done
   set +f
   for path in $patterns; do file environment-file "$path"; done

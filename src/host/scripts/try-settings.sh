@@ -21,7 +21,6 @@ clean_up() {
 }
 on_exit clean_up
 cd "$scratch" && ln -s "$program" scratch-server && cat > config || exit 1
-command -v curl > /dev/null || { echo "there is no program curl" >&2; exit 1; }
 for name in $(env | grep -o '^ETCD_[A-Z0-9_]*'); do unset "$name"; done
 # etcd 3.4 starts on Arm only if told to.
 export ETCD_UNSUPPORTED_ARCH=arm64
@@ -32,13 +31,13 @@ done
 if [ -s config ]; then set -- --config-file=config; else set -- "$@" $IDENTITY; fi
 ./scratch-server "$@" > log 2>&1 &
 server=$!
-# A curl before 7.40 cannot use a socket, and ends with 2. Then etcd only has to last for three seconds.
+# A curl before 7.40 cannot use a socket, and ends with 2. Then, or without curl, etcd only has to last for three seconds.
 seconds=0
 while kill -0 "$server" 2> /dev/null; do
-  curl --disable --silent --fail --noproxy '*' --max-time 1 --unix-socket peer:0 http://localhost/version > /dev/null 2>&1
+  curl -q --silent --fail --noproxy '*' --max-time 1 --unix-socket peer:0 http://localhost/version > /dev/null 2>&1
   case $? in
     0) exit 0 ;;
-    2) [ "$seconds" -lt 3 ] || exit 0; seconds=$((seconds + 1)); sleep 1 ;;
+    2 | 127) [ "$seconds" -lt 3 ] || exit 0; seconds=$((seconds + 1)); sleep 1 ;;
     *) sleep 0.05 ;;
   esac
 done

@@ -38,8 +38,9 @@
 IFS= read -r host || exit 0
 trap : PIPE
 umask=$(umask); umask 077; set -C
+# The module that has set these variables must not count as loaded, or `module load` would not set them again.
 case $(export -p) in *ETCDCTL_*)
-  for variable in $(env | sed -n 's/^\(ETCDCTL_[A-Za-z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
+  for variable in $(env | sed -nE 's/^((ETCDCTL_|LOADEDMODULES|_LMFILES_|_*MODULES_LM)[A-Za-z0-9_]*)=.*/\1/p'); do unset "$variable"; done
 esac
 LC_ALL=C; export LC_ALL
 case :$PATH: in *:/usr/sbin:*) ;; *) PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; export PATH ;; esac

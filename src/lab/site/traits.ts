@@ -18,7 +18,12 @@ export const traits = {
   'late-installer': 'the node installer asks for its confirmation ten seconds after it has begun',
   'https-proxy': 'root has `https_proxy` set to a proxy that does not answer',
   'noisy-login': "root's shell prints at each login, with escape codes and without a line break",
-  rhel7: 'ssh, systemctl, journalctl and sync refuse what those of RHEL 7 do not know',
+  rhel7: 'as `sles12`, and systemctl, journalctl, sync and curl act like those of RHEL 7',
+  rhel8: '`/bin/sh` is bash and the journal is kept in memory, as on RHEL 8 and 9',
+  sles12: 'as `sles15`, and ssh and setpriv refuse what those of SLES 12 do not know',
+  sles15: 'as `rhel8` and `ubuntu20` together',
+  ubuntu20: 'stat has no times of creation, as on Ubuntu 18.04 and 20.04',
+  'module-loaded': "root's shell loads the module `etcd` at each login",
   'cmsh-forms': 'cmsh prints ranges of nodes, events amid its answers, and faults without the column `Code`',
   'other-ports': 'etcd listens on the ports 5001 and 5002',
 } as const;

@@ -121,12 +121,14 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
       ),
     ]),
   };
-  return wholeExamination(sections);
+  if (!machine.lacks.has('journalctl')) return wholeExamination(sections);
+  return wholeExamination({ ...sections, log: '', 'log-error': 'journalctl is not installed' });
 };
 
-/** Prints the sections of an examination that has delivered all its facts. */
+/** Prints the sections of an examination that has delivered every fact for which it has no error. */
 export function wholeExamination(sections: Readonly<Record<string, string | undefined>>): string {
-  const delivered = ['data', ...LATER_FACTS].map(fact => [`delivered-${fact}`, '']);
+  const later = LATER_FACTS.filter(fact => !(`${fact}-error` in sections));
+  const delivered = ['data', ...later].map(fact => [`delivered-${fact}`, '']);
   const all = [...Object.entries(sections), ...delivered];
   return lines(all.map(([name, text = '']) => `== ${name}\n|${text.replaceAll('\n', '\n|')}`));
 }

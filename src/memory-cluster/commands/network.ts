@@ -48,7 +48,7 @@ export const ssh: Program = (words, shell) => {
 };
 
 export const curl: Program = (words, shell) => {
-  const [url = ''] = optionsOf(words, 'disable silent show-error fail http1.1 max-time= cacert= cert= key=').operands;
+  const [url = ''] = optionsOf(words, 'q disable silent show-error fail http1.1 max-time= cacert= cert= key=').operands;
   const { pathname } = new URL(url);
   const refused = failed(7, `curl: (7) Failed to connect to ${url}`);
   if (pathname === '/readyz') return shell.cluster.isApiServerReady ? 'ok' : refused;

@@ -15,10 +15,10 @@ import { failed, type Program, succeedsIf, unknown } from './program.ts';
 import { readSchedule } from './schedule.ts';
 import { showUnit } from './systemd.ts';
 
-const moduleEnvironment: Program = ([name = ''], { machine: { disk } }) => {
+const moduleEnvironment: Program = ([name = ''], { machine: { disk, lacks } }) => {
   const directory = `${MODULE_DIRECTORY}/${name.split('/')[1]}`;
   const text = disk.find(directory) && disk.text(`${directory}/${disk.names(directory).at(-1)}`);
-  if (!text) return failed(1, `ERROR: Unable to locate a modulefile for '${name}'`);
+  if (!text || lacks.has('module')) return failed(1, `ERROR: Unable to locate a modulefile for '${name}'`);
   const variables = [...text.matchAll(/^setenv (\S+) (.*)$/gm)].map(([, variable, value]) => `${variable}=${value}\0`);
   return `${variables.join('')}QUORATE_ETCDCTL=${/^prepend-path PATH (.*)$/m.exec(text)?.[1]}/etcdctl\0`;
 };

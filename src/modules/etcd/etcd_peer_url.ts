@@ -119,9 +119,11 @@ const updateCommand = (id: string, { peer_url: url }: Params): readonly string[]
 
 /** Throws Failure `task-failed` if no member with a certificate of the same CA answers at the URL. */
 async function mustAnswer(client: Client, url: string): Promise<void> {
-  // The peer port supports only HTTP/1.1.
-  const argv = [...curlArgv(client, url, 'version'), '--http1.1'];
-  const { code, stderr } = await client.probe.read(readCommand(argv, { timeoutMs: 10_000 }));
+  const get = (...flags: readonly string[]) =>
+    client.probe.read(readCommand([...curlArgv(client, url, 'version'), ...flags], { timeoutMs: 10_000 }));
+  // The peer port supports only HTTP/1.1. A curl before 7.33 knows no later version, and rejects the option with status 2.
+  const first = await get('--http1.1');
+  const { code, stderr } = first.code === 2 ? await get() : first;
   if (code === 0) return;
   throw new Failure('task-failed', `no member answers at ${url}: ${lastLine(stderr)}`, {
     hint: 'check where the member listens: --listen-peer-urls of its etcd; then quorate status',

@@ -10,11 +10,12 @@ import { readCommand } from '../../host/read-command.ts';
 import { serviceNamed } from '../common/services.ts';
 import { onlyFilesVanished } from './rsync_dir-errors.ts';
 
-/**
- * The rsync flags for copying. Besides recursing (`--archive` implies the article's `-r`), they preserve hard links,
- * ACLs and extended attributes.
- */
-export const COPY_FLAGS = ['--archive', '--hard-links', '--acls', '--xattrs'] as const;
+/** The rsync flags for copying to any file system. `--archive` implies the article's `-r`. */
+export const PLAIN_FLAGS: readonly string[] = ['--archive', '--hard-links'];
+export const COPY_FLAGS: readonly string[] = [...PLAIN_FLAGS, '--acls', '--xattrs'];
+
+/** rsync's line for a file that differs only in its ACL or its extended attributes, which the target may not take. */
+const ONLY_ATTRIBUTES = /^\.[fdL]\.{7}[.a][.x] /;
 
 /** The relative paths of everything in a directory. Subdirectories end with a slash. */
 export interface Listing {
@@ -129,7 +130,9 @@ async function compare(probe: Probe, transfer: Transfer, exact: boolean): Promis
       },
     );
   }
-  return out.stdout.split('\n').filter(line => line !== '' && !line.startsWith('created directory '));
+  return out.stdout
+    .split('\n')
+    .filter(line => line !== '' && !line.startsWith('created directory ') && !ONLY_ATTRIBUTES.test(line));
 }
 
 /** A SHA-256 over the relative paths and SHA-256 checksums of all files. */

@@ -6,8 +6,8 @@ import { within } from '../../core/limits/within.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { COPY_WITH_PROGRESS } from '../../host/scripts/move-data.ts';
 import { transferProgress } from '../../host/transfer.ts';
-import { COPY_FLAGS, exceptFlags, type Transfer } from './rsync_dir-compare.ts';
-import { causeOf, onlyFilesVanished, PARTIAL_TRANSFER } from './rsync_dir-errors.ts';
+import { COPY_FLAGS, exceptFlags, PLAIN_FLAGS, type Transfer } from './rsync_dir-compare.ts';
+import { causeOf, lacksAttributes, onlyFilesVanished, PARTIAL_TRANSFER } from './rsync_dir-errors.ts';
 
 const POLL_MS = 1000;
 
@@ -22,11 +22,12 @@ export async function copy(
   host: Host,
   transfer: Transfer,
   o: { readonly exact: boolean; readonly sparse: boolean; readonly mayVanish?: boolean },
+  flags: readonly string[] = COPY_FLAGS,
 ): Promise<void> {
   const { from, to } = transfer;
   const progressFile = `${to}.progress`;
   const words = [
-    ...COPY_FLAGS,
+    ...flags,
     ...(o.exact ? ['--delete'] : []),
     ...(o.sparse ? ['--sparse'] : []),
     ...exceptFlags(transfer),
@@ -56,6 +57,7 @@ export async function copy(
   }
   const out = await copying;
   if (out.code === 0) return;
+  if (flags === COPY_FLAGS && lacksAttributes(out)) return await copy(host, transfer, o, PLAIN_FLAGS);
   if (!o.mayVanish || !onlyFilesVanished(out)) throw failure(host, transfer, causeOf(out));
   if (o.exact && out.code === PARTIAL_TRANSFER) await deleteExtraFiles(host, transfer);
 }
@@ -69,6 +71,6 @@ async function deleteExtraFiles(host: Host, transfer: Transfer): Promise<void> {
 
 function failure(host: Host, { from, to }: Transfer, why: string): Failure {
   return new Failure('command-failed', `rsync on ${host.name} from ${from} to ${to}: ${why}`, {
-    hint: `check that there is enough disk space, and that the file system supports ACLs and extended attributes: ssh ${host.name} df -h ${to}`,
+    hint: `check that there is enough disk space: ssh ${host.name} df -h ${to}`,
   });
 }

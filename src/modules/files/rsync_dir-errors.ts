@@ -25,6 +25,10 @@ export function onlyFilesVanished(out: RsyncOutput): boolean {
   return lines.some(line => VANISHED_LATE.test(line)) && !lines.some(isError);
 }
 
+/** True if rsync could not set an ACL or an extended attribute, as with the labels of SELinux on NFS. */
+export const lacksAttributes = (out: RsyncOutput): boolean =>
+  out.code === PARTIAL_TRANSFER && /(rsync_xal_set|set_acl): .*: (Operation not|Permission denied)/.test(out.stderr);
+
 /** Returns the first error, because the last line often says only "see previous errors". */
 export function causeOf(out: RsyncOutput): string {
   const lines = linesOf(out);

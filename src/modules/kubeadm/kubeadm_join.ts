@@ -10,6 +10,7 @@ import { describeFailure } from '../../etcd/client/client.ts';
 import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { loadScript, shellVariables } from '../../host/scripts/load.ts';
 import { namedScript } from '../../host/scripts/named-script.ts';
@@ -142,8 +143,8 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
 async function settledRecord(probe: Probe): Promise<JoinRecord | undefined> {
   return await poll(probe, 1000, async () => {
     if (!(await readJoinRecord(probe))) return undefined;
-    const { stdout: pids } = await probe.read(readCommand(['sh', '-c', LIST_OWN_PIDS, 'pids', 'kubeadm']));
-    if (pids === '') return await readJoinRecord(probe);
+    const pids = await probe.read(readCommand(['sh', '-c', LIST_OWN_PIDS, 'pids', 'kubeadm']));
+    if (scriptOutput(pids, `the processes on ${probe.name}`) === '') return await readJoinRecord(probe);
     probe.progress({ text: `an earlier kubeadm join still runs on ${probe.name}` });
     return AGAIN;
   });

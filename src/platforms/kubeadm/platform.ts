@@ -1,5 +1,6 @@
 import { onNode } from '../../core/manual-steps.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { ETCD_MANIFEST, EXAMINE_POD } from '../../host/scripts/static-pod.ts';
@@ -38,11 +39,11 @@ export const kubeadm: Platform = {
   readSettings: async host => hostSettingsOf(await readSharedPod(host)),
   async readMemberData(host, { dataDir, walDir }) {
     const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
-    return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
+    return scriptOutput(await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS })), dataDir);
   },
   async examine(host, paths) {
     const argv = ['sh', '-c', EXAMINE_POD, 'examine', ...paths];
-    return (await host.read(readCommand(argv, { timeoutMs: EXAMINATION_MS }))).stdout;
+    return scriptOutput(await host.read(readCommand(argv, { timeoutMs: EXAMINATION_MS })), `the state of ${host.name}`);
   },
 
   findEtcd,

@@ -6,6 +6,7 @@ import type { Out, Probe } from '../../core/host.ts';
 import type { StartConditions } from '../../core/platform/settings.ts';
 import type { EtcdSettings, HostSettings, Launch } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { ETCD_MANIFEST, READ_STATIC_POD } from '../../host/scripts/static-pod.ts';
 import { parseSections, processStartMs } from '../../host/sections.ts';
 import { sharedOutput } from '../../host/shared-reads.ts';
@@ -60,8 +61,8 @@ export async function readSharedPod(host: Probe): Promise<PodState> {
   return podStateIn(await sharedOutput(host, 'setup', podCommand()), host);
 }
 
-function podStateIn({ stdout }: Out, host: Probe): PodState {
-  const state = parsePodState(stdout);
+function podStateIn(out: Out, host: Probe): PodState {
+  const state = parsePodState(scriptOutput(out, `the settings of etcd on ${host.name}`));
   if (state) return state;
   throw new Failure('unknown-state', `${host.name} does not report how etcd is started`, {
     hint: `on ${host.name}: cat ${ETCD_MANIFEST}`,

@@ -5,6 +5,7 @@
 import type { Out, Probe } from '../../core/host.ts';
 import type { CertificateFiles } from '../../core/platform/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import {
   API_SERVER_ERROR,
   FIND_API_SERVER,
@@ -31,8 +32,8 @@ const LOOK_MS = 10_000;
 
 /** Reads how the API server runs on a host. Returns undefined if the host has neither a unit nor a manifest for one. */
 export async function readApiServer(probe: Probe): Promise<ApiServer | undefined> {
-  const { stdout } = await probe.read(readCommand(['sh', '-c', FIND_API_SERVER], { timeoutMs: LOOK_MS }));
-  return parseApiServer(stdout);
+  const out = await probe.read(readCommand(['sh', '-c', FIND_API_SERVER], { timeoutMs: LOOK_MS }));
+  return parseApiServer(scriptOutput(out, `the API server on ${probe.name}`));
 }
 
 /** Reads the log line that best explains why the API server on a host has exited or is not ready. */
@@ -165,7 +166,7 @@ function get(probe: Probe, server: ApiServer, path: string, o: { limitS: number;
   return probe.read(
     readCommand([
       'curl',
-      '--disable',
+      '-q',
       '--silent',
       '--show-error',
       '--fail',

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { READ_CONTROL_PLANE } from '../../host/scripts/control-plane.ts';
 import { parseSections } from '../../host/sections.ts';
 import { certificatesIn } from '../pki/authority.ts';
@@ -73,7 +74,8 @@ export async function readControlPlaneCertificates(host: Probe): Promise<Control
     ...(one.signingKey && { signingKey: posix.resolve(directory, one.signingKey) }),
   }));
   const argv = ['sh', '-c', READ_CONTROL_PLANE, 'read', ...managed.map(({ file }) => file)];
-  const sections = parseSections((await host.read(readCommand(argv, { timeoutMs: 10_000 }))).stdout);
+  const out = await host.read(readCommand(argv, { timeoutMs: 10_000 }));
+  const sections = parseSections(scriptOutput(out, `${directory} on ${host.name}`));
   const ofKind = (wanted: string) => sections.filter(({ kind }) => kind === wanted);
   const textOf = (kind: string, file: string): string => ofKind(kind).find(({ name }) => name === file)?.text ?? '';
   const [unreadable] = ofKind('unreadable');

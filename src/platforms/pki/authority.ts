@@ -5,6 +5,7 @@ import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { LIST_PUBLIC_KEYS } from '../../host/scripts/tls.ts';
 import { isSignedBy, parseCertificate } from './signatures.ts';
 
@@ -38,8 +39,8 @@ export async function readPublicKey(probe: Probe, key: string): Promise<string> 
 
 /** Like `readPublicKey`, for several files with one command. The result is keyed by their paths. */
 export async function readPublicKeys(probe: Probe, keys: readonly string[]): Promise<ReadonlyMap<string, string>> {
-  const { stdout } = await probe.read(readCommand(['sh', '-c', LIST_PUBLIC_KEYS, 'list', ...keys]));
-  const parts = stdout.split(/^==\n/m);
+  const out = await probe.read(readCommand(['sh', '-c', LIST_PUBLIC_KEYS, 'list', ...keys]));
+  const parts = scriptOutput(out, `the keys on ${probe.name}`).split(/^==\n/m);
   return new Map(keys.map((key, at) => [key, parts[at] ?? '']));
 }
 

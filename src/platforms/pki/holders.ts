@@ -8,6 +8,7 @@ import { readSettings } from '../../etcd/client/read-settings.ts';
 import { type CertificateFiles, type EtcdSettings, effectiveSettings } from '../../etcd/model/settings.ts';
 import { bootOf } from '../../host/boot.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from '../kubernetes/api-server.ts';
 import { authorityPlaces, certificatesIn } from './authority.ts';
@@ -153,8 +154,8 @@ async function listByPath(
 ): Promise<ReadonlyMap<string, readonly CertificateFile[]>> {
   const paths = [...new Set(given)];
   if (paths.length === 0) return new Map();
-  const { stdout } = await probe.read(readCommand(['sh', '-c', LIST_CERTIFICATES, 'list', ...paths]));
-  const parts = stdout.split(/^==\n/m);
+  const out = await probe.read(readCommand(['sh', '-c', LIST_CERTIFICATES, 'list', ...paths]));
+  const parts = scriptOutput(out, `the certificates on ${probe.name}`).split(/^==\n/m);
   return new Map(paths.map((path, at) => [path, parseListing(parts[at] ?? '')]));
 }
 

@@ -8,6 +8,7 @@ import {
   type Sourced,
 } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { parseSections, type Section } from '../../host/sections.ts';
 import { sharedOutput } from '../../host/shared-reads.ts';
@@ -22,7 +23,7 @@ const TIMEOUT_MS = 10_000;
 export async function readUnitSettings(probe: Probe, unit = 'etcd', isStartedByUnit = true): Promise<HostSettings> {
   const command = readCommand(['sh', '-c', READ_SETTINGS, 'settings', unit], { timeoutMs: TIMEOUT_MS });
   const out = await sharedOutput(probe, 'setup', command);
-  const settings = parseSettings(out.stdout, unit, isStartedByUnit);
+  const settings = parseSettings(scriptOutput(out, `the settings of etcd on ${probe.name}`), unit, isStartedByUnit);
   if (settings) return settings;
   throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {
     hint: `on ${probe.name}: systemctl cat ${unit}`,

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { EXAMINATION_MS, EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { sharedOutput } from '../../host/shared-reads.ts';
@@ -18,7 +19,7 @@ export const etcdAsUnit = {
 
   async readMemberData(host, { dataDir, walDir }) {
     const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
-    return (await sharedOutput(host, 'data', readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
+    return scriptOutput(await sharedOutput(host, 'data', readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS })), dataDir);
   },
 
   async findEtcdctl(host, program) {
@@ -29,7 +30,7 @@ export const etcdAsUnit = {
 
   async examine(host, paths) {
     const argv = ['sh', '-c', EXAMINE_NODE, 'examine', ...paths];
-    return (await host.read(readCommand(argv, { timeoutMs: EXAMINATION_MS }))).stdout;
+    return scriptOutput(await host.read(readCommand(argv, { timeoutMs: EXAMINATION_MS })), `the state of ${host.name}`);
   },
 
   async findEtcd(host, { containerLauncher, nextStart }) {

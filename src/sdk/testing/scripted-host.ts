@@ -8,6 +8,7 @@ import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { comparable } from './former-commands.ts';
 import type { Answer, ModuleCase } from './module-case.ts';
 
 /** A record of the commands, file writes, progress messages and sleeps during a test case. */
@@ -40,7 +41,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
 
   const answer = (host: string, text: string): Out => {
     const answers = Object.entries(hosts[host]?.answers ?? {});
-    const scripted = answers.find(([command]) => withoutScriptNames(command) === text)?.[1] ?? notOfEtcd(text);
+    const scripted = answers.find(([command]) => comparable(command) === comparable(text))?.[1] ?? notOfEtcd(text);
     if (scripted === undefined) throw new Error(`no answer is written for ${host}: ${text}`);
     // Commands that differ only in their timeout count as the same command.
     const key = `${host}\0${text.replace(/^timeout [\d.]+ /, '')}`;
@@ -127,7 +128,7 @@ function filesOf({ localFiles = {} }: ModuleCase): LocalFiles {
 const moment = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
 
 const loadsEnvironmentModule = (command: string): boolean =>
-  withoutScriptNames(command).startsWith(`bash -lc ${withoutScriptNames(MODULE_ENVIRONMENT)} `);
+  comparable(command).startsWith(`bash -lc ${withoutScriptNames(MODULE_ENVIRONMENT)} `);
 
 const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTINGS, READ_MEMBER_DATA];
 
@@ -137,6 +138,7 @@ const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTIN
  */
 function notOfEtcd(text: string): Answer | undefined {
   if (loadsEnvironmentModule(text)) return { code: 1, stderr: 'no such module' };
+  if (/^test -x \S+\/etcdctl$/.test(text)) return { code: 1 };
   if (text.startsWith('getent ahosts ')) return { code: 2 };
   return SILENT_SCRIPTS.some(script => text.startsWith(`sh -c ${withoutScriptNames(script)} `))
     ? { stdout: '' }

@@ -5,7 +5,7 @@ const URLS = { node001: 'https://10.141.0.1:5001', node002: 'https://10.141.0.2:
 const BOTH = Object.values(URLS).join(',');
 const notReady = { code: 22, stderr: 'curl: (22) The requested URL returned error: 500' };
 const unitReady =
-  'curl --disable --silent --show-error --fail --max-time 5 --cacert /cm/local/apps/kubernetes/var/etc/kubeca-default.pem https://127.0.0.1:6443/readyz';
+  'curl -q --silent --show-error --fail --max-time 5 --cacert /cm/local/apps/kubernetes/var/etc/kubeca-default.pem https://127.0.0.1:6443/readyz';
 
 export const cases: readonly ModuleCase[] = [
   {

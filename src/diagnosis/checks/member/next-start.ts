@@ -33,7 +33,7 @@ export const checkRestart: Check = evidence => {
       : [];
   return {
     remarks: serving.flatMap(({ member, node }) => changesAtRestart(member, node)),
-    gaps: [...unexamined(evidence), ...gaps],
+    gaps: [...unexamined(evidence), ...gaps, ...members.flatMap(({ node }) => node.nextStart?.whyUntried ?? [])],
     proof: 'nothing in the files, settings and limits of a serving voter would keep it from starting again',
   };
 };

@@ -98,6 +98,9 @@ export function parseAttempt(line: string, url: string): Omit<Path, keyof Route 
   };
 }
 
+/** How the releases of OpenSSL, and NSS, report an answer in plain text. */
+const NO_TLS = /wrong version number|packet length too long|unknown protocol|maximum permissible length/;
+
 /** Determines at which step a connection failed. `status` is the exit status of curl. */
 function endOf(status: number, line: string, url: string): PathEnd {
   const isPlain = url.startsWith('http:');
@@ -112,6 +115,8 @@ function endOf(status: number, line: string, url: string): PathEnd {
       if (line.includes(LOOKUP_TIMEOUT)) return 'name';
       return line.includes(' connects ') ? 'answer' : 'connection';
     case 58:
+      // With NSS, curl has the same status if the server rejects the certificate.
+      return /peer (cannot verify|rejected) your certificate/i.test(line) ? 'client-rejected' : 'own-files';
     case 77:
       return 'own-files';
     case 51:
@@ -123,7 +128,7 @@ function endOf(status: number, line: string, url: string): PathEnd {
     case 52:
     case 55:
     case 56:
-      return isPlain || /wrong version number|packet length too long/.test(line) ? 'scheme' : 'client-rejected';
+      return isPlain || NO_TLS.test(line) ? 'scheme' : 'client-rejected';
     default:
       return 'unknown';
   }

@@ -3,6 +3,7 @@
 import type { Probe } from '../../../core/host.ts';
 import type { CertificateFiles, EtcdSettings, HostSettings } from '../../../core/platform/settings.ts';
 import { readCommand } from '../../../host/read-command.ts';
+import { scriptOutput } from '../../../host/script-output.ts';
 import { INSPECT_START } from '../../../host/scripts/inspect-start.ts';
 import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { parseStartFacts, type StartFacts } from '../../model/restart/facts.ts';
@@ -21,6 +22,8 @@ import { flagComplaint } from '../update-checks.ts';
 export interface StartOutlook {
   readonly facts: StartFacts;
   readonly obstacles: readonly StartObstacle[];
+  /** Set if the settings have changed since etcd was started, and could not be tried. */
+  readonly whyUntried?: string | undefined;
 }
 
 /**
@@ -33,9 +36,13 @@ export async function readNextStart(probe: Probe, host: HostSettings): Promise<V
   const facts = inspection.value;
   const obstacles = findStartObstacles(host, facts);
   const settings = certainSettings(host, facts);
-  if (obstacles.length > 0 || !settings || runsWith(settings, host, facts)) return { value: { facts, obstacles } };
+  // An etcd that a unit starts in a container cannot be tried by itself.
+  if (obstacles.length > 0 || host.containerLauncher !== undefined || !settings || runsWith(settings, host, facts))
+    return { value: { facts, obstacles } };
   const tried = await attempt(async () => ({ value: await rejectedSettings(probe, host, settings) }));
-  return { value: { facts, obstacles: valueIfRead(tried) ?? [] } };
+  return {
+    value: 'why' in tried ? { facts, obstacles: [], whyUntried: tried.why } : { facts, obstacles: tried.value },
+  };
 }
 
 /** True if the running process proves that the installed etcd accepts these settings. */
@@ -47,7 +54,8 @@ function runsWith({ values }: EtcdSettings, { running }: HostSettings, facts: St
 
 export async function inspectStart(probe: Probe, host: HostSettings): Promise<ValueOrReason<StartFacts>> {
   const argv = ['sh', '-c', INSPECT_START, 'inspect', ...inspectionArguments(host)];
-  const value = parseStartFacts((await probe.read(readCommand(argv, { timeoutMs: 10_000 }))).stdout);
+  const out = await probe.read(readCommand(argv, { timeoutMs: 10_000 }));
+  const value = parseStartFacts(scriptOutput(out, 'the files that etcd needs'));
   return value ? { value } : { why: 'only root can inspect its files' };
 }
 

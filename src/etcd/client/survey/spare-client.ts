@@ -8,7 +8,7 @@ import { readSettings } from '../read-settings.ts';
 
 /**
  * Like `openClient`, but on such a node it returns a client without endpoints, which can still work on files. A node on
- * which etcd runs must have its module.
+ * which etcd runs is never taken for one.
  */
 export async function openClientOrSpare(probe: Probe, access: ClusterAccess): Promise<Client> {
   try {

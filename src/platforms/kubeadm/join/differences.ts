@@ -7,6 +7,7 @@ import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readCommand } from '../../../host/read-command.ts';
+import { scriptOutput } from '../../../host/script-output.ts';
 import { PREVIEW_MANIFESTS, READ_MANIFESTS } from '../../../host/scripts/control-plane.ts';
 import { parseSections } from '../../../host/sections.ts';
 import { lostSettings, optionsIn, requiredHostPaths } from '../../kubernetes/manifest.ts';
@@ -70,7 +71,8 @@ export async function compareWithOthers(
 const manifestsIn = (output: string): Manifests => new Map(parseSections(output).map(({ name, text }) => [name, text]));
 
 async function readManifests(host: Probe): Promise<Manifests> {
-  return manifestsIn((await host.read(readCommand(['sh', '-c', READ_MANIFESTS], { timeoutMs: 10_000 }))).stdout);
+  const out = await host.read(readCommand(['sh', '-c', READ_MANIFESTS], { timeoutMs: 10_000 }));
+  return manifestsIn(scriptOutput(out, `the manifests on ${host.name}`));
 }
 
 async function previewManifests(probe: Probe, join: Join): Promise<Manifests> {
