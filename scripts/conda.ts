@@ -11,6 +11,12 @@ const VERSIONS = {
   seaweedfs: '4.18',
   /** The validator that the manual recommends for the schemas. */
   'check-jsonschema': '0.35.0',
+  // The article's version of etcd, and programs that are about as old as those of RHEL 8.
+  etcd: '3.4.13',
+  bash: '4.4.18',
+  gawk: '5.0.1',
+  coreutils: '8.31',
+  curl: '7.61.1',
 } as const;
 
 export type CondaPackage = keyof typeof VERSIONS;

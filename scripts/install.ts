@@ -40,7 +40,15 @@ async function installFromOtherSources(steps: readonly Step[]): Promise<readonly
     await installPromtool(machine);
     return [
       ...(await installKubernetes(machine, STACK_NAMES)),
-      ...(await installFromConda(machine, ['seaweedfs', 'check-jsonschema'])),
+      ...(await installFromConda(machine, [
+        'seaweedfs',
+        'check-jsonschema',
+        'etcd',
+        'bash',
+        'gawk',
+        'coreutils',
+        'curl',
+      ])),
     ];
   }
   const validator = steps.includes('integration') ? await installFromConda(machine, ['check-jsonschema']) : [];
