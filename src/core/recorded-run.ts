@@ -1,12 +1,4 @@
-import {
-  type ErrorReport,
-  executionKey,
-  type RunEvent,
-  type Status,
-  type UndoableBlock,
-  type WatchedVoter,
-  type Where,
-} from './event.ts';
+import { type ErrorReport, executionKey, type RunEvent, type Status, type UndoableBlock, type Where } from './event.ts';
 import type { Change } from './events/change.ts';
 import type { SnapshotEvidence } from './survey/evidence.ts';
 import type { JobRecord } from './transport.ts';
@@ -62,7 +54,6 @@ export interface RecordedRun {
   readonly history?: readonly RunEvent[];
   /** The `--allow` that the run began with, unless a resume has found the cluster changed since. */
   readonly allowed?: readonly string[];
-  readonly watchedVoters?: readonly WatchedVoter[] | undefined;
   /** The blocks whose changes are in effect and can be taken back. */
   readonly undoable?: readonly UndoableBlock[];
   /** True if this process takes the run back instead of continuing it. */

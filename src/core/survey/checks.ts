@@ -17,7 +17,10 @@ export interface Measurement {
 }
 
 /** Identifies a check across examinations. */
-export const checkKey = ({ kind, subjects }: Measurement): string => [kind, ...subjects].join(' ');
+export const checkKey = ({ kind, subjects }: Pick<Measurement, 'kind' | 'subjects'>): string =>
+  [kind, ...subjects].join(' ');
+
+export const subjectsOfKey = (key: string): readonly string[] => key.split(' ').slice(1);
 
 /** Chooses the costly checks of an examination. The members' health and the alarms are always checked. */
 export interface ExaminationScope {

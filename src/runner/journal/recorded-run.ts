@@ -35,14 +35,12 @@ export function recordedRunOf(
   const onActive = heads ? events.map(event => onActiveHead(event, heads)) : events;
   for (const event of onActive) results.add(event);
   const begun = events.find(({ type }) => type === 'run-started');
-  const watching = events.findLast(event => event.type === 'watching');
   return {
     begunAtMs: begun?.atMs ?? 0,
     ended: results.ended,
     interrupted: results.interrupted,
     history: events.filter(({ type }) => type !== 'ended' && type !== 'progress'),
     allowed: events.some(({ type }) => type === 'cluster-changed') ? [] : allow,
-    watchedVoters: watching?.voters,
     undoable: undoableBlocks(onActive),
     undoes: purpose === 'undo',
     otherHeads: heads?.others,

@@ -1,11 +1,9 @@
 import type { Consent } from '../dry-run/consent.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { ClusterHistory } from './cluster-history.ts';
-import type { MemberRecord } from './member-record.ts';
 
 /** The dependencies for reading and reporting the members of clusters. */
 export interface ClusterContext extends RunContext {
   readonly history: ClusterHistory;
-  readonly members: MemberRecord;
   readonly consent: Consent;
 }

@@ -1,14 +1,9 @@
 import { clusterKey } from '../../core/cluster.ts';
-import { executionKey, type RunEvent } from '../../core/event.ts';
-import {
-  type ClusterAccess,
-  type KnownMembership,
-  type MembershipView,
-  type OwnChange,
-  refusalsOf,
-  type Verdict,
-} from '../../core/guard.ts';
-import { type Comparison, ExpectedCluster } from './expected-cluster.ts';
+import type { RunEvent, WatchedVoter } from '../../core/event.ts';
+import type { ClusterAccess, KnownMembership, MembershipView, OwnChange } from '../../core/guard.ts';
+import { advance, emptyRecord, findCluster, type RunRecord, verdictsAt } from './life-cycle/advance.ts';
+import { type ClusterRecord, knownMembership, type Site, touchedHosts } from './life-cycle/cluster-record.ts';
+import { differencesIn, memberDifferencesIn } from './life-cycle/differences.ts';
 
 /** The last attempt of this process to read a cluster. */
 interface Reading {
@@ -22,33 +17,47 @@ interface Reading {
  * always agrees with the journal.
  */
 export class ClusterHistory {
-  readonly #own: ClusterAccess;
-  readonly #comparison: Comparison;
-  /** The clusters by access route. Several routes may share one cluster. */
-  readonly #clusters = new Map<string, ExpectedCluster>();
-  /** The guard's verdicts for each task execution, kept until its change begins. */
-  readonly #judged = new Map<string, Verdict[]>();
+  readonly #site: Site;
+  #record: RunRecord;
+  /** The events that the record rests on. */
+  readonly #events: RunEvent[] = [];
   readonly #readings = new Map<string, Reading>();
   readonly #changes: OwnChange[] = [];
   #locksTaken = 0;
   #recheckedRevision = 0;
-  /**
-   * True once a `seen` event has arrived. Format 2 journals have none, so their `membership` events are used instead.
-   */
-  #hasSeen = false;
 
-  constructor(own: ClusterAccess, comparison: Comparison) {
-    this.#own = own;
-    this.#comparison = comparison;
+  constructor(own: ClusterAccess, site: Site) {
+    this.#record = emptyRecord(own);
+    this.#site = site;
   }
 
-  get clusters(): readonly ExpectedCluster[] {
-    return [...new Set(this.#clusters.values())];
+  get clusters(): readonly ClusterRecord[] {
+    return this.#record.clusters;
   }
 
-  /** Returns a cluster's expected state, or undefined if the run has not read it. */
-  at(access: ClusterAccess): ExpectedCluster | undefined {
-    return this.#clusters.get(clusterKey(access));
+  /** The access settings of the clusters on whose hosts the run has changed something. */
+  get examined(): readonly ClusterAccess[] {
+    return this.clusters.flatMap(({ examinedThrough }) => examinedThrough ?? []);
+  }
+
+  /** The voters that commands of unknown effect have stopped, or may have stopped. */
+  get watchedVoters(): readonly WatchedVoter[] {
+    return this.#record.watched;
+  }
+
+  get harmedVoters(): readonly WatchedVoter[] {
+    const harmed = this.clusters.flatMap(({ members }) => members.filter(({ state }) => state === 'harmed'));
+    return this.watchedVoters.filter(voter => harmed.some(({ id }) => id === voter.id));
+  }
+
+  /** True if the member on this host awaits its proof. */
+  isTouched(host: string): boolean {
+    return this.clusters.some(cluster => touchedHosts(cluster).has(host));
+  }
+
+  /** Returns the present record of a cluster, or undefined if the run has not read it. */
+  at(access: ClusterAccess): ClusterRecord | undefined {
+    return findCluster(this.#record, access);
   }
 
   /**
@@ -56,7 +65,8 @@ export class ClusterHistory {
    * access settings yet, the current view `now` identifies the cluster.
    */
   known(access: ClusterAccess, now?: MembershipView): KnownMembership | undefined {
-    return this.#find(access, now)?.known;
+    const cluster = findCluster(this.#record, access, now);
+    return cluster && knownMembership(cluster);
   }
 
   /** Returns this process's last attempt to read the cluster, if any. Reads by earlier processes are not included. */
@@ -75,7 +85,18 @@ export class ClusterHistory {
 
   /** The changes to any cluster that the run did not cause. */
   get differences(): readonly string[] {
-    return this.clusters.flatMap(({ differences }) => differences);
+    return this.clusters.flatMap(cluster => differencesIn(cluster, this.#site));
+  }
+
+  differencesAt(access: ClusterAccess): readonly string[] {
+    const cluster = this.at(access);
+    return cluster ? differencesIn(cluster, this.#site) : [];
+  }
+
+  /** Like `differencesAt`, but only for the cluster's identity and member list. */
+  memberDifferencesAt(access: ClusterAccess): readonly string[] {
+    const cluster = this.at(access);
+    return cluster ? memberDifferencesIn(cluster, this.#site) : [];
   }
 
   /** All changes that the run has begun, in order. */
@@ -89,7 +110,7 @@ export class ClusterHistory {
    * write each, and tasks run between the two.
    */
   expectedRevision(checked: number): number | undefined {
-    const first = this.at(this.#own)?.first;
+    const first = this.at(this.#record.own)?.first;
     const lockWrites = first && first.quorumStatus.spareVoters >= 0 ? 2 * this.#locksTaken : 0;
     const confirmed = Math.max(first?.revision ?? 0, this.#recheckedRevision);
     if (confirmed === 0 && checked === 0) return undefined;
@@ -97,72 +118,31 @@ export class ClusterHistory {
   }
 
   add(event: RunEvent): void {
-    switch (event.type) {
-      case 'seen':
-        this.#hasSeen = true;
-        this.#see(event.access, event.view, event.isOwnDoing);
-        break;
-      case 'membership':
-        if (!this.#hasSeen) this.#see(this.#own, event.view);
-        break;
-      case 'dry-run':
-        // Readable members are reported before the dry run, so no report by now means that the cluster was unreadable.
-        if (!this.#hasSeen && this.#clusters.size === 0) this.#see(this.#own, undefined);
-        break;
-      case 'planned-changes':
-        this.#locksTaken += 1;
-        break;
-      case 'resumed':
-        this.#judged.clear();
-        break;
-      case 'rechecked':
-        for (const cluster of this.clusters) cluster.startOver();
-        this.#locksTaken = 0;
-        this.#recheckedRevision = event.revision ?? 0;
-        break;
-      case 'judged':
-        this.#addVerdict(event);
-        break;
-      case 'changing':
-        this.#addChange(event);
-        break;
-      default:
-        break;
+    if (event.type === 'planned-changes') this.#locksTaken += 1;
+    if (event.type === 'rechecked') {
+      this.#locksTaken = 0;
+      this.#recheckedRevision = event.revision ?? 0;
     }
+    if (event.type === 'changing') this.#addChange(event);
+    if (event.type === 'seen' && event.view) this.#replayIfMisplaced(event.view);
+    const record = advance(this.#record, event, this.#site);
+    if (record !== this.#record) this.#events.push(event);
+    this.#record = record;
   }
 
-  #find(access: ClusterAccess, view: MembershipView | undefined): ExpectedCluster | undefined {
-    return this.at(access) ?? this.clusters.find(({ latest }) => view && latest?.clusterId === view.clusterId);
+  /** A resume reads its journal before it has learned the addresses that the inventory lacks. */
+  #replayIfMisplaced({ members }: MembershipView): void {
+    const site = this.#site;
+    const rows = this.clusters.flatMap(cluster => cluster.members);
+    if (members.some(member => rows.some(({ id, host }) => id === member.id && host !== site.hostOf(member))))
+      this.#record = this.#events.reduce(
+        (record, event) => advance(record, event, site),
+        emptyRecord(this.#record.own),
+      );
   }
 
-  #see(access: ClusterAccess, view: MembershipView | undefined, isOwnDoing?: boolean): void {
-    const known = this.#find(access, view);
-    known?.see(view, isOwnDoing);
-    this.#clusters.set(clusterKey(access), known ?? new ExpectedCluster(access, view, this.#comparison));
-  }
-
-  #addVerdict({ where, verdict }: Extract<RunEvent, { type: 'judged' }>): void {
-    const { risk, before } = verdict;
-    if (!('access' in risk)) return;
-    if (before && before.healthy === before.voters) this.at(risk.access)?.endRestarts();
-    const key = executionKey(where);
-    // After a prompt or a retry, the guard judges the same risk again.
-    const others = this.#judged.get(key)?.filter(other => JSON.stringify(other.risk) !== JSON.stringify(risk)) ?? [];
-    this.#judged.set(key, [...others, verdict]);
-  }
-
-  #addChange({ where, changes, starts = [], mayStop }: Extract<RunEvent, { type: 'changing' }>): void {
-    const verdicts = this.#judged.get(executionKey(where)) ?? [];
-    const risks = verdicts.map(({ risk }) => risk);
-    this.#judged.delete(executionKey(where));
-    // If a change begins despite outside membership changes, the user has allowed it, so accept the current members.
-    const isDespiteOthers = verdicts.flatMap(refusalsOf).some(({ name }) => name === 'cluster-changed');
-    if (isDespiteOthers) for (const cluster of this.clusters) cluster.acceptMembers();
-    for (const risk of risks) if ('access' in risk) (this.at(risk.access) ?? this.at(this.#own))?.change(risk);
-    for (const cluster of this.clusters) {
-      cluster.mayStart(starts);
-      if (mayStop) cluster.mayStop([where.on]);
-    }
+  #addChange({ where, changes, starts = [] }: Extract<RunEvent, { type: 'changing' }>): void {
+    const risks = verdictsAt(this.#record, where).map(({ risk }) => risk);
     // Keep only changes that affect members or services, since a run may have millions of others.
     if (
       risks.length > 0 ||

@@ -1,6 +1,8 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
+import { votersOf } from './life-cycle/cluster-record.ts';
+import type { ListedMember } from './life-cycle/member.ts';
 import { readMembership } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
 
@@ -38,13 +40,15 @@ export const isLower = (after: MembershipView, before: MembershipView): boolean 
 export function describeLoss(before: MembershipView, after: MembershipView): string {
   const tolerance = ({ quorumStatus: { spareVoters } }: MembershipView) =>
     spareVoters < 0 ? 'none (no quorum)' : `${spareVoters}`;
-  const missing = votersOf(before).flatMap(({ id, name }) => {
-    const now = votersOf(after).find(voter => voter.id === id || (name !== '' && voter.name === name));
+  const joined = votersOf(after).filter(voter => !votersOf(before).some(old => isSameVoter(old, voter)));
+  const missing = [...votersOf(before), ...joined].flatMap(voter => {
+    const now = votersOf(after).find(other => isSameVoter(voter, other));
     if (now?.health === 'healthy') return [];
-    return [`${name || id} ${now ? 'does not answer' : 'is no longer a voter'}`];
+    return [`${voter.name || voter.id} ${now ? 'does not answer' : 'is no longer a voter'}`];
   });
   const why = missing.length === 0 ? '' : `: ${missing.join(', ')}`;
   return `the fault tolerance from ${tolerance(before)} to ${tolerance(after)}${why}`;
 }
 
-export const votersOf = ({ members }: MembershipView) => members.filter(({ role }) => role === 'voter');
+const isSameVoter = (a: ListedMember, b: ListedMember): boolean =>
+  a.id === b.id || (a.name !== '' && a.name === b.name);

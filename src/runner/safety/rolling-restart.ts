@@ -36,28 +36,32 @@ interface LeadershipTransfer {
 }
 
 /**
- * Plans to move leadership away from a leader that is about to restart. Undefined if a voter is down: then the guard
- * refuses the restart, and nothing should change before that.
+ * Plans to move leadership away from a leader that is about to restart, or to stop in a play that takes the leader
+ * last. Undefined if a voter is down: then the guard refuses the change, and nothing should change before that.
  */
 export async function planLeadershipTransfer(
   risks: readonly Risk[],
-  { safety, where, task, connectionOptions }: GuardedAttempt,
+  { safety, where, play, task, connectionOptions }: GuardedAttempt,
 ): Promise<LeadershipTransfer | undefined> {
-  const restart = risks.find(isRestart);
-  if (!restart || !safety.rollingRestarts.has(task.id)) return undefined;
-  const { access, hosts } = restart;
+  const restart = safety.rollingRestarts.has(task.id) ? risks.find(isRestart) : undefined;
+  const outage = restart ?? (play.needsMembers ? risks.find(takesOneMemberDown) : undefined);
+  if (!outage) return undefined;
+  const { access, hosts, effect } = outage;
   const view = await safety.deps.guard.membership(probeOf(where.on, withoutTaskOptions(connectionOptions)), access);
   if (!view || view.quorumStatus.healthy < view.quorumStatus.voters) return undefined;
   const leader = hosts.map(host => memberOn(host, view, safety)).find(member => member?.leader);
   const successor = view.members.find(member => member.role === 'voter' && !member.leader);
   if (!leader || !successor) return undefined;
   const risk = { kind: 'leadership', to: successor.id } as const;
-  const reason = `${leader.name} is the leader: leadership moves to ${successor.name} before it restarts`;
+  const reason = `${leader.name} is the leader: leadership moves to ${successor.name} before it ${effect}s`;
   const verdict = { kind: 'safe', risk, reason, before: view.quorumStatus, after: view.quorumStatus } as const;
   return { name: `Move leadership to ${successor.name}`, verdict, risk, access };
 }
 
 const isRestart = (risk: Risk): risk is ServiceRisk => risk.kind === 'service' && risk.effect === 'restart';
+
+const takesOneMemberDown = (risk: Risk): risk is ServiceRisk =>
+  risk.kind === 'service' && ['stop', 'restart'].includes(risk.effect) && risk.hosts.length === 1 && !risk.anyHost;
 
 /** True if a single member restarts, unlike the restarts by BCM, which affect several at once. */
 export const isSingleRestart = (risks: readonly Risk[]): boolean =>

@@ -3,19 +3,16 @@ import type { DryRunState } from '../dry-run/dry-run-state.ts';
 import { Semaphore } from '../interpreter/parallel.ts';
 import type { Attempt } from '../interpreter/parts.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
-import type { ClusterContext } from './cluster-context.ts';
 import { ClusterHistory } from './cluster-history.ts';
 import { Locks } from './locks.ts';
-import { MemberRecord } from './member-record.ts';
-import { hostOfViewMember } from './membership.ts';
+import { clusterToProve, hostOfViewMember } from './membership.ts';
 import { CommandWatch } from './proof/command-watch.ts';
-import { ProofLog } from './proof/proof-log.ts';
+import { Examinations, type Examining } from './proof/examinations.ts';
 
 /** The state of the run's safety in one pass. */
-export interface SafetyState extends ClusterContext {
+export interface SafetyState extends Examining {
   readonly dryRun: DryRunState;
   readonly locks: Locks;
-  readonly proofs: ProofLog;
   readonly commandWatch: CommandWatch;
   /** Each change that could harm a cluster is checked, made and settled before the next one is checked. */
   readonly changeTurns: Semaphore;
@@ -38,17 +35,17 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
   const earlier = run.check ? undefined : deps.recordedRun;
   const history = new ClusterHistory(deps.clusters[0].access, {
     drift: (known, now) => deps.guard.drift(known, now),
-    // A resume replays the journal before it has learned the addresses that the inventory lacks.
-    hostOf: member => hostOfViewMember(connections, member) ?? member.name,
+    hostOf: member => hostOfViewMember(connections, member) ?? (member.name || member.peerUrl),
+    hostsOf: access => clusterToProve(access, run).hosts,
   });
   for (const event of earlier?.history ?? []) history.add(event);
-  const context = { ...run, history, consent, members: new MemberRecord(history, earlier?.history) };
+  const context = { ...run, history, consent };
   return {
     ...context,
     dryRun,
     locks: new Locks(deps, connections),
-    proofs: new ProofLog(earlier?.history),
-    commandWatch: new CommandWatch(context, earlier?.watchedVoters),
+    examinations: new Examinations(),
+    commandWatch: new CommandWatch(context),
     changeTurns: new Semaphore(1),
     rollingRestarts: new Set(),
     restoredClusters: new Set(),

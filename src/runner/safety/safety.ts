@@ -15,7 +15,7 @@ import {
 import { recordedCommands } from './manual-steps.ts';
 import { readMemberHosts } from './member-hosts.ts';
 import { clusterOn } from './membership.ts';
-import { examineBeforeChange } from './proof/prove-members.ts';
+import { examineBeforeChange } from './proof/examinations.ts';
 import { restartOrder } from './rolling-restart.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
 

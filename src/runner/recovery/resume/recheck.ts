@@ -70,8 +70,6 @@ export async function recheck(
   if (differences.length === 0) return;
   const objection = objectionOf(newRun, remaining, safety);
   if (objection && !safety.consent.allows(CLUSTER_CHANGED)) throw refusal(differences, objection, safety);
-  safety.proofs.forget();
-  safety.members.forgetTouches();
   safety.emit({ type: 'rechecked', holds: objection === undefined, ...(data && { revision: data.revision }) });
 }
 

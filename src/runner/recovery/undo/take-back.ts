@@ -35,7 +35,7 @@ export async function takeBackAfter(
  * A section that fails does not keep the others from running, but a refusal does.
  */
 async function takeBack(undoables: readonly Undoable[], { undo, safety }: Undoing): Promise<void> {
-  const isUnproven = ({ block }: Undoable): number => Number(safety.members.isTouched(block.host));
+  const isUnproven = ({ block }: Undoable): number => Number(safety.history.isTouched(block.host));
   for (const undoable of undoables.toReversed().toSorted((a, b) => isUnproven(b) - isUnproven(a))) {
     const { block } = undoable;
     if (safety.halted(true)) return;
@@ -81,7 +81,7 @@ export async function undoRecordedRun(undoing: Undoing, replay: () => Promise<vo
 
 /** The `undo` sections rest on what the run had read, so other members need the user's decision. */
 function refuseIfMembersChanged({ history, consent, deps }: SafetyState): void {
-  const differences = history.clusters.flatMap(({ memberDifferences }) => memberDifferences);
+  const differences = history.clusters.flatMap(({ access }) => history.memberDifferencesAt(access));
   if (differences.length === 0 || consent.allows(CLUSTER_CHANGED)) return;
   const command = `${deps.undoCommand} --allow ${CLUSTER_CHANGED}`;
   const message = `the cluster has changed since the run: ${differences.join('; ')}; nothing was taken back`;

@@ -68,8 +68,8 @@ async function isPermitted(
   // The confirmation of a change covers taking it back, and nobody may be left to answer a prompt.
   if (isUndo) return true;
   for (const verdict of verdicts) {
-    const differences = 'access' in verdict.risk ? safety.history.at(verdict.risk.access)?.differences : undefined;
-    if (await confirmVerdict(plannedChange(where, verdict), differences ?? [], safety)) return false;
+    const differences = 'access' in verdict.risk ? safety.history.differencesAt(verdict.risk.access) : [];
+    if (await confirmVerdict(plannedChange(where, verdict), differences, safety)) return false;
   }
   for (const verdict of refused)
     safety.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });

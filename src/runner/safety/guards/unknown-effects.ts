@@ -9,10 +9,16 @@ import { faultOf } from '../../interpreter/fault.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import type { Turn } from '../../interpreter/parallel.ts';
 import type { Changing } from '../../interpreter/parts.ts';
-import { clusterOn, clusterToProve, memberOn, readMembership } from '../membership.ts';
+import { clusterOn, memberOn, readMembership, reportView } from '../membership.ts';
 import { healthyVoters } from '../proof/command-watch.ts';
-import { examineBeforeChange } from '../proof/prove-members.ts';
-import { proveEarlierMembers, recordTouch, type Touch, touchesOf } from '../proof/touches.ts';
+import { awaitStarts } from '../proof/pending-effects.ts';
+import {
+  proveBeforeMembershipChange,
+  proveEarlierMembers,
+  recordTouch,
+  type Touch,
+  touchesOf,
+} from '../proof/touches.ts';
 import { waitForMembers } from '../rolling-restart.ts';
 import type { GuardedAttempt } from '../safety-state.ts';
 import { checkGuards } from './check-guards.ts';
@@ -50,6 +56,7 @@ const touchesIn = (risks: readonly Risk[], attempt: GuardedAttempt): readonly To
 async function awaitEarlierMembers(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
   const isGuarded = needsGuard(risks);
   const endangered = endangeredCluster(risks, attempt);
+  for (const { cluster, hosts } of touchesIn(risks, attempt)) await awaitStarts(cluster, hosts, attempt.safety);
   if (endangered) await guardCommand(risks, endangered, attempt);
   for (const touch of touchesIn(risks, attempt)) {
     if (!isGuarded && !endangered) await attempt.safety.commandWatch.recentView(touch.cluster);
@@ -59,9 +66,7 @@ async function awaitEarlierMembers(risks: readonly Risk[], attempt: GuardedAttem
 
 /** Checks a change with the guards, and records the members that it is about to touch. Throws like `checkGuards`. */
 export async function permitChange(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
-  const { safety } = attempt;
-  for (const risk of risks)
-    if (risk.kind === 'membership') await examineBeforeChange(clusterToProve(risk.access, safety), safety);
+  for (const risk of risks) if (risk.kind === 'membership') await proveBeforeMembershipChange(risk, attempt);
   await checkGuards(risks, attempt);
   for (const touch of touchesIn(risks, attempt)) await recordTouch(touch, attempt);
 }
@@ -101,7 +106,7 @@ async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attem
   if (!verdict) return;
   safety.emit({ type: 'judged', where, verdict });
   if (!isAllowed(verdict, safety.consent.allowed)) throw refusalFailure(verdict, task.allow, safety.consent.allowed);
-  const differences = safety.history.at(cluster.access)?.differences ?? [];
+  const differences = safety.history.differencesAt(cluster.access);
   if (differences.length > 0 && !safety.consent.allows(CLUSTER_CHANGED))
     throw new Refused(`${describeDifferences(differences)}. ${verdict.reason}`, verdict.next, []);
   safety.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
@@ -147,15 +152,16 @@ function verdictOnCommand(
 /** Waits for voters that earlier commands stopped on other hosts. If one stays down, returns the cause. */
 async function waitForStopped(cluster: ClusterHosts, attempt: GuardedAttempt): Promise<string | undefined> {
   const { safety, where, connectionOptions } = attempt;
-  const { commandWatch, members } = safety;
+  const { commandWatch, history } = safety;
   const isOfCluster = (host: string) => (clusterOn(host, safety) ?? cluster).access === cluster.access;
   // On the same host, this command may be the one that starts the member again.
-  const elsewhere = () => members.harmedVoters.filter(({ on }) => on !== where.on && isOfCluster(on));
+  const elsewhere = () => history.harmedVoters.filter(({ on }) => on !== where.on && isOfCluster(on));
   if (elsewhere().length === 0) return undefined;
   const isBack = (now: MembershipView) => elsewhere().every(({ id }) => healthyVoters(now).has(id));
   const view = await waitForMembers(isBack, () => readMembership(safety, undefined, cluster), connectionOptions);
-  if (view) commandWatch.release(view, cluster);
-  return elsewhere()[0]?.cause;
+  if (view) reportView(safety, cluster.access, view);
+  const [voter] = elsewhere();
+  return voter && commandWatch.describeHarm(voter);
 }
 
 /** Once a command has stopped a voter, the guard checks the next command as if it stopped the member on its host. */

@@ -25,7 +25,7 @@ interface Series {
 }
 
 /**
- * Detects how commands of unknown effect have changed the members, and enters the voters that they stop into the record.
+ * Detects how commands of unknown effect have changed the members. A watched voter that is found down is harmed.
  * Reading the members takes much longer than a typical command, so consecutive commands share one comparison. Code that
  * relies on the result must call `compare` first.
  */
@@ -42,19 +42,11 @@ export class CommandWatch {
   #series: Series | undefined;
   #firstCommandMs: number | undefined;
   #runningCommands = 0;
-  /** The voters that were healthy before the commands whose effect has not been checked yet. */
-  #uncompared: readonly WatchedVoter[] = [];
-  /**
-   * The voters that an earlier process of the run was watching. They stay here until this process has read their
-   * health.
-   */
-  #inherited: readonly WatchedVoter[];
-  #recorded: readonly WatchedVoter[];
+  /** For messages: the commands of this process that have stopped a voter, by the voter's ID. */
+  readonly #culprits = new Map<string, string>();
 
-  constructor(safety: ClusterContext, inherited: readonly WatchedVoter[] = []) {
+  constructor(safety: ClusterContext) {
     this.#safety = safety;
-    this.#inherited = inherited;
-    this.#recorded = inherited;
   }
 
   /** Call before a command. Returns the function to call after it, whether it has succeeded or not. */
@@ -63,9 +55,9 @@ export class CommandWatch {
     const cluster = this.#clusterOf(on);
     const before = await this.#baseline(cluster);
     this.#runningCommands += 1;
-    const elsewhere = this.#uncompared.filter(voter => !before?.members.some(({ id }) => id === voter.id));
-    if (before) this.#uncompared = [...elsewhere, ...this.#withHosts(before, cluster)];
-    if (this.#record()) await persisted?.();
+    const { watchedVoters, harmedVoters } = this.#safety.history;
+    const healthy = before ? this.#withHosts(before, cluster) : [];
+    if (this.#watch([...watchedVoters, ...healthy, ...harmedVoters])) await persisted?.();
     const startMs = clock.now();
     this.#firstCommandMs ??= startMs;
     return async () => {
@@ -85,30 +77,18 @@ export class CommandWatch {
   async compare(continuesOn?: string): Promise<void> {
     const turn = await this.#turns.acquire();
     try {
-      await this.#checkInherited();
+      await this.#readInherited();
       const series = this.#series;
-      if (!series || series.hosts.values().every(host => host === continuesOn)) return;
-      this.#series = undefined;
-      for (const cluster of this.#clustersOf(series.hosts)) {
-        const before = await this.#baseline(cluster);
-        const after = before && (await readMembership(this.#safety, undefined, cluster));
-        if (before) this.#report(series, cluster, before, after);
-        const commands = { name: anyOf(series.names), hosts: [...series.hosts], sinceMs: this.#firstCommandMs ?? 0 };
-        await haltIfClusterFounded(this.#safety, cluster, commands, { before, after });
-      }
-      this.#viewsBefore.clear();
-      if (this.#runningCommands === 0 && !this.#series) this.#uncompared = [];
-      this.#record();
+      if (series?.hosts.values().some(host => host !== continuesOn)) await this.#compareSeries(series);
+      if (this.#runningCommands === 0 && !this.#series) this.#watch(this.#safety.history.harmedVoters);
     } finally {
       turn.release();
     }
   }
 
-  /** Forgets the stops of voters that are healthy again, so that their next stop is noticed. */
-  release(view: MembershipView, { access }: ClusterHosts): void {
-    this.#safety.members.recover(healthyVoters(view));
-    reportView(this.#safety, access, view);
-    this.#record();
+  /** Describes the stop of a harmed voter, for example `tidy up stopped a voter on node001`. */
+  describeHarm({ id, on }: WatchedVoter): string {
+    return `${this.#culprits.get(id) ?? 'a command of this run may have'} stopped a voter on ${on}`;
   }
 
   /** Returns the current or a very recent member list, or undefined if it cannot be read. */
@@ -135,26 +115,31 @@ export class CommandWatch {
     return [...new Map(clusters.map(cluster => [cluster.access, cluster])).values()];
   }
 
-  async #checkInherited(): Promise<void> {
-    if (this.#inherited.length === 0) return;
-    const clusters = this.#clustersOf(this.#inherited.map(({ on }) => on));
-    const views = await Promise.all(clusters.map(cluster => readMembership(this.#safety, undefined, cluster)));
-    for (const { id, on } of this.#inherited)
-      this.#safety.members.harm({ id, on, cause: `a command of this run may have stopped a voter on ${on}` });
-    this.#inherited = [];
-    for (const [i, cluster] of clusters.entries()) {
-      const view = views[i];
-      if (view) this.release(view, cluster);
-    }
+  /** Reads the health of the voters that an earlier process of the run was watching. */
+  async #readInherited(): Promise<void> {
+    const { history } = this.#safety;
+    for (const cluster of this.#clustersOf(history.watchedVoters.map(({ on }) => on)))
+      if (!history.lastReading(cluster.access)) await watchMembership(this.#safety, cluster);
   }
 
-  /** Journals the voters that are stopped or not yet checked. Returns false if the list is unchanged. */
-  #record(): boolean {
-    const all = [...this.#uncompared, ...this.#inherited, ...this.#safety.members.harmedVoters];
-    const voters = [...new Map(all.map(({ id, on }) => [id, { id, on }])).values()];
-    if (isDeepStrictEqual(voters, this.#recorded)) return false;
-    this.#recorded = voters;
-    this.#safety.emit({ type: 'watching', voters });
+  async #compareSeries(series: Series): Promise<void> {
+    this.#series = undefined;
+    for (const cluster of this.#clustersOf(series.hosts)) {
+      const before = await this.#baseline(cluster);
+      const after = before && (await readMembership(this.#safety, undefined, cluster));
+      if (before) this.#report(series, cluster, before, after);
+      const commands = { name: anyOf(series.names), hosts: [...series.hosts], sinceMs: this.#firstCommandMs ?? 0 };
+      await haltIfClusterFounded(this.#safety, cluster, commands, { before, after });
+    }
+    this.#viewsBefore.clear();
+  }
+
+  /** Journals the watched voters. A later entry for a voter wins. Returns false if the list is unchanged. */
+  #watch(entries: readonly WatchedVoter[]): boolean {
+    const { history, check, emit } = this.#safety;
+    const voters = [...new Map(entries.map(voter => [voter.id, voter])).values()];
+    if (check || isDeepStrictEqual(voters, history.watchedVoters)) return false;
+    emit({ type: 'watching', voters });
     return true;
   }
 
@@ -182,10 +167,11 @@ export class CommandWatch {
       const message = `${name} on ${on} changed the membership: ${membersText(before)} → ${membersText(after)}`;
       safety.emit({ type: 'warning', message });
     }
-    for (const id of healthyVoters(before).difference(healthyVoters(after))) {
-      const place = hosts.values().find(host => memberOn(host, before, safety)?.id === id) ?? on;
-      safety.members.harm({ id, on: place, cause: `${name} stopped a voter on ${place}` });
-    }
+    const stopped = safety.history.harmedVoters.filter(({ id }) => healthyVoters(before).has(id));
+    for (const { id } of stopped) this.#culprits.set(id, name);
+    // The host from which a voter was stopped is the one from which it may be started again.
+    const stoppedFromAfar = stopped.filter(voter => !hosts.has(voter.on)).map(({ id }) => ({ id, on }));
+    this.#watch([...safety.history.watchedVoters, ...stoppedFromAfar]);
   }
 }
 

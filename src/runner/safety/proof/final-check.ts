@@ -2,42 +2,52 @@
 
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
-import type { MembershipView } from '../../../core/guard.ts';
+import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import { AGAIN, pause, poll } from '../../../host/retry.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
-import { describeLoss, isLower, mayLower, votersOf } from '../fault-tolerance.ts';
-import type { MemberState } from '../member-record.ts';
-import { clusterAt, hostOfViewMember, ownCluster, watchMembership } from '../membership.ts';
+import { describeLoss, isLower, mayLower } from '../fault-tolerance.ts';
+import {
+  areQuorum,
+  type ClusterRecord,
+  expectedVoters,
+  hasQuorum,
+  passedChecks,
+  touchedHosts,
+} from '../life-cycle/cluster-record.ts';
+import { isOutOfService } from '../life-cycle/member.ts';
+import { clusterAt, ownCluster, watchMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
-import type { ClusterProof } from './proof-log.ts';
-import { allowsVotersDown, examine, MEMBER_HARMED } from './prove-members.ts';
+import { examine, worseAmong } from './examinations.ts';
+import { EFFECT_MS } from './pending-effects.ts';
+import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
 /** How long a cluster may take to recover after the last task, as from a restart by BCM. */
 const SETTLE_MS = 15_000;
 const POLL_MS = 1_000;
 const QUORUM_LOST = 'quorum-lost';
+const NO_QUORUM = 'the cluster has no quorum, or cannot be read';
 const HINT = 'to see the cause and the next command: quorate status';
 
 /**
- * Throws Failure `fault-tolerance-lost` if a cluster tolerates fewer failures or can no longer be read, and
- * `cluster-harmed` if it has a new alarm, refuses writes, or has lost connections. Throws `Refused` if it is another
+ * Throws Failure `fault-tolerance-lost` if a voter that should serve does not, or the fault tolerance is lower, and
+ * `cluster-harmed` if a cluster has a new alarm, refuses writes, or has lost connections. Throws `Refused` if it is another
  * cluster, or has membership changes that the run did not make.
  */
 export async function checkFinalState(plan: Plan, safety: SafetyState): Promise<void> {
   if (safety.halted(false) || safety.failedHosts.size > 0) return;
-  const { proofs, members } = safety;
+  const { history } = safety;
   const own = ownCluster(safety);
   const isPlanned = needsConfirmation(plan);
-  const changed = proofs.clusters.map(({ access }) => clusterAt(access, safety));
+  const changed = history.examined.map(access => clusterAt(access, safety));
   const isOwnChanged = changed.some(({ access }) => clusterKey(access) === clusterKey(own.access));
-  const isOwnAffected = isPlanned || members.harmedVoters.length > 0;
+  const isOwnAffected = isPlanned || history.harmedVoters.length > 0;
   for (const cluster of isOwnAffected && !isOwnChanged ? [own, ...changed] : changed)
     await compareVoters(plan, cluster, isPlanned && clusterKey(cluster.access) === clusterKey(own.access), safety);
-  for (const proof of proofs.clusters) await compareChecks(proof, safety);
+  for (const access of history.examined) await compareChecks(access, safety);
   if (isPlanned) refuseDrift(own, safety);
 }
 
@@ -48,73 +58,71 @@ async function compareVoters(
   isJustRead: boolean,
   safety: SafetyState,
 ): Promise<void> {
-  const { clock } = safety.deps;
-  const expected = safety.history.at(cluster.access);
-  const before = expected?.first;
-  if (!before && !isJustRead) {
+  const { history, deps } = safety;
+  const known = history.at(cluster.access);
+  if (!known?.first && !isJustRead) {
     const message = 'etcd could not be read before the changes on its hosts, so their effect on it was not checked';
     safety.emit({ type: 'warning', message });
   }
-  if (!before) return;
-  const isWorse = (view: MembershipView | undefined): boolean => {
-    if (hasQuorum(before) && !hasQuorum(view) && !isAcceptedOutage(before, safety)) return true;
-    const isLoss = view ? isLower(view, before) : hasQuorum(before);
-    return isLoss && !mayLower(plan) && !isAcceptedLoss(before, view, safety);
-  };
-  const deadlineMs = clock.now() + SETTLE_MS;
-  let after = isJustRead ? expected.latest : await watchMembership(safety, cluster);
-  while (isWorse(after) && clock.now() < deadlineMs) {
+  if (!known?.baseline) return;
+  const isStarting = expectedVoters(known).some(row => row.isStarting);
+  const deadlineMs = deps.clock.now() + (isStarting ? EFFECT_MS : SETTLE_MS);
+  const findLoss = (): Loss | undefined => lossIn(history.at(cluster.access) ?? known, plan, safety);
+  if (!isJustRead) await watchMembership(safety, cluster);
+  while (findLoss() && deps.clock.now() < deadlineMs) {
     await pause(waiterOf(safety), POLL_MS);
-    after = await watchMembership(safety, cluster);
+    await watchMembership(safety, cluster);
   }
-  if (!isWorse(after)) return;
-  const loss = after
-    ? `the run has lowered ${describeLoss(before, after)}`
-    : 'the cluster has no quorum, or cannot be read';
-  const lacksAllow = hasQuorum(before) && !hasQuorum(after) && !isAcceptedOutage(before, safety);
-  const hint = lacksAllow ? `${HINT}. A run that is meant to stop the cluster needs --allow ${QUORUM_LOST}` : HINT;
-  throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss}`, { hint });
+  const loss = findLoss();
+  if (loss) throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss.what}`, { hint: loss.hint });
 }
 
-const hasQuorum = (view: MembershipView | undefined): boolean =>
-  view !== undefined && view.quorumStatus.spareVoters >= 0;
-
-/** Returns the healthy voters that the run has not left in one of these states. */
-function votersExcept(states: readonly MemberState[], view: MembershipView, { members, connections }: SafetyState) {
-  const healthy = votersOf(view).filter(({ health }) => health === 'healthy');
-  return healthy.filter(
-    voter => !states.includes(members.stateOf(voter.id, hostOfViewMember(connections, voter) ?? voter.name)),
-  );
+interface Loss {
+  readonly what: string;
+  readonly hint: string;
 }
 
-/**
- * True if the user has accepted that the cluster ends without a quorum. Only `--allow quorum-lost` does that, in this
- * process or in the one whose guard let the majority be stopped.
- */
-function isAcceptedOutage(before: MembershipView, safety: SafetyState): boolean {
-  return (
-    safety.consent.allows(QUORUM_LOST) || votersExcept(['stopped'], before, safety).length < before.quorumStatus.quorum
-  );
+/** Returns the loss of the quorum, of a voter or of fault tolerance that the user has not accepted. */
+function lossIn(cluster: ClusterRecord, plan: Plan, safety: SafetyState): Loss | undefined {
+  const { first, latest, members } = cluster;
+  const lowered = first && latest && isLower(latest, first) ? describeLoss(first, latest) : undefined;
+  const loss = (otherwise: string, hint = HINT): Loss => ({
+    what: lowered === undefined ? otherwise : `the run has lowered ${lowered}`,
+    hint,
+  });
+  if (!hasQuorum(latest) && shouldHaveQuorum(cluster) && !safety.consent.allows(QUORUM_LOST))
+    return loss(NO_QUORUM, `${HINT}. A run that is meant to stop the cluster needs --allow ${QUORUM_LOST}`);
+
+  // If the run has stopped or removed a member, `lowers_fault_tolerance` is about that one, and excuses no other.
+  const isDeclared = mayLower(plan) && !members.some(isOutOfService);
+  if (isDeclared || safety.consent.allows(MEMBER_HARMED)) return undefined;
+  const due = expectedVoters(cluster).filter(({ state }) => state !== 'harmed' || !allowsVotersDown(safety));
+  if (!hasQuorum(latest)) return areQuorum(due, cluster) ? loss(NO_QUORUM) : undefined;
+  const missing = due.filter(({ id, serves }) => !serves && latest?.members.some(member => member.id === id));
+  if (missing.length > 0) return loss(`no member serves on ${missing.map(({ host }) => host).join(', ')}`);
+
+  const wasGivenUp = (id: string): boolean =>
+    !members.some(row => row.id === id && row.mustServe && (row.state === 'removed' || due.includes(row)));
+  const isIntended = mayLower(plan) || healthyVoters(first).values().some(wasGivenUp);
+  return lowered === undefined || isIntended ? undefined : loss(lowered);
 }
 
-/** True if the user has confirmed or allowed the loss of each voter that is missing. */
-function isAcceptedLoss(before: MembershipView, after: MembershipView | undefined, safety: SafetyState): boolean {
-  if (safety.consent.allows(MEMBER_HARMED)) return true;
-  const expected = votersExcept(allowsVotersDown(safety) ? ['stopped', 'harmed'] : ['stopped'], before, safety);
-  if (!after) return expected.length < before.quorumStatus.quorum;
-  return expected.length < healthyVoters(before).size && expected.every(({ id }) => healthyVoters(after).has(id));
+/** False if the cluster never had a quorum, or if a guard has let the run stop the majority. */
+function shouldHaveQuorum(cluster: ClusterRecord): boolean {
+  if (areQuorum(expectedVoters(cluster), cluster)) return true;
+  return hasQuorum(cluster.first) && !cluster.members.some(({ state }) => state === 'stopped');
 }
 
 /** Compares the alarms and the writes, and the connections if a member is still unproven. */
-async function compareChecks(proof: ClusterProof, safety: SafetyState): Promise<void> {
-  if (proof.isEmpty || safety.consent.allows(MEMBER_HARMED)) return;
+async function compareChecks(access: ClusterAccess, safety: SafetyState): Promise<void> {
+  const cluster = safety.history.at(access);
+  if (passedChecks(cluster).size === 0 || safety.consent.allows(MEMBER_HARMED)) return;
   const { clock } = safety.deps;
   const deadlineMs = clock.now() + SETTLE_MS;
   const [worse] = await poll(waiterOf(safety), POLL_MS, async () => {
     // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
-    const checks =
-      (await examine(proof, { connections: safety.members.touchedIn(proof.access).size > 0 }, safety)) ?? [];
-    const found = proof.worseAmong(checks).filter(({ kind }) => kind !== 'serves');
+    const checks = (await examine(access, { connections: touchedHosts(cluster).size > 0 }, safety)) ?? [];
+    const found = worseAmong(checks, access, safety).filter(({ kind }) => kind !== 'serves');
     return found.some(({ kind }) => kind !== 'alarm') && clock.now() < deadlineMs ? AGAIN : found;
   });
   if (worse)
@@ -122,7 +130,7 @@ async function compareChecks(proof: ClusterProof, safety: SafetyState): Promise<
 }
 
 function refuseDrift({ access }: ClusterHosts, { history, consent, deps }: SafetyState): void {
-  const drift = history.at(access)?.first ? (history.at(access)?.memberDifferences ?? []) : [];
+  const drift = history.at(access)?.first ? history.memberDifferencesAt(access) : [];
   if (drift.length === 0 || consent.allows(CLUSTER_CHANGED)) return;
   const message = `all tasks are done, but the cluster has changed since the run's last change: ${drift.join('; ')}`;
   throw new Refused(message, HINT, [], [deps.suggestions.status]);

@@ -1,12 +1,15 @@
 // Decides which members a change touches, and holds it back until the members before them are proven.
 
-import type { ClusterHosts } from '../../../core/cluster.ts';
-import type { FileRisk, Risk } from '../../../core/guard.ts';
+import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
+import type { FileRisk, MembershipRisk, Risk } from '../../../core/guard.ts';
 import { isFresh } from '../../../host/freshness.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
+import { hasQuorum, touchedHosts } from '../life-cycle/cluster-record.ts';
 import { clusterOn, clusterToProve, memberOn } from '../membership.ts';
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
-import { examineBeforeChange, examineNewMembers, proveMembers, recordProof } from './prove-members.ts';
+import { examineBeforeChange, examineUntouched, recordExamination } from './examinations.ts';
+import { awaitStarts, awaitStop } from './pending-effects.ts';
+import { proveMembers } from './prove-members.ts';
 
 /** A change that may harm the members on some hosts. */
 export interface Touch {
@@ -38,51 +41,71 @@ export function touchesOf(
  * Proves the members that were touched before these. Throws `Refused` if one is harmed. `isGuarded` is true if a guard
  * will judge the change.
  */
-export async function proveEarlierMembers(
-  { cluster, hosts, expects }: Touch,
-  isGuarded: boolean,
-  { safety }: GuardedAttempt,
-): Promise<void> {
-  await examineBeforeChange(cluster, safety, expects === 'proof');
-  const proof = safety.proofs.of(cluster.access);
+export async function proveEarlierMembers(touch: Touch, isGuarded: boolean, { safety }: GuardedAttempt): Promise<void> {
+  const { cluster, hosts } = touch;
+  const { access } = cluster;
+  const needsBaseline = mustWorkLater(touch, safety);
+  await examineBeforeChange(cluster, safety, needsBaseline);
   // Whatever has happened to the others, a member that is down already has nothing to lose.
   if (healthyAmong(hosts, cluster, safety).length === 0) return;
-  const earlier = [...safety.members.touchedIn(cluster.access).keys()].filter(host => !hosts.includes(host));
-  await proveMembers(proof, earlier, safety, isGuarded ? 'guard' : 'touch');
-  if (expects === 'proof') await examineNewMembers(proof, healthyAmong(hosts, cluster, safety), safety);
+  await proveMembers(access, touchedExcept(hosts, cluster, safety), safety, isGuarded ? 'guard' : 'touch');
+  if (needsBaseline) await examineUntouched(access, healthyAmong(hosts, cluster, safety), safety);
 }
 
-/** Records a touch that the guards have permitted, just before it is made. */
-export async function recordTouch(
-  { cluster, hosts, expects }: Touch,
-  { safety, where }: GuardedAttempt,
+/** True if a later proof needs to know how the members worked before. A stopped member may be started again. */
+const mustWorkLater = ({ hosts, expects }: Touch, { leavingHosts }: SafetyState): boolean =>
+  expects === 'proof' || (expects === 'stop' && !hosts.every(host => leavingHosts.has(host)));
+
+const touchedExcept = (hosts: readonly string[], { access }: ClusterHosts, { history }: SafetyState): string[] =>
+  [...touchedHosts(history.at(access)).keys()].filter(host => !hosts.includes(host));
+
+/**
+ * Holds a change of the member list back until the run's earlier changes have taken effect and are proven. Afterwards
+ * the members have other connections, which could not be compared. Throws `Refused` if a member is harmed.
+ */
+export async function proveBeforeMembershipChange(
+  { access, change, member }: MembershipRisk,
+  { safety }: GuardedAttempt,
 ): Promise<void> {
-  const proof = safety.proofs.of(cluster.access);
+  const cluster = clusterToProve(access, safety);
+  await examineBeforeChange(cluster, safety);
+  if (change === 'promote' || change === 'update') return;
+  const listed = change === 'remove' ? safety.history.at(access)?.latest?.members : undefined;
+  const leaving = listed?.find(({ id, name }) => (member.id === undefined ? name === member.name : id === member.id));
+  if (leaving) await awaitStop(leaving.id, cluster, safety);
+  const row = leaving && safety.history.at(access)?.members.find(({ id }) => id === leaving.id);
+  // The removal of a member that is down is a repair.
+  if (row && !row.serves) return;
+  const hosts = row ? [row.host] : [];
+  await awaitStarts(cluster, hosts, safety);
+  await proveMembers(cluster.access, touchedExcept(hosts, cluster, safety), safety, 'guard');
+}
+
+/** Records a touch that the guards have permitted, just before it is made. Throws like `proveEarlierMembers`. */
+export async function recordTouch(touch: Touch, { safety, where }: GuardedAttempt): Promise<void> {
+  const { cluster, hosts, expects } = touch;
+  const { access } = cluster;
   const healthy = healthyAmong(hosts, cluster, safety);
-  if (expects === 'proof') {
-    await examineNewMembers(proof, healthy, safety);
-    for (const host of healthy) safety.members.touch(cluster.access, host, where.name);
-  }
-  for (const host of expects === 'stop' ? hosts : []) {
-    safety.members.untouch(cluster.access, host);
-    proof.release(host);
-  }
-  proof.latest = undefined;
-  recordProof(proof, safety);
+  // The guard's reading may be the first to show that a member serves again.
+  const returned = healthyAmong(touchedExcept(hosts, cluster, safety), cluster, safety);
+  if (healthy.length > 0) await proveMembers(access, returned, safety, 'guard');
+  if (mustWorkLater(touch, safety)) await examineUntouched(access, healthy, safety);
+  if (expects === 'proof') recordExamination(access, { touched: { hosts: healthy, task: where.name } }, safety);
+  safety.examinations.latest.delete(clusterKey(access));
 }
 
 /** Returns the hosts that have a healthy member, as far as the run knows. Without a quorum there is none to keep. */
 function healthyAmong(hosts: readonly string[], { access }: ClusterHosts, safety: SafetyState): readonly string[] {
   const view = safety.history.at(access)?.latest;
-  if (!view || view.quorumStatus.spareVoters < 0) return [];
+  if (!view || !hasQuorum(view)) return [];
   return hosts.filter(host => memberOn(host, view, safety)?.health === 'healthy');
 }
 
 /** True if the run has just tested all connections between the member on `host` and its peers, and they work. */
-export function hasProvenConnections(host: string, { proofs, deps }: SafetyState): boolean {
-  return proofs.clusters.some(({ latest }) => {
-    const checks = latest?.checks.filter(({ kind, subjects }) => kind === 'peer' && subjects.includes(host)) ?? [];
-    const stands = latest !== undefined && isFresh('members', deps.clock.now() - latest.atMs);
+export function hasProvenConnections(host: string, { examinations, deps }: SafetyState): boolean {
+  return examinations.latest.values().some(latest => {
+    const checks = latest.checks.filter(({ kind, subjects }) => kind === 'peer' && subjects.includes(host));
+    const stands = isFresh('members', deps.clock.now() - latest.atMs);
     return stands && checks.length > 0 && checks.every(({ result }) => result === 'passed');
   });
 }

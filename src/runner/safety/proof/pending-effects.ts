@@ -1,0 +1,54 @@
+// A start or a stop can take effect long after its task has ended, above all under BCM. The plan assumes that it has,
+// so the run waits for it before the next change is judged.
+import type { ClusterHosts } from '../../../core/cluster.ts';
+import { AGAIN, poll } from '../../../host/retry.ts';
+import { waiterOf } from '../../interpreter/run-context.ts';
+import type { ClusterContext } from '../cluster-context.ts';
+import { areQuorum, type ClusterRecord, expectedVoters } from '../life-cycle/cluster-record.ts';
+import type { MemberRow } from '../life-cycle/member.ts';
+import { watchMembership } from '../membership.ts';
+
+/** How long the effect may take. After that, the guard or the proof decides on the cluster as it is. */
+export const EFFECT_MS = 60_000;
+const POLL_MS = 1_000;
+
+/**
+ * Reads the members again if the run may have started one, and waits for those that it has stopped and started again.
+ * `nextHosts` are about to be changed, which may be what their members need in order to start.
+ */
+export async function awaitStarts(
+  cluster: ClusterHosts,
+  nextHosts: readonly string[],
+  safety: ClusterContext,
+): Promise<void> {
+  const record = safety.history.at(cluster.access);
+  const isNext = ({ host }: MemberRow): boolean => nextHosts.includes(host);
+  const mayHaveStarted = (row: MemberRow): boolean =>
+    row.state === 'stopped' ? row.mayStart && !isNext(row) : row.isStarting && row.role === 'voter';
+  if (!record?.members.some(mayHaveStarted)) return;
+  const isAwaited = (row: MemberRow): boolean =>
+    row.state === 'touched' && row.isStarting && row.passed.length > 0 && !isNext(row);
+  await readWhile(now => now.members.some(isAwaited) && areQuorum(expectedVoters(now), now), cluster, safety);
+}
+
+/** Waits until a member that the run has stopped no longer serves. */
+export async function awaitStop(id: string, cluster: ClusterHosts, safety: ClusterContext): Promise<void> {
+  const isStopping = ({ members }: ClusterRecord): boolean =>
+    members.some(row => row.id === id && row.state === 'stopped' && row.serves && row.mayStop);
+  const record = safety.history.at(cluster.access);
+  if (record && isStopping(record)) await readWhile(isStopping, cluster, safety);
+}
+
+async function readWhile(
+  isPending: (record: ClusterRecord) => boolean,
+  cluster: ClusterHosts,
+  safety: ClusterContext,
+): Promise<void> {
+  const { clock } = safety.deps;
+  const deadlineMs = clock.now() + EFFECT_MS;
+  await poll(waiterOf(safety), POLL_MS, async () => {
+    await watchMembership(safety, cluster);
+    const record = safety.history.at(cluster.access);
+    return record && isPending(record) && clock.now() < deadlineMs ? AGAIN : undefined;
+  });
+}
