@@ -20,6 +20,7 @@ const IN_MEMORY = [
   'test/playbooks/maintenance/{kills,rotate-authority}.slow.test.ts',
   'test/playbooks/{platforms,restore-outage,resume,shipped-tests}.slow.test.ts',
   'test/diagnosis/{pairs,replay}.slow.test.ts',
+  'test/playbooks/proof/drawn-playbooks.slow.test.ts',
   'test/playbooks/proof/property.slow.test.ts',
   'test/docs/article.slow.test.ts',
 ];

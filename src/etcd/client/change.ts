@@ -13,8 +13,8 @@ import { readCluster } from './read-cluster.ts';
 const CHANGE_TIMEOUT_S = 10;
 
 /**
- * etcd refuses to add a member with `unhealthy cluster` until its peers have been connected for 5 s, so that error is
- * retried.
+ * etcd refuses to add or remove a member with `unhealthy cluster` until its peers have been connected for 5 s, so that
+ * error is retried.
  */
 const UNHEALTHY_RETRIES = 5;
 const UNHEALTHY_PAUSE_MS = 2000;
@@ -81,12 +81,13 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
   const [successor] = others;
   if (cluster.leaderId === id && successor) await moveLeader(host, access, client, { from: target, to: successor });
   const through = others.flatMap(m => m.clientUrls);
-  const outcome = await runChange(
-    host,
-    client,
-    ['member', 'remove', id],
-    through.length > 0 ? through : client.endpoints,
-  );
+  const endpoints = through.length > 0 ? through : client.endpoints;
+  let retries = 0;
+  const outcome = await poll(host, UNHEALTHY_PAUSE_MS, async () => {
+    const result = await runChange(host, client, ['member', 'remove', id], endpoints);
+    const isTooEarly = result.kind === 'refused' && result.why.includes('unhealthy cluster');
+    return isTooEarly && retries++ < UNHEALTHY_RETRIES ? AGAIN : result;
+  });
   // etcd can answer `server stopped` or `member not found` even though the removal succeeded, so check the member list.
   if (outcome.kind !== 'done' && (await membersAfter(host, access)).some(m => m.id === id))
     throw new Failure('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {

@@ -100,6 +100,12 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
     // The start is recorded even without a host, so that a dry run does not wait for its effects.
     return starts ? [{ kind: 'start', hosts: isJoining ? [] : [host] }] : [];
   },
+  expectedRisks({ state }) {
+    if (state !== 'stopped' && state !== 'restarted') return [];
+    return [
+      { kind: 'service', effect: state === 'stopped' ? 'stop' : 'restart', hosts: [], together: false, access: {} },
+    ];
+  },
   async apply(host, given, { stops, starts }) {
     const manifest = starts ? await wantedManifest(host, await readPod(host), given) : undefined;
     if (stops || starts || given.state === 'stopped')

@@ -6,8 +6,8 @@ import { clusterOn, memberOn, readMembership } from './membership.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
 
 /**
- * Returns the hosts on which a task restarts etcd, such as a handler does, if they have to take turns: the leader comes
- * last. `recordMembership` and the guard ensure that each member is healthy before the next one restarts.
+ * Returns the hosts on which a task restarts or stops etcd, such as a handler does, if they have to take turns: the
+ * leader comes last. Each change is then judged after those before it, in the dry run as in the real one.
  */
 export async function restartOrder(
   { task, play, hosts, risksOn }: UpcomingTask,
@@ -15,15 +15,17 @@ export async function restartOrder(
 ): Promise<readonly string[]> {
   // The guard catches the restarts that the known parameters do not show.
   const restarting = hosts.filter(host => clusterOn(host, safety) && risksOn(host).some(isRestart));
-  if (restarting.length === 0) return [];
-  const clusters = new Map(restarting.map(host => clusterOn(host, safety)).map(one => [one?.access, one]));
+  const stopping = hosts.filter(host => clusterOn(host, safety) && risksOn(host).some(isStop));
+  const affected = stopping.length > 1 ? [...new Set([...restarting, ...stopping])] : restarting;
+  if (affected.length === 0) return [];
+  const clusters = new Map(affected.map(host => clusterOn(host, safety)).map(one => [one?.access, one]));
   const assumed = safety.check ? safety.dryRun.assumed : undefined;
   const views = await Promise.all(clusters.values().map(cluster => readMembership(safety, assumed, cluster)));
   const memberOf = (host: string) => views.map(view => view && memberOn(host, view, safety)).find(Boolean);
   if (play.hosts.filter(memberOf).length < 2) return [];
   safety.rollingRestarts.add(task.id);
   const isLeader = (host: string): number => Number(memberOf(host)?.leader === true);
-  return restarting.toSorted((a, b) => isLeader(a) - isLeader(b));
+  return affected.toSorted((a, b) => isLeader(a) - isLeader(b));
 }
 
 /** The voter that takes over leadership, and how to reach the cluster. */
@@ -59,6 +61,8 @@ export async function planLeadershipTransfer(
 }
 
 const isRestart = (risk: Risk): risk is ServiceRisk => risk.kind === 'service' && risk.effect === 'restart';
+
+const isStop = (risk: Risk): boolean => risk.kind === 'service' && risk.effect === 'stop';
 
 const takesOneMemberDown = (risk: Risk): risk is ServiceRisk =>
   risk.kind === 'service' && ['stop', 'restart'].includes(risk.effect) && risk.hosts.length === 1 && !risk.anyHost;

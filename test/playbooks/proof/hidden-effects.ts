@@ -42,6 +42,7 @@ export function withHiddenEffects(cluster: MemoryCluster): HiddenEffects {
     hasCurl: true,
     apply(host, effect) {
       const machine = cluster.machine(host);
+      if (effect === 'harmless' && effects.inForce.has(host)) return;
       if (!effects.inForce.has(host)) quotas.set(host, machine.server?.settings.quotaBytes ?? 0);
       effects.inForce.set(host, effect);
       // A platform would start etcd again, unless it cannot run.

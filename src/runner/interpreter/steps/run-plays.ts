@@ -36,7 +36,8 @@ async function begunPlay(play: Play, pass: Pass): Promise<Play | undefined> {
   if (!play.begin || pass.halted(false)) return play;
   const members = play.needsMembers ? await pass.safety.beforePlay(play) : undefined;
   const begun = play.begin(pass.inventory, hostvarsOf({ play, pass }), members);
-  if (!(begun instanceof Unknown)) return begun ?? { ...play, hosts: [] };
+  if (!(begun instanceof Unknown))
+    return begun ? { ...begun, needsMembers: members !== undefined } : { ...play, hosts: [] };
   pass.emit({
     type: 'warning',
     message: `the play ${play.name} is not shown: its hosts depend on ${begun.dependsOn}`,

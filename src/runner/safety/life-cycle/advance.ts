@@ -125,7 +125,7 @@ function afterChange(record: RunRecord, { where, starts = [], mayStop }: EventOf
   const clusters = record.clusters.map(before => {
     let cluster = isDespiteOthers ? acceptMembers(before) : before;
     for (const { risk } of verdicts) if (targetOf(risk) === before) cluster = withRisk(cluster, risk, task, site);
-    return onHosts(onHosts(cluster, disturbed, { kind: 'disturb', task }), started, { kind: 'start', task });
+    return onHosts(onHosts(cluster, disturbed, { kind: 'disturb', task }), started, { kind: 'start' });
   });
   return { ...record, clusters, judged: record.judged.filter(({ verdict }) => !verdicts.includes(verdict)) };
 }
@@ -136,7 +136,7 @@ function withRisk(cluster: ClusterRecord, risk: Risk, task: string, site: Site):
   const hosts = risk.anyHost ? [...site.hostsOf(risk.access), ...cluster.members.map(({ host }) => host)] : risk.hosts;
   if (risk.effect === 'restart') return onHosts(cluster, hosts, { kind: 'disturb', task });
   const isRestoring = cluster.isRestoring || risk.effect === 'restore';
-  return { ...onHosts(cluster, hosts, { kind: 'stop' }), isRestoring };
+  return { ...onHosts(cluster, hosts, { kind: 'stop', task }), isRestoring };
 }
 
 function onHosts(cluster: ClusterRecord, hosts: readonly string[], transition: Transition): ClusterRecord {

@@ -56,8 +56,8 @@ export const newRow = (host: string): MemberRow => ({
 
 /** Something that happens to a member. */
 export type Transition =
-  | { readonly kind: 'stop' }
-  | { readonly kind: 'start'; readonly task: string }
+  | { readonly kind: 'stop'; readonly task: string }
+  | { readonly kind: 'start' }
   /** A restart, or a command of unknown effect: etcd may go down, come up, or both. */
   | { readonly kind: 'disturb'; readonly task: string }
   /** The run has measured the cluster. `touchedBy` is absent if the member needs no further proof. */
@@ -77,13 +77,12 @@ export function nextRow(row: MemberRow, transition: Transition): MemberRow {
   switch (transition.kind) {
     case 'stop': {
       const state = row.state === 'removed' ? 'removed' : 'stopped';
-      return { ...row, state, mustServe: false, isStarting: false, mayStop: true };
-    }
-    case 'start': {
-      if (row.state !== 'stopped') return { ...row, isStarting: !row.serves, mayStart: true };
       const touchedBy = row.touchedBy ?? transition.task;
-      return running({ ...row, touchedBy, isStarting: true, mayStart: true });
+      return { ...row, state, touchedBy, mustServe: false, isStarting: false, mayStop: true };
     }
+    case 'start':
+      if (row.state === 'stopped') return running({ ...row, isStarting: true, mayStart: true });
+      return { ...row, isStarting: !row.serves, mayStart: true };
     case 'disturb': {
       const touchedBy = row.state === 'stopped' ? transition.task : row.touchedBy;
       return { ...row, touchedBy, mayStop: true, mayStart: true };
@@ -114,9 +113,8 @@ function afterReading(row: MemberRow, { found, isWatched }: Reading): MemberRow 
   if (health !== 'healthy') return { ...down, id, role, mustServe: row.mustServe || isPromoted };
 
   const up = { ...row, id, role, serves: true, isStarting: false };
-  // A stop can take a while, so only a member that was down has been started again, as by a script or a reboot.
-  const isStillStopping = row.state === 'stopped' && (row.serves || !row.mayStart);
-  if (isStillStopping) return up;
+  // A stop can take a while. Only a member that was down has been started again: by a script, a reboot or the platform.
+  if (row.state === 'stopped' && row.serves) return up;
   const isOwnDoing = row.mayStart || row.role !== 'voter';
   return running({ ...up, mustServe: row.mustServe || (role === 'voter' && isOwnDoing) });
 }

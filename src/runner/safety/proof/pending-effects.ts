@@ -4,7 +4,7 @@ import type { ClusterHosts } from '../../../core/cluster.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
 import type { ClusterContext } from '../cluster-context.ts';
-import { areQuorum, type ClusterRecord, expectedVoters } from '../life-cycle/cluster-record.ts';
+import { areQuorum, type ClusterRecord, expectedVoters, hasQuorum } from '../life-cycle/cluster-record.ts';
 import type { MemberRow } from '../life-cycle/member.ts';
 import { watchMembership } from '../membership.ts';
 
@@ -23,8 +23,11 @@ export async function awaitStarts(
 ): Promise<void> {
   const record = safety.history.at(cluster.access);
   const isNext = ({ host }: MemberRow): boolean => nextHosts.includes(host);
-  const mayHaveStarted = (row: MemberRow): boolean =>
-    row.state === 'stopped' ? row.mayStart && !isNext(row) : row.isStarting && row.role === 'voter';
+  const mayHaveStarted = (row: MemberRow): boolean => {
+    if (row.state !== 'stopped') return row.isStarting && row.role === 'voter';
+    // A reading without a quorum takes seconds, so it needs a reason.
+    return !isNext(row) && (row.mayStart || hasQuorum(record?.latest));
+  };
   if (!record?.members.some(mayHaveStarted)) return;
   const isAwaited = (row: MemberRow): boolean =>
     row.state === 'touched' && row.isStarting && row.passed.length > 0 && !isNext(row);

@@ -21,6 +21,16 @@ const firewall = (match: string) => `- hosts: etcd_members
     - command: nft -f /etc/peers.nft
 `;
 
+/** The usual form of maintenance, without a task that waits or moves leadership. */
+const maintenance = (script: string) => `- hosts: etcd_members
+  order: leader_last
+  serial: 1
+  tasks:
+    - systemd_service: { name: etcd, state: stopped }
+    - command: ${script}
+    - systemd_service: { name: etcd, state: started }
+`;
+
 /** The user etcd may not write this file, which only a real start shows. */
 const BAD_OPTION = ['set-options', '-e', '{options: {log-outputs: /var/log/etcd.log}}', '-e', 'stable_for=1'];
 
@@ -148,6 +158,24 @@ describeOnLab('changes that harm a member', () => {
       expect.stringContaining('(cannot-start'),
     ]);
     await lab.must('node001', ['nft', 'delete', 'table', 'inet', 'peers']);
+  });
+
+  test('a script between a stop and a start reaches all members if it is harmless, and only one if it is not', async () => {
+    const stage = await labStage(lab);
+    const rule = 'iif != lo tcp dport 2379 tcp flags syn reject;';
+    const rules = `table inet clients {\n chain input { type filter hook input priority 0; ${rule} }\n}\n`;
+    for (const node of MEMBERS) await stage.writeFile(node, '/etc/clients.nft', rules);
+    const maintain = async (script: string) => {
+      await lab.must('headnode', ['tee', 'maintenance.yml'], maintenance(script));
+      return await runPlaybook(lab, ['./maintenance.yml']);
+    };
+    const harmless = await maintain('nft --check -f /etc/clients.nft');
+    expect(harmless.exitCode, harmless.said).toBe(0);
+
+    const harmful = await maintain('nft -f /etc/clients.nft');
+    const blocked = await nodesWhere('nft', 'delete', 'table', 'inet', 'clients');
+    expect([harmful.exitCode, blocked.length], harmful.said).toEqual([6, 1]);
+    await awaitAllServing();
   });
 
   test('an option that keeps a member down is taken back although the ssh connection drops', async () => {
