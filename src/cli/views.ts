@@ -7,7 +7,7 @@ import { type Io, wantsColour } from './io.ts';
 import type { LoadedPlan } from './load/run-origin.ts';
 import type { Detail } from './output/detail.ts';
 import { withVisibleEvents } from './output/text/visible-events.ts';
-import { isShippedFile } from './playbook-paths.ts';
+import { shippedOrCopied } from './playbook-paths.ts';
 
 /** The view of a run, and a way to pause it while a question is asked. */
 export interface Shown {
@@ -46,14 +46,14 @@ export async function chooseView(
   return { view: withVisibleEvents(view), quiet: view.quiet, noteDeclined: view.noteDeclined };
 }
 
-/** Chooses the level of detail for the output. A shipped playbook is shown briefly unless `-v` is given. */
+/** Chooses the level of detail for the output. A shipped playbook or its copy is shown briefly unless `-v` is given. */
 export function detailOf(
   io: Io,
   { verbose = 0, allow: allowed = [] }: Pick<RunCommandOptions, 'verbose' | 'allow'>,
   { plan, inputs }: LoadedPlan,
 ): Detail {
   const { name } = plan.source;
-  if (verbose > 0 || !isShippedFile(io, name)) return { verbose, allowed };
+  if (verbose > 0 || !shippedOrCopied(io)(plan.source)) return { verbose, allowed };
   return { allowed, brief: { playbook: basename(name, '.yml'), givenInputs: Object.keys(inputs.values) } };
 }
 

@@ -53,7 +53,7 @@ function stoppedAt(run: StageRun): string | undefined {
  * risk only there.
  */
 function risksOf({ events, said }: StageRun): readonly string[] {
-  const advised = [...said.matchAll(/(?:--allow|quorate doc) ([a-z,-]+)/g)]
+  const advised = [...said.matchAll(/(?:--allow |quorate doc |\((?=[a-z-]+\)))([a-z,-]+)/g)]
     .flatMap(([, names = '']) => names.split(','))
     .filter(name => Object.hasOwn(RISKS, name));
   return [...new Set([...refusedChanges(events).flatMap(({ risks }) => risks), ...advised])];

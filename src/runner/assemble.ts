@@ -37,6 +37,7 @@ export function assemble(deps: RunDeps, options: PassOptions): Assembly {
   const consent = new Consent(options.allowed ?? [...(deps.options.allow ?? []), ...(deps.recordedRun?.allowed ?? [])]);
   const dryRun: DryRunState = new DryRunState({
     check,
+    isBlind: options.isBlind,
     clock: deps.clock,
     consent,
     recorder,

@@ -1,8 +1,8 @@
-import type { RunEvent } from '../core/event.ts';
 import { Refused } from '../core/failure.ts';
 import type { MembershipView, PlannedChange } from '../core/guard.ts';
 import { hostsOf, type Plan } from '../core/plan.ts';
 import { assemble } from './assemble.ts';
+import type { BeginPass } from './dry-run/check-pass.ts';
 import { CLUSTER_CHANGED, confirmChanges, describeDifferences, showPlannedChanges } from './dry-run/confirm.ts';
 import { runDry } from './dry-run/dry-run.ts';
 import { needsConfirmation } from './dry-run/guarded-tasks.ts';
@@ -31,7 +31,7 @@ export async function planChanges(
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;
   if (safety.check || !needsDryRun || safety.halted(false)) return undefined;
   const handOver = prepareHandOver(safety, before);
-  const { checked, events, refusal } = await runDry(plan, safety.deps, emit => beginDryRun(plan, safety, emit));
+  const { checked, events, refusal } = await runDry(plan, safety.deps, dryRunsOf(plan, safety));
   if (events) {
     for (const event of events) safety.emit(event);
     await showMembership(plan, safety, 'after');
@@ -49,15 +49,23 @@ export async function planChanges(
   return undefined;
 }
 
-/** Assembles the pass of the dry run, which begins with the members that the real run has just read. */
-function beginDryRun(plan: Plan, real: SafetyState, emit: (event: RunEvent) => void): Assembly {
-  const { deps, connections, consent, history } = real;
-  const checked = assemble(deps, { check: true, hosts: hostsOf(plan), connections, emit, allowed: consent.allowed });
-  const [{ access }] = deps.clusters;
-  const before = history.lastReading(access);
-  if (before) checked.safety.history.noteReading(access, before);
-  if (before?.view) checked.pass.emit({ type: 'membership', moment: 'before', view: before.view });
-  return checked;
+/** Returns the function that assembles the pass of a dry run. It begins with the members that the run has just read. */
+function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): BeginPass<Assembly> {
+  return (deps, emit, { isBlind }) => {
+    const checked = assemble(deps, {
+      check: true,
+      isBlind,
+      hosts: hostsOf(plan),
+      connections,
+      emit,
+      allowed: consent.allowed,
+    });
+    const [{ access }] = deps.clusters;
+    const before = history.lastReading(access);
+    if (before) checked.safety.history.noteReading(access, before);
+    if (before?.view) checked.pass.emit({ type: 'membership', moment: 'before', view: before.view });
+    return checked;
+  };
 }
 
 async function confirmPlannedChanges(

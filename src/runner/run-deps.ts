@@ -82,7 +82,7 @@ export interface RunDeps {
   /** Resolves a local path against a task's search folders, for `Probe.localPath`. */
   localPath(path: string, folders: readonly string[]): string;
   /**
-   * Returns true for a file of a playbook that ships with quorate. If this method is absent, no file counts as shipped.
+   * Returns true for a file that ships with quorate, and for a copy of one. If this method is absent, no file counts.
    */
   isShipped?(source: Source): boolean;
   /** Validates parameters and adds defaults. Throws Failure `invalid-value` and the like. */

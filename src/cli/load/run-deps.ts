@@ -28,7 +28,7 @@ import { clusterMemory } from '../history/cluster-memory.ts';
 import { lockOwner } from '../history/lock-owner.ts';
 import { finishedRuns, stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
-import { isShippedFile } from '../playbook-paths.ts';
+import { shippedOrCopied } from '../playbook-paths.ts';
 import { connector } from './connector.ts';
 import { withRunDefaults } from './conventions.ts';
 import { loadInventory } from './hosts.ts';
@@ -96,7 +96,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     undo: undoCommands(io, caller),
     localFile: (name, folders, decrypts) => readLocalFile(io, name, folders, decrypts),
     localPath: (path, folders) => localPath(io, path, folders),
-    isShipped: source => isShippedFile(io, source.name),
+    isShipped: shippedOrCopied(io),
     validate,
     emit: event => emit(withCompleteHints(event, caller)),
     persisted,

@@ -2,6 +2,7 @@ import { executionKey, type ManualTask, type Status, type Where } from '../../co
 import type { PlannedChange, Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Clock, Probe } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
+import type { Task } from '../../core/plan.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
 import { isFinal } from '../../core/recorded-run.ts';
 import type { ByHand, DryRun, SkippedChange } from '../interpreter/parts.ts';
@@ -13,6 +14,7 @@ import { ProofForecast } from './proof-forecast.ts';
 
 export interface DryRunSurroundings {
   readonly check: boolean;
+  readonly isBlind?: boolean | undefined;
   readonly clock: Clock;
   readonly consent: Consent;
   readonly recorder?: DryRunRecorder | undefined;
@@ -27,6 +29,8 @@ export class DryRunState implements DryRun {
   readonly assumedAt: Where[] = [];
   /** All assessed risks with their verdicts, in order. */
   readonly plannedChanges: PlannedChange[] = [];
+  /** The tasks that check mode has reached, by ID, including those of files that are read late. */
+  readonly tasks = new Map<string, Task>();
   readonly expectedOverlays = new ExpectedOverlays();
   readonly proofForecast = new ProofForecast();
   readonly #keptFiles = new KeptFiles();
@@ -35,6 +39,7 @@ export class DryRunState implements DryRun {
   readonly #manualTasks = new Map<string, ManualTask>();
   readonly #surroundings: DryRunSurroundings;
   #hasSkippedChanges = false;
+  #hasUnplannedChanges = false;
 
   constructor(surroundings: DryRunSurroundings) {
     this.#surroundings = surroundings;
@@ -42,6 +47,16 @@ export class DryRunState implements DryRun {
 
   get hasSkippedChanges(): boolean {
     return this.#hasSkippedChanges;
+  }
+
+  get isBlind(): boolean {
+    return this.#surroundings.isBlind === true;
+  }
+
+  get knowsMembers(): boolean {
+    const isVague = (risk: Risk): boolean =>
+      risk.kind === 'opaque' || (risk.kind === 'membership' && Object.values(risk.member).every(value => !value));
+    return !this.#hasUnplannedChanges && !this.assumed.some(isVague);
   }
 
   /** The warnings that belong to the plan as a whole. */
@@ -110,10 +125,18 @@ export class DryRunState implements DryRun {
   }
 
   taskEnded(where: Where, status: Status): readonly ManualStep[] | undefined {
+    if (status === 'unknown' && !this.#hasUnplannedChanges) this.#hasUnplannedChanges = this.#isUnplannedChange(where);
     if (this.#surroundings.check) return this.#manualTasks.get(executionKey(where))?.steps;
     const isDone = isFinal(status) && status !== 'ignored' && status !== 'rescued';
     if (isDone) this.#manualTasks.delete(executionKey(where));
     return undefined;
+  }
+
+  #isUnplannedChange(where: Where): boolean {
+    const module = this.tasks.get(where.task)?.module;
+    if (module?.kind === 'observe' || module?.kind === 'control' || (module?.kind === 'act' && module.proves))
+      return false;
+    return this.assumedAt.findLast(other => executionKey(other) === executionKey(where)) === undefined;
   }
 
   /** Probes hold the list, so it is changed in place. */

@@ -2,19 +2,13 @@ import type { RunEvent } from '../../core/event.ts';
 import { Failure, type Refused } from '../../core/failure.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { TaskFault } from '../interpreter/fault.ts';
-import type { Pass } from '../interpreter/state/pass.ts';
 import { runPlays } from '../interpreter/steps/run-plays.ts';
 import type { RunDeps } from '../run-deps.ts';
-import type { DryRunState } from './dry-run-state.ts';
+import { failsInAnyCase } from './blind-pass.ts';
+import type { BeginPass, CheckPass } from './check-pass.ts';
 import { harmlessTasks } from './guarded-tasks.ts';
 import { refusedChanges } from './planned-changes.ts';
 import { refusalIfUnfinishable } from './unfinishable.ts';
-
-/** A pass in check mode, with what it has skipped. */
-export interface CheckPass {
-  readonly pass: Pass;
-  readonly dryRun: DryRunState;
-}
 
 /** The result of a dry run. */
 export interface DryRunResult<P extends CheckPass> {
@@ -24,26 +18,27 @@ export interface DryRunResult<P extends CheckPass> {
    * stand for the run's and no second pass is needed.
    */
   readonly events?: readonly RunEvent[];
-  /** Defined if the dry run shows that a shipped procedure cannot be finished. */
+  /** Defined if the dry run shows that the run cannot be finished. */
   readonly refusal?: Refused;
 }
 
 /**
  * Runs the plan in check mode, with the same engine, to find the planned changes. A failure before the first skipped
- * change would also stop the real run, so the run fails. A later failure refuses a shipped procedure if it is certain.
+ * change would also stop the real run, so the run fails. A later failure refuses the run if it is certain.
  * Otherwise the remaining changes are unknown, and a warning says so. Throws Failure `unreachable` if a host of the plan is unreachable.
  */
 export async function runDry<P extends CheckPass>(
   plan: Plan,
   deps: RunDeps,
-  beginPass: (emit: (event: RunEvent) => void) => P,
+  beginPass: BeginPass<P>,
 ): Promise<DryRunResult<P>> {
   deps.emit({ type: 'dry-run' });
   const events: RunEvent[] = [];
-  const checked = beginPass(event => {
+  const collect = (event: RunEvent): void => {
     if (event.type === 'task-started') deps.emit({ type: 'dry-run', at: [event.name, ...event.within].join(', ') });
     if (event.type !== 'progress') events.push(event);
-  });
+  };
+  const checked = beginPass(deps, collect, { isBlind: false });
   const { pass, dryRun } = checked;
   await runPlays(plan, pass);
   if (skippedNothing(checked)) return { checked, events };
@@ -55,12 +50,14 @@ export async function runDry<P extends CheckPass>(
   if (undecided) throw undecided.failure;
   const fault = faults[0];
   if (!fault || fault.kind === 'interrupted') return { checked };
-  const refusal = refusalIfUnfinishable({
+  const refusal = await refusalIfUnfinishable({
     dryRun,
     recordedRun: deps.recordedRun,
     events,
     fault,
     harmlessTasks: harmlessTasks(plan),
+    hasReadCheckMode: pass.variables.hasReadCheckMode,
+    failsInAnyCase: failed => failsInAnyCase(failed, plan, deps, beginPass),
   });
   if (refusal) return { checked, refusal };
   // A guard's refusal ends the run, so no later change is reached.

@@ -1,15 +1,19 @@
-// Tells a dry run that shows that a shipped procedure cannot be finished from one that merely cannot predict a step.
+// Tells a dry run that shows that a playbook cannot be finished from one that merely cannot predict a step.
 import { executionKey, type RunEvent, type Where } from '../../core/event.ts';
-import { Refused } from '../../core/failure.ts';
+import { MemberConflict, Refused } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
-import type { TaskFault } from '../interpreter/fault.ts';
+import { formatSpan, type TaskFault } from '../interpreter/fault.ts';
+import { type Ended, mayRecover } from './blind-pass.ts';
 import type { DryRunState } from './dry-run-state.ts';
+import { affectsCluster } from './planned-changes.ts';
 
-/** The `--allow` name for beginning a procedure although its dry run fails. */
+/** The `--allow` name for beginning a run although its dry run fails. */
 export const UNFINISHABLE = 'unfinishable';
 
 /** These failures say that something could not be read, which shows nothing about the real run. */
 const INCONCLUSIVE: readonly string[] = ['unknown-state', 'timed-out', 'answer-lost', 'no-quorum'];
+
+const OF_LIST: readonly string[] = ['membership', 'leadership'];
 
 interface FailedDryRun {
   readonly dryRun: DryRunState;
@@ -18,15 +22,19 @@ interface FailedDryRun {
   readonly fault: TaskFault;
   /** The IDs of the tasks that cannot change the cluster. */
   readonly harmlessTasks: ReadonlySet<string>;
+  readonly hasReadCheckMode: boolean;
+  /** Finds out whether a task fails whatever the skipped changes do. */
+  failsInAnyCase(failed: Ended): Promise<boolean>;
 }
 
 /** Returns the refusal for a run that would make changes and then fail as its dry run has. */
-export function refusalIfUnfinishable(failed: FailedDryRun): Refused | undefined {
+export async function refusalIfUnfinishable(failed: FailedDryRun): Promise<Refused | undefined> {
   const { dryRun, recordedRun, fault } = failed;
-  if (dryRun.allowed.includes(UNFINISHABLE) || hasBegun(recordedRun) || !isConclusive(failed)) return undefined;
-  const { message, hint } = fault.failure;
+  if (dryRun.allowed.includes(UNFINISHABLE) || hasBegun(recordedRun) || !(await isConclusive(failed))) return undefined;
+  const { message, hint, span } = fault.failure;
+  const place = span ? ` (${formatSpan(span)})` : '';
   const step = fault.task === undefined ? 'A step' : `“${fault.task}”`;
-  const why = `nothing was changed, because the run could not be finished (${UNFINISHABLE}). ${step} would fail: ${message}`;
+  const why = `nothing was changed, because the run could not be finished (${UNFINISHABLE}). ${step}${place} would fail: ${message}`;
   return new Refused(why, hint, [UNFINISHABLE]);
 }
 
@@ -35,16 +43,42 @@ const hasBegun = (recordedRun: RecordedRun | undefined): boolean =>
   recordedRun !== undefined &&
   (recordedRun.interrupted.length > 0 || recordedRun.ended.some(({ status }) => status === 'changed'));
 
-function isConclusive({ dryRun: { assumedAt }, events, fault, harmlessTasks }: FailedDryRun): boolean {
-  if (assumedAt.length === 0 || fault.kind !== 'failed' || INCONCLUSIVE.includes(fault.failure.code)) return false;
+async function isConclusive(run: FailedDryRun): Promise<boolean> {
+  const { dryRun, events, fault } = run;
+  if (dryRun.assumedAt.length === 0 || fault.kind !== 'failed' || INCONCLUSIVE.includes(fault.failure.code))
+    return false;
   // A voter that is down may be back by then, and must not prevent the repair of another.
   if (fault.module === 'etcd_health') return false;
   const ended = events.filter(event => event.type === 'ended');
   const failed = ended.find(({ status }) => status === 'failed');
-  // Only shipped steps have a phase. A user's task may have any effect, such as removing the cause of the failure.
-  if (!failed || [failed.where, ...assumedAt].some(({ phase }) => phase === undefined)) return false;
+  // The failure may follow from a change that the dry run has given up.
+  if (!failed || ended.some(({ status }) => status === 'rescued')) return false;
+  if (isTestedForecast(failed, ended, run)) return true;
+
+  const earlier = events.slice(0, events.indexOf(failed));
+  const changesMember = earlier.some(event => event.type === 'judged' && affectsCluster(event.verdict.risk));
+  const task = dryRun.tasks.get(failed.where.task);
+  if (!changesMember || (task && mayRecover(task))) return false;
+  if (fault.failure instanceof MemberConflict) return dryRun.knowsMembers && !run.hasReadCheckMode;
+  return await run.failsInAnyCase(failed);
+}
+
+/**
+ * True if the failed check is a shipped step or a copy of one, which alone have a phase, and takes all changes before it
+ * into account. It does so for those of shipped steps and those of the member list, unless one could not be planned.
+ */
+function isTestedForecast(
+  failed: Ended,
+  ended: readonly Ended[],
+  { dryRun: { assumedAt, plannedChanges, tasks }, harmlessTasks }: FailedDryRun,
+): boolean {
+  const changesOnlyList = ({ task }: Where): boolean =>
+    tasks.get(task)?.module.kind === 'converge' &&
+    plannedChanges.some(change => change.task === task) &&
+    plannedChanges.every(change => change.task !== task || OF_LIST.includes(change.verdict.risk.kind));
+  const isForeseen = (where: Where): boolean => where.phase !== undefined || changesOnlyList(where);
+  if (failed.where.phase === undefined || !assumedAt.every(isForeseen)) return false;
   const assumed = new Set(assumedAt.map(executionKey));
   const isUnplanned = (where: Where): boolean => !assumed.has(executionKey(where)) && !harmlessTasks.has(where.task);
-  // The failure may also follow from a change that the dry run could not plan, or from one that it has given up.
-  return !ended.some(({ status, where }) => status === 'rescued' || (status === 'unknown' && isUnplanned(where)));
+  return !ended.some(({ status, where }) => status === 'unknown' && isUnplanned(where));
 }

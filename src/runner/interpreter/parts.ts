@@ -49,6 +49,10 @@ export interface DryRun {
   readonly assumed: readonly Risk[];
   /** After the first skipped change, the real state of the hosts may differ from the assumed one. */
   readonly hasSkippedChanges: boolean;
+  /** True in the pass that looks for certain errors. It treats as unknown whatever may differ in the real run. */
+  readonly isBlind: boolean;
+  /** True while the member list is predicted exactly, because no skipped or unplanned task may have changed it unseen. */
+  readonly knowsMembers: boolean;
   /** The risks that the user accepts with `--allow`. */
   readonly allowed: readonly string[];
   assumeChange(change: SkippedChange): void;

@@ -21,6 +21,8 @@ export interface Assembly {
 
 export interface PassOptions {
   readonly check: boolean;
+  /** See `DryRun.isBlind`. */
+  readonly isBlind?: boolean;
   readonly hosts: Iterable<string>;
   readonly connections: Connections;
   readonly emit: (event: RunEvent) => void;

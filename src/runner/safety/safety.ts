@@ -24,6 +24,7 @@ export function safetyOf(safety: SafetyState): Safety {
     beforePlay: play => readMemberHosts(play, safety),
 
     async beforeTask(upcoming) {
+      if (safety.check) safety.dryRun.tasks.set(upcoming.task.id, upcoming.task);
       // A command is compared when the next one begins, so that those on one host share a reading.
       if (!upcoming.isInstant && upcoming.task.module.kind !== 'act') await safety.commandWatch.compare();
       return await restartOrder(upcoming, safety);

@@ -576,7 +576,8 @@ describe('the dry run', () => {
     ['does not warn', [], 0],
     ['warns, if the risk is allowed,', ['lost-quorum'], 1],
   ])('a run with a refused change %s that its later changes are unknown', async (_, allow, count) => {
-    const { events } = await runSteps([guarded(), task(fails, { name: 'f' })], {
+    const inDryRun = [expr(scope => scope.get('check_mode') === true)];
+    const { events } = await runSteps([guarded(), task(fails, { name: 'f', when: inDryRun })], {
       guard: guardOf('refused'),
       options: { yes: true, allow },
     });

@@ -27,7 +27,7 @@ export type { MemoryRun, ProcessOptions };
 
 export type Inputs = Readonly<Record<string, Json>>;
 
-/** `playbook` is the name of a shipped one, or a text. Throws if a host gets a command that the model does not know. */
+/** `playbook` is a shipped one's name, a path or a text. Throws if a host gets a command that the model does not know. */
 export async function runOn(
   cluster: MemoryCluster,
   playbook: string,
@@ -71,7 +71,8 @@ const analyzed = new Map<string, ReturnType<typeof analyzePlaybook>>();
 
 async function planOf(io: Io, playbook: string, values: Inputs, inventory: Inventory): Promise<Plan> {
   const isText = playbook.includes('\n');
-  const path = isText ? 'site.yml' : `playbooks/${playbook}.yml`;
+  const file = playbook.endsWith('.yml') ? playbook : `playbooks/${playbook}.yml`;
+  const path = isText ? 'site.yml' : file;
   const reading = readOptions(io);
   const readFile = (name: string): string | undefined => (isText && name === path ? playbook : reading.readFile(name));
   const key = `${inventory.clusters?.[0]?.platform} ${[...inventory.groups.keys()]} ${playbook}`;

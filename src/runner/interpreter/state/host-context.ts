@@ -2,7 +2,7 @@ import { Failure } from '../../../core/failure.ts';
 import { groupsVariable, type Inventory, type InventoryHost } from '../../../core/inventory.ts';
 import { CURRENT_FACTS, type LateVarsFile, type Play, type Step } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
-import { OMIT, type Value } from '../../../core/value.ts';
+import { OMIT, Unknown, type Value } from '../../../core/value.ts';
 import type { Faults } from '../fault.ts';
 import { loginNamesOfHost, loginNamesOfKeywords } from '../hosts/login.ts';
 import type { RunInventory } from '../variables/run-inventory.ts';
@@ -131,7 +131,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
       'check_mode',
       () => {
         pass.variables.hasReadCheckMode = true;
-        return pass.check;
+        return pass.dryRun.isBlind ? new Unknown('check mode') : pass.check;
       },
     ],
     ['allowed_risks', () => pass.dryRun.allowed],

@@ -14,7 +14,8 @@ import {
 } from '../result.ts';
 import { startTimeout, type Timeout } from '../timeout.ts';
 import { allHold, jsonOf, numberIfKnown, valueIfKnown, withoutOmitted, withRegister } from '../variables/values.ts';
-import { attemptContext, type Retry } from './attempt-context.ts';
+import { attemptContext, describeResult, type Retry } from './attempt-context.ts';
+import { isOutOfSight } from './blind.ts';
 import { environmentOf } from './environment.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
@@ -50,6 +51,7 @@ export async function runAttempt(
   const valid = pass.deps.validate(task.module, jsonOf(args));
   const params = withPathsBeside(String(names.get('playbook_dir') ?? ''), task.module, valid);
   for (const secret of task.module.secretsIn?.(params) ?? []) pass.deps.hide(secret);
+  if (isOutOfSight(execution, params)) return unseenOutcome(execution);
   const mode = modeOf(execution, params);
   const timeout = startTaskTimeout(execution);
   let outcome: ModuleOutcome;
@@ -69,6 +71,8 @@ export async function runAttempt(
     await timeout.end();
   }
   if (outcome.kind === 'unknown' || outcome.assumed) return outcome;
+  // A module that can make changes may return other fields in check mode.
+  if (pass.dryRun.isBlind && ['act', 'converge'].includes(task.module.kind)) return unseenOutcome(execution);
   const done = { ...outcome, result: { ...outcome.result, ...attemptCount } };
   return evaluateConditions(execution, done, once, isAccepted);
 }
@@ -164,6 +168,12 @@ function openConditions({
   };
   return { fields, text: texts.join(', ') };
 }
+
+const unseenOutcome = ({ where }: Execution): ModuleOutcome => ({
+  kind: 'unknown',
+  because: new Unknown(describeResult(where)),
+  changes: [],
+});
 
 /** Check mode: the outcome if parameters are unknown. */
 function unknownOutcome(execution: Execution, args: Value, because: Unknown): ModuleOutcome {

@@ -1,7 +1,7 @@
 import { executionKey, type RunResult } from '../../../core/event.ts';
 import type { MembershipView, Risk } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
-import type { CheckPass } from '../../dry-run/dry-run.ts';
+import type { CheckPass } from '../../dry-run/check-pass.ts';
 import { refusedChanges } from '../../dry-run/planned-changes.ts';
 import { refusalFailure } from '../../dry-run/refusal.ts';
 import { reportOf } from '../../interpreter/fault.ts';

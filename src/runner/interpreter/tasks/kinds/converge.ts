@@ -78,8 +78,8 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     observation = await observeState(module, attempt);
   } catch (error) {
     rethrowUnlessFailure(error);
-    // Only shipped steps have a phase. Among a user's tasks, any command may have changed the members.
-    const isForeseen = error instanceof MemberConflict && where.phase !== undefined;
+    // Only shipped steps have a phase, and their commands are known to leave the members alone.
+    const isForeseen = error instanceof MemberConflict && (pass.dryRun.knowsMembers || where.phase !== undefined);
     const isConclusive = !pass.dryRun.hasSkippedChanges || isForeseen;
     if (isConclusive || error.code === 'unreachable') throw error;
     await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(attempt.params, where.on) ?? [], []);

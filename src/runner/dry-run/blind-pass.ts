@@ -1,0 +1,147 @@
+// Finds out whether an error of the dry run lies in the playbook itself. The dry run is repeated blind: from its first
+// skipped change on, every answer of a host is unknown. An error that occurs even so cannot depend on any change.
+
+import { dirname, join } from 'node:path';
+import type { RunEvent, Where } from '../../core/event.ts';
+import { type Plan, type Step, sectionsOf, type Task } from '../../core/plan.ts';
+import type { Machine } from '../../core/template.ts';
+import { runPlays } from '../interpreter/steps/run-plays.ts';
+import type { RunDeps } from '../run-deps.ts';
+import type { BeginPass, CheckPass } from './check-pass.ts';
+
+/** The errors of expressions, of parameters, and of `assert` and `fail`. */
+const OF_PLAYBOOK: readonly string[] = ['undefined-name', 'evaluation-failed', 'invalid-value', 'condition-not-met'];
+
+/** The calls by which an expression reads something on this machine that a task or the time can change. */
+const READS: readonly PropertyKey[] = ['text', 'glob', 'run', 'fetch', 'now', 'plugin'] satisfies (keyof Machine)[];
+
+export type Ended = Extract<RunEvent, { type: 'ended' }>;
+
+/** True if a task that has failed in the dry run fails in the same way whatever the skipped changes do. */
+export async function failsInAnyCase(
+  failed: Ended,
+  plan: Plan,
+  deps: RunDeps,
+  beginPass: BeginPass<CheckPass>,
+): Promise<boolean> {
+  if (!OF_PLAYBOOK.includes(failed.error?.code ?? '')) return false;
+  const doubts = new Doubts(plan, failed.where);
+  const machine = deps.machine && watched(deps.machine, path => doubts.noteLookup(path, blind));
+  const silent = { ...deps, ...(machine && { machine }), emit: () => {} };
+  const blind: CheckPass = beginPass(silent, event => doubts.events.push(event), { isBlind: true });
+  await runPlays(plan, blind.pass);
+  const end = doubts.events.findIndex(event => event.type === 'ended' && isSameFailure(event, failed));
+  return end >= 0 && !doubts.ariseBefore(end, blind);
+}
+
+const isSameFailure = (a: Ended, b: Ended): boolean =>
+  a.status === 'failed' && a.where.task === b.where.task && a.error?.message === b.error?.message;
+
+/** True if the task's own keywords may get it past an error. */
+export function mayRecover({ until, retries, failedWhen, ignoreErrors, loop }: Task): boolean {
+  return (
+    until.length > 0 || [retries, failedWhen, ignoreErrors, loop?.breakWhen].some(keyword => keyword !== undefined)
+  );
+}
+
+/** Reports each read of the machine. For a look at a file that exists, it also reports the real path. */
+function watched(machine: Machine, onRead: (path?: string) => void): Machine {
+  const look: Machine['look'] = path => {
+    const found = machine.look(path);
+    onRead(found?.realPath);
+    return found;
+  };
+  return new Proxy(machine, {
+    get(target, name) {
+      if (READS.includes(name)) onRead();
+      return name === 'look' ? look : Reflect.get(target, name);
+    },
+  });
+}
+
+/** Looks for the influences on a failure that unknown values do not carry. */
+class Doubts {
+  readonly events: RunEvent[] = [];
+  readonly #lookups: { readonly at: number; readonly path: string | undefined }[] = [];
+  readonly #steps: readonly Step[];
+  readonly #failed: Where;
+
+  constructor({ plays }: Plan, failed: Where) {
+    this.#steps = plays.flatMap(({ tasks, handlers }) => [...tasks, ...handlers].flatMap(withInnerSteps));
+    this.#failed = failed;
+  }
+
+  noteLookup(path: string | undefined, { pass }: CheckPass): void {
+    if (pass.dryRun.hasSkippedChanges || pass.evidence.length > 0) this.#lookups.push({ at: this.events.length, path });
+  }
+
+  ariseBefore(end: number, { dryRun: { tasks }, pass }: CheckPass): boolean {
+    // No task creates the playbook's own files, or the folders above them.
+    const names = new Set(tasks.values().flatMap(({ span: { source } }) => [source.name, dirname(source.name)]));
+    const ownPaths = [...names].flatMap(name => pass.deps.machine?.look(name)?.realPath ?? []);
+    const isOwnFile = (path: string | undefined): boolean =>
+      path !== undefined && ownPaths.some(own => join(own, '/').startsWith(join(path, '/')));
+    const lookups = this.#lookups.filter(({ at }) => at <= end);
+    if (lookups.some(({ at, path }) => !this.#isIsolated(this.#stepAfter(at)) && !isOwnFile(path))) return true;
+    if (this.#steps.some(step => step.kind === 'clear' && step.what !== 'undo')) return true;
+
+    const firstUnknown = this.events.findIndex(event => event.type === 'ended' && event.status === 'unknown');
+    return this.events.slice(0, end).some((event, at) => {
+      // A blind pass warns if it cannot decide whether a play ends or runs at all.
+      if (event.type === 'warning') return true;
+      if (event.type === 'ended') return event.status === 'unknown' && this.#hidesEffect(event.where.task, tasks);
+      if (event.type !== 'task-started' || this.#isIsolated(event.task)) return false;
+      const task = tasks.get(event.task);
+      // A handler runs only if a change is really made, and a skipped task may write a file of variables.
+      if (event.handler) return event.task === this.#failed.task || !task || mayDivert(task);
+      return at > firstUnknown && task?.included !== undefined;
+    });
+  }
+
+  /** True if a step with an unknown outcome may define names or end the play, by itself or through a `rescue`. */
+  #hidesEffect(id: string, tasks: ReadonlyMap<string, Task>): boolean {
+    if (this.#isIsolated(id)) return false;
+    const step = tasks.get(id) ?? this.#steps.find(one => one.id === id);
+    if (!step || (step.kind === 'task' ? definesUnknownNames(step) : mayDivert(step))) return true;
+    return this.#steps.some(block => {
+      if (block.kind !== 'block' || !isInside(id, block)) return false;
+      return block.rescue.flatMap(withInnerSteps).some(one => mayDivert(one) || (one.kind === 'task' && one.register));
+    });
+  }
+
+  /** True for a step of a called procedure, which shares no variables with the failed task. */
+  #isIsolated(id: string): boolean {
+    const procedures = this.#steps.filter(step => step.kind === 'include' && step.procedure);
+    return procedures.some(call => isInside(id, call) && !isInside(this.#failed.task, call));
+  }
+
+  /** Returns the step that was being evaluated when this many events had been emitted. */
+  #stepAfter(at: number): string {
+    return this.events.slice(at).find(event => event.type === 'ended')?.where.task ?? '';
+  }
+}
+
+const isInside = (id: string, outer: Step): boolean => id.startsWith(`${outer.id}.`);
+
+function withInnerSteps(step: Step): readonly Step[] {
+  if (step.kind === 'block') return [step, ...sectionsOf(step).flatMap(withInnerSteps)];
+  return step.kind === 'include' ? [step, ...step.body.flatMap(withInnerSteps)] : [step];
+}
+
+/** True if the task may define facts or hosts whose names only its result shows. */
+const definesUnknownNames = ({ module }: Task): boolean =>
+  module.setsFacts !== undefined || (module.kind === 'control' && module.addsHosts === true);
+
+/** True if running the step, or not running it, may decide which tasks follow and which variables they see. */
+function mayDivert(step: Step): boolean {
+  switch (step.kind) {
+    case 'task':
+      return definesUnknownNames(step) || step.included !== undefined || 'namesFacts' in step.module;
+    case 'block':
+      return sectionsOf(step).some(mayDivert);
+    case 'include':
+      return !step.procedure && (step.late !== undefined || step.exposes === true || step.body.some(mayDivert));
+    default:
+      return step.kind === 'end';
+  }
+}
