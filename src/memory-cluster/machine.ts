@@ -47,6 +47,7 @@ export type Lack =
   | 'first-segment'
   | 'module'
   | 'curl'
+  | 'openssl'
   | 'journalctl'
   | ScriptName;
 

@@ -38,3 +38,8 @@ test('the log shows when a history began, also in a copy, and a restore begins n
     createdMs: expect.any(Number),
   });
 });
+
+test('a host that lacks a program does not pass for one without data', async () => {
+  const out = await execa('/bin/sh', ['-c', READ_MEMBER_DATA], { env: { PATH: '/nowhere' }, reject: false });
+  expect(out).toMatchObject({ exitCode: 127, stdout: '', stderr: 'awk is not installed' });
+});

@@ -117,3 +117,13 @@ test.each([
   expect(await runOn(cluster, playbook, inputs)).toMatchObject({ outcome: 'done', error: undefined });
   expect(errorsIn((await lookOn(cluster)).report)).toEqual([]);
 });
+
+test('the certificates do not pass their check on a host without openssl', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  cluster.machine('node002').lacks.add('openssl');
+  expect((await lookOn(cluster)).report.checks).toContainEqual({
+    name: 'certificates',
+    outcome: 'incomplete',
+    text: 'the keys on node002 could not be read: openssl is not installed',
+  });
+});

@@ -13,11 +13,21 @@ const READINGS: Partial<Record<ScriptName, readonly [subject: string, ...checks:
   'snapshot-schedule': ['the schedule of snapshots', 'backups'],
 };
 
-/** Names what a check lacks because a script has failed. */
-export function scriptGaps(check: CheckName, { failedScripts = [] }: Situation): readonly string[] {
+/** The programs without which the examination goes on, and what it then leaves out of a check. */
+const PROGRAMS: Partial<Record<CheckName, readonly [program: string, subject: string]>> = {
+  certificates: ['openssl', 'the keys'],
+  members: ['findmnt', 'the mounts'],
+};
+
+/** Names what a check lacks because a script has failed, or has missed a program. */
+export function scriptGaps(check: CheckName, { failedScripts = [], nodes }: Situation): readonly string[] {
   const gaps = failedScripts.flatMap(({ script, node, why }) => {
     const [subject, ...checks] = READINGS[script] ?? [''];
     return checks.includes(check) ? [`${subject} on ${node} could not be read: ${why}`] : [];
   });
+  const [program = '', subject] = PROGRAMS[check] ?? [];
+  for (const { name, report } of nodes)
+    if (report?.missingPrograms?.includes(program))
+      gaps.push(`${subject} on ${name} could not be read: ${program} is not installed`);
   return [...new Set(gaps)].toSorted();
 }

@@ -6,7 +6,7 @@ import type { NodeReport } from './node-report.ts';
 
 /** The fields of a report that belong to each fact, in the order in which a host delivers them. */
 const FIELDS = {
-  machine: ['clockMs', 'hostName', 'addresses', 'hardwareAddresses', 'isLoopbackDown', 'listeners'],
+  machine: ['clockMs', 'hostName', 'addresses', 'hardwareAddresses', 'isLoopbackDown', 'listeners', 'missingPrograms'],
   settings: ['host', 'settings', 'forcesNewCluster', 'peerFiles', 'foundsAlone'],
   unit: ['unit'],
   data: ['data', 'disk', 'fullDisks'],

@@ -19,6 +19,8 @@ export interface FileSystem {
 /** The results of examining a node. Times are by the node's clock, in ms since the epoch. */
 export interface NodeReport extends NodeLog {
   readonly clockMs: number;
+  /** The programs that the host lacks, and without which the examination leaves something out. */
+  readonly missingPrograms?: readonly string[] | undefined;
   /** The etcd settings used to examine the node. They may contain secrets. */
   readonly host?: HostSettings;
   readonly unit: {

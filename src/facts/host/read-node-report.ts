@@ -135,6 +135,7 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
         ? (complete.values.get('initial-cluster')?.file ?? file ?? 'its settings')
         : undefined,
     peerFiles: certificateForPeers(effectiveSettings(host)),
+    missingPrograms: sections.get('missing-programs')?.match(/\S+/g) ?? undefined,
     hostName: sections.get('host-name'),
     addresses: (sections.get('addresses') ?? '').split(' '),
     hardwareAddresses: sections.get('hardware-addresses')?.match(/\S+/g) ?? [],

@@ -37,6 +37,7 @@ now=$(date +%s.%N)
 section clock; printf '%s\n' "$now" "$uptime"
 read -r name </proc/sys/kernel/hostname
 section host-name; printf '%s\n' "$name"
+section missing-programs; for tool in findmnt openssl; do command -v "$tool" >/dev/null || echo "$tool"; done
 section addresses; hostname -I 2>/dev/null
 links=$(ip link 2>/dev/null) before=''
 section hardware-addresses

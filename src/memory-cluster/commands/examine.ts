@@ -102,6 +102,7 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
   const sections = {
     clock: `${nowMs / 1000}\n${machine.uptimeMs / 1000} 0`,
     addresses: machine.address,
+    'missing-programs': machine.lacks.has('openssl') ? 'openssl' : '',
     ports: machine.server ? '094B\n094C' : '',
     unit: `${showUnit(machine, 'etcd.service', 'LoadState,ActiveState,SubState,Result,MainPID,UnitFileState,InactiveExitTimestampMonotonic')}file=${file}`,
     data: lines([

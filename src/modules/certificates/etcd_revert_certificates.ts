@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { scriptOutput } from '../../host/script-output.ts';
 import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { converge } from '../../core/module.ts';
@@ -120,7 +121,8 @@ async function findVersion(
   matches: (version: string) => Promise<boolean>,
 ): Promise<string | undefined> {
   if (await matches(path)) return path;
-  const { stdout } = await probe.read(readCommand(['sh', '-c', LIST_BACKUPS, 'list', path]));
-  for (const backup of stdout.split('\n').filter(Boolean)) if (await matches(backup)) return backup;
+  const out = await probe.read(readCommand(['sh', '-c', LIST_BACKUPS, 'list', path]));
+  const backups = scriptOutput(out, `the backups of ${path}`).split('\n').filter(Boolean);
+  for (const backup of backups) if (await matches(backup)) return backup;
   return undefined;
 }

@@ -129,7 +129,29 @@ const sourceInUse = (lines: readonly string[], expected: ModuleCase['expect']) =
   },
 });
 
+const PLAIN_COPY = copying(CONFIG, '/backup/etc').replace(' --acls --xattrs', '');
+
 export const cases: readonly ModuleCase[] = [
+  {
+    name: 'a target that takes no labels of SELinux gets a copy without them',
+    params: { src: CONFIG, dest: '/backup/etc' },
+    ...on({
+      [list(CONFIG)]: `${CONFIG}/:\na\n`,
+      [list('/backup/etc')]: '/backup/etc/:\na\n',
+      [compare(CONFIG, '/backup/etc')]: { stdout: '>fcst.....x a\n', later: [{ stdout: '.f........x a\n' }] },
+      'mkdir -p -- /backup/etc': '',
+      [copying(CONFIG, '/backup/etc')]: partialTransfer([
+        'rsync: rsync_xal_set: lsetxattr("/backup/etc/a","security.selinux") failed: Operation not supported (95)',
+      ]),
+      [PLAIN_COPY]: '',
+      'cat -- /backup/etc.progress': '',
+    }),
+    expect: {
+      changes: [{ what: '/backup/etc', before: '1 entries differ, 0 to delete', after: `as ${CONFIG}` }],
+      risks: [],
+      runs: [...COPY_COMMANDS, `node003: ${PLAIN_COPY}`],
+    },
+  },
   {
     name: 'a member backed up: copied beside, compared, named, marked',
     params: backUp,
