@@ -90,8 +90,9 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
     if (cmsh !== undefined) return exec('headnode', ['cmsh', '-q', '-c', cmsh]);
     const [, host = 'headnode', line = command] = /^ssh (\w+) (.*)$/.exec(command) ?? [];
     const [, request] = /etcdctl (?:--\S+ )*([\w /]+)/.exec(line) ?? [];
+    if (request === undefined) return exec(host, line.split(' '));
     const asked = cluster.machine(host).server ? host : leadingServer(cluster).host.name;
-    return request === undefined ? exec(host, line.split(' ')) : etcdctl(asked, request.trim().split(' '));
+    return etcdctl(asked, request.trim().split(' '));
   }
 
   return {

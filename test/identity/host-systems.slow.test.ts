@@ -140,3 +140,23 @@ test.each([
   expect(errorsIn(report)).toMatchObject([{ kind: 'empty-members-run', text: expect.stringContaining(directory) }]);
   expect(report.advice.command).toContain(command);
 });
+
+test('older data are the way back after an earlier status too, and the recorded loss then ends', async () => {
+  const cluster = await clusterWithout(RHEL_7, { voters: 1, platform: 'bcm' });
+  const stage = memoryStage(cluster, runOn);
+  await stage.status();
+  const machine = cluster.machine('node001');
+  machine.stop();
+  machine.disk.makeDirectory('/var/lib/etcd/etcd');
+  machine.disk.move('/var/lib/etcd/member', '/var/lib/etcd/etcd/member');
+  await cluster.pass(60);
+
+  for (const expected of ['mv /var/lib/etcd/etcd/member', 'start-member']) {
+    const { command } = (await stage.status()).advice;
+    expect(command).toContain(expected);
+    expect(await stage.type(command)).toMatchObject({ exitCode: 0 });
+    await stage.settle();
+  }
+  expect(errorsIn(await stage.status())).toEqual([]);
+  expect(leadingServer(cluster).data.database.keys.has('lease')).toBe(true);
+});

@@ -1,4 +1,4 @@
-// Reports a cluster that has started empty while older data lie outside it, and of whose past nothing is recorded.
+// Reports a cluster that has started empty while older data lie outside it.
 
 import { shellCommand } from '../../core/manual-steps.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
@@ -18,7 +18,7 @@ const ACCIDENT_MS = 24 * 3_600_000;
 export function olderDataOutside(evidence: ClusterEvidence): Finding | undefined {
   const { cluster, olderData, site, nowMs } = evidence;
   const [newest, ...others] = olderData?.found ?? [];
-  if (!olderData || !newest || lossOf(evidence) || refoundingIn(evidence)) return undefined;
+  if (!olderData || !newest || mayBeOutdated(newest, olderData.foundedMs, evidence)) return undefined;
   const { foundedMs } = olderData;
   const revision = revisionOf(cluster);
   const isAccident = newest.revision > revision && nowMs - foundedMs < ACCIDENT_MS;
@@ -40,6 +40,13 @@ export function olderDataOutside(evidence: ClusterEvidence): Finding | undefined
     hint: sentences.filter(Boolean).join('. '),
     isLast: true,
   };
+}
+
+/** True if a member may have later data, or if the cluster or a snapshot is known to have had some. */
+function mayBeOutdated({ revision }: OlderData, foundedMs: number, evidence: ClusterEvidence): boolean {
+  const { survivors = [], unreadable = [] } = refoundingIn(evidence) ?? {};
+  const hadMore = evidence.sightings?.some(seen => seen.atMs < foundedMs && seen.revision > revision) ?? false;
+  return survivors.length + unreadable.length > 0 || (lossOf(evidence) !== undefined && hadMore);
 }
 
 /** Returns the commands that put data which lie one folder too deep where etcd looks for them. */

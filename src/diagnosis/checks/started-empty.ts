@@ -113,6 +113,9 @@ const LOOKS_LOST: ReadonlySet<FindingKind> = new Set<FindingKind>([
 /** The findings whose remedies start members, which would bring the old data into contact with the new cluster. */
 const STARTS: ReadonlySet<FindingKind> = new Set<FindingKind>(['etcd-stopped', 'overlay-emptied', 'unit-masked']);
 
+/** A survivor must not start, so it does not matter why it has not. */
+const FAILED_STARTS: ReadonlySet<FindingKind> = new Set<FindingKind>(['cannot-start', 'voter-never-started']);
+
 /** Replaces the findings whose remedies would discard or overwrite the only copies of the old data. */
 export function withSurvivor(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
   const refounding = refoundingIn(evidence);
@@ -133,7 +136,8 @@ export function withSurvivor(findings: readonly Finding[], evidence: ClusterEvid
   const [newest] = survivors;
   if (newest !== undefined) {
     const text = `${cause}; the old data are only on ${survivors.join(', ')}`;
-    return [{ kind: 'started-empty', node: newest, text }, ...harmless];
+    const isAboutStart = ({ kind, node = '' }: Finding): boolean => FAILED_STARTS.has(kind) && survivors.includes(node);
+    return [{ kind: 'started-empty', node: newest, text }, ...harmless.filter(finding => !isAboutStart(finding))];
   }
   if (awayNodes(evidence).length === 0) return findings.filter(({ kind }) => kind !== 'data-gone');
   const reset = findings.filter(({ kind }) => kind === 'cluster-reset');

@@ -54,7 +54,7 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     id: 'identity/older-data',
     check: 'identity',
     kinds: ['empty-members-run'],
-    when: "The cluster has started empty, and older data lie on a node without a member, or in a copy from section 7.1 of the vendor's article.",
+    when: "The cluster has started empty, and older data lie on a node without a member, one folder too deep in a member's data directory, or in a copy from section 7.1 of the vendor's article.",
     needs: [],
     explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
     find: olderDataOutside,

@@ -109,7 +109,7 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
       `directory=${directory}`,
       `there=${disk.find(directory) ? 'yes' : 'no'}`,
       ...memberData(machine, directory, wal),
-      `size-kib=50000000\nfree-kib=${machine.isFull ? 0 : 40_000_000}`,
+      `type=ext4\nsize-kib=50000000\nfree-kib=${machine.isFull ? 0 : 40_000_000}`,
     ]),
     ...certificateSections(machine, 'server', certificates.slice(0, 3)),
     ...certificateSections(machine, 'peer', certificates.slice(3)),
