@@ -103,7 +103,7 @@ async function run(said: string, cwd: string): Promise<Printed> {
 
 /** Wrong tasks, each with the place below the task and the words of the validator's first message. */
 const WRONG_TASKS = [
-  ['ping:\n      registr: answer', '.registr', 'no such keyword or module'],
+  ['ping:\n      registr: answer', '', "'registr' was unexpected"],
   ['name: Nothing', '', 'A task has exactly one module.'],
   ['ping:\n      debug:', '', 'A task has exactly one module.'],
   ['include_procedure: add-membr', '.include_procedure', "'add-membr' is not one of ['add-member'"],
@@ -128,7 +128,7 @@ async function expectUsefulMessages(command: string, folder: string): Promise<vo
   const firstMessageOf = (name: string) => stdout.split('\n').find(line => line.includes(`plays/${name}.yml::`));
   expect(exitCode).toBe(1);
   expect(firstMessageOf('sound')).toBeUndefined();
-  expect(firstMessageOf('site')).toMatch(/\$\[0\]\.tasks\[0\]\.debgu: .*no such keyword or module/);
+  expect(firstMessageOf('site')).toMatch(/\$\[0\]\.tasks\[0\]: .*'debgu' was unexpected/);
   for (const [index, [, place, message]] of WRONG_TASKS.entries()) {
     expect(firstMessageOf(`wrong-${index}`)).toContain(`$[0].tasks[0]${place}: `);
     expect(firstMessageOf(`wrong-${index}`)).toContain(message);

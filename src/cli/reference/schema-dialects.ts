@@ -76,12 +76,15 @@ export const forbidden = (description: string): Schema => ({ description, not: {
 /**
  * Rewrites a schema so that a validator's first message names the mistake, without changing what is valid. A failed
  * `anyOf` is reported as a whole, with the whole value, so only its first choice is left to report errors. For an unknown
- * key, some validators would list all patterns of the known ones.
+ * key, `additionalProperties` makes some validators list all patterns of the known ones.
  */
 export function withPlainErrors(schema: Schema): Schema {
   const inner = mapSubschemas(schema, (one, name) => (name === 'if' ? one : withPlainErrors(one)));
-  if (inner.additionalProperties === false && inner.patternProperties !== undefined)
-    return { ...inner, additionalProperties: forbidden('There is no such keyword or module here.') };
+  if (inner.additionalProperties === false && inner.patternProperties) {
+    // The keyword keeps its place, because validators report in the order of the schema.
+    const renamed = (key: string): string => (key === 'additionalProperties' ? 'unevaluatedProperties' : key);
+    return Object.fromEntries(Object.entries(inner).map(([key, value]) => [renamed(key), value]));
+  }
   const { anyOf, ...rest } = inner;
   if (!Array.isArray(anyOf) || 'if' in rest) return inner;
   const [usual, ...others] = anyOf;
