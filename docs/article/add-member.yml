@@ -61,7 +61,7 @@
                 all_head_nodes: false
                 categories: []
                 nodes: ["{{ node }}"]
-                roles: [{ name: Etcd::Host, options_present: [--initial-cluster-state=existing] }]
+                roles: [{ name: Etcd::Host, options: "{{ site.learner_options }}" }]
         - name: 6.3 Wait until etcd runs on {{ node }}
           systemd_check: { unit: etcd, timeout: 300, data_dir: "{{ spool }}", db_size: "{{ plan.db_size }}" }
           delegate_to: "{{ node }}"

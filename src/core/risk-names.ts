@@ -121,6 +121,12 @@ export const risks = {
       'It would serve clients beside the real cluster, or overwrite its data. Remove `--force-new-cluster`, or let the member join with the state `existing`.',
     page: 'safety.md#starting-a-member',
   },
+  'small-quota': {
+    summary: 'A new member would start with a quota below the size of the database.',
+    explanation:
+      "It would raise the alarm NOSPACE, which stops all writes to the cluster. Start it with the quota of the voters. Under BCM, an old learners' overlay may lack that: set its options to `learner_options` of `etcd_site`.",
+    page: 'safety.md#starting-a-member',
+  },
   'unknown-effect': {
     summary: 'A voter is down, none is spare, and an unknown command would run on the host of a healthy voter.',
     explanation:

@@ -16,6 +16,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   onset: 'the first check that found the trouble',
   closerLooks: 'the other programs on the hosts',
   spares: 'the spare nodes',
+  unfitSpares: 'the state of the spare nodes',
   description: "the platform's description of the cluster",
   platformProblem: 'the state of the platform',
   lock: 'the lock',

@@ -261,6 +261,8 @@ export interface Situation {
   readonly closerLooks?: ReadonlyMap<string, CloserLook> | undefined;
   /** The nodes that are up and not used for etcd. The nodes most similar to the current members come first. */
   readonly spares: readonly string[];
+  /** The spares that the playbooks would refuse, each with the reason. They are checked only if the plan may need one. */
+  readonly unfitSpares?: ReadonlyMap<string, string> | undefined;
   /** How the platform runs the cluster; read only if a playbook may be needed. */
   readonly description?: ClusterDescription | undefined;
   /** The reason why the platform does not answer. If it is set, the last known hosts were examined. */

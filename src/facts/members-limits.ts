@@ -5,7 +5,7 @@ import { orNothing } from '../core/limits/or-nothing.ts';
 import { reachableHosts } from '../etcd/client/ask-hosts.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
-import { MUST_AGREE } from '../etcd/model/must-agree.ts';
+import { lackingLimits } from '../etcd/model/must-agree.ts';
 import type { EtcdSettings } from '../etcd/model/settings.ts';
 
 /** Returns the limits and timeouts with which all `voters` run and in which `own` differs, as flags without dashes. */
@@ -16,11 +16,5 @@ export async function readLackingLimits(
 ): Promise<Record<string, string>> {
   const reads = reachableHosts(probe, voters).map(host => orNothing(() => readSettings(otherHost(probe, host))));
   const running = (await Promise.all(reads)).flatMap(settings => settings?.running ?? []);
-  const lacking = [...MUST_AGREE].flatMap(([flag, usual]) => {
-    const name = flag.slice('--'.length);
-    const valueIn = ({ values }: EtcdSettings): string => values.get(name)?.value ?? usual;
-    const [value, ...others] = new Set(running.map(valueIn));
-    return value !== undefined && others.length === 0 && value !== valueIn(own) ? [[name, value]] : [];
-  });
-  return Object.fromEntries(lacking);
+  return lackingLimits(own, running);
 }

@@ -152,13 +152,21 @@ export class Etcd {
     this.commit(server, ({ database }) => ({ database: change(database) }));
   }
 
-  /** Like `update`, for a change that needs space. A member whose file has reached its quota raises NOSPACE instead. */
+  /**
+   * Like `update`, for a change that needs space. If the file of `server` has reached its quota, it raises NOSPACE
+   * instead. Every other member, learner or voter, checks its own quota when it applies the change, and raises the alarm
+   * afterwards.
+   */
   write(server: Server, change: (database: Database) => Database): void {
-    const { fileBytes, fullIds } = server.data.database;
-    if (fullIds.length === 0 && fileBytes >= server.settings.quotaBytes)
-      this.update(server, database => ({ ...database, fullIds: [idOf(server)] }));
+    const isFull = ({ data, settings }: Server): boolean => data.database.fileBytes >= settings.quotaBytes;
+    const raiseAlarm = (full: readonly Server[]): void => {
+      if (full.length > 0) this.update(server, database => ({ ...database, fullIds: full.map(idOf) }));
+    };
+    if (server.data.database.fullIds.length === 0) raiseAlarm([server].filter(isFull));
     if (server.data.database.fullIds.length > 0) throw new EtcdError('etcdserver: mvcc: database space exceeded');
+    const full = this.peersOf(server).filter(peer => peer.leader === server.leader && isFull(peer));
     this.update(server, change);
+    raiseAlarm(full);
   }
 
   defragment(server: Server): void {

@@ -6,6 +6,7 @@ import type { Change, NotSeen } from '../core/module.ts';
 import { converge } from '../core/module.ts';
 import { type Static, Type } from '../core/schema.ts';
 import { bcmCluster } from '../platforms/bcm/cluster.ts';
+import { afterUnassignments, hasDeviceRole, unassignCommands, unassignment } from '../platforms/bcm/device-role.ts';
 import type { Device } from '../platforms/bcm/devices.ts';
 import { assumedOverlays, type Overlay, sameName, wantedOverlay } from '../platforms/bcm/overlay.ts';
 import { changeCommands, differences, type OverlayStep, overlayText } from '../platforms/bcm/overlay-change.ts';
@@ -32,6 +33,12 @@ const params = Type.Object(
       minItems: 1,
       description: 'The overlays to configure. All changes are made in one commit.',
     }),
+    unassign_from: Type.Optional(
+      Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$' }), {
+        description:
+          'Nodes that must not have the etcd role on their own device, where it overrides the overlays. It is unassigned after the overlays are committed.',
+      }),
+    ),
     etcd_role: Type.String({
       default: 'Etcd::Host',
       pattern: '^[A-Za-z0-9_.:-]+$',
@@ -106,6 +113,8 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
     {
       title: 'Start node003 as a learner (6.3)',
       yaml: [
+        '- etcd_site:',
+        '  register: site',
         '- cmsh_overlay:',
         '    overlays:',
         '      - name: kube-default-etcd-learners',
@@ -116,7 +125,7 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
         '        nodes: [node003]',
         '        roles:',
         '          - name: etcd::host',
-        '            options_present: [--initial-cluster-state=existing]',
+        '            options: "{{ site.learner_options }}"',
       ].join('\n'),
     },
     {
@@ -160,19 +169,23 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
 });
 
 async function look(probe: Probe, given: Params, applied: State | undefined) {
-  const nodeRoles = given.overlays.every(isReadOnly) ? undefined : readNodeRoles(probe, given, applied);
+  const { unassign_from: devices = [], etcd_role: role } = given;
+  const nodeRoles = given.overlays.every(isReadOnly) && devices.length === 0 ? undefined : readNodeRoles(probe, given, applied);
   const found = await alongside(nodeRoles, readOverlays(probe, given));
   const steps = given.overlays.map(entry => stepOf(entry, found, probe));
-  const changes: readonly Change[] = steps.flatMap(step => changesOf(step, probe));
+  const changes: Change[] = steps.flatMap(step => changesOf(step, probe));
   const result = resultOf(steps.map(step => [step.name, step.before]));
   const names = steps.flatMap(step => [...(step.before?.roles ?? []), ...(step.after?.roles ?? [])]).map(r => r.name);
   const touchesEtcd = names.some(name => sameName(name, given.etcd_role));
-  const isNeeded = changes.length > 0;
+  const isNeeded = changes.length + devices.length > 0;
   const seen = isNeeded || touchesEtcd ? await nodeRoles?.catch(error => unreadable(error, isNeeded)) : undefined;
   const assumed = assumedOverlays(probe);
   const before: KnownOverlays = new Map([...assumed, ...steps.map(step => [step.name, step.before] as const)]);
   const after: KnownOverlays = new Map([...before, ...steps.map(step => [step.name, step.after] as const)]);
-  const effects = seen && effectsOf(before, after, seen, given.etcd_role);
+  const assigned = devices.filter(node => seen && hasDeviceRole(seen.roles, node, role));
+  const unassignments = assigned.map(unassignment);
+  changes.push(...assigned.map(node => ({ what: `device ${node}: ${role}`, before: 'assigned', after: 'not assigned' })));
+  const effects = seen && effectsOf(before, after, seen, role, afterUnassignments(seen.roles, unassignments, role));
   const shadow = effects?.shadowed[0];
   if (shadow !== undefined) {
     throw new Failure(
@@ -185,9 +198,9 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
     return { kind: 'same', state: { commands: [], risks: [], effects: NO_EFFECTS }, result } as const;
   }
   refuseUnknownNodes(steps, seen);
-  const commands = changeCommands(steps, knownOf(found));
+  const commands = [...changeCommands(steps, knownOf(found)), ...assigned.flatMap(node => unassignCommands(node, role))];
   const changed = steps.filter(step => differences(step).length > 0).map(step => [step.name, step.after] as const);
-  const risks = effectRisks(effects, new Map(changed), accessOf(steps, given.etcd_role));
+  const risks = [...effectRisks(effects, new Map(changed), accessOf(steps, role)), ...unassignments];
   const foreseen = { ...resultOf(steps.map(step => [step.name, step.after])), ...done(commands, effects) };
   return { kind: 'differs', state: { commands, risks, effects, devices: seen.devices }, changes, foreseen } as const;
 }
@@ -239,7 +252,8 @@ function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): Over
 async function readNodeRoles(probe: Probe, given: Params, applied: State | undefined): Promise<NodeRoles> {
   const devices = applied?.devices ?? (await readDevices(probe, given.cmsh));
   const names = devices.map(device => device.name);
-  return { devices, roles: await readEffectiveRoles(probe, given.cmsh, names) };
+  const roles = await readEffectiveRoles(probe, given.cmsh, names);
+  return { devices, roles: afterUnassignments(roles, probe.assumed, given.etcd_role) };
 }
 
 /** Unreadable roles are an error only if there is a change to make. */

@@ -104,6 +104,11 @@ export const clusterDescription = Type.Object({
     description:
       'Those of `nodes` that would still run etcd if the two overlays were empty: the role also has another source.',
   }),
+  other_roles: Type.Optional(
+    Type.Record(Type.String(), Type.Array(Type.Object({ from: Type.String(), name: Type.String() })), {
+      description: 'For each of `other_role_nodes`: those sources. `from` is `node`, `category` or `overlay`.',
+    }),
+  ),
   role_hint: Type.Optional(
     Type.String({
       description: 'What to type so that there are no `bound_nodes` and `other_role_nodes`; empty if there are none.',

@@ -6,6 +6,7 @@
       - { name: "{{ site.overlay }}", nodes_absent: ["{{ node }}"] }
       - { name: "{{ site.learners_overlay }}", nodes_absent: ["{{ node }}"] }
       - { name: "{{ site.overlay }}-new-options", nodes_absent: ["{{ node }}"] }
+    unassign_from: ["{{ node }}"]
 
 # BCM stops only what it has started.
 - name: Stop the etcd that was started by hand on {{ node }}

@@ -34,8 +34,9 @@ export function presumedCluster(
     const { id: peerId, url: peerUrl } = peerOn(node) ?? {};
     if (!(isVanished ? lastHosts.includes(name) : hasTrace(node)) || wasRemoved(owner?.memberId ?? '', nodes))
       return [];
-    // A node may be set up to run etcd without having been added.
-    if (isForeign && report && peerId === undefined && peers.every(({ node }) => node !== undefined)) return [];
+    // A node may be set up to run etcd without having been added, or have been added with an address that is not its own.
+    const mayBeUnplaced = peers.some(({ id, node }) => node === undefined && !isStoredAsNew(id, storedCluster));
+    if (isForeign && report && peerId === undefined && !mayBeUnplaced) return [];
     const isDropped = storedCluster?.members.every(({ id }) => id !== owner?.memberId) === true;
     if (owner && isDropped && report?.signs.has('removed')) return [];
     const urls = report?.settings.get('initial-advertise-peer-urls')?.split(',');
@@ -52,7 +53,7 @@ export function presumedCluster(
         role: status?.role ?? storedRole(peerId),
         // The other members use the stored URLs, whatever this one advertises.
         peerUrls:
-          storedCluster?.members.find(({ id }) => id === owner?.memberId)?.peerUrls ??
+          storedCluster?.members.find(({ id }) => id === (owner?.memberId ?? peerId))?.peerUrls ??
           urls ??
           (peerUrl === undefined ? [] : [peerUrl]),
         clientUrls: [],

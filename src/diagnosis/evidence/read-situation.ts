@@ -49,6 +49,7 @@ import { Nodes } from './nodes.ts';
 import { readOlderData, withStoppedCompared } from './older-data.ts';
 import { compareData, readContents, readLocks } from './read-data.ts';
 import { type ClusterReading, lastKnownMembers, placed, readAgreedMembers, readMembers } from './read-members.ts';
+import { checkSpares } from './spares.ts';
 import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
 import { readSurvivorSnapshots } from './survivor-snapshots.ts';
 import { watchMembers } from './watch-members.ts';
@@ -247,12 +248,13 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),
   };
   const situation = await withStoppedCompared(probe, gathered, nodes.databases);
-  const [survivorSnapshots, withData, olderData] = await Promise.all([
+  const [survivorSnapshots, withData, olderData, spares] = await Promise.all([
     readSurvivorSnapshots(probe, situation),
     withSurplus(probe, situation),
     readOlderData(probe, situation, site),
+    checkSpares(probe, situation),
   ]);
-  return { situation: { ...situation, nodes: withData, survivorSnapshots, olderData }, readings, failure };
+  return { situation: { ...situation, ...spares, nodes: withData, survivorSnapshots, olderData }, readings, failure };
 }
 
 /**

@@ -64,10 +64,6 @@ const replace: Remedy = {
     const [replacement] = [...nodesOf(learners), ...(isReusable(member, state, evidence) ? [node] : state.spares)];
     // etcd refuses to add a member while a voter is down.
     if (replacement === undefined || votersOf(others).some(({ health }) => health !== 'healthy')) return undefined;
-    // A new member is started with the platform's list of members, which must be complete.
-    const lacksRole = ({ kind, node: other }: Finding): boolean =>
-      kind === 'outside-overlay' && evidence.nodes.some(({ name, role }) => name === other && role === null);
-    if (state.open.some(lacksRole)) return undefined;
     // The playbook refuses to replace a member that still has data. Here the data are known to be useless, so that
     // check is overridden.
     const hasData = finding.kind === 'data-corrupt' || nodeOfMember(evidence, member)?.report?.data.owner !== undefined;
@@ -141,12 +137,15 @@ const cancelAdd: Remedy = {
 
 const finishRemoval: Remedy = {
   cures: ['removed-member-runs'],
-  propose: finding => ({
-    action: `take etcd off ${finding.node}`,
-    run: { playbook: 'remove-member', inputs: { node: finding.node } },
-    cures: [finding],
-    effect: now => ({ ...now, spares: [...nodesOf([finding]), ...now.spares] }),
-  }),
+  propose(finding, _state, { nodes }) {
+    const freed = nodes.filter(node => node.name === finding.node && isExamined(node)).map(({ name }) => name);
+    return {
+      action: `take etcd off ${finding.node}`,
+      run: { playbook: 'remove-member', inputs: { node: finding.node } },
+      cures: [finding],
+      effect: now => ({ ...now, spares: [...freed, ...now.spares] }),
+    };
+  },
 };
 
 const grow: Remedy = {

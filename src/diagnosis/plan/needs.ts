@@ -1,12 +1,15 @@
 import { isProcedure, refusalOf } from '../../etcd/model/preconditions/procedures.ts';
-import type { StartingState } from '../../etcd/model/preconditions/situation.ts';
+import { NO_INPUTS, type UnmetPrecondition } from '../../etcd/model/preconditions/situation.ts';
+import { nodesNeeding, workOf } from '../../etcd/model/preconditions/work.ts';
 import { assessChange } from '../../etcd/model/quorum-impact.ts';
 import { USUAL_PLATFORM, whyUnsupported } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
+import { commandText } from '../commands.ts';
 import { describeUnread } from '../facts.ts';
-import { effectOf, nodesOf } from '../finding.ts';
+import { effectOf } from '../finding.ts';
 import type { ClusterFact, HostFact } from '../situation.ts';
 import type { Proposal } from './remedy.ts';
+import { simulatedState } from './simulated-nodes.ts';
 import { memberOf, type PlanState } from './state.ts';
 
 /** Explains why the playbook or the guard would refuse a step in the given state, or why the step would do harm. */
@@ -42,6 +45,7 @@ function byPlaybook(proposal: Proposal, state: PlanState, evidence: ClusterEvide
   if (unsupported !== undefined) return unsupported;
   const text = (name: string): string => String(run.inputs?.[name] || '');
   const inputs = {
+    ...NO_INPUTS,
     node: text('node'),
     id: text('id'),
     replacement: text('replacement'),
@@ -49,43 +53,19 @@ function byPlaybook(proposal: Proposal, state: PlanState, evidence: ClusterEvide
     nodes: (text('nodes') || text('node')).split(',').filter(Boolean),
     despite_data: run.inputs?.despite_data === true,
   };
-  return refusalOf(run.playbook, inputs, situationIn(state, evidence))?.reason;
+  const situation = simulatedState(state, evidence);
+  const refusal = refusalOf(run.playbook, inputs, situation);
+  if (refusal) return withRemedy(refusal, evidence);
+  const joining = nodesNeeding(workOf(run.playbook, inputs, situation), 'promote');
+  return joining.map(node => evidence.unfitSpares?.get(node)).find(Boolean);
 }
 
-/**
- * Builds the state against which preconditions are checked. Without a description from the platform, its configuration
- * is assumed to match the current members.
- */
-function situationIn(
-  { cluster, spares }: PlanState,
-  { description, nodes, hashes, overlay = '' }: ClusterEvidence,
-): StartingState {
-  const members = cluster.members.map(member => {
-    const planned = member.peerUrls.length === 0 ? description?.peer_urls[member.node ?? ''] : undefined;
-    // A refusal may name a member, and a name that the member chose itself must never appear in a hint.
-    const name = member.name && (member.node ?? member.id);
-    return { ...member, name, peerUrls: planned === undefined ? member.peerUrls : [planned] };
-  });
-  const placed = nodesOf(members);
-  const urls = members.flatMap(({ node, peerUrls: [url] }) =>
-    node === undefined || url === undefined ? [] : [[node, url]],
-  );
-  const bound = nodes.filter(({ role }) => role && role.from !== 'overlay').map(({ name }) => name);
-  return {
-    ...cluster,
-    members,
-    hashes,
-    site: {
-      overlay,
-      peer_urls: description?.peer_urls ?? Object.fromEntries(urls),
-      nodes: placed,
-      configured_nodes: placed,
-      joining_nodes: [],
-      free_nodes: spares,
-      taken_nodes: description?.taken_nodes ?? [],
-      bound_nodes: description?.bound_nodes ?? bound,
-    },
-  };
+/** These remedies give up no voter, so they can be passed on without the planner's own checks. */
+const HARMLESS = ['cancel-add', 'set-options', 'update-peer-url'];
+
+function withRemedy({ reason, remedies: [remedy] }: UnmetPrecondition, { site }: ClusterEvidence): string {
+  if (!remedy || remedy.command === 'status' || !HARMLESS.includes(remedy.command.playbook)) return reason;
+  return `${reason}. ${remedy.purpose}: ${commandText(remedy.command, site)}`;
 }
 
 function byGuard({ change, run }: Proposal, { cluster }: PlanState): string | undefined {

@@ -12,6 +12,7 @@ import { whyRefused } from './needs.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { REPAIRS } from './repairs.ts';
 import { RESTORES } from './restore.ts';
+import { withRepairedNodes } from './simulated-nodes.ts';
 import { isLost, memberOf, type PlanState, settled, without } from './state.ts';
 
 export interface RepairStep {
@@ -42,7 +43,7 @@ export function plan(start: PlanState, evidence: ClusterEvidence): readonly Repa
     steps.push({ action, command: commandText(typed, evidence.site), run: asData, hint, finding, cures, isLast });
     if (isLast) return steps;
     const cured = without(state, cures);
-    state = settled(effect?.(cured) ?? cured);
+    state = withRepairedNodes(proposal, state, settled(effect?.(cured) ?? cured), evidence);
   }
   const left = inOrder(state.open).filter(({ isImplied }) => !isImplied);
   const all = [...steps, ...left.map(finding => unresolved(finding, state, evidence))];

@@ -1,5 +1,6 @@
 // Remedies that keep all members and their data.
 
+import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { hasOnlyStaleAlarms, isFullOfData, isNear, spaceOf } from '../checks/alarms.ts';
@@ -90,10 +91,26 @@ const start: Remedy = {
   },
 };
 
+/** A renewal would wait in vain for a member that has lost its data. Its successor gets new certificates if it finds none. */
+function discardCertificates(finding: Finding, { nodes, site }: ClusterEvidence): Proposal | undefined {
+  const node = nodes.filter(isExamined).find(({ name }) => name === finding.node);
+  if (!node || platformOf(site.cluster).advice.createCertificate) return undefined;
+  const files = [node.report.certificate, node.report.peerCertificate].flatMap(one => one?.file ?? []);
+  if (files.length === 0) return undefined;
+  return {
+    action: `move the certificates of ${node.name} aside, so that its next member gets new ones`,
+    command: files.map(file => onNode(node, shellCommand(['mv', file, `${file}.old`]))).join(' && '),
+    cures: [finding],
+  };
+}
+
 const renewWrong: Remedy = {
   cures: ['certificate-wrong'],
-  propose(finding, state) {
+  propose(finding, state, evidence) {
     const hasQuorum = state.cluster.linearizable;
+    const isReplaced = hasQuorum && blockersOf(state, finding.memberId).some(one => effectOf(one) === 'lost');
+    const discarding = isReplaced ? discardCertificates(finding, evidence) : undefined;
+    if (discarding) return discarding;
     // The renewal starts the member and waits for it, so nothing else may block the start.
     const isReady = ({ memberId }: Finding): boolean =>
       blockersOf(state, memberId).every(one => one.kind === finding.kind || isStop(one) || effectOf(one) === 'lost');

@@ -1,5 +1,6 @@
 // The simulated state of the cluster after some steps of a plan.
 import { votersOf } from '../../etcd/model/cluster.ts';
+import type { NodeFacts } from '../../etcd/model/node-table.ts';
 import { quorumOf, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { labelOf } from '../checks/check.ts';
 import { tooFewVoters } from '../checks/membership.ts';
@@ -12,6 +13,8 @@ export interface PlanState {
   /** The findings that no step has fixed yet. */
   readonly open: readonly Finding[];
   readonly spares: readonly string[];
+  /** The nodes that earlier steps have put in order, each with its new role if that has changed. */
+  readonly repairedNodes?: ReadonlyMap<string, NodeFacts['role'] | undefined>;
   /** True in the worst-case plan, which assumes that unreachable nodes never come back. */
   readonly givesUp: boolean;
   /** The node whose data, the newest available, were saved by an earlier step. */

@@ -2,7 +2,8 @@
 
 import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { about, type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
-import { failedJoin } from '../checks/member/joining.ts';
+import { failedJoin, misspeltOption } from '../checks/member/joining.ts';
+import { mistypedEntry } from '../checks/member/mistyped-entry.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
 import { applyRules } from './apply.ts';
@@ -17,6 +18,11 @@ export const aboutLearners = (evidence: ClusterEvidence): readonly Finding[] =>
  * would have to be set up from scratch.
  */
 function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
+  const mistyped = mistypedEntry(learner, evidence);
+  if (mistyped !== undefined)
+    return [{ kind: 'learner-unwanted', ...about(learner), text: `${mistyped}, so that learner can't join` }];
+  const misspelt = misspeltOption(nodeOfMember(evidence, learner), evidence);
+  const common = { ...about(learner), evidence: misspelt === undefined ? undefined : [misspelt] };
   const voters = votersOf(evidence.cluster.members).length;
   const faults = faultsOfLearner(learner, evidence);
   const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');
@@ -24,12 +30,12 @@ function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonl
   const label = labelOf(learner);
   if (leadsToThree && isCurable && isExamined(nodeOfMember(evidence, learner))) {
     const text = `${label} is a learner; as a voter, it would bring the cluster ${voters === 2 ? 'to' : 'closer to'} three`;
-    return [...faults, { kind: 'learner-wanted', ...about(learner), text }];
+    return [...faults, { kind: 'learner-wanted', ...common, text }];
   }
   const text = `${label} is a learner that ${isStarted(learner) ? 'was never promoted' : 'never started'}; it keeps other members from being added`;
   // Resuming the run that added it would wait for it in vain.
   const obstacles = evidence.unfinishedRun && !isStarted(learner) ? faults : [];
-  return [...obstacles, { kind: 'learner-unwanted', ...about(learner), text }];
+  return [...obstacles, { kind: 'learner-unwanted', ...common, text }];
 }
 
 function faultsOfLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {

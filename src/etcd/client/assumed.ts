@@ -102,13 +102,13 @@ function dataAfter(changes: readonly Risk[], host: string): boolean | undefined 
 }
 
 /**
- * Returns whether a host would have its member's data after the changes assumed so far. A newly added member gets its
- * data from the others.
+ * Returns whether a host would have its member's data after the changes assumed so far. A member that is added or
+ * promoted gets its data from the others.
  */
 export function assumedData(probe: Pick<Probe, 'assumed'> & HostLocator, host: string): boolean | undefined {
   const addsHost = (risk: Risk): boolean =>
     risk.kind === 'membership' &&
-    risk.change.startsWith('add') &&
+    (risk.change.startsWith('add') || risk.change === 'promote') &&
     (hostOfMember(probe, '', [risk.member.peerUrl ?? '']) ?? risk.member.name) === host;
   const lastAddition = probe.assumed.findLastIndex(addsHost);
   return dataAfter(probe.assumed.slice(lastAddition + 1), host) ?? (lastAddition >= 0 || undefined);

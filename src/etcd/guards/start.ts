@@ -16,6 +16,7 @@ import type { Installation } from '../model/survey/host.ts';
 import { nextStart } from '../model/survey/next-start.ts';
 import { type StartContext, versionRefusals } from './comes-back.ts';
 import { existingCluster } from './existing-cluster.ts';
+import { quotaRefusals } from './learner-quota.ts';
 import { survivorStartRefusals } from './only-copy.ts';
 
 const NEW_CLUSTER = 'new-cluster';
@@ -85,7 +86,10 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
   const settings = answer.value;
   const forcing = forcingSettings(settings).find(one => roleOptions === undefined || !isBcms(one, settings));
   if (forcing) return refusal(`of ${describeForcing(forcing)}`, removeForcing(host, forcing));
-  if (!foundsIfEmpty(probe, start, settings)) return await versionRefusals(host, settings, context);
+  const ofQuota = (await mayBeJoining(context, start, settings))
+    ? await quotaRefusals(probe, host, optionAt(start, settings, 'quota-backend-bytes'))
+    : [];
+  if (!foundsIfEmpty(probe, start, settings)) return [...ofQuota, ...(await versionRefusals(host, settings, context))];
 
   const found = await readStartDirectory(probe, start, settings);
   if ('why' in found) return unseen(found.why);
@@ -102,6 +106,23 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
 /** True for a setting in the files that BCM writes. */
 function isBcms({ file }: Setting, { unit }: HostSettings): boolean {
   return file !== undefined && (file === unit.file || posix.basename(file) === 'cm-etcd.conf');
+}
+
+/** Returns the value that an option has at this start. A role replaces only the settings that BCM has written. */
+function optionAt({ roleOptions }: Start, found: HostSettings, name: string): string | undefined {
+  const written = startSettings(found)?.values.get(name);
+  if (!roleOptions) return written?.value;
+  return parseOptions(roleOptions).get(name) ?? (written && !isBcms(written, found) ? written.value : undefined);
+}
+
+/**
+ * True if this may be the start of a new member. Members that have their data are told apart without reading the
+ * cluster, because they are often started while there is no quorum.
+ */
+async function mayBeJoining({ probe }: StartContext, start: Start, found: HostSettings): Promise<boolean> {
+  if (optionAt(start, found, 'initial-cluster-state') !== 'existing') return false;
+  if (start.roleOptions) return true;
+  return start.checksData && !found.running && !valueIfRead(await readStartDirectory(probe, start, found))?.data;
 }
 
 /** True if this start would bootstrap a new cluster, should the data directory turn out to be empty. */

@@ -1,3 +1,5 @@
+import type { EtcdSettings } from './settings.ts';
+
 /** etcd misbehaves if members differ in these settings. The values are its defaults. */
 export const MUST_AGREE: ReadonlyMap<string, string> = new Map([
   ['--heartbeat-interval', '100'],
@@ -7,3 +9,14 @@ export const MUST_AGREE: ReadonlyMap<string, string> = new Map([
   ['--max-txn-ops', '128'],
   ['--enable-v2', 'false'],
 ]);
+
+/** Returns the limits and timeouts that all `others` share and in which `own` differs, as flags without dashes. */
+export function lackingLimits(own: EtcdSettings, others: readonly EtcdSettings[]): Record<string, string> {
+  const lacking = [...MUST_AGREE].flatMap(([flag, usual]) => {
+    const name = flag.slice('--'.length);
+    const valueIn = ({ values }: EtcdSettings): string => values.get(name)?.value ?? usual;
+    const [value, ...differing] = new Set(others.map(valueIn));
+    return value !== undefined && differing.length === 0 && value !== valueIn(own) ? [[name, value]] : [];
+  });
+  return Object.fromEntries(lacking);
+}

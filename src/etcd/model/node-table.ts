@@ -1,12 +1,12 @@
 // The states in which a node can be, and the steps that lead from each to a voter or to a free node. The preconditions
 // of the membership playbooks, their steps, their goals and `status` all read this table.
-import type { Member } from './cluster.ts';
 
 /** Everything that decides what a node is to its cluster. */
 export interface NodeFacts {
   /**
    * The reason why the platform runs etcd there: under BCM, the members' overlay, the learners' overlay, the trial
-   * overlay of `set-options`, or another source. Elsewhere, an enabled unit or a manifest counts as `members`.
+   * overlay of `set-options`, or another source, such as the device or its category. Elsewhere, an enabled unit or a
+   * manifest counts as `members`.
    */
   readonly role: 'members' | 'learners' | 'trial' | 'other' | 'none' | 'unknown';
   /**
@@ -16,12 +16,19 @@ export interface NodeFacts {
   readonly options: 'joins' | 'founds' | 'differ' | 'unknown';
   /** The node's entry in etcd's member list. An added member has never started. */
   readonly entry: 'none' | 'added-learner' | 'added-voter' | 'learner' | 'voter' | 'unknown';
+  /**
+   * How the entry of an added member compares with the node's own peer URL. It is `wrong` with another port or scheme,
+   * and an `alias` if it only reaches the node by another name or network.
+   */
+  readonly peerUrl: 'fits' | 'alias' | 'wrong';
   /** The owner of the node's data: its own member, a member that was removed, or another cluster. */
   readonly data: 'none' | 'own' | 'removed' | 'foreign' | 'unknown';
   readonly process: 'runs' | 'stopped' | 'unknown';
 }
 
 export type NodeStep =
+  /** Prepares the cluster for the loss of the member: takes a snapshot, and moves the leadership away. */
+  | 'hand-over'
   /** Takes the role away, and stops etcd. */
   | 'stop'
   | 'remove-entry'
@@ -52,8 +59,8 @@ export interface NodeRow {
   readonly toFree: readonly NodeStep[];
 }
 
-const ADD = ['set-data-aside', 'add', 'join', 'give-role', 'promote'] as const;
-const LEAVE = ['stop', 'remove-entry', 'set-data-aside'] as const;
+export const ADD = ['set-data-aside', 'add', 'join', 'give-role', 'promote'] as const;
+export const LEAVE = ['hand-over', 'stop', 'remove-entry', 'set-data-aside'] as const;
 
 const NOT_A_MEMBER = { toVoter: ['stop', ...ADD], toFree: ['stop', 'set-data-aside'] } as const;
 const BEGIN_AGAIN = { toVoter: ['stop', 'remove-entry', ...ADD], toFree: LEAVE } as const;
@@ -110,6 +117,13 @@ export const NODE_TABLE = [
     ...NOT_A_MEMBER,
   },
   {
+    name: 'added with a wrong URL',
+    when: { entry: ADDED, peerUrl: ['wrong'] },
+    text: 'was added with a peer URL that its etcd does not have',
+    article: "section 6.2 gives the node's own address, with the port for peers",
+    ...BEGIN_AGAIN,
+  },
+  {
     name: 'started as new',
     when: { entry: ADDED, data: OLD_DATA, options: ['founds'] },
     text: 'was started with the state `new`',
@@ -131,12 +145,25 @@ export const NODE_TABLE = [
     ...JOIN_AGAIN,
   },
   {
+    name: 'added with another role',
+    when: { entry: ADDED, role: ['other'] },
+    text: "was added, but does not get its role from the learners' overlay",
+    article: 'section 6.3 puts the node into that overlay',
+    ...JOIN_AGAIN,
+  },
+  {
     name: 'added as a voter',
     when: { entry: ['added-voter'] },
     text: 'was added without `--learner`, and has not joined',
     article: 'section 6.2 adds a learner',
     ...BEGIN_AGAIN,
     withoutQuorum: ['join'],
+  },
+  {
+    name: 'added under an alias',
+    when: { entry: ['added-learner'], peerUrl: ['alias'] },
+    text: 'was added under another of its names or addresses than its etcd is set up with, and has not joined',
+    ...BEGIN_AGAIN,
   },
   {
     name: 'added as a learner',
@@ -181,6 +208,13 @@ export const NODE_TABLE = [
     when: { entry: ['voter'], role: ['none'], process: ['stopped'] },
     text: 'is still a voter, but is no longer set up to run etcd',
     article: 'section 5.2 removes such a member, and section 7.2 brings it back',
+    toVoter: ['start', 'give-role'],
+    toFree: LEAVE,
+  },
+  {
+    name: 'stopped in a temporary overlay',
+    when: { entry: ['voter'], role: ['learners', 'trial'], process: ['stopped'] },
+    text: "is a voter whose etcd is stopped, and does not get its role from the members' overlay",
     toVoter: ['start', 'give-role'],
     toFree: LEAVE,
   },
@@ -233,6 +267,7 @@ export function rowOf(facts: NodeFacts): NamedNodeRow {
       when.role?.includes(facts.role),
       when.options?.includes(facts.options),
       when.entry?.includes(facts.entry),
+      when.peerUrl?.includes(facts.peerUrl),
       when.data?.includes(facts.data),
       when.process?.includes(facts.process),
     ].every(isAmong => isAmong !== false);
@@ -242,34 +277,4 @@ export function rowOf(facts: NodeFacts): NamedNodeRow {
 /** Describes the state of a node in a sentence. The vendor's article is about BCM, so only there is it cited. */
 export function describeNode(node: string, { text, article }: NodeRow, citesArticle: boolean): string {
   return citesArticle && article !== undefined ? `${node} ${text}; ${article}` : `${node} ${text}`;
-}
-
-export function entryOf(member: Pick<Member, 'name' | 'role'> | undefined): NodeFacts['entry'] {
-  if (!member) return 'none';
-  return member.name === '' ? `added-${member.role}` : member.role;
-}
-
-/** The facts that were read on the node itself. */
-export interface HostReading {
-  /** The IDs in its write-ahead log, if it has one. */
-  readonly owner: { readonly clusterId: string; readonly memberId: string } | undefined;
-  readonly runs: boolean;
-  /** Its `--initial-cluster-state`. */
-  readonly initialState: string | undefined;
-}
-
-/** Returns the facts that a node itself shows. `host` is undefined if it could not be read. */
-export function factsOnHost(
-  host: HostReading | undefined,
-  expected: { readonly clusterId: string; readonly memberId: string | undefined },
-): Pick<NodeFacts, 'options' | 'data' | 'process'> {
-  if (!host) return { options: 'unknown', data: 'unknown', process: 'unknown' };
-  const { owner, runs, initialState } = host;
-  const started = {
-    options: initialState === 'existing' ? 'joins' : 'founds',
-    process: runs ? 'runs' : 'stopped',
-  } as const;
-  if (!owner) return { ...started, data: 'none' };
-  if (owner.clusterId !== expected.clusterId) return { ...started, data: 'foreign' };
-  return { ...started, data: owner.memberId === expected.memberId ? 'own' : 'removed' };
 }

@@ -70,7 +70,8 @@ export interface Effects {
   readonly roleOptions: Readonly<Record<string, readonly string[]>>;
 }
 
-export function effectsOf(before: KnownOverlays, after: KnownOverlays, seen: NodeRoles, role: string): Effects {
+/** `remainingRoles` are the nodes' roles without those that the same change takes off their devices. */
+export function effectsOf(before: KnownOverlays, after: KnownOverlays, seen: NodeRoles, role: string, remainingRoles = seen.roles): Effects {
   const start: string[] = [];
   const stop: string[] = [];
   const changed: string[] = [];
@@ -79,7 +80,7 @@ export function effectsOf(before: KnownOverlays, after: KnownOverlays, seen: Nod
   const clusters = new Set<string>();
   const assignments = seen.devices.map(device => {
     const was = assignmentOn(device, before, seen, role);
-    const is = assignmentOn(device, after, seen, role);
+    const is = assignmentOn(device, after, { ...seen, roles: remainingRoles }, role);
     if (was === undefined && is !== undefined && is.etcdCluster !== undefined) clusters.add(is.etcdCluster);
     return { device, was, is };
   });

@@ -6,9 +6,6 @@ import { accessOf, undecidedCluster } from '../../etcd/client/access.ts';
 import { comparableHashes, readHashes } from '../../etcd/client/hashes.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import type { MemberHash } from '../../etcd/model/cluster.ts';
-import { describeNode } from '../../etcd/model/node-table.ts';
-import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
-import { stateOf } from '../../etcd/model/preconditions/node-states.ts';
 import {
   beginsWithoutQuorum,
   comparesData,
@@ -18,14 +15,7 @@ import {
   refusalOf,
   takesAnyData,
 } from '../../etcd/model/preconditions/procedures.ts';
-import {
-  differingVoters,
-  type Inputs,
-  labelOf,
-  NO_INPUTS,
-  type StartingState,
-} from '../../etcd/model/preconditions/situation.ts';
-import { workOf } from '../../etcd/model/preconditions/work.ts';
+import { NO_INPUTS, type StartingState } from '../../etcd/model/preconditions/situation.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
@@ -33,7 +23,7 @@ import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '..
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
 import { requireNoOlderData } from './older-data.ts';
-import { nodesWithOtherKeys, withNodesRead } from './read-nodes.ts';
+import { withNodesRead } from './read-nodes.ts';
 import {
   failureOf,
   findings,
@@ -44,6 +34,7 @@ import {
   siteSchema,
   situationOf,
 } from './situation.ts';
+import { workResult, workSchema } from './work-result.ts';
 
 const input = (of: string) => Type.String({ default: '', description: `The input of ${of}.` });
 const flag = (description: string) => Type.Boolean({ default: false, description });
@@ -85,41 +76,10 @@ const params = Type.Object(
 
 const nodes = (description: string) => Type.Array(Type.String(), { description });
 
-const cleanUp = Type.Object({
-  node: Type.String(),
-  state: Type.String({ description: 'The name of its state.' }),
-  text: Type.String({ description: 'Its state, in a sentence.' }),
-  steps: Type.Array(Type.String(), {
-    description: 'The steps that make it a voter, such as `stop` and `remove-entry`.',
-  }),
-});
-
 const returns = Type.Object({
   ...statusProperties,
   ...findings,
-  to_clean: Type.Array(cleanUp, {
-    description: 'The nodes on which a wrong or half-done attempt is cleaned up first.',
-  }),
-  to_settle: nodes("The other voters that must leave the learners' overlay first."),
-  to_join: Type.Array(cleanUp, {
-    description: 'For `start-member`: the voter that must join empty, if there is no quorum without it.',
-  }),
-  with_other_keys: nodes('The nodes to be stopped on which etcd runs as another cluster that may have keys.'),
-  member_urls: Type.Record(Type.String(), Type.String(), { description: 'By node: the peer URL of its member.' }),
-  initial_cluster: nodes('For `to_join`: the members as `NAME=PEER_URL`.'),
-  running_nodes: nodes('The named nodes on which etcd runs, although they have no healthy member.'),
-  to_add: nodes('The nodes whose addition is still to be made, or to be completed.'),
-  to_fill: nodes('The nodes that will get a new copy of the database.'),
-  unlisted: nodes('Those of `to_fill` that have no member yet.'),
-  to_remove: nodes('The nodes to take etcd off.'),
-  unplaced_url: Type.String({
-    description: 'The peer URL of the member to remove, if the inventory does not have its host.',
-  }),
-  gone: nodes('The nodes and member IDs that must be gone at the end.'),
-  has_stopped_voter: Type.Boolean({ description: 'True if an earlier run has stopped a voter on purpose.' }),
-  data_differ: Type.Boolean({
-    description: 'For `remove-member` and `cancel-add`: true if the voters that stay already hold different data.',
-  }),
+  ...workSchema.properties,
   leader_last: nodes('`nodes`, or else the nodes of all members, with the leader last.'),
   db_size: Type.Integer({ description: 'The size of the largest database, in bytes.' }),
   revision: Type.Integer({ description: 'The newest revision.' }),
@@ -208,7 +168,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     return {
       ...status,
       ...findingsOf(probe, status, site),
-      ...(await workResult(probe, given, situation)),
+      ...(await workResult(probe, given.of, { ...NO_INPUTS, ...given }, situation)),
       leader_last: leaderLast(given, status, site),
       db_size: Math.max(0, ...status.members.map(({ db_size }) => db_size)),
       revision: Math.max(0, ...status.members.map(({ revision }) => revision)),
@@ -258,47 +218,6 @@ function storedData({
   const dataClusterIds = Object.fromEntries(cluster_ids.map((id, i) => [wanted[i] ?? '', id]));
   if (!restore || restore.finished) return { dataClusterIds };
   return { dataClusterIds, unfinishedRestore: { ...restore, clusterId: restore.cluster_id } };
-}
-
-async function workResult(probe: Probe, params: Params, situation: StartingState) {
-  const { of } = params;
-  const given: Inputs = { ...NO_INPUTS, ...params };
-  const work = workOf(of, given, situation);
-  const { toClean, toSettle, toAdd, toFill, unlisted, toRemove, toJoin, hasStoppedVoter } = work;
-  const described = (node: string, steps: 'toVoter' | 'withoutQuorum') => {
-    const state = stateOf(node, situation);
-    const text = describeNode(node, state, platformOf(probe.cluster).traits.has_head_node);
-    return { node, state: state.name, text, steps: [...(state[steps] ?? [])] };
-  };
-  const leaving = of === 'remove-member' || of === 'cancel-add' ? membersMeant(given, situation) : [];
-  const unplaced = toRemove.length === 0 ? leaving[0] : undefined;
-  return {
-    to_clean: toClean.map(node => described(node, 'toVoter')),
-    to_settle: [...toSettle],
-    to_join: toJoin.map(node => described(node, 'withoutQuorum')),
-    with_other_keys: await nodesWithOtherKeys(probe, [...toClean, ...toRemove, ...toJoin], situation),
-    member_urls: Object.fromEntries(
-      situation.members.map(member => [labelOf(member, situation), member.peerUrls[0] ?? '']),
-    ),
-    initial_cluster: toJoin.length > 0 ? initialClusterOf(situation) : [],
-    running_nodes: [...(situation.hosts ?? [])].flatMap(([node, { runs }]) => (runs ? [node] : [])),
-    to_add: [...toAdd],
-    to_fill: [...toFill],
-    unlisted: [...unlisted],
-    to_remove: [...toRemove],
-    unplaced_url: unplaced?.peerUrls[0] ?? '',
-    gone: [...toRemove.filter(node => !toAdd.includes(node)), ...leaving.map(({ id }) => id)],
-    has_stopped_voter: hasStoppedVoter,
-    data_differ: differingVoters(situation, leaving[0]).length > 0,
-  };
-}
-
-/** etcd checks only the joining member's own name, so the names that the platform knows are enough. */
-function initialClusterOf(situation: StartingState): string[] {
-  return situation.members.flatMap(member => {
-    const node = labelOf(member, situation);
-    return member.peerUrls.map(url => `${situation.site.member_names?.[node] ?? node}=${url}`);
-  });
 }
 
 function leaderLast(

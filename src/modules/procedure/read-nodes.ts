@@ -6,12 +6,12 @@ import { reachableHosts } from '../../etcd/client/ask-hosts.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
-import { readInstallation, startSettings } from '../../etcd/client/survey/member-data.ts';
+import { readInstallation } from '../../etcd/client/survey/member-data.ts';
 import { readStoredCluster, surveyHosts } from '../../etcd/client/survey/survey.ts';
-import type { HostReading } from '../../etcd/model/node-table.ts';
 import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
 import type { Procedure } from '../../etcd/model/preconditions/procedures.ts';
 import {
+  type HostReading,
   type Inputs,
   labelOf,
   memberOn,
@@ -20,10 +20,14 @@ import {
 } from '../../etcd/model/preconditions/situation.ts';
 import { groupClusters, isEmpty } from '../../etcd/model/survey/clusters.ts';
 import type { Installation } from '../../etcd/model/survey/host.ts';
-import { readLackingLimits } from '../../facts/members-limits.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
-type Given = Pick<Inputs, 'node' | 'nodes' | 'id' | 'replacement' | 'from' | 'to'> & { readonly of: Procedure };
+type NodeInputs = Pick<Inputs, 'node' | 'nodes' | 'id' | 'replacement' | 'from' | 'to'>;
+
+export function namedNodes(given: NodeInputs, situation: StartingState): string[] {
+  const byId = given.id === '' ? [] : membersMeant(given, situation).map(member => labelOf(member, situation));
+  return [...new Set([given.node, ...given.nodes, given.replacement, given.from, given.to, ...byId])].filter(Boolean);
+}
 
 /** The procedures that clean up their nodes. */
 const CLEANING: readonly Procedure[] = [
@@ -41,45 +45,29 @@ const CLEANING: readonly Procedure[] = [
  */
 export async function withNodesRead(
   probe: Probe,
-  given: Given,
+  given: NodeInputs & { readonly of: Procedure },
   listed: StartingState,
   via: readonly string[] | undefined,
 ): Promise<StartingState> {
   const startsWithoutQuorum = given.of === 'start-member' && !listed.linearizable;
   if (probe.assumed.length > 0 || !(CLEANING.includes(given.of) || startsWithoutQuorum)) return listed;
   const situation = listed.members.length > 0 ? listed : await withStoredMembers(probe, listed, via);
-  const byId = given.id === '' ? [] : membersMeant(given, situation).map(member => labelOf(member, situation));
-  const named = new Set([given.node, ...given.nodes, given.replacement, given.from, given.to, ...byId]);
-  const nodes = [...named].filter(
-    node => probe.hostAt(node) === node && memberOn(node, situation)?.health !== 'healthy',
-  );
-  const [installations, lackingOptions] = await Promise.all([
-    readInstallations(probe, nodes),
-    compareOptions(probe, [...named], situation),
+  const isHealthy = (node: string): boolean => memberOn(node, situation)?.health === 'healthy';
+  const isKnown = (node: string): boolean => probe.hostAt(node) === node;
+  const named = namedNodes(given, situation).filter(isKnown);
+  const comparesOptions = named.some(isHealthy) && !platformOf(probe.cluster).traits.writes_settings;
+  const compared = comparesOptions ? [...new Set([...named, ...voterLabels(situation).filter(isKnown)])] : [];
+  const [installations, ofHealthy] = await Promise.all([
+    readInstallations(probe, named.filter(node => !isHealthy(node))),
+    Promise.all(reachableHosts(probe, compared.filter(isHealthy)).map(node => readHealthyMember(probe, node))),
   ]);
-  return {
-    ...situation,
-    lackingOptions,
-    hosts: new Map([...installations].map(([node, found]) => [node, readingOf(found)])),
-  };
+  const ofOthers = [...installations].map(([node, found]) => [node, readingOf(found)] as const);
+  return { ...situation, hosts: new Map([...ofOthers, ...ofHealthy]) };
 }
 
-/** Compares the healthy members on `nodes` with the other voters. If the platform writes the settings, the role decides. */
-async function compareOptions(
-  probe: Probe,
-  nodes: readonly string[],
-  situation: StartingState,
-): Promise<StartingState['lackingOptions']> {
-  if (platformOf(probe.cluster).traits.writes_settings) return undefined;
-  const isHealthy = (node: string): boolean =>
-    probe.hostAt(node) === node && memberOn(node, situation)?.health === 'healthy';
-  const voters = voterLabels(situation).filter(isHealthy);
-  const comparisons = reachableHosts(probe, nodes.filter(isHealthy)).map(async node => {
-    const own = (await orNothing(() => readSettings(otherHost(probe, node))))?.running;
-    const others = voters.filter(voter => voter !== node);
-    return [node, own ? await readLackingLimits(probe, own, others) : {}] as const;
-  });
-  return new Map((await Promise.all(comparisons)).filter(([, lacking]) => Object.keys(lacking).length > 0));
+async function readHealthyMember(probe: Probe, node: string): Promise<readonly [string, HostReading]> {
+  const settings = await orNothing(() => readSettings(otherHost(probe, node)));
+  return [node, { owner: undefined, runs: true, settings }];
 }
 
 /** From version 3.5 on, etcd lists its members only with a quorum. */
@@ -108,8 +96,7 @@ export async function readInstallations(
 
 function readingOf({ settings, data }: Installation): HostReading {
   const runs = settings.running !== undefined || settings.unit.state === 'activating';
-  const initialState = startSettings(settings)?.values.get('initial-cluster-state')?.value;
-  return { owner: data, runs, initialState };
+  return { owner: data, runs, settings };
 }
 
 /** Returns those of `nodes` on which etcd runs as another cluster, unless that cluster is proven to be empty. */

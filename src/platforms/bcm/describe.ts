@@ -5,6 +5,7 @@ import type { Probe } from '../../core/host.ts';
 import { parseOptions } from '../../etcd/model/settings.ts';
 import type { Layout, Overrides } from '../description.ts';
 import { repeatedInputs } from '../description.ts';
+import { afterUnassignments } from './device-role.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
 import { CLUSTER_FLAGS, readEtcdClusterObject } from './etcd-cluster.ts';
 import { withEtcdAddresses } from './etcd-network.ts';
@@ -58,11 +59,12 @@ export async function describeOverlays(probe: Probe, cluster: EtcdCluster, overr
 
 async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Promise<Layout> {
   const devices = await readDevices(probe, given.cmsh);
-  const roles = await readEffectiveRoles(
+  const present = await readEffectiveRoles(
     probe,
     given.cmsh,
     devices.map(device => device.name),
   );
+  const roles = afterUnassignments(present, probe.assumed, 'Etcd::Host');
   const reader = new RoleReader(probe, given.cmsh);
   const nodeRoles = await Promise.all(
     devices.map(async device => await roleOn(device, roles.get(device.name) ?? [], reader)),
@@ -109,8 +111,10 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   const certificate = role.certificate || shared.certificate;
   // The two flags must fit each other, so they cannot be changed in different places.
   const isOverridden = [...CLUSTER_FLAGS.keys()].some(flag => roleFlags.has(flag));
-  const otherRoles = nodes.flatMap(node => roles.get(node)?.filter(isOtherSource) ?? []);
-  const others = new Map(otherRoles.map(({ from, source: name }) => [`${from} ${name}`, { from, name }]));
+  const otherSourcesOf = (node: string): RoleSource[] =>
+    (roles.get(node) ?? []).filter(isOtherSource).map(({ from, source: name }) => ({ from, name }));
+  const withOtherRole = nodes.filter(node => otherSourcesOf(node).length > 0);
+  const others = new Map(nodes.flatMap(otherSourcesOf).map(source => [`${source.from} ${source.name}`, source]));
   const differing = unlike.flatMap(({ source }) =>
     source && others.has(`${source.from} ${source.name}`) ? [source] : [],
   );
@@ -149,7 +153,8 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
       (own?.advertisePeerUrls ?? []).map(url => urlOn(url, device).replace(/(?<!\d)\d+$/, '')),
     ),
     bound_nodes: bound,
-    other_role_nodes: nodes.filter(node => roles.get(node)?.some(isOtherSource)),
+    other_role_nodes: withOtherRole,
+    other_roles: Object.fromEntries(withOtherRole.map(node => [node, otherSourcesOf(node)])),
     role_hint: roleHint({ overlay, unnamed: bound, others: [...others.values()], differing }),
   };
 }

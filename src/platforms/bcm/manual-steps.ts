@@ -13,10 +13,11 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
       command: 'systemctl restart cmd',
       hint: 'Restart it. If it does not start: journalctl -u cmd -n 50',
     },
-    stop: node =>
-      node.role?.from === 'overlay'
-        ? cmsh(`configurationoverlay; use ${node.role.name}; removefrom nodes ${node.name}; commit`)
-        : onNode(node, 'systemctl stop etcd'),
+    stop(node) {
+      if (node.role?.from === 'node') return cmsh(`device; use ${node.name}; roles; unassign etcd::host; commit`);
+      if (node.role?.from !== 'overlay') return onNode(node, 'systemctl stop etcd');
+      return cmsh(`configurationoverlay; use ${node.role.name}; removefrom nodes ${node.name}; commit`);
+    },
     unmask: node => onNode(node, 'systemctl unmask etcd'),
     spareDiskAtBoot: node => cmsh(`device; use ${node.name}; set nextinstallmode NOSYNC; commit`),
     restoreUnit: node => ({

@@ -4,12 +4,13 @@ import { NODE_TABLE, type NodeFacts, rowOf } from '../../../src/etcd/model/node-
 const ROLES = ['members', 'learners', 'trial', 'other', 'none', 'unknown'] as const;
 const OPTIONS = ['joins', 'founds', 'differ', 'unknown'] as const;
 const ENTRIES = ['none', 'added-learner', 'added-voter', 'learner', 'voter', 'unknown'] as const;
+const URLS = ['fits', 'alias', 'wrong'] as const;
 const DATA = ['none', 'own', 'removed', 'foreign', 'unknown'] as const;
 const PROCESSES = ['runs', 'stopped', 'unknown'] as const;
 
 const states: readonly NodeFacts[] = ROLES.flatMap(role =>
   OPTIONS.flatMap(options =>
-    ENTRIES.flatMap(entry => DATA.flatMap(data => PROCESSES.map(process => ({ role, options, entry, data, process })))),
+    ENTRIES.flatMap(entry => DATA.flatMap(data => PROCESSES.flatMap(process => URLS.map(peerUrl => ({ role, options, entry, peerUrl, data, process }))))),
   ),
 );
 
@@ -37,7 +38,7 @@ test('no member is started on the data of another member or cluster', () => {
 
 test('data are moved aside only after a running etcd was stopped', () => {
   const movesOpenData = (facts: NodeFacts): boolean =>
-    [rowOf(facts).toVoter, rowOf(facts).toFree].some(steps => steps.includes('set-data-aside') && steps[0] !== 'stop');
+    [rowOf(facts).toVoter, rowOf(facts).toFree].some(steps => steps.includes('set-data-aside') && !steps.slice(0, steps.indexOf('set-data-aside')).includes('stop'));
   expect(breaking(facts => facts.process !== 'runs' || !movesOpenData(facts))).toEqual([]);
 });
 

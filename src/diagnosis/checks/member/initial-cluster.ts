@@ -7,6 +7,7 @@ import type { Finding } from '../../finding.ts';
 import type { NodeState, PlacedCluster, PlacedMember } from '../../situation.ts';
 import { about, type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined } from '../check.ts';
 import { wrongPeerUrl } from '../peer-url.ts';
+import { mistypedEntry } from './mistyped-entry.ts';
 
 const IS_TURNED_AWAY = /validating peerURLs|initial cluster/;
 
@@ -33,9 +34,9 @@ export function wrongInitialCluster(
   const written = settings.values.get('initial-cluster')?.value ?? '';
   const discovery = [...settings.values.keys()].filter(name => name.startsWith('discovery')).map(name => `--${name}`);
   // If a member is registered with a wrong URL, that is what must be corrected, and not be copied.
-  const isMisregistered = examinedMembers(evidence).some(
-    other => other.member !== member && wrongPeerUrl(other.member, other.node),
-  );
+  const isMisregistered =
+    examinedMembers(evidence).some(other => other.member !== member && wrongPeerUrl(other.member, other.node)) ||
+    cluster.members.some(other => mistypedEntry(other, evidence));
   if (listsTheMembers(settings, cluster) || isMisregistered) return [];
   // These two characters separate the parts of the list.
   const name = /[,=]/.test(settings.name) ? node.name : settings.name;

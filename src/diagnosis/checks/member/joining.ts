@@ -1,6 +1,8 @@
 // Explains why a member that was added has not joined the cluster.
 
 import { isStarted, votersOf } from '../../../etcd/model/cluster.ts';
+import { isFlag } from '../../../etcd/model/flags.ts';
+import { parseOptions } from '../../../etcd/model/settings.ts';
 import { dataFaultIn } from '../../../facts/host/log/node-log.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { etcdCommands, manualSteps, onNode } from '../../commands.ts';
@@ -21,6 +23,7 @@ import { currentSigns, isRepairedSince } from '../obstacles.ts';
 import { isRegisteredOnLoopback } from '../peer-url.ts';
 import { MANY_FAILURES } from '../threats.ts';
 import { isSetToJoin, wrongInitialCluster } from './initial-cluster.ts';
+import { mistypedEntry } from './mistyped-entry.ts';
 import { restartCommand } from './process.ts';
 import { crashes } from './running.ts';
 import { LAUNCH_MS } from './stopped.ts';
@@ -31,6 +34,8 @@ export function whyNotJoined(
   node: NodeState | undefined,
   evidence: ClusterEvidence,
 ): readonly Finding[] {
+  const mistyped = mistypedEntry(member, evidence);
+  if (mistyped !== undefined) return [{ kind: 'voter-never-started', text: `${mistyped}, so that voter can't join` }];
   if (node && needsCleanUp(node, evidence)) return neverStarted(member, node, evidence);
   if (node?.report?.unit.hasProcess) return wrongInitialCluster(member, node, evidence);
   const pending = aboutToJoin(member, node, evidence);
@@ -40,10 +45,10 @@ export function whyNotJoined(
   return [...faults, ...neverStarted(member, node, evidence)];
 }
 
-/** True if the node has the data of another cluster or member. Its failures follow from those, and end with a clean-up. */
+/** True if the node has the data of another cluster or member, or a role on its device. A clean-up ends its failures. */
 function needsCleanUp(node: NodeState, evidence: ClusterEvidence): boolean {
   const { name } = stateOf(node, evidence);
-  return name === 'started as new' || name === 'added on old data';
+  return name === 'started as new' || name === 'added on old data' || node.role?.from === 'node';
 }
 
 /**
@@ -74,7 +79,7 @@ function neverStarted(
     ];
   if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
     return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
-  if (!node || !isJoining(node) || needsCleanUp(node, evidence))
+  if (!node || !isJoining(node) || needsCleanUp(node, evidence) || misspeltOption(node, evidence))
     return [
       {
         kind: 'voter-not-joined',
@@ -129,13 +134,23 @@ function endsWithCleanUp(node: ExaminedNode, evidence: ClusterEvidence): boolean
   return role === null || fault === 'removed' || fault === 'data-gone' || needsCleanUp(node, evidence);
 }
 
+/** Describes an option of the learners' overlay that etcd does not know, if the playbooks would drop it. */
+export function misspeltOption(node: NodeState | undefined, { description }: ClusterEvidence): string | undefined {
+  if (!node || !description || !isJoining(node)) return undefined;
+  const kept = parseOptions(description.learner_options ?? description.options);
+  const [name] = [...(node.report?.host?.nextStart?.values ?? [])].flatMap(([flag, { form }]) =>
+    form === 'flag' && !isFlag(flag) && !kept.has(flag) ? [flag] : [],
+  );
+  return name && `etcd on ${node.name} does not know the option --${name} of ${node.role?.name}; the playbooks drop it`;
+}
+
 /** Explains why a new member fails, if its etcd was started at all. It would fail again if it were only added again. */
 export function failedJoin(
   member: PlacedMember,
   node: NodeState | undefined,
   evidence: ClusterEvidence,
 ): readonly Finding[] {
-  if (isExamined(node) && endsWithCleanUp(node, evidence)) return [];
+  if ((isExamined(node) && endsWithCleanUp(node, evidence)) || misspeltOption(node, evidence)) return [];
   const ofSettings = wrongInitialCluster(member, node, evidence);
   // Without a quorum, a new member may fail only because the others do not answer.
   if (ofSettings.length > 0 || !isExamined(node) || !evidence.cluster.linearizable) return ofSettings;

@@ -1,10 +1,12 @@
 // The rules about clusters whose head node decides where etcd runs, as that of BCM does with its overlays.
 
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
+import { strayCategoryOf } from '../../../etcd/model/preconditions/roles.ts';
 import { parseOptions } from '../../../etcd/model/settings.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import type { ClusterEvidence, ExaminedNode } from '../../checks/check.ts';
 import { describeState, stateOf } from '../../checks/node-states.ts';
+import { startingStateOf } from '../../checks/starting-state.ts';
 import { manualSteps } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { MemberCopy } from '../../situation.ts';
@@ -22,6 +24,22 @@ export const DAEMON_DOWN: ClusterRule = {
     const { name = 'the platform', command, hint } = manualSteps(site).daemon ?? {};
     const text = `${name} does not answer, so no playbook can run, and the nodes are the last known ones: ${platformProblem}`;
     return { kind: 'platform-down', text, command, hint };
+  },
+};
+
+export const ROLE_ON_CATEGORY: ClusterRule = {
+  id: 'membership/category',
+  check: 'membership',
+  kinds: ['role-on-category'],
+  when: 'A category gives the role that runs etcd to nodes on which no member has joined.',
+  needs: ['role'],
+  explains: { kinds: ['cluster-apart', 'removed-member-runs', 'option-wrong', 'cannot-start'] },
+  find(evidence) {
+    const state = startingStateOf(evidence);
+    const [stray] = state.site.bound_nodes.flatMap(node => strayCategoryOf(node, state) ?? []);
+    if (!stray) return undefined;
+    const hint = "Take the role off the category. A new member gets it from the learners' overlay";
+    return { kind: 'role-on-category', text: stray.text, concerns: stray.nodes, command: stray.command, hint, isLast: true };
   },
 };
 
@@ -67,7 +85,7 @@ export const OUTSIDE_OVERLAY = serving({
   kinds: ['outside-overlay'],
   when: "A voter serves, but its node lacks the role that runs etcd, or has it from the learners' or a trial overlay.",
   needs: ['role'],
-  applies: ({ node, evidence }) => stateOf(node, evidence).toVoter.includes('give-role'),
+  applies: ({ node, evidence }) => node.role !== undefined && stateOf(node, evidence).toVoter.includes('give-role'),
   find: ({ node, evidence }) => ({ kind: 'outside-overlay', text: describeState(node, evidence) }),
 });
 

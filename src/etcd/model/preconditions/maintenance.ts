@@ -1,10 +1,10 @@
 // The preconditions of the procedures that keep the members as they are, or replace the whole cluster.
 import { hasPeerUrl, learnersOf } from '../cluster.ts';
+import { needsNamedNode } from './roles.ts';
 import {
   addition,
   needsFreeNodes,
   needsMember,
-  needsNamedNode,
   needsOddNumber,
   needsQuorum,
   needsRoomFor,

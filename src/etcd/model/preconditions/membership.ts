@@ -2,6 +2,7 @@
 
 import { votersOf } from '../cluster.ts';
 import { isFinishedVoter, isPartlyRemoved, stateOf } from './node-states.ts';
+import { needsNamedNode, needsRemovableRole } from './roles.ts';
 import {
   needsAnotherVoter,
   needsEqualData,
@@ -9,7 +10,6 @@ import {
   needsHealthyVoters,
   needsMember,
   needsMembersOptions,
-  needsNamedNode,
   needsNewVoter,
   needsNoAlarm,
   needsOddNumber,
@@ -46,6 +46,8 @@ function* needsSoundCluster(nodes: readonly string[], situation: StartingState):
   yield* needsHealthyVoters(situation, neverStarted);
   yield* needsEqualData(situation);
   yield* needsMembersOptions(nodes, situation);
+  const silent = nodes.filter(node => isSilent(node, situation) && !isVoter(node, situation));
+  if (silent.length > 0) yield refusal(`no answer from ${listOf(silent)}`, SEE_STATUS);
 }
 
 export function* addMember({ node, even }: Pick<Inputs, 'node' | 'even'>, situation: StartingState): Refusals {
@@ -121,7 +123,7 @@ function* needsOneMember(playbook: string, inputs: MemberInputs, situation: Star
 export function* removeMember(inputs: MemberInputs, situation: StartingState): Refusals {
   yield* needsOneMember('remove-member', inputs, situation);
   yield* needsAnotherVoter(membersMeant(inputs, situation)[0], situation);
-  yield* needsNamedNode(nodeMeant(inputs, situation) ?? '', situation);
+  yield* needsRemovableRole(nodeMeant(inputs, situation) ?? '', situation);
 }
 
 export function* cancelAdd(inputs: MemberInputs, situation: StartingState): Refusals {
@@ -133,7 +135,7 @@ export function* cancelAdd(inputs: MemberInputs, situation: StartingState): Refu
       `${labelOf(voter, situation)} is already a voter`,
       run('To remove it', 'remove-member', { node, id }),
     );
-  yield* needsNamedNode(nodeMeant(inputs, situation) ?? '', situation);
+  yield* needsRemovableRole(nodeMeant(inputs, situation) ?? '', situation);
 }
 
 /** True for a node without a member whose state shows that it had one, or was about to get one. */
@@ -150,7 +152,7 @@ export function* replaceFailedMember(
   const onSpare = (spare: string) =>
     run(`To use ${spare}`, 'replace-failed-member', { node, replacement: spare, despite_data });
   yield* needsFreeNodes([replacement], situation);
-  yield* needsNamedNode(node, situation);
+  yield* needsRemovableRole(node, situation);
   yield* needsQuorum(situation);
   yield* needsNoAlarm(situation);
   if (!isHalfDone(node, situation)) yield* needsMember(node, situation, replacement);
@@ -193,7 +195,7 @@ export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situat
       run('To reinstall that node', 'replace-online-member', { node: from }),
     );
   yield* needsFreeNodes([to], situation);
-  yield* needsNamedNode(from, situation);
+  yield* needsRemovableRole(from, situation);
   yield* needsQuorum(situation);
   const isUnderWay = situation.isRepeated || isPartlyRemoved(from, situation);
   if (!memberOn(from, situation) && memberOn(to, situation) && !isUnderWay)

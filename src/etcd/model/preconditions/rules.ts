@@ -1,9 +1,11 @@
 // The preconditions that several procedures share.
 
+import { addressesIn } from '../../../core/survey/placement.ts';
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../cluster.ts';
-import { describeNode } from '../node-table.ts';
+import { describeNode, type NodeStep } from '../node-table.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
-import { isFinishedVoter, stateOf } from './node-states.ts';
+import { isFinishedVoter, lackingOptions, readNode, stateOf } from './node-states.ts';
+import { needsRemovableRole } from './roles.ts';
 import {
   differingVoters,
   isVoter,
@@ -62,7 +64,7 @@ export function* needsEqualData(situation: StartingState, leaving?: PlacedMember
 /** Of two voters that differ from each other, the one that is named last is taken for the new one. */
 export function* needsMembersOptions(nodes: readonly string[], situation: StartingState): Refusals {
   for (const node of nodes.filter(one => isVoter(one, situation)).toReversed()) {
-    const lacking = situation.lackingOptions?.get(node);
+    const lacking = lackingOptions(node, situation);
     if (!lacking) continue;
     const flags = Object.entries(lacking).map(([name, value]) => `--${name}=${value}`);
     yield refusal(
@@ -89,17 +91,6 @@ export function* needsOddNumber(nodes: readonly string[]): Refusals {
     yield refusal(
       `${length} members tolerate no more failures than ${length - 1}; name an odd number of different nodes`,
     );
-}
-
-/**
- * Refuses a node that also gets the etcd role in another way, such as through its category. Taking it out of the
- * overlay would not stop its etcd.
- */
-export function* needsNamedNode(node: string, { site }: StartingState): Refusals {
-  const { bound_nodes, other_role_nodes = [], overlay, role_hint } = site;
-  if (![...bound_nodes, ...other_role_nodes].includes(node)) return;
-  const reason = `${node} gets the etcd role from its category, as a head node or by direct assignment, so it cannot be taken out of ${overlay} alone`;
-  yield refusal(role_hint ? `${reason}; ${role_hint}` : reason);
 }
 
 export function* needsAnotherVoter(leaving: PlacedMember | undefined, situation: StartingState): Refusals {
@@ -163,7 +154,13 @@ export function* needsNewVoter(
  * from the platform's.
  */
 export function* needsRoomFor(joining: readonly string[], situation: StartingState, leaving = ''): Refusals {
-  const { members, site } = situation;
+  const { site } = situation;
+  const needing = (step: NodeStep) => joining.filter(node => stateOf(node, situation).toVoter.includes(step));
+  for (const node of needing('stop')) yield* needsRemovableRole(node, situation);
+  if (needing('join').length > 0) yield* needsPeerAddress(situation);
+  // The procedure replaces these entries.
+  const unfit = joining.filter(node => readNode(node, situation).peerUrl !== 'fits');
+  const members = situation.members.filter(member => !unfit.some(node => memberOn(node, situation) === member));
   for (const member of members.filter(one => one.role === 'learner' || !isStarted(one))) {
     if (joining.some(node => isJoiningOn(node, member, situation))) continue;
     const who = isStarted(member) ? member.name : 'a member that never started';
@@ -196,6 +193,19 @@ export function* needsRoomFor(joining: readonly string[], situation: StartingSta
   }
 }
 
+/** A member that was set up without peer URLs is registered on localhost, where no other host can reach it. */
+function* needsPeerAddress(situation: StartingState): Refusals {
+  for (const member of situation.members) {
+    const node = labelOf(member, situation);
+    const url = situation.site.peer_urls[node];
+    if (!url || addressesIn([url, ...member.peerUrls]).length > 0) continue;
+    yield refusal(
+      `no new member could reach ${node}, because its peer URL is ${url}. Set --listen-peer-urls and --initial-advertise-peer-urls there to a URL with the node's own address, and restart etcd`,
+      { ...SEE_STATUS, purpose: 'To see what to do after that' },
+    );
+  }
+}
+
 /**
  * BCM starts a new member with the list of all nodes that have the role, and etcd refuses a list that differs from its
  * own. A procedure puts only its own nodes in order.
@@ -207,8 +217,10 @@ function* needsRolesOfMembers(own: readonly string[], situation: StartingState):
   for (const node of others.filter(one => Object.hasOwn(site.peer_urls, one))) {
     const state = stateOf(node, situation);
     const reason = `no new member could join, because ${describeNode(node, state, true)}`;
-    if (state.toVoter.includes('add'))
+    if (state.toVoter.includes('add')) {
+      yield* needsRemovableRole(node, situation);
       yield refusal(reason, run(`To take etcd off ${node}`, 'remove-member', { node }));
+    }
     if (state.name === 'voter without a role')
       yield refusal(reason, run(`To give ${node} its role`, 'start-member', { nodes: [node] }));
   }

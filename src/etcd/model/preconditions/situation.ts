@@ -1,8 +1,9 @@
 // The inputs and results of the precondition checks of the shipped procedures.
 
 import { type Cluster, hasPeerUrl, type MemberHash, type ObservedMember, votersOf } from '../cluster.ts';
-import type { HostReading } from '../node-table.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
+import type { HostSettings } from '../settings.ts';
+import type { DataOwner } from '../wal.ts';
 
 /**
  * A member with the host on which it runs. `node` is absent or empty if no inventory host matches the member's URLs.
@@ -11,10 +12,25 @@ export interface PlacedMember extends ObservedMember {
   readonly node?: string | undefined;
 }
 
+/** What was found on a node itself. */
+export interface HostReading {
+  /** The IDs in its write-ahead log, if it has one. */
+  readonly owner: DataOwner | undefined;
+  /** True if etcd runs there, or is being started. */
+  readonly runs: boolean;
+  readonly settings: Pick<HostSettings, 'running' | 'nextStart'> | undefined;
+}
+
+/** An overlay, a category or a device of BCM that assigns the etcd role. */
+export interface RoleOrigin {
+  readonly from: string;
+  readonly name: string;
+}
+
 /** The part of the `etcd_site` result that describes on which nodes the platform runs the cluster. */
 export interface SiteNodes {
   /** The platform's capabilities. They are absent in results recorded by earlier releases. */
-  readonly traits?: { readonly starts_members: boolean };
+  readonly traits?: { readonly starts_members: boolean; readonly writes_settings?: boolean };
   readonly overlay: string;
   readonly peer_urls: Readonly<Record<string, string>>;
   readonly member_names?: Readonly<Record<string, string>>;
@@ -27,6 +43,7 @@ export interface SiteNodes {
   readonly taken_nodes: readonly string[];
   readonly bound_nodes: readonly string[];
   readonly other_role_nodes?: readonly string[];
+  readonly other_roles?: Readonly<Record<string, readonly RoleOrigin[]>>;
   readonly role_hint?: string;
 }
 
@@ -35,10 +52,8 @@ export interface StartingState extends Pick<Cluster, 'alarms' | 'linearizable'> 
   readonly members: readonly PlacedMember[];
   readonly site: SiteNodes;
   readonly clusterId?: string;
-  /** The readings of the nodes that the inputs name, apart from those of healthy members. */
+  /** The nodes that were read. A healthy member needs no reading, except to compare its options. */
   readonly hosts?: ReadonlyMap<string, HostReading> | undefined;
-  /** For each named node whose healthy member differs from the other voters: their values of those options. */
-  readonly lackingOptions?: ReadonlyMap<string, Readonly<Record<string, string>>> | undefined;
   /** True if an earlier run of the same command has begun the work, so that an intermediate state is expected. */
   readonly isRepeated?: boolean;
   /**

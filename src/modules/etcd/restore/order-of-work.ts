@@ -2,7 +2,7 @@
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { freeMegabytes } from '../../../host/disk-usage.ts';
-import { megabytesFor } from '../disk-room.ts';
+import { megabytesFor } from '../../../facts/disk-room.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type Order = Pick<Result, 'builds_ahead' | 'order_note'>;

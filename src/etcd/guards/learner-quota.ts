@@ -1,0 +1,30 @@
+// A member whose database exceeds its own quota raises NOSPACE for the whole cluster, even if it is only a learner.
+import type { Refusal } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
+import { nodeOf } from '../client/find-member.ts';
+import { readCluster } from '../client/read-cluster.ts';
+import { isStarted } from '../model/cluster.ts';
+import { MUST_AGREE } from '../model/must-agree.ts';
+
+const QUOTA = '--quota-backend-bytes';
+
+/** Refuses to start a new member on `host` if the database that it will receive does not fit into `quota`. */
+export async function quotaRefusals(probe: Probe, host: string, quota: string | undefined): Promise<readonly Refusal[]> {
+  // 0 stands for the default, and a negative value turns the quota off.
+  const quotaBytes = Number(quota) || Number(MUST_AGREE.get(QUOTA));
+  if (quotaBytes < 0) return [];
+  // No member can join a cluster that does not list its members.
+  const view = await orNothing(() => readCluster(probe, probe.cluster.access));
+  const { members = [], leaderId } = view?.cluster ?? {};
+  const isNew = members.some(one => nodeOf(probe, one) === host && (one.role === 'learner' || !isStarted(one)));
+  const sizeBytes = members.find(({ id }) => id === leaderId)?.status?.dbSizeBytes ?? 0;
+  if (!isNew || sizeBytes < quotaBytes) return [];
+  return [
+    {
+      name: 'small-quota',
+      reason: `etcd on ${host} would start with a quota of ${quotaBytes} bytes, but the database has ${sizeBytes}, so it would stop all writes to the cluster`,
+      next: `give it the ${QUOTA} of the voters, as the shipped playbook add-member does`,
+    },
+  ];
+}

@@ -1,0 +1,46 @@
+// The playbooks stop etcd under BCM by taking its role away. These rules refuse a node on which that would not work.
+import { shellCommand } from '../../../core/manual-steps.ts';
+import { isStarted } from '../cluster.ts';
+import { listOf, memberOn, type Refusals, type RoleOrigin, refusal, type StartingState } from './situation.ts';
+
+/** Requires that only the cluster's overlays give the node its role, so that it can get the same role back. */
+export function* needsNamedNode(node: string, { site }: StartingState): Refusals {
+  const { bound_nodes, other_role_nodes = [], other_roles, overlay, role_hint } = site;
+  if (![...bound_nodes, ...other_role_nodes].includes(node)) return;
+  const origins = other_roles?.[node]?.map(describeOrigin).join(' and ') || 'its category or as a head node';
+  const reason = `${node} gets the etcd role from ${origins}, so it cannot be taken out of ${overlay} alone`;
+  yield refusal(role_hint ? `${reason}; ${role_hint}` : reason);
+}
+
+/** Requires that the step `stop` can take the role away, which it does in the cluster's overlays and on the device. */
+export function* needsRemovableRole(node: string, situation: StartingState): Refusals {
+  const origins = situation.site.other_roles?.[node] ?? [];
+  if (origins.length > 0 && origins.every(({ from }) => from === 'node')) return;
+  const stray = strayCategoryOf(node, situation);
+  if (stray) yield refusal(`${stray.text}. To take it off the category: ${stray.command}`);
+  yield* needsNamedNode(node, situation);
+}
+
+const describeOrigin = ({ from, name }: RoleOrigin): string => (from === 'node' ? 'its device' : `the ${from} ${name}`);
+
+/** A category that gives nodes the etcd role, although no member that has ever started depends on it. */
+export interface StrayCategory {
+  readonly nodes: readonly string[];
+  readonly text: string;
+  readonly command: string;
+}
+
+export function strayCategoryOf(node: string, situation: StartingState): StrayCategory | undefined {
+  const { other_roles, bound_nodes } = situation.site;
+  const categoryOf = (one: string) => other_roles?.[one]?.find(({ from }) => from === 'category')?.name;
+  const category = categoryOf(node);
+  if (category === undefined || !bound_nodes.includes(node)) return undefined;
+  const nodes = bound_nodes.filter(one => categoryOf(one) === category).toSorted();
+  const members = nodes.flatMap(one => memberOn(one, situation) ?? []);
+  if (members.some(isStarted) || !situation.members.some(isStarted)) return undefined;
+  return {
+    nodes,
+    text: `the category ${category} has the etcd role, so BCM starts etcd on ${listOf(nodes)}, where no member has joined`,
+    command: shellCommand(['cmsh', '-c', `category; use ${category}; roles; unassign etcd::host; commit`]),
+  };
+}

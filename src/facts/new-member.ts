@@ -1,0 +1,94 @@
+// Checks whether a node can take a member. The playbooks do that before any change, and `status` before it advises them.
+import type { X509Certificate } from 'node:crypto';
+import { commandFor, nameToRepeat } from '../core/commands/next-command.ts';
+import { Failure } from '../core/failure.ts';
+import type { Probe } from '../core/host.ts';
+import { onNode, shellCommand } from '../core/manual-steps.ts';
+import { readSettings } from '../etcd/client/read-settings.ts';
+import { certificateFault, readCertificate } from './certificate.ts';
+import { freeMegabytes } from '../host/disk-usage.ts';
+import { clusterNamed } from '../platforms/clusters.ts';
+import { findOutdatedAuthorities } from '../platforms/pki/present-authorities.ts';
+import type { Platform } from '../platforms/platform.ts';
+import { platformOf } from '../platforms/registry.ts';
+import { megabytesFor } from './disk-room.ts';
+import type { CertificateFiles, HostSettings } from '../etcd/model/settings.ts';
+
+/** These are also the parameters of `etcd_node_check`. */
+export interface NewMember {
+  readonly data_dir: string;
+  readonly peer_url: string;
+  readonly db_size: number;
+  readonly etcd_cluster?: string | undefined;
+  readonly unit?: string;
+}
+
+/** Throws Failure `task-failed` if the host lacks the disk space or the software, or has an unusable certificate. */
+export async function checkNode(probe: Probe, given: NewMember): Promise<Pick<HostSettings, 'unit' | 'nextStart'> & { readonly freeMb: number }> {
+    const freeMb = await freeMegabytes(probe, given.data_dir);
+    const needed = megabytesFor(2 * given.db_size);
+    if (freeMb < needed)
+      throw new Failure(
+        'task-failed',
+        `${probe.name} has ${freeMb} MB free for ${given.data_dir}, but needs ${needed} MB`,
+        {
+          hint: `free some disk space: ssh ${probe.name} df -h ${given.data_dir}; then quorate status`,
+        },
+      );
+    const { unit, nextStart } = await readSettings(probe, given.unit);
+    const platform = platformOf(clusterNamed(probe, given.etcd_cluster));
+    await platform.checkInstallation?.(probe, nextStart?.program);
+    const peerHost = new URL(given.peer_url).hostname.replace(/^\[|\]$/g, '');
+    const certificates = nextStart
+      ? [
+          { files: nextStart.peerCertificate, hosts: [peerHost] },
+          { files: nextStart.serverCertificate, hosts: [] },
+        ]
+      : [];
+    // On the other platforms, the host gets the present authorities when its member is added.
+    const outdated =
+      nextStart && platform.reissuesCertificates ? await findOutdatedAuthorities(probe, nextStart) : undefined;
+    for (const { files, hosts } of certificates) {
+      const fault = await certificateProblem(probe, files, hosts, outdated?.get(files.authority ?? ''));
+      if (fault === undefined) continue;
+      const renewed = unit.state !== 'inactive' && !fault.foreign;
+      const site = { etcd_cluster: nameToRepeat(clusterNamed(probe, given.etcd_cluster)) };
+      const renew = commandFor(probe, { playbook: 'renew-certificate', inputs: { node: probe.name }, site });
+      throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
+        hint: renewed ? renew : howToReplace(platform, probe.name, files.cert ?? '', peerHost),
+      });
+    }
+  return { unit, nextStart, freeMb };
+}
+
+/** Explains how a node that runs no member gets a new certificate instead of the one at `path`. */
+function howToReplace({ advice, reissuesCertificates }: Platform, name: string, path: string, address: string): string {
+  const create = advice.createCertificate?.(path, address);
+  if (create) return `create a new one: ${onNode({ name }, create)}`;
+  const moveAside = shellCommand(['ssh', name, 'mv', '--backup=numbered', path, `${path}.old`]);
+  if (advice.createCertificate) return `have a new one issued, and put it at ${path} on ${name}`;
+  return `move it aside, so that ${reissuesCertificates ? 'BCM' : 'quorate'} issues a new one: ${moveAside}`;
+}
+
+/**
+ * Explains what is wrong with a certificate. Returns undefined if it is valid, does not exist yet, or is not
+ * configured.
+ */
+async function certificateProblem(
+  probe: Probe,
+  { cert, authority }: CertificateFiles,
+  hosts: readonly string[],
+  present: readonly X509Certificate[] | undefined,
+): Promise<{ readonly why: string; readonly foreign?: true } | undefined> {
+  const textOf = async (path: string | undefined) => {
+    const bytes = path === undefined ? undefined : await probe.readFile(path);
+    return bytes && new TextDecoder().decode(bytes);
+  };
+  const [pem, authorities] = await Promise.all([textOf(cert), textOf(authority)]);
+  if (pem === undefined) return undefined;
+  if (authority !== undefined && authorities === undefined)
+    return { why: `is from another etcd cluster: ${authority} does not exist`, foreign: true };
+  const certificate = readCertificate(pem, present?.join('') ?? authorities ?? '', '');
+  const why = certificate ? certificateFault(certificate, hosts, probe.clock.now()) : 'cannot be read';
+  return why === undefined ? undefined : { why };
+}
