@@ -14,8 +14,9 @@
     - name: Check the cluster
       block:
         - import_tasks: steps/read-site.yml
-        - import_tasks: steps/check-health.yml
-          vars: { to_be_added: ["{{ node }}"] }
+        # Section 1 of the vendor's article.
+        - name: Check that all voters are healthy, with a version of etcd that is safe to change
+          etcd_health: { min_version: 3.4.4, may_be_unstarted: ["{{ node }}"], stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ stable_for + 10 }}" }
         - name: Check that {{ node }} can be added
           etcd_preconditions: { of: add-member, node: "{{ node }}", even: "{{ even }}", site: "{{ site }}" }
           register: plan
@@ -25,21 +26,24 @@
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: node in plan.to_add
 
-    - include_tasks: steps/clean-up.yml
-      loop: "{{ plan.to_clean }}"
-      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
-      vars: { node: "{{ failed_attempt.node }}" }
-
-    - include_tasks: steps/give-role.yml
-      loop: "{{ plan.to_settle }}"
+    # Stops what a wrong attempt has left (5.1 and 5.2), and moves old data aside (6.1).
+    - include_tasks: steps/remove-member.yml
+      loop: "{{ plan.to_free }}"
       loop_control: { loop_var: node }
+      vars: { steps: "{{ plan.node_steps[node] }}" }
 
+    # Adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
     - include_tasks: steps/add-member.yml
-      when: node in plan.to_add
+      loop: "{{ plan.to_finish }}"
+      loop_control: { loop_var: node }
+      vars: { steps: "{{ plan.node_steps[node] }}" }
 
-    - import_tasks: steps/list-all-members.yml
+    - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
+      vars: { new_voters: ["{{ node }}"] }
 
-    - import_tasks: steps/update-api-servers.yml
-
-    - import_tasks: steps/verify-members.yml
-      vars: { voters: ["{{ node }}"] }
+    - name: Verify
+      block:
+        - name: Wait until all voters are healthy and hold the same data
+          etcd_health: { learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
+        - name: Check that the members are as requested
+          etcd_postconditions: { voters: ["{{ node }}"], gone: "{{ plan.gone }}", site: "{{ site }}" }

@@ -3,16 +3,8 @@
 #
 #   quorate run extend-to-three -e nodes=node001,node002,node003
 #
-# Its steps under BCM, with the sections of the vendor's article and their files:
-#
-#   1    check that the voters are healthy     steps/check-health.yml
-#   4    take a snapshot                       extend-to-three.yml
-#   6.1  move old data aside                   steps/set-data-aside.yml
-#   6.2  add a learner                         steps/add-member.yml
-#   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
-#   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
-#   6.4  promote it                            steps/add-member.yml
-#        update the API servers                steps/update-api-servers.yml
+# The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and returns the steps that
+# it still needs as `plan.node_steps`. The included files carry out those steps by their names.
 - name: Extend an etcd cluster to an odd number of members
   hosts: headnode
   expect_hosts: 1
@@ -24,8 +16,9 @@
     - name: Check the cluster
       block:
         - import_tasks: steps/read-site.yml
-        - import_tasks: steps/check-health.yml
-          vars: { to_be_added: "{{ nodes }}" }
+        # Section 1 of the vendor's article.
+        - name: Check that all voters are healthy, with a version of etcd that is safe to change
+          etcd_health: { min_version: 3.4.4, may_be_unstarted: "{{ nodes }}", stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ stable_for + 10 }}" }
         - name: Check that the nodes can be added
           etcd_preconditions: { of: extend-to-three, nodes: "{{ nodes }}", site: "{{ site }}" }
           register: plan
@@ -36,18 +29,20 @@
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: plan.to_add != []
 
-    - include_tasks: steps/clean-up.yml
-      loop: "{{ plan.to_clean }}"
-      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
-      vars: { node: "{{ failed_attempt.node }}" }
-
-    - include_tasks: steps/add-member.yml
-      loop: "{{ plan.to_add }}"
+    # Stops what a wrong attempt has left (5.1 and 5.2), and moves old data aside (6.1).
+    - include_tasks: steps/remove-member.yml
+      loop: "{{ plan.to_free }}"
       loop_control: { loop_var: node }
+      vars: { steps: "{{ plan.node_steps[node] }}" }
 
-    - import_tasks: steps/list-all-members.yml
+    # Adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
+    - include_tasks: steps/add-member.yml
+      loop: "{{ plan.to_finish }}"
+      loop_control: { loop_var: node }
+      vars: { steps: "{{ plan.node_steps[node] }}" }
 
-    - import_tasks: steps/update-api-servers.yml
+    - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
+      vars: { new_voters: "{{ nodes }}" }
 
     - name: Verify
       block:

@@ -1,22 +1,11 @@
 # Moves a membership to another node. The new member is added and verified first. Then the old member hands over leadership and is
-# removed, so the cluster never tolerates fewer failures than before. This also works for the only member of a cluster. With two members,
+# removed, so the cluster never has fewer voters than before. This also works for the only member of a cluster. With two members,
 # both must be healthy.
 #
 #   quorate run migrate-member -e from=node003 -e to=node004
 #
-# Its steps under BCM, with the sections of the vendor's article and their files:
-#
-#   1    check that the voters are healthy     steps/check-health.yml
-#   4    take a snapshot                       migrate-member.yml
-#   6.1  move old data aside                   steps/set-data-aside.yml
-#   6.2  add a learner                         steps/add-member.yml
-#   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
-#   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
-#   6.4  promote it                            steps/add-member.yml
-#   5.1  take the node out of the overlay      platforms/bcm/stop-member.yml
-#   5.2  remove its member                     steps/remove-member.yml
-#        update the API servers                steps/update-api-servers.yml
-#        verify the members                    steps/verify-members.yml
+# The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and returns the steps that
+# it still needs as `plan.node_steps`. The included files carry out those steps by their names.
 - name: Migrate a member of an etcd cluster to another node
   hosts: headnode
   expect_hosts: 1
@@ -32,8 +21,9 @@
         - name: Check that {{ from }} can move to {{ to }}
           etcd_preconditions: { of: migrate-member, from: "{{ from }}", to: "{{ to }}", site: "{{ site }}", repeated: "{{ repeated_run }}" }
           register: plan
-        - import_tasks: steps/check-health.yml
-          vars: { to_be_added: ["{{ to }}"] }
+        # Section 1 of the vendor's article.
+        - name: Check that all voters are healthy, with a version of etcd that is safe to change
+          etcd_health: { min_version: 3.4.4, may_be_unstarted: ["{{ to }}"], stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ stable_for + 10 }}" }
           when: not plan.has_stopped_voter
         - import_tasks: steps/check-nodes.yml
 
@@ -42,21 +32,20 @@
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: to in plan.to_add
 
-    - include_tasks: steps/clean-up.yml
-      loop: "{{ plan.to_clean }}"
-      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
-      vars: { node: "{{ failed_attempt.node }}" }
-
-    - include_tasks: steps/give-role.yml
-      loop: "{{ plan.to_settle }}"
+    # Stops what a wrong attempt has left (5.1 and 5.2), and moves old data aside (6.1).
+    - include_tasks: steps/remove-member.yml
+      loop: "{{ plan.to_free }}"
       loop_control: { loop_var: node }
+      vars: { steps: "{{ plan.node_steps[node] }}" }
 
+    # Adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
     - include_tasks: steps/add-member.yml
-      vars: { node: "{{ to }}" }
-      when: to in plan.to_add
+      loop: "{{ plan.to_finish }}"
+      loop_control: { loop_var: node }
+      vars: { steps: "{{ plan.node_steps[node] }}" }
 
     # An API server that lists only the old member would lose access to etcd when that member is removed.
-    - import_tasks: steps/update-api-servers.yml
+    - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
 
     - name: Hand over to {{ to }}
       block:
@@ -68,12 +57,16 @@
         - name: Check that {{ to }} is a regular voter
           etcd_postconditions: { voters: ["{{ to }}"], site: "{{ site }}" }
 
+    # Takes the old node out of the overlay (5.1), and removes its member (5.2).
     - include_tasks: steps/remove-member.yml
-      vars: { node: "{{ from }}" }
+      vars: { node: "{{ from }}", steps: "{{ plan.node_steps[from] }}" }
 
-    - import_tasks: steps/list-all-members.yml
+    - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
+      vars: { new_voters: ["{{ to }}"] }
 
-    - import_tasks: steps/update-api-servers.yml
-
-    - import_tasks: steps/verify-members.yml
-      vars: { voters: ["{{ to }}"], watch_for: 2 }
+    - name: Verify
+      block:
+        - name: Wait until all voters are healthy and hold the same data
+          etcd_health: { learners: 0, equal_hashes: true, stable_for: 2, timeout: "{{ settle_timeout }}" }
+        - name: Check that the members are as requested
+          etcd_postconditions: { voters: ["{{ to }}"], gone: "{{ plan.gone }}", site: "{{ site }}" }

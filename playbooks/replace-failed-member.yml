@@ -6,17 +6,8 @@
 #
 #   quorate run replace-failed-member -e node=node003
 #
-# Its steps under BCM, with the sections of the vendor's article and their files:
-#
-#   5.1  take the node out of the overlay      platforms/bcm/stop-member.yml
-#   5.2  remove its member                     steps/remove-member.yml
-#   6.1  move old data aside                   steps/set-data-aside.yml
-#   6.2  add a learner                         steps/add-member.yml
-#   6.3  start it in the overlay for learners  platforms/bcm/start-learner.yml
-#   6.5  move it to the voters' overlay        platforms/bcm/finish-joining.yml
-#   6.4  promote it                            steps/add-member.yml
-#        update the API servers                steps/update-api-servers.yml
-#        verify the members                    steps/verify-members.yml
+# The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and returns the steps that
+# it still needs as `plan.node_steps`. The included files carry out those steps by their names.
 - name: Replace a failed member of an etcd cluster
   hosts: headnode
   expect_hosts: 1
@@ -52,28 +43,29 @@
           register: plan
         - import_tasks: steps/check-nodes.yml
 
-    - include_tasks: steps/clean-up.yml
-      loop: "{{ plan.to_clean }}"
-      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
-      vars: { node: "{{ failed_attempt.node }}" }
-
+    # Takes the failed node out of the overlay (5.1), removes its member (5.2), and moves old data on the replacement aside (6.1).
     - include_tasks: steps/remove-member.yml
-      when: node in plan.to_remove
+      loop: "{{ plan.to_free }}"
+      loop_control: { loop_var: node }
+      vars: { steps: "{{ plan.node_steps[node] }}" }
 
     - name: Add {{ replacement }}
+      when: replacement in plan.to_add
       block:
         - name: Wait until the remaining voters are healthy
           etcd_health: { stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
-        - include_tasks: steps/give-role.yml
-          loop: "{{ plan.to_settle }}"
-          loop_control: { loop_var: node }
+        # Adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
         - include_tasks: steps/add-member.yml
-          vars: { node: "{{ replacement }}" }
-      when: replacement in plan.to_add
+          loop: "{{ plan.to_finish }}"
+          loop_control: { loop_var: node }
+          vars: { steps: "{{ plan.node_steps[node] }}" }
 
-    - import_tasks: steps/list-all-members.yml
+    - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
+      vars: { new_voters: ["{{ replacement }}"] }
 
-    - import_tasks: steps/update-api-servers.yml
-
-    - import_tasks: steps/verify-members.yml
-      vars: { voters: ["{{ replacement }}"] }
+    - name: Verify
+      block:
+        - name: Wait until all voters are healthy and hold the same data
+          etcd_health: { learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
+        - name: Check that the members are as requested
+          etcd_postconditions: { voters: ["{{ replacement }}"], gone: "{{ plan.gone }}", site: "{{ site }}" }

@@ -13,15 +13,6 @@
 #
 #   quorate run replace-online-member -e node=node003 -e boot=7b0c2f6e-…
 #   quorate run replace-online-member -e node=node003 -e boot=7b0c2f6e-… -e way=rsync --allow voters-down
-#
-# Its steps under BCM, with the sections of the vendor's article and their files:
-#
-#   5.2  with way=learner, remove the member   steps/remove-member.yml
-#   7.1  with way=rsync, copy its data         steps/backup-member.yml
-#   5    reinstall the node                    replace-online-member.yml
-#   6.2  with way=learner, add it again        steps/add-member.yml
-#   7.2  with way=rsync, put its data back     steps/restore-member.yml
-#        verify the members                    steps/verify-members.yml
 - name: Replace an online member of an etcd cluster
   hosts: headnode
   expect_hosts: 1
@@ -42,12 +33,7 @@
         - import_tasks: steps/read-site.yml
         - name: Check that {{ node }} can be reinstalled
           etcd_preconditions:
-            of: replace-online-member
-            node: "{{ node }}"
-            boot: "{{ boot }}"
-            way: "{{ way }}"
-            site: "{{ site }}"
-            repeated: "{{ repeated_run }}"
+            { of: replace-online-member, node: "{{ node }}", boot: "{{ boot }}", way: "{{ way }}", site: "{{ site }}", repeated: "{{ repeated_run }}" }
           register: plan
         - name: Check that all voters are healthy
           etcd_health: { stable_for: "{{ stable_for }}", timeout: "{{ stable_for + 10 if plan.boot_id == boot else start_timeout }}" }
@@ -57,7 +43,8 @@
           debug: { msg: "{{ node }} has rebooted since boot {{ boot }}, so it is not reinstalled; only the remaining steps run" }
           when: plan.boot_id not in [boot, '']
 
-    - include_tasks: steps/give-role.yml
+    - include_tasks: steps/add-member.yml
+      vars: { steps: "{{ plan.node_steps[node] }}" }
       loop: "{{ plan.to_settle }}"
       loop_control: { loop_var: node }
 
@@ -65,6 +52,7 @@
       when: way == 'rsync' and plan.boot_id == boot and node in plan.voter_nodes
 
     - include_tasks: steps/remove-member.yml
+      vars: { steps: "{{ 'hand-over, stop, remove-entry, set-data-aside' | split(', ') }}" }
       when: way == 'learner' and plan.boot_id in [boot, '']
 
     # Section 5 of the vendor's article, which knows only `way=rsync`.
@@ -84,6 +72,7 @@
           when: way == 'rsync'
         # Either the copy is stale, or an earlier run used way=rsync and this one does not.
         - include_tasks: steps/remove-member.yml
+          vars: { steps: "{{ 'hand-over, stop, remove-entry, set-data-aside' | split(', ') }}" }
           when: check_mode or way == 'learner' or put_back.stale | default('') != ''
 
     - name: Add {{ node }}
@@ -91,10 +80,18 @@
         - name: Read the members again
           etcd_status:
           register: now
+        - include_tasks: steps/remove-member.yml
+          vars: { steps: "{{ 'set-data-aside, join' | split(', ') }}" }
+          when: node not in now.member_nodes
         - include_tasks: steps/add-member.yml
+          vars: { steps: "{{ plan.node_steps[node] }}" }
           when: node not in now.voter_nodes
 
-    - import_tasks: steps/update-api-servers.yml
+    - import_tasks: platforms/bcm/update-member-lists.yml
 
-    - import_tasks: steps/verify-members.yml
-      vars: { voters: ["{{ node }}"], wait_for: "{{ start_timeout }}" }
+    - name: Verify
+      block:
+        - name: Wait until all voters are healthy and hold the same data
+          etcd_health: { learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ start_timeout }}" }
+        - name: Check that the members are as requested
+          etcd_postconditions: { voters: ["{{ node }}"], gone: "{{ plan.gone }}", site: "{{ site }}" }

@@ -22,12 +22,11 @@
         - name: Check the cluster
           etcd_preconditions: { of: start-member, nodes: "{{ node }}" }
           register: plan
-        - import_tasks: steps/check-other-clusters.yml
 
     - include_tasks: steps/join-voter.yml
       loop: "{{ plan.to_join }}"
-      loop_control: { loop_var: failed_attempt, label: "{{ failed_attempt.node }}" }
-      vars: { node: "{{ failed_attempt.node }}" }
+      loop_control: { loop_var: awaited, label: "{{ awaited.node }}" }
+      vars: { node: "{{ awaited.node }}", steps: "{{ awaited.steps }}" }
 
     - name: Start {{ node | join(', ') }}
       when: plan.to_join == []

@@ -16,7 +16,7 @@
         - name: Check that there is an API server
           api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", required: true }
 
-    - import_tasks: steps/update-api-servers.yml
+    - import_tasks: platforms/bcm/update-member-lists.yml
 
     - name: Verify
       when: not check_mode

@@ -352,7 +352,7 @@ describe('platforms', () => {
     const folder = join(root, '../playbooks');
     const shared = (await readdir(folder, { recursive: true })).filter(
       // These are procedures that only BCM has.
-      file => file.endsWith('.yml') && !/^platforms\/|replace-online-member|schedule/.test(file),
+      file => file.endsWith('.yml') && !/^platforms\/|replace-online-member|update-api-servers|schedule/.test(file),
     );
     const named = new RegExp(
       `\\.platform\\b|platforms/(${names})|\\b(systemd_\\w+|cmsh_\\w+|etcd_unit|etcd_issue_certificates):`,
@@ -375,7 +375,7 @@ describe('platforms', () => {
     for (const { steps, traits } of PLATFORM_NAMES.map(platform => platformOf({ platform }))) {
       if (steps === '') continue;
       const unused = traits.writes_settings
-        ? ['check-new-nodes.yml', 'list-all-members.yml']
+        ? ['check-new-nodes.yml']
         : [
             'check-member.yml',
             'check-options.yml',

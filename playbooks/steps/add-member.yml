@@ -1,19 +1,11 @@
-# Adds `node` as a learner, and promotes it last. All restarts of its etcd come before the promotion: restarting a learner is harmless, but
-# restarting one of two voters stops all writes. Every step checks the current state first, so a partial addition is completed.
-- name: Add {{ node }}
+# Section 6 of the vendor's article: makes `node` a voter, with the `steps` that it still needs. All restarts of its etcd come before the
+# promotion, because restarting a learner is harmless, but restarting one of two voters stops all writes.
+- name: "{{ 'Add ' ~ node if 'promote' in steps else 'Give ' ~ node ~ ' the role of the members' }}"
   vars:
     peer_url: "{{ site.peer_urls[node] }}"
   block:
-    - name: Read the members
-      etcd_status:
-      register: seen
-
-    - include_tasks: set-data-aside.yml
-      vars: { cluster_id: "{{ seen.cluster_id }}" }
-      when: node not in seen.member_nodes and peer_url not in seen.peer_urls
-
     - include_tasks: platforms/{{ site.steps }}/prepare-node.yml
-      when: node not in seen.voter_nodes
+      when: "'promote' in steps and not site.traits.writes_settings"
 
     # Section 6.2.
     - name: Add {{ node }} as a learner
@@ -22,36 +14,25 @@
         peer_url: "{{ peer_url }}"
         other_peer_urls: "{{ site.all_peer_urls[node] | difference([peer_url]) }}"
         state: learner
-      register: added
+      when: "'add' in steps"
 
-    # `started` stays true once the member has joined.
-    - include_tasks: platforms/{{ site.steps }}/start-learner.yml
-      vars: { db_size: "{{ seen.members | map(attribute='db_size') | max }}" }
-      when: not added.started
-
-    # If the platform restarts a new learner again, the check that it stays in sync comes after that restart.
-    - name: Wait until {{ node }} is in sync
-      wait_for_learner:
-        peer_url: "{{ peer_url }}"
-        data_dir: "{{ site.data_dirs[node] }}"
-        stall: "{{ stall_timeout }}"
-        timeout: 0
-        polls: "{{ 1 if site.traits.restarts_learners and not added.started else 3 }}"
-
-    - include_tasks: platforms/{{ site.steps }}/finish-joining.yml
-      vars: { had_started: "{{ added.started }}" }
+    # The steps `join` (6.3) and `give-role` (6.5).
+    - include_tasks: platforms/{{ site.steps }}/join.yml
 
     # Section 6.4. The article promotes before 6.5, whose restart then costs a voter.
-    - name: Promote {{ node }}
-      etcdctl_member: { name: "{{ node }}", peer_url: "{{ peer_url }}", state: voter }
-      register: promoted
-
-    # A brief check is enough, because the next addition or the final verification observes the cluster for longer.
-    - name: Wait until all voters are healthy
-      etcd_health: { stable_for: 0, timeout: "{{ settle_timeout }}" }
-      when: promoted is changed
-
-    - import_tasks: wait-for-restarted-api-servers.yml
-
-    - import_tasks: inherit-schedule.yml
-      vars: { heirs: ["{{ node }}"], holders: "{{ seen.voter_nodes }}" }
+    - when: "'promote' in steps"
+      block:
+        - name: Wait until {{ node }} is in sync
+          wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0 }
+        - name: Promote {{ node }}
+          etcdctl_member: { name: "{{ node }}", peer_url: "{{ peer_url }}", state: voter }
+        # A brief check is enough, because the next addition or the final verification observes the cluster for longer.
+        - name: Wait until all voters are healthy
+          etcd_health: { stable_for: 0, timeout: "{{ settle_timeout }}" }
+        - name: Wait until the restarted API servers are ready
+          api_server_status: { hosts: "{{ api_before.units | default([]) }}", restarted: true, timeout: "{{ start_timeout }}" }
+          when: api_before.units | default([]) != [] and plan.alarms == [] and not check_mode
+          register: api_after
+        - name: Report the API servers that cannot be checked
+          debug: { msg: "no answer from {{ api_after.unreachable | join(', ') }}, so the API server there was not checked. Check it when the host is back", next: status }
+          when: api_after is not skipped and api_after.unreachable != []

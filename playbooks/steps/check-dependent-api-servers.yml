@@ -1,5 +1,5 @@
 # Only BCM adds new members to the API servers' lists, so an API server that uses the member on `node` must already list another member.
-# `seen` is the current state of the cluster.
+# `present` is the current state of the cluster.
 - name: Read the members that the API servers know
   api_server_status: { hosts: "{{ site.api_hosts }}" }
   register: clients
@@ -10,4 +10,4 @@
     fail_msg: "the API server on {{ item.host }} would lose etcd with {{ node }}. First add to its --etcd-servers: {{ other_urls | join(',') }}"
   loop: "{{ clients.servers }}"
   loop_control: { label: "{{ item.host }}" }
-  vars: { other_urls: "{{ seen.voter_nodes | difference([node]) | select('in', site.client_urls) | map('extract', site.client_urls) | list }}" }
+  vars: { other_urls: "{{ present.voter_nodes | difference([node]) | select('in', site.client_urls) | map('extract', site.client_urls) | list }}" }

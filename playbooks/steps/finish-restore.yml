@@ -28,12 +28,9 @@
     - vars: { answering: "{{ fenced.results | select('reachable') | map(attribute='item') | list }}" }
       block:
         - import_tasks: save-old-data.yml
-          vars: { holders: "{{ answering }}", kept_by: { snapshot: "{{ snapshot }}" } }
-        - name: Move the data of {{ item }} aside
-          directory: { path: "{{ site.data_dirs[item] }}", state: empty, mode: "0700", unless_active: etcd, via: "{{ restore.voters }}" }
-          delegate_to: "{{ item }}"
-          loop: "{{ answering }}"
-        - include_tasks: move-wal-aside.yml
+          vars: { holders: "{{ answering }}" }
+        - include_tasks: remove-member.yml
+          vars: { steps: "{{ 'set-data-aside' | split }}", keep: 0 }
           loop: "{{ answering }}"
           loop_control: { loop_var: node }
 
@@ -51,7 +48,7 @@
           /cm/local/apps/cmd/scripts/cm-kubeadm-manage --kube-cluster {{ site.etcd_cluster | replace('kube-', '') }} update_apiserver NODE
       when: site.traits.has_head_node and site.taken_nodes == [] and 'static pod' in api.servers | map(attribute='runs_as') and lacking != []
     # The snapshot may hold an older list of members.
-    - import_tasks: update-api-servers.yml
+    - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
     - name: Record that the restore is finished
       copy:
         dest: "{{ record }}"

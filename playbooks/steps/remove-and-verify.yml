@@ -2,7 +2,7 @@
 - include_tasks: remove-member.yml
   loop: "{{ plan.to_remove }}"
   loop_control: { loop_var: node }
-  when: plan.unplaced_url == ''
+  vars: { steps: "{{ plan.node_steps[node] }}" }
 
 - name: Remove the member {{ id }}
   when: plan.unplaced_url != ''
@@ -15,7 +15,7 @@
       debug: { msg: "the host of {{ plan.unplaced_url }} is not in the inventory: if etcd runs there, stop it yourself, and move its data aside" }
 
 # The API servers' configuration is stored in etcd, which rejects writes during an alarm. They still work if they list a removed member.
-- import_tasks: update-api-servers.yml
+- include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
   when: plan.alarms == []
 - name: Report that the API servers must be updated later
   debug:

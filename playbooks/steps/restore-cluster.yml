@@ -2,7 +2,7 @@
 - name: Prepare the nodes
   block:
     - import_tasks: save-old-data.yml
-      vars: { holders: "{{ plan.answering }}", kept_by: { snapshot: "{{ snapshot }}" } }
+      vars: { holders: "{{ plan.answering }}" }
     - name: Create the directory for the record
       directory: { path: "{{ backup_dir }}" }
       delegate_to: "{{ item }}"
@@ -46,7 +46,7 @@
     - include_tasks: give-up-restore.yml
       when: compared is not skipped and compared.newer_node != ''
     - import_tasks: save-old-data.yml
-      vars: { holders: "{{ plan.answering }}", kept_by: { snapshot: "{{ snapshot }}" } }
+      vars: { holders: "{{ plan.answering }}" }
       when: not check_mode
     # `--allow newer-data` covers the writes up to this stop, so a resumed run must not take them for a change by somebody else.
     - name: Note the last revision on {{ item }}

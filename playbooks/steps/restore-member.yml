@@ -34,4 +34,10 @@
     - name: Wait until all voters are healthy
       etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: 0, timeout: "{{ start_timeout }}" }
       when: not check_mode
-    - import_tasks: wait-for-restarted-api-servers.yml
+    - name: Wait until the restarted API servers are ready
+      api_server_status: { hosts: "{{ api_before.units | default([]) }}", restarted: true, timeout: "{{ start_timeout }}" }
+      when: api_before.units | default([]) != [] and plan.alarms == [] and not check_mode
+      register: api_after
+    - name: Report the API servers that cannot be checked
+      debug: { msg: "no answer from {{ api_after.unreachable | join(', ') }}, so the API server there was not checked. Check it when the host is back", next: status }
+      when: api_after is not skipped and api_after.unreachable != []

@@ -32,11 +32,10 @@ async function found(
 
 const add = 'steps/add-member.yml';
 const remove = 'steps/remove-member.yml';
-const start = 'platforms/bcm/start-learner.yml';
-const finish = 'platforms/bcm/finish-joining.yml';
+const join = 'platforms/bcm/join.yml';
 
 const instead = (from: RegExp | string, to: string) => (text: string) => text.replaceAll(from, to);
-const withoutWait = instead(/wait_for_learner:.*(?:\n {8}.*)*/g, 'etcd_status:');
+const withoutWait = instead(/wait_for_learner:.*/g, 'etcd_status:');
 const withoutSnapshot = instead(/etcd_snapshot: .*/g, 'etcd_status:');
 
 describe('shipped playbooks', () => {
@@ -53,14 +52,14 @@ describe('shipped playbooks', () => {
   });
 
   test.each<[playbook: string, files: readonly string[], by: (text: string) => string, finding: string]>([
-    ['extend-to-three.yml', [add, finish], withoutWait, `${add} unwatched-promotion`],
-    ['migrate-member.yml', [add, finish], withoutWait, `${add} unwatched-promotion`],
-    ['add-member.yml', ['add-member.yml', finish], withoutSnapshot, `${start} late-snapshot`],
-    ['add-member.yml', [finish], instead(/ +- \{ name: .*, nodes_absent: .*\n/g, ''), `${start} overlay-left`],
+    ['extend-to-three.yml', [add, join], withoutWait, `${add} unwatched-promotion`],
+    ['migrate-member.yml', [add, join], withoutWait, `${add} unwatched-promotion`],
+    ['add-member.yml', ['add-member.yml', join], withoutSnapshot, `${join} late-snapshot`],
+    ['add-member.yml', [join], instead(/ +- \{ name: .*, nodes_absent: .*\n/g, ''), `${join} overlay-left`],
     [
       'remove-member.yml',
       [remove],
-      instead('state: absent }\n', 'state: absent }\n      ignore_errors: true\n'),
+      instead('state: absent }\n', 'state: absent }\n          ignore_errors: true\n'),
       `${remove} ignored-failure`,
     ],
   ])('%s, with %s spoilt (%#)', async (path, files, by, finding) => {

@@ -9,7 +9,7 @@
 - name: Remove the record of an interrupted join from {{ node }}
   file: { path: /etc/kubernetes/quorate-join, state: absent }
   delegate_to: "{{ node }}"
-  when: node in seen.voter_nodes | default([])
+  when: node in present.voter_nodes | default([])
   ignore_unreachable: true
 
 - name: Report what is left to do for {{ node }}

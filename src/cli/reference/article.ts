@@ -28,7 +28,7 @@ export const articleScenarios: readonly Scenario[] = [
 ];
 
 export const articleSections: readonly Section[] = [
-  { title: '1 Prerequisites', playbook: 'add-member', file: 'steps/check-health.yml', modules: ['etcd_health'] },
+  { title: '1 Prerequisites', playbook: 'add-member', file: 'add-member.yml', modules: ['etcd_health'] },
   { title: '4 Snapshots', playbook: 'snapshot', file: 'snapshot.yml', modules: ['etcd_snapshots'] },
   {
     title: '5 Replace an online member',
@@ -51,14 +51,14 @@ export const articleSections: readonly Section[] = [
   {
     title: '6.1 Sanity checks',
     playbook: 'add-member',
-    file: 'steps/set-data-aside.yml',
+    file: 'steps/remove-member.yml',
     modules: ['wait_for_etcd', 'directory'],
   },
   { title: '6.2 Add a learner', playbook: 'add-member', file: 'steps/add-member.yml', modules: ['etcdctl_member'] },
   {
     title: "6.3 The learners' overlay",
     playbook: 'add-member',
-    file: 'platforms/bcm/start-learner.yml',
+    file: 'platforms/bcm/join.yml',
     modules: ['cmsh_overlay', 'systemd_check'],
   },
   {
@@ -70,7 +70,7 @@ export const articleSections: readonly Section[] = [
   {
     title: '6.5 Move to the overlay',
     playbook: 'add-member',
-    file: 'platforms/bcm/finish-joining.yml',
+    file: 'platforms/bcm/join.yml',
     modules: ['cmsh_overlay', 'systemd_check'],
   },
   { title: '7.1 Back up', playbook: 'backup-member', file: 'steps/backup-member.yml', modules: ['rsync_dir'] },

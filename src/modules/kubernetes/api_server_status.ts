@@ -1,3 +1,4 @@
+import { STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -36,6 +37,10 @@ const params = Type.Object(
       default: false,
       description: 'Fail if there is no API server on any of the `hosts`: one may run in a way that is not recognised.',
     }),
+    restarted: Type.Boolean({
+      default: false,
+      description: 'After a restart: fail if one is not ready in time.',
+    }),
     updatable: Type.Boolean({
       default: false,
       description:
@@ -56,6 +61,9 @@ const returns = Type.Object({
     }),
   ),
   hosts: Type.Array(Type.String(), { description: 'The hosts of `servers`.' }),
+  units: Type.Array(Type.String(), {
+    description: 'The hosts on which it runs as a systemd unit. BCM restarts these when an overlay gains a node.',
+  }),
   not_ready: Type.Array(Type.String(), { description: 'The hosts whose API server is not ready.' }),
   outdated: Type.Array(Type.String(), { description: 'The hosts whose API server does not know all `members`.' }),
   unreachable: Type.Array(Type.String(), { description: 'Those of `hosts` that do not answer.' }),
@@ -90,7 +98,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(probe, { hosts, members, other_urls, timeout, readiness, required, updatable }) {
+  async observe(probe, { hosts, members, other_urls, timeout, readiness, required, restarted, updatable }) {
     const { found, others, unreachable } = await findApiServers(probe, hosts, other_urls);
     if (required && hosts.length > 0 && found.size + others.length === 0)
       throw new Failure('task-failed', `no Kubernetes API server was found on ${hosts.join(', ')}`, {
@@ -102,11 +110,15 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
     const servers = await Promise.all(
       [...found.keys()].map(async host => await untilReady(probe.peer(host), deadlineMs, readiness)),
     );
+    const not_ready = servers.filter(({ ready }) => !ready).map(({ host }) => host);
+    if (restarted && not_ready.length > 0)
+      throw new Failure('condition-not-met', `the API server on ${not_ready.join(', ')} has not come back from its restart`, { next: [STATUS] });
     const mustListAll = !platformOf(probe.cluster).traits.local_api_servers;
     return {
       servers,
       hosts: servers.map(({ host }) => host),
-      not_ready: servers.filter(({ ready }) => !ready).map(({ host }) => host),
+      units: servers.filter(({ runs_as, running }) => runs_as === 'systemd unit' && running).map(({ host }) => host),
+      not_ready,
       outdated: servers
         .filter(({ etcd_servers }) => mustListAll && !listsAll(etcd_servers, members))
         .map(({ host }) => host),

@@ -31,6 +31,7 @@ const returns = Type.Object({
   hosts: Type.Array(Type.String(), { description: 'The hosts whose data are copied.' }),
   saved: Type.Array(Type.Object({ host: Type.String(), path: Type.String() })),
   unsaved: Type.Array(Type.String(), { description: 'Without `required`: which data have no copy, and why.' }),
+  summary: Type.String({ description: 'Which data are saved and which are not, for the plan; empty if there are none.' }),
 });
 
 type Params = Static<typeof params>;
@@ -66,12 +67,12 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
   guarded: false,
   async observe(probe, given, applied) {
     // A running etcd may have newer data again by now, and each snapshot was verified when it was saved.
-    if (applied) return { kind: 'same', state: applied, result: resultOf(applied) };
+    if (applied) return { kind: 'same', state: applied, result: resultOf(applied, given) };
     const state = await plan(probe, given);
-    if (state.copies.length === 0) return { kind: 'same', state, result: resultOf(state) };
+    if (state.copies.length === 0) return { kind: 'same', state, result: resultOf(state, given) };
     const after = `saved in ${given.directory}`;
     const changes = state.copies.map(({ host, dataDir }) => ({ what: `${dataDir} on ${host}`, after }));
-    return { kind: 'differs', state, changes, foreseen: resultOf(state) };
+    return { kind: 'differs', state, changes, foreseen: resultOf(state, given) };
   },
   risks: noRisks,
   async apply(probe, given, state) {
@@ -89,11 +90,12 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
   settleMs: () => 0,
 });
 
-const resultOf = ({ copies, unsaved }: State): Static<typeof returns> => ({
-  hosts: copies.map(({ host }) => host),
-  saved: [],
-  unsaved: [...unsaved],
-});
+function resultOf({ copies, unsaved }: State, { directory }: Params): Static<typeof returns> {
+  const hosts = copies.map(({ host }) => host);
+  const saving = `the old data of ${hosts.join(', ')} exist nowhere else, so they are first saved in ${directory}`;
+  const notes = hosts.length > 0 ? [saving, ...unsaved] : unsaved;
+  return { hosts, saved: [], unsaved: [...unsaved], summary: notes.join('; ') };
+}
 
 async function plan(probe: Probe, given: Params): Promise<State> {
   const { hosts, data_dirs, directory, snapshot, cluster_id: clusterId } = given;
