@@ -45,12 +45,14 @@
           register: compacted
 
     # In check mode, the module only reports whether defragmentation could begin.
-    - name: Check that {{ item.name }} has room for a second copy
-      etcd_defragment: { member: "{{ item.name }}", always: true }
-      loop: "{{ worthwhile }}"
-      loop_control: { label: "{{ item.name }}" }
-      check_mode: true
-      changed_when: false
+    - name: Check the disks
+      block:
+        - name: Check that {{ item.name }} has room for a second copy
+          etcd_defragment: { member: "{{ item.name }}", always: true }
+          loop: "{{ worthwhile }}"
+          loop_control: { label: "{{ item.name }}" }
+          check_mode: true
+          changed_when: false
       when: needs_defragmenting
 
     - include_tasks: steps/defragment-member.yml

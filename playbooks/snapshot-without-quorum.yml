@@ -56,3 +56,5 @@
                 nodes: "{{ nodes or (left if left | length is odd else left[:-1]) | sort }}"
                 lost: "{{ others.silent }}"
                 snapshot: "{{ saved.path }}"
+              # The restore stops what is left of the old cluster, which may be unable to list its members.
+              allow: [quorum-lost, unseen]

@@ -47,6 +47,11 @@
         overlays:
           - { name: "{{ site.overlay }}", nodes_absent: ["{{ node }}"] }
           - { name: "{{ site.learners_overlay }}", nodes_absent: ["{{ node }}"] }
+        unassign_from: ["{{ node }}"]
+    - name: Stop an etcd that was started by hand on {{ node }}
+      systemd_service: { name: etcd, state: stopped }
+      delegate_to: "{{ node }}"
+      when: node in plan.running_nodes and node not in site.nodes
     - name: 5.1 Wait until etcd has stopped on {{ node }}
       systemd_check: { unit: etcd, state: inactive, timeout: 120 }
       delegate_to: "{{ node }}"

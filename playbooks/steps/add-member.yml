@@ -1,4 +1,4 @@
-# Section 6 of the vendor's article: makes `node` a voter, with the `steps` that it still needs. All restarts of its etcd come before the
+# Makes `node` a voter as in section 6 of the vendor's article, with the `steps` that it still needs. All restarts of its etcd come before the
 # promotion, because restarting a learner is harmless, but restarting one of two voters stops all writes.
 - name: "{{ 'Add ' ~ node if 'promote' in steps else 'Give ' ~ node ~ ' the role of the members' }}"
   vars:

@@ -60,7 +60,6 @@
         fail_msg: >-
           {{ restore.conflict }}. To discard the data of {{ restore.newer_node }}: --allow newer-data. To restore the data of {{ restore.newer_node }} instead
         next: { playbook: snapshot-without-quorum, inputs: { node: "{{ restore.newer_node }}", nodes: "{{ nodes }}" } }
-        again_with: --allow newer-data
     - when: restore.restores
       vars: { silent: "{{ (plan.silent + api.unreachable) | unique }}" }
       block:

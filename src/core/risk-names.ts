@@ -153,7 +153,7 @@ export const risks = {
     page: 'certificates.md#a-new-authority',
   },
   unfinishable: {
-    summary: 'The dry run of a shipped procedure fails after its first change.',
+    summary: 'The dry run meets an error after the first change, and the real run would meet it too.',
     explanation:
       'The run would make some changes and then stop half-way. Remove the cause that the refusal names. Accept it only if you know that the step will succeed in the real run.',
     page: 'plan.md#a-plan-that-cannot-be-finished',

@@ -10,6 +10,7 @@ export const BEGIN_MS = Date.UTC(2030, 0, 1);
 export class ClusterClock implements Clock {
   readonly #clock: VirtualClock;
   readonly #realWork = new Set<Promise<unknown>>();
+  #skippedMs = 0;
   #sleepers = 0;
   #resume = (): void => {};
 
@@ -29,7 +30,12 @@ export class ClusterClock implements Clock {
   }
 
   now(): number {
-    return this.#clock.now();
+    return this.#clock.now() + this.#skippedMs;
+  }
+
+  /** Jumps over a time in which nothing happens. The cluster's scheduled work is put off by as much. */
+  skip(ms: number): void {
+    this.#skippedMs += ms;
   }
 
   async sleep(ms: number, signal = new AbortController().signal): Promise<void> {

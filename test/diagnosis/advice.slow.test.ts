@@ -34,6 +34,7 @@ import {
   wiped,
   withoutMemberList,
 } from './edits.ts';
+import { RECORDED_SLIPS, recordedReport } from '../playbooks/past/recorded-slips.ts';
 import { measuredCases } from './measured-cases.ts';
 import { recordingNames, replayed } from './recordings.ts';
 
@@ -57,7 +58,8 @@ describe('each kind of finding', () => {
   });
 
   test('has a recording or a case', () => {
-    const recorded = recordingNames().flatMap(name => replayed(name).report.causes.map(({ kind }) => kind));
+    const reports = [...recordingNames().map(name => replayed(name).report), ...RECORDED_SLIPS.map(({ path }) => recordedReport(path))];
+    const recorded = reports.flatMap(({ causes }) => causes.map(({ kind }) => kind));
     const written = [...causeCases, ...measuredCases].map(one => one.cause);
     const kinds = new Set([...recorded, ...written, 'members-unknown']);
     expect([...kinds].toSorted()).toEqual(Object.keys(KINDS).toSorted());

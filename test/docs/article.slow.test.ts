@@ -9,15 +9,18 @@ import { full } from '../support/full.ts';
 const read = path => readFileSync(path, 'utf8');
 const sectionsIn = file => [...read(`playbooks/${file}`).matchAll(/# Section (\d(?:\.\d)?)/g)].map(match => match[1]);
 
-/** Lists a playbook and all files that it includes under BCM. */
-function filesOf(file) {
-  const text = read(`playbooks/${file}`).replaceAll('{{ site.steps }}', 'bcm');
+/** The README's commands do not take these includes under BCM. */
+const NOT_TAKEN = /include_tasks: .*\n(?: +vars: .*\n)? +when: .*(?:not site\.traits\.(?:writes_settings|updates_api_servers)|way == 'rsync')/g;
+
+/** Lists a playbook and all files that it includes under BCM, down to `depth` includes. */
+function filesOf(file, depth = 9) {
+  const text = read(`playbooks/${file}`).replaceAll(NOT_TAKEN, '').replaceAll('{{ site.steps }}', 'bcm');
   const names = [...text.matchAll(/(?:include|import)_tasks: (\S+\.yml)/g)].map(match => match[1]);
   const folder = dirname(file);
   const included = names.flatMap(
     name => [join(folder, name), name].find(path => existsSync(`playbooks/${path}`)) ?? [],
   );
-  return [file, ...included.flatMap(filesOf)];
+  return [...new Set([file, ...(depth > 0 ? included.flatMap(one => filesOf(one, depth - 1)) : [])])];
 }
 
 const rows = [...read('docs/article.md').matchAll(/^\| ([\d.]+) .* \| `(.+)` \| \[(.+)\]\(.+\) \| (.+) \|$/gm)];
@@ -34,15 +37,12 @@ test.each(rows.map(row => row.slice(1)))('section %s is in %s, in %s', (section,
   for (const module of modules.match(/\w+/g)) expect(read(`playbooks/${file}`)).toContain(` ${module}:`);
 });
 
-test.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replace-online-member'])(
-  'the steps that %s lists are in its files',
+test.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replace-online-member', 'snapshot'])(
+  'under BCM, %s can be followed in eight files, with two levels of includes',
   name => {
-    const steps = [...read(`playbooks/${name}.yml`).matchAll(/^# {3}([\d.]*) .* (\S+\.yml)$/gm)];
-    expect(steps.length).toBeGreaterThan(4);
-    for (const [, section, file] of steps) {
-      expect(filesOf(`${name}.yml`)).toContain(file);
-      if (section) expect(sectionsIn(file)).toContain(section);
-    }
+    const files = filesOf(`${name}.yml`);
+    expect(files.length, files.join()).toBeLessThanOrEqual(8);
+    expect(filesOf(`${name}.yml`, 2)).toEqual(files);
   },
 );
 

@@ -8,10 +8,12 @@ export interface AssessedChange {
   readonly cluster: Cluster;
   readonly step: MemberChange;
   readonly assessment: Assessment;
+  /** True if the members only stop answering for a while, as during a defragmentation. */
+  readonly keepsProcess?: boolean;
 }
 
 /** Turns the reason for a verdict into a sentence for the user. */
-export function explainReason(reason: Reason, { cluster, step, assessment }: AssessedChange): string {
+export function explainReason(reason: Reason, { cluster, step, assessment, keepsProcess }: AssessedChange): string {
   const { before, after } = assessment;
   const down = downVoters(cluster).join(', ');
   const names = namesIn(step, cluster);
@@ -25,7 +27,7 @@ export function explainReason(reason: Reason, { cluster, step, assessment }: Ass
     case 'falls-to-zero':
       return `fault tolerance falls from ${before.spareVoters} to ${after.spareVoters}: one more failure would cost the quorum`;
     case 'heals-by-itself':
-      return `${restarts(names)}: writes pause for a few seconds`;
+      return `${keepsProcess ? `${names} does not answer meanwhile` : restarts(names)}: writes pause for a few seconds`;
     case 'no-snapshot':
       return `the cluster would have no quorum during the restart of ${names}, and no snapshot of these members was taken in the last ten minutes`;
     case 'voters-down':

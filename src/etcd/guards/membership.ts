@@ -143,7 +143,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
   const assessment = assessChange(members, step, { snapshotFresh });
-  const change = { cluster, step, assessment };
+  const change = { cluster, step, assessment, keepsProcess: risk.kind === 'service' && risk.keepsProcess === true };
   const { kind, reason, before, after } = assessment;
   const verdict = { kind, risk, reason: explainReason(reason, change), before, after };
   const found = await Promise.all([

@@ -105,7 +105,7 @@ export const NODE_TABLE = [
   {
     name: 'founded its own cluster',
     when: { entry: ['none'], data: ['foreign'] },
-    text: 'was started without `member add`, and has the data of another cluster',
+    text: 'was started without `member add`, or is left from before a restore: it has the data of another cluster',
     article: 'section 6.2 adds the member before the node gets its role',
     ...NOT_A_MEMBER,
   },

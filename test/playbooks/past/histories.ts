@@ -1,4 +1,5 @@
 // A history is a sequence of events on one cluster under BCM: runs that end or are cut short, failures, and changes in cmsh.
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
@@ -56,6 +57,9 @@ const JOBS = {
   snapshot: () => ({ inputs: {} }),
   'backup-member': ({ member }) => ({ inputs: { node: member }, holds: cluster => !cluster.machine(member).server }),
   'restore-member': ({ ailing }) => ({ inputs: { node: ailing }, allow: ['voters-down'], voters: [ailing] }),
+  'docs/article/add-member.yml': ({ spare }) => ({ inputs: { node: spare, even: true }, voters: [spare] }),
+  'docs/article/remove-member.yml': ({ ailing }) => ({ inputs: { node: ailing }, gone: [ailing] }),
+  'docs/article/backup-and-restore.yml': ({ member }) => ({ inputs: { node: member }, allow: ['voters-down'], voters: [member] }),
 } satisfies Record<string, (cast: Cast) => Job>;
 
 type Playbook = keyof typeof JOBS;
@@ -146,7 +150,8 @@ async function playRun(cluster: MemoryCluster, witness: Witness, event: RunEvent
     const isReached = witness.shortfalls(job).length === 0 && job.holds?.(cluster) !== false;
     witness.expect(isReached, `exit code 0, but the goal does not hold ${witness.shortfalls(job)}`);
   };
-  const first = await runOn(cluster, event.playbook, job.inputs, { allow: job.allow ?? [], at });
+  const playbook = event.playbook.endsWith('.yml') ? readFileSync(event.playbook, 'utf8') : event.playbook;
+  const first = await runOn(cluster, playbook, job.inputs, { allow: job.allow ?? [], at });
   await judge(`${event.playbook} ${JSON.stringify(job.inputs)}`, first, true);
   const has = (type: string): boolean => first.events.some(one => one.type === type);
   if (first.outcome === 'done' || !has('changing')) return;

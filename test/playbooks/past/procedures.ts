@@ -26,9 +26,19 @@ const changeMember =
     await etcdctl(stage, asked, 'member', verb, await idOn(stage, node, asked));
   };
 
-async function addMember({ stage }: OnStage, node: string, forgotten: readonly string[]): Promise<void> {
-  const flags = ['--learner', `--peer-urls=${stage.peerUrl(node)}`].filter(flag => !forgotten.includes(flag));
-  await etcdctl(stage, await askedAbout(stage, node), 'member', 'add', node, ...flags);
+const URL_MISTAKES: Readonly<Record<string, (url: string) => string>> = {
+  'mistype the address': url => url.replace(/(?=:\d+$)/, '2'),
+  'give the client port': url => url.replace(/2380$/, '2379'),
+  'give the wrong scheme': url => url.replace('https:', 'http:'),
+};
+
+const IN_MEMBER_ADD = ['forget --learner', 'mistype the name', ...Object.keys(URL_MISTAKES)];
+
+async function addMember({ stage }: OnStage, node: string, mistakes: readonly string[]): Promise<void> {
+  const url = mistakes.reduce((typed, mistake) => URL_MISTAKES[mistake]?.(typed) ?? typed, stage.peerUrl(node));
+  const name = mistakes.includes('mistype the name') ? node.replace('00', '0') : node;
+  const flags = mistakes.includes('forget --learner') ? [] : ['--learner'];
+  await etcdctl(stage, await askedAbout(stage, node), 'member', 'add', name, `--peer-urls=${url}`, ...flags);
 }
 
 /** An etcd whose directory is deleted exits within half a minute, and is then started without data. */
@@ -37,18 +47,35 @@ async function deleteData({ stage }: OnStage, node: string): Promise<void> {
   else await must(stage, node, 'rm', '-rf', `${stage.dataDirectory(node)}/member`);
 }
 
-async function startLearner({ stage }: OnStage, node: string, forgotten: readonly string[]): Promise<void> {
+const ASSIGN = 'roles; assign etcd::host; set etcdcluster kube-default; commit';
+
+/** The ways to give a node the role without the learners' overlay. */
+const OTHER_ROLES: Readonly<Record<string, (node: string) => string>> = {
+  "use the members' overlay": node => `configurationoverlay; use ${MEMBERS}; append nodes ${node}; commit`,
+  'assign the role to the device': node => `device; use ${node}; ${ASSIGN}`,
+  'assign the role to the category': () => `category; use default; ${ASSIGN}`,
+};
+
+const IN_OVERLAY = ['forget the priority', 'forget the clearing', 'forget existing', 'misspell the option', ...Object.keys(OTHER_ROLES)];
+
+async function startLearner({ stage }: OnStage, node: string, mistakes: readonly string[]): Promise<void> {
+  const [otherRole] = mistakes.flatMap(mistake => OTHER_ROLES[mistake]?.(node) ?? []);
+  if (otherRole !== undefined) {
+    await cmsh(stage, otherRole);
+    return;
+  }
   if ((await cmsh(stage, 'configurationoverlay; list -f name:128')).includes(LEARNERS)) {
     await inOverlays(stage, `use ${LEARNERS}; append nodes ${node}`);
     return;
   }
-  const unlessForgotten = (part: string, commands: string) => (forgotten.includes(part) ? [] : [commands]);
+  const unlessForgotten = (part: string, commands: string) => (mistakes.includes(`forget ${part}`) ? [] : [commands]);
+  const option = mistakes.includes('misspell the option') ? '--inital-cluster-state' : '--initial-cluster-state';
   const commands = [
     `clone ${MEMBERS} ${LEARNERS}`,
     ...unlessForgotten('the priority', 'set priority 510'),
     ...unlessForgotten('the clearing', 'set allheadnodes no; set nodes; set categories'),
     `append nodes ${node}`,
-    ...unlessForgotten('existing', 'roles; use etcd::host; append options "--initial-cluster-state=existing"'),
+    ...unlessForgotten('existing', `roles; use etcd::host; append options "${option}=existing"`),
   ];
   await inOverlays(stage, commands.join('; '));
 }
@@ -59,24 +86,37 @@ async function reinstall({ stage }: OnStage, node: string): Promise<void> {
   await until(stage, `${node} has booted`, async () => (await bootOf(stage, node).catch(() => boot)) !== boot);
 }
 
-const copyData =
-  (direction: 'out' | 'back') =>
-  async ({ stage }: OnStage, node: string) => {
-    for (const [own, name] of [
-      [stage.dataDirectory(node), 'etcd'],
-      ['/cm/local/apps/etcd/var/etc', 'etc'],
-    ]) {
-      const paths = [`${own}/`, `/cm/shared/etcd-backups/${node}/${name}/`];
-      if (direction === 'out') await must(stage, node, 'mkdir', '-p', `/cm/shared/etcd-backups/${node}/${name}`);
-      await must(stage, node, 'rsync', '--archive', '--delete', ...(direction === 'out' ? paths : paths.toReversed()));
-    }
-  };
+/** Returns the directories that section 7 copies, each with the place of its copy. */
+const copiesOf = (stage: Stage, node: string) => [
+  [stage.dataDirectory(node), `/cm/shared/etcd-backups/${node}/etcd`],
+  ['/cm/local/apps/etcd/var/etc', `/cm/shared/etcd-backups/${node}/etc`],
+];
 
-const command = <On>(title: string, node: string, type: Command<On>['type'], ...parts: string[]): Command<On> => ({
+/** Without a slash after its source, rsync puts the directory itself into the target. That slip is made with the data. */
+async function rsync(stage: Stage, node: string, [source, target]: readonly string[], mistakes: readonly string[]) {
+  const isNested = mistakes.includes('forget the slash') && source.endsWith('/etcd');
+  const into = isNested ? `${target}/etcd` : target;
+  await must(stage, node, 'mkdir', '-p', into);
+  await must(stage, node, 'rsync', '--archive', '--delete', `${source}/`, `${into}/`);
+}
+
+async function copyOut({ stage }: OnStage, node: string, mistakes: readonly string[]): Promise<void> {
+  for (const paths of copiesOf(stage, node)) await rsync(stage, node, paths, mistakes);
+}
+
+const OTHER_COPY = 'take the copy of node001';
+
+async function copyBack({ stage }: OnStage, node: string, mistakes: readonly string[]): Promise<void> {
+  const owner = mistakes.includes(OTHER_COPY) ? 'node001' : node;
+  if (owner !== node) await copyOut({ stage }, owner, []);
+  for (const paths of copiesOf(stage, owner)) await rsync(stage, node, paths.toReversed(), mistakes);
+}
+
+const command = <On>(title: string, node: string, type: Command<On>['type'], ...possible: string[]): Command<On> => ({
   name: `${title} for ${node}`,
   node,
   type,
-  parts,
+  possible,
 });
 
 const leaveOverlay = ({ stage }: OnStage, node: string) =>
@@ -91,8 +131,8 @@ const article: Sections<OnStage> = {
   remove: node => [command('5.1', node, leaveOverlay), command('5.2', node, changeMember('remove'))],
   add: node => [
     command('6.1', node, deleteData),
-    command('6.2', node, addMember, '--learner'),
-    command('6.3', node, startLearner, 'the priority', 'the clearing', 'existing'),
+    command('6.2', node, addMember, ...IN_MEMBER_ADD),
+    command('6.3', node, startLearner, ...IN_OVERLAY),
     command('6.4', node, changeMember('promote')),
     command('6.5', node, ({ stage }, moved) =>
       inOverlays(stage, `use ${LEARNERS}; removefrom nodes ${moved}; ..; use ${MEMBERS}; append nodes ${moved}; ..`),
@@ -102,19 +142,19 @@ const article: Sections<OnStage> = {
 
 const backupAndRestore = (node: string): readonly Command<OnStage>[] => [
   command('5.1', node, leaveOverlay),
-  command('7.1', node, copyData('out')),
+  command('7.1', node, copyOut, 'forget the slash'),
   command('the reinstallation', node, reinstall),
-  command('the copy of 7.2', node, copyData('back')),
+  command('the copy of 7.2', node, copyBack, 'forget the slash', ...(node === 'node001' ? [] : [OTHER_COPY])),
   command('the commit of 7.2', node, ({ stage }, back) => inOverlays(stage, `use ${MEMBERS}; append nodes ${back}`)),
 ];
 
 /** Gives a node the files of a member, with the settings that `member add` prints. */
-async function writeSettings({ cluster }: Scene, node: string, forgotten: readonly string[]): Promise<void> {
+async function writeSettings({ cluster }: Scene, node: string, mistakes: readonly string[]): Promise<void> {
   const machine = cluster.machine(node);
   if (!machine.unit(machine.etcdUnit)) cluster.platform.installMember?.(machine, cluster.nodes);
   const [name, url] = ['name', 'initial-advertise-peer-urls'].map(flag => machine.etcdFlags.get(flag));
   const members = new Set([...initialClusterFor(cluster, name, url).split(','), `${name}=${url}`].filter(Boolean));
-  const state = forgotten.includes('existing') ? 'new' : 'existing';
+  const state = mistakes.includes('forget existing') ? 'new' : 'existing';
   setFlags(machine, { 'initial-cluster': [...members].join(','), 'initial-cluster-state': state });
 }
 
@@ -130,8 +170,8 @@ const ofEtcd: Sections<Scene> = {
   ],
   add: node => [
     command('rm', node, deleteData),
-    command('member add', node, addMember, '--learner'),
-    command('the settings', node, writeSettings, 'existing'),
+    command('member add', node, addMember, ...IN_MEMBER_ADD),
+    command('the settings', node, writeSettings, 'forget existing'),
     command('enable', node, systemctl('enable')),
     command('start', node, systemctl('start', '--no-block')),
     command('member promote', node, changeMember('promote')),

@@ -1,7 +1,7 @@
 // From the state that each slip leaves, the advice of `status` and the intended playbook must both lead to health.
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { sweepSize } from '../../support/full.ts';
-import { judgeAdvice, judgePlaybook, pairsOfSlips, SINGLE_SLIPS, stageSlips, stateOf } from './trials.ts';
+import { judgeAdvice, judgePlaybook, monitored, pairsOfSlips, SINGLE_SLIPS, stageSlips, stateOf, trialCalled } from './trials.ts';
 
 /** One slip for each kind of fault that this test has found. */
 const FOUND = [
@@ -23,13 +23,11 @@ const FOUND = [
   'systemd, replace a failed one of 3: stop after member add for node003',
 ];
 
-const all = [...SINGLE_SLIPS, ...pairsOfSlips(200, Number(process.env.QUORATE_SEED ?? 86))];
-const every = sweepSize({ ci: 20, full: 5, exhaustive: 1 });
-const trials = all.filter(({ title }, at) => FOUND.includes(title) || at % every === 0);
-
-test('the slips that have found faults are still tried', () => {
-  expect(trials.map(({ title }) => title)).toEqual(expect.arrayContaining(FOUND));
-});
+const slips = [...SINGLE_SLIPS, ...pairsOfSlips(200, Number(process.env.QUORATE_SEED ?? 86))];
+const all = slips.flatMap(trial => [trial, monitored(trial)]);
+// The steps are odd, so that a sample has trials with and without an earlier status.
+const every = sweepSize({ ci: 53, full: 11, exhaustive: 1 });
+const trials = [...FOUND.map(trialCalled), ...all.filter(({ title }, at) => at % every === 0 && !FOUND.includes(title))];
 
 const verdicts = new Map<string, Promise<void>>();
 
@@ -42,7 +40,7 @@ function judgeOnce(state: string, judge: () => Promise<void>): Promise<void> {
 
 test.each(trials.map(trial => [trial.title, trial] as const))('%s', async (_, trial) => {
   const staged = await stageSlips(trial);
-  const state = stateOf(staged.cluster);
+  const state = `${stateOf(staged.cluster)} ${trial.isMonitored}`;
   await judgeOnce(`${state} ${JSON.stringify(trial.procedure.intention)}`, () => judgePlaybook(staged, trial));
   await judgeOnce(state, async () => await judgeAdvice(await stageSlips(trial)));
 });

@@ -12,10 +12,10 @@ export interface Command<On> {
   /** Unique within its procedure, such as `6.2 for node003`. */
   readonly name: string;
   readonly node: string;
-  /** The parts of the command that can be forgotten. */
-  readonly parts?: readonly string[];
-  readonly forgotten?: readonly string[];
-  type(on: On, node: string, forgotten: readonly string[]): Promise<unknown>;
+  /** The mistakes that can be made within the command, such as `forget --learner`. */
+  readonly possible?: readonly string[];
+  readonly mistakes?: readonly string[];
+  type(on: On, node: string, mistakes: readonly string[]): Promise<unknown>;
 }
 
 /** The playbook that does what a procedure does by hand, and the state in which both should end. */
@@ -63,7 +63,7 @@ function slipAt(
 /** Returns every single slip. To stop after the last command is to type the procedure as it is written. */
 export function slipsOf({ commands, voters }: Procedure<never>): readonly Slip[] {
   return commands.flatMap((command, at) => {
-    const { name, node, parts = [] } = command;
+    const { name, node, possible = [] } = command;
     const otherMember = ['node001', 'node002'].slice(0, voters).filter(member => member !== node);
     const swap = slipAt(command, `swap ${name} with the next`, (one, rest) => [
       ...rest.slice(0, 1),
@@ -77,9 +77,9 @@ export function slipsOf({ commands, voters }: Procedure<never>): readonly Slip[]
       ...[BYSTANDER, ...otherMember.slice(0, 1)].map(wrong =>
         slipAt(command, `name ${wrong} in ${name}`, (one, rest) => [{ ...one, node: wrong }, ...rest]),
       ),
-      ...parts.map(part =>
-        slipAt(command, `forget ${part} in ${name}`, (one, rest) => [
-          { ...one, forgotten: [...(one.forgotten ?? []), part] },
+      ...possible.map(mistake =>
+        slipAt(command, `${mistake} in ${name}`, (one, rest) => [
+          { ...one, mistakes: [...(one.mistakes ?? []), mistake] },
           ...rest,
         ]),
       ),
@@ -94,8 +94,8 @@ export async function typeWithSlips<On>(
   slips: readonly Slip[],
   afterEach: () => Promise<void>,
 ): Promise<void> {
-  for (const { type, node, forgotten = [] } of slips.reduce((typed, slip) => slip.apply(typed), commands)) {
-    await type(on, node, forgotten).catch((error: unknown) => {
+  for (const { type, node, mistakes = [] } of slips.reduce((typed, slip) => slip.apply(typed), commands)) {
+    await type(on, node, mistakes).catch((error: unknown) => {
       if (!(error instanceof Refused)) throw error;
     });
     await afterEach();

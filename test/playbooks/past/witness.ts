@@ -72,7 +72,9 @@ export class Witness {
     const [newest] = logs.toSorted((a, b) => b.index - a.index);
     if (!newest) return copies.length > 0 && copies.every(({ database }) => database.members?.length === 1);
     const able = votersOf(newest).filter(({ id, name, peerUrls: [url = ''] }) => {
-      const { name: node } = cluster.machine(new URL(url).hostname);
+      const node = cluster.nodes.find(({ address }) => url === `https://${address}:2380`)?.name;
+      // A voter with a mistyped URL can neither join nor, without a quorum, be corrected.
+      if (node === undefined) return false;
       const hasCopy = copies.some(({ path }) => path.includes(`/etcd-backups/${node}/`));
       return name === '' || hasCopy || logs.some(({ memberId }) => memberId === id);
     });

@@ -13,14 +13,14 @@ import { withCheckpoint } from '../chain.ts';
 import { describeOnLab } from '../lab.ts';
 import { mustRun } from '../systemd-lab.ts';
 
-async function record(stage: LabStage): Promise<{ text: string; report: StatusReport }> {
+export async function record(stage: LabStage): Promise<{ text: string; report: StatusReport }> {
   await stage.exec('headnode', ['quorate', 'status', '--record', '/root/recording']);
   const text = await stage.sh('headnode', 'cat /root/recording; rm /root/recording');
   return { text, report: JSON.parse(text).report };
 }
 
 /** These findings only say that the fault has not had its full effect yet. */
-const PASSING = ['etcd-starting', 'node-starting', 'api-server-starting'];
+export const PASSING = ['etcd-starting', 'node-starting', 'api-server-starting'];
 
 const AN_ERROR = expect.objectContaining({ severity: 'error' });
 

@@ -8,6 +8,7 @@ import { isFinishedVoter, lackingOptions, readNode, stateOf } from './node-state
 import { needsRemovableRole } from './roles.ts';
 import {
   differingVoters,
+  isHealthyVoter,
   isVoter,
   labelOf,
   listOf,
@@ -168,7 +169,7 @@ export function* needsRoomFor(joining: readonly string[], situation: StartingSta
     const remedy = run('If nobody else is adding it now', playbook, { id: member.id });
     yield refusal(`${who} at ${member.peerUrls[0]} blocks the addition`, remedy);
   }
-  if (joining.some(node => !isVoter(node, situation))) yield* needsRolesOfMembers([...joining, leaving], situation);
+  if (joining.some(node => !isHealthyVoter(node, situation))) yield* needsRolesOfMembers([...joining, leaving], situation);
   // A copy of a member's machine still has the settings of that member.
   for (const node of joining.filter(one => !memberOn(one, situation))) {
     const url = site.peer_urls[node] ?? '';
@@ -221,8 +222,10 @@ function* needsRolesOfMembers(own: readonly string[], situation: StartingState):
       yield* needsRemovableRole(node, situation);
       yield refusal(reason, run(`To take etcd off ${node}`, 'remove-member', { node }));
     }
-    if (state.name === 'voter without a role')
-      yield refusal(reason, run(`To give ${node} its role`, 'start-member', { nodes: [node] }));
+    if (state.name !== 'voter without a role') continue;
+    // BCM restarts the voters when the node gets its role, so that has to wait while one of them is down.
+    const canRestart = voterLabels(situation).every(voter => isHealthyVoter(voter, situation));
+    yield refusal(reason, canRestart ? run(`To give ${node} its role`, 'start-member', { nodes: [node] }) : SEE_STATUS);
   }
 }
 

@@ -1,0 +1,163 @@
+// `status`, the playbooks and the guard must agree on what a node is, and each step must work from each of its states.
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { renderStatus } from '../../../src/cli/status/status-report.ts';
+import { addVoter, announceLearner } from '../../../src/memory-cluster/by-hand.ts';
+import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
+import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { announce, misplace } from '../../../src/stage/by-hand.ts';
+import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
+import { said } from '../maintenance/watch.ts';
+import { stageSlips, trialCalled } from './trials.ts';
+import { SETTLE_S } from './witness.ts';
+
+const THREE = ['node001', 'node002', 'node003'];
+const OVERLAY = 'configurationoverlay; use kube-default-etcd';
+
+const votersOf = ({ healthyVoters }: MemoryCluster) => healthyVoters.map(({ host }) => host.name);
+const screenOf = async (cluster: MemoryCluster) => renderStatus(await statusOn(cluster));
+const afterSlips = async (title: string) => (await stageSlips(trialCalled(title))).cluster;
+
+async function followPlan(cluster: MemoryCluster): Promise<void> {
+  const stage = stageOn(cluster);
+  for (const { command } of (await stage.status()).plan) {
+    expect(await stage.type(command), command).toMatchObject({ exitCode: 0 });
+    await stage.settle();
+  }
+}
+
+test.each(['remove-member', 'docs/article/remove-member.yml'])('%s stops a voter that runs outside the overlay', async name => {
+  const cluster = await memoryCluster({ voters: 3 });
+  await stageOn(cluster).retire('node003');
+  await cluster.pass(SETTLE_S);
+  cluster.machine('node003').start();
+  await cluster.pass(SETTLE_S);
+  const playbook = name.endsWith('.yml') ? readFileSync(name, 'utf8') : name;
+  expect(said(await runOn(cluster, playbook, { node: 'node003' }))).toBe('');
+  expect(votersOf(cluster)).toEqual(['node001', 'node002']);
+});
+
+test("a stopped voter in the learners' overlay is not replaced while its data are intact", async () => {
+  const cluster = await afterSlips('bcm, add to 2: skip 6.5 for node003');
+  await stageOn(cluster).stop('node003');
+  expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node003' }))).toContain('its data is intact');
+});
+
+describe('the plan of status', () => {
+  test('does not extend the cluster onto a node that is off', async () => {
+    const cluster = await memoryCluster({ voters: 1 });
+    await stageOn(cluster).takeAway('node005');
+    await cluster.cmsh(`${OVERLAY}; append nodes node005; commit`);
+    await cluster.pass(SETTLE_S);
+    await followPlan(cluster);
+    expect(votersOf(cluster)).toEqual(THREE);
+  });
+
+  test('passes over a spare node that the playbook would refuse', async () => {
+    const cluster = await memoryCluster({ voters: 1 });
+    cluster.machine('node002').disk.remove('/cm/local/apps/etcd');
+    expect(said(await runOn(cluster, 'extend-to-three', { nodes: THREE }))).toContain('cm-etcd');
+    await followPlan(cluster);
+    expect(votersOf(cluster)).toEqual(['node001', 'node003', 'node004']);
+  });
+
+  test('names the settings that a single member on localhost lacks, as the playbook does', async () => {
+    const cluster = await memoryCluster({ platform: 'systemd', voters: 1 });
+    const url = 'http://localhost:2380';
+    await misplace(stageOn(cluster), 'node001', url);
+    const machine = cluster.machine('node001');
+    setFlags(machine, { 'listen-peer-urls': url, 'initial-advertise-peer-urls': url });
+    machine.stop();
+    machine.start();
+    await cluster.pass(SETTLE_S);
+    const screen = await screenOf(cluster);
+    expect(screen).not.toContain('extend-to-three');
+    expect(screen).toContain('--initial-advertise-peer-urls');
+    expect(said(await runOn(cluster, 'extend-to-three', { nodes: THREE }))).toContain('--initial-advertise-peer-urls');
+  });
+});
+
+describe('the peer URL of an entry', () => {
+  test.each(
+    ['mistype the address', 'give the client port', 'give the wrong scheme'].flatMap(slip => [
+      `bcm, add to 2: ${slip} in 6.2 for node003, and stop after 6.3 for node003`,
+      `bcm, extend 1: ${slip} in 6.2 for node002, and forget --learner in 6.2 for node002, and stop after 6.3 for node002`,
+      `systemd, extend 1: ${slip} in member add for node002, and forget --learner in member add for node002, and stop after start for node002`,
+    ]),
+  )('is the suspect: %s', async title => {
+    const screen = await screenOf(await afterSlips(title));
+    expect(screen).toContain('was added with the peer URL');
+    expect(screen).not.toMatch(/Set --initial-cluster|newer-data/);
+  });
+
+  test('may have a host name', async () => {
+    const cluster = await memoryCluster({ voters: 2 });
+    await announce(stageOn(cluster), 'node003', 'learner', 'https://node003:2380');
+    expect(await screenOf(cluster)).not.toContain('was added with the peer URL');
+    await followPlan(cluster);
+    expect(votersOf(cluster)).toEqual(THREE);
+  });
+});
+
+describe('a role from outside the overlays', () => {
+  const withRoleOn = (object: string) =>
+    afterSlips(`bcm, add to 2: assign the role to the ${object} in 6.3 for node003, and stop after 6.3 for node003`);
+
+  test('is taken off the device', async () => {
+    const cluster = await withRoleOn('device');
+    expect(said(await runOn(cluster, 'add-member', { node: 'node003' }))).toBe('');
+    expect(votersOf(cluster)).toEqual(THREE);
+    expect(cluster.bcm.state.objects.device.find(({ name }) => name === 'node003')?.roles).toEqual([]);
+  });
+
+  test('is named if it comes from a category', async () => {
+    const cluster = await withRoleOn('category');
+    const command = "cmsh -c 'category; use default; roles; unassign etcd::host; commit'";
+    expect(said(await runOn(cluster, 'add-member', { node: 'node003' }))).toContain(command);
+    expect((await statusOn(cluster)).advice.command).toBe(command);
+  });
+});
+
+describe("a learners' overlay whose quota is below the size of the database", () => {
+  const EXAMPLE = readFileSync('docs/article/add-member.yml', 'utf8');
+
+  async function withOldOverlay(): Promise<MemoryCluster> {
+    const cluster = await memoryCluster({ voters: 2 });
+    await cluster.platform.configure(cluster, { 'quota-backend-bytes': '8388608' });
+    await cluster.pass(SETTLE_S);
+    await addVoter(cluster, 'node003');
+    await cluster.cmsh(`${OVERLAY}; roles; use etcd::host; set options "--quota-backend-bytes=1073741824"; commit`);
+    await cluster.pass(SETTLE_S);
+    await stageOn(cluster).fillHistory();
+    return cluster;
+  }
+
+  test('stops all writes if a learner is started in it by hand', async () => {
+    const cluster = await withOldOverlay();
+    await announceLearner(cluster, 'node004');
+    await cluster.cmsh(`${OVERLAY}-learners; append nodes node004; commit`);
+    await cluster.pass(SETTLE_S);
+    expect([cluster.write(), cluster.write()]).toEqual([true, false]);
+  });
+
+  test("is refused in a playbook that keeps its options, and brought up to date by the manual's example", async () => {
+    const cluster = await withOldOverlay();
+    const keeping = EXAMPLE.replace('options: "{{ site.learner_options }}"', 'options_present: [--initial-cluster-state=existing]');
+    const refused = await runOn(cluster, keeping, { node: 'node004', even: true });
+    expect(said(refused)).toContain('small-quota');
+    expect(refused.events.filter(({ type }) => type === 'changing')).toEqual([]);
+    expect(said(await runOn(cluster, EXAMPLE, { node: 'node004', even: true }))).toBe('');
+  });
+});
+
+test.each(['bcm', 'systemd'] as const)('under %s, the restore that snapshot-without-quorum prints is not refused', async platform => {
+  const cluster = await memoryCluster({ platform, voters: 3, version: '3.5.16' });
+  cluster.write();
+  const stage = stageOn(cluster);
+  await stage.takeAway('node002', 'node003');
+  await cluster.pass(SETTLE_S);
+  const { events } = await runOn(cluster, 'snapshot-without-quorum', { node: 'node001' });
+  const [command] = /quorate run restore-cluster[^"]*/.exec(JSON.stringify(events)) ?? [];
+  expect(await stage.type(command)).toMatchObject({ exitCode: 0 });
+});
