@@ -59,7 +59,10 @@ const JOBS = {
   'restore-member': ({ ailing }) => ({ inputs: { node: ailing }, allow: ['voters-down'], voters: [ailing] }),
   'docs/article/add-member.yml': ({ spare }) => ({ inputs: { node: spare, even: true }, voters: [spare] }),
   'docs/article/remove-member.yml': ({ ailing }) => ({ inputs: { node: ailing }, gone: [ailing] }),
-  'docs/article/backup-and-restore.yml': ({ member }) => ({ inputs: { node: member }, allow: ['voters-down'], voters: [member] }),
+  'docs/article/backup-and-restore.yml': ({ member, ailing }) =>
+    ailing === member
+      ? { inputs: { node: member, step: 'backup' }, holds: cluster => !cluster.machine(member).server }
+      : { inputs: { node: ailing, step: 'restore' }, allow: ['voters-down'], voters: [ailing] },
 } satisfies Record<string, (cast: Cast) => Job>;
 
 type Playbook = keyof typeof JOBS;

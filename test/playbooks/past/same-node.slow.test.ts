@@ -155,7 +155,7 @@ test.each(['bcm', 'systemd'] as const)('under %s, the restore that snapshot-with
   const cluster = await memoryCluster({ platform, voters: 3, version: '3.5.16' });
   cluster.write();
   const stage = stageOn(cluster);
-  await stage.takeAway('node002', 'node003');
+  for (const node of ['node002', 'node003']) await stage.takeAway(node);
   await cluster.pass(SETTLE_S);
   const { events } = await runOn(cluster, 'snapshot-without-quorum', { node: 'node001' });
   const [command] = /quorate run restore-cluster[^"]*/.exec(JSON.stringify(events)) ?? [];
