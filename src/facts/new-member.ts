@@ -24,40 +24,43 @@ export interface NewMember {
 }
 
 /** Throws Failure `task-failed` if the host lacks the disk space or the software, or has an unusable certificate. */
-export async function checkNode(probe: Probe, given: NewMember): Promise<Pick<HostSettings, 'unit' | 'nextStart'> & { readonly freeMb: number }> {
-    const freeMb = await freeMegabytes(probe, given.data_dir);
-    const needed = megabytesFor(2 * given.db_size);
-    if (freeMb < needed)
-      throw new Failure(
-        'task-failed',
-        `${probe.name} has ${freeMb} MB free for ${given.data_dir}, but needs ${needed} MB`,
-        {
-          hint: `free some disk space: ssh ${probe.name} df -h ${given.data_dir}; then quorate status`,
-        },
-      );
-    const { unit, nextStart } = await readSettings(probe, given.unit);
-    const platform = platformOf(clusterNamed(probe, given.etcd_cluster));
-    await platform.checkInstallation?.(probe, nextStart?.program);
-    const peerHost = new URL(given.peer_url).hostname.replace(/^\[|\]$/g, '');
-    const certificates = nextStart
-      ? [
-          { files: nextStart.peerCertificate, hosts: [peerHost] },
-          { files: nextStart.serverCertificate, hosts: [] },
-        ]
-      : [];
-    // On the other platforms, the host gets the present authorities when its member is added.
-    const outdated =
-      nextStart && platform.reissuesCertificates ? await findOutdatedAuthorities(probe, nextStart) : undefined;
-    for (const { files, hosts } of certificates) {
-      const fault = await certificateProblem(probe, files, hosts, outdated?.get(files.authority ?? ''));
-      if (fault === undefined) continue;
-      const renewed = unit.state !== 'inactive' && !fault.foreign;
-      const site = { etcd_cluster: nameToRepeat(clusterNamed(probe, given.etcd_cluster)) };
-      const renew = commandFor(probe, { playbook: 'renew-certificate', inputs: { node: probe.name }, site });
-      throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
-        hint: renewed ? renew : howToReplace(platform, probe.name, files.cert ?? '', peerHost),
-      });
-    }
+export async function checkNode(
+  probe: Probe,
+  given: NewMember,
+): Promise<Pick<HostSettings, 'unit' | 'nextStart'> & { readonly freeMb: number }> {
+  const freeMb = await freeMegabytes(probe, given.data_dir);
+  const needed = megabytesFor(2 * given.db_size);
+  if (freeMb < needed)
+    throw new Failure(
+      'task-failed',
+      `${probe.name} has ${freeMb} MB free for ${given.data_dir}, but needs ${needed} MB`,
+      {
+        hint: `free some disk space: ssh ${probe.name} df -h ${given.data_dir}; then quorate status`,
+      },
+    );
+  const { unit, nextStart } = await readSettings(probe, given.unit);
+  const platform = platformOf(clusterNamed(probe, given.etcd_cluster));
+  await platform.checkInstallation?.(probe, nextStart?.program);
+  const peerHost = new URL(given.peer_url).hostname.replace(/^\[|\]$/g, '');
+  const certificates = nextStart
+    ? [
+        { files: nextStart.peerCertificate, hosts: [peerHost] },
+        { files: nextStart.serverCertificate, hosts: [] },
+      ]
+    : [];
+  // On the other platforms, the host gets the present authorities when its member is added.
+  const outdated =
+    nextStart && platform.reissuesCertificates ? await findOutdatedAuthorities(probe, nextStart) : undefined;
+  for (const { files, hosts } of certificates) {
+    const fault = await certificateProblem(probe, files, hosts, outdated?.get(files.authority ?? ''));
+    if (fault === undefined) continue;
+    const renewed = unit.state !== 'inactive' && !fault.foreign;
+    const site = { etcd_cluster: nameToRepeat(clusterNamed(probe, given.etcd_cluster)) };
+    const renew = commandFor(probe, { playbook: 'renew-certificate', inputs: { node: probe.name }, site });
+    throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
+      hint: renewed ? renew : howToReplace(platform, probe.name, files.cert ?? '', peerHost),
+    });
+  }
   return { unit, nextStart, freeMb };
 }
 

@@ -170,7 +170,8 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
 
 async function look(probe: Probe, given: Params, applied: State | undefined) {
   const { unassign_from: devices = [], etcd_role: role } = given;
-  const nodeRoles = given.overlays.every(isReadOnly) && devices.length === 0 ? undefined : readNodeRoles(probe, given, applied);
+  const nodeRoles =
+    given.overlays.every(isReadOnly) && devices.length === 0 ? undefined : readNodeRoles(probe, given, applied);
   const found = await alongside(nodeRoles, readOverlays(probe, given));
   const steps = given.overlays.map(entry => stepOf(entry, found, probe));
   const changes: Change[] = steps.flatMap(step => changesOf(step, probe));
@@ -184,7 +185,9 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
   const after: KnownOverlays = new Map([...before, ...steps.map(step => [step.name, step.after] as const)]);
   const assigned = devices.filter(node => seen && hasDeviceRole(seen.roles, node, role));
   const unassignments = assigned.map(unassignment);
-  changes.push(...assigned.map(node => ({ what: `device ${node}: ${role}`, before: 'assigned', after: 'not assigned' })));
+  changes.push(
+    ...assigned.map(node => ({ what: `device ${node}: ${role}`, before: 'assigned', after: 'not assigned' })),
+  );
   const effects = seen && effectsOf(before, after, seen, role, afterUnassignments(seen.roles, unassignments, role));
   const shadow = effects?.shadowed[0];
   if (shadow !== undefined) {
@@ -198,7 +201,10 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
     return { kind: 'same', state: { commands: [], risks: [], effects: NO_EFFECTS }, result } as const;
   }
   refuseUnknownNodes(steps, seen);
-  const commands = [...changeCommands(steps, knownOf(found)), ...assigned.flatMap(node => unassignCommands(node, role))];
+  const commands = [
+    ...changeCommands(steps, knownOf(found)),
+    ...assigned.flatMap(node => unassignCommands(node, role)),
+  ];
   const changed = steps.filter(step => differences(step).length > 0).map(step => [step.name, step.after] as const);
   const risks = [...effectRisks(effects, new Map(changed), accessOf(steps, role)), ...unassignments];
   const foreseen = { ...resultOf(steps.map(step => [step.name, step.after])), ...done(commands, effects) };

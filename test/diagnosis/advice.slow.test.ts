@@ -58,7 +58,10 @@ describe('each kind of finding', () => {
   });
 
   test('has a recording or a case', () => {
-    const reports = [...recordingNames().map(name => replayed(name).report), ...RECORDED_SLIPS.map(({ path }) => recordedReport(path))];
+    const reports = [
+      ...recordingNames().map(name => replayed(name).report),
+      ...RECORDED_SLIPS.map(({ path }) => recordedReport(path)),
+    ];
     const recorded = reports.flatMap(({ causes }) => causes.map(({ kind }) => kind));
     const written = [...causeCases, ...measuredCases].map(one => one.cause);
     const kinds = new Set([...recorded, ...written, 'members-unknown']);

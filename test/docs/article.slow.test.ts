@@ -10,7 +10,8 @@ const read = path => readFileSync(path, 'utf8');
 const sectionsIn = file => [...read(`playbooks/${file}`).matchAll(/# Section (\d(?:\.\d)?)/g)].map(match => match[1]);
 
 /** The README's commands do not take these includes under BCM. */
-const NOT_TAKEN = /include_tasks: .*\n(?: +vars: .*\n)? +when: .*(?:not site\.traits\.(?:writes_settings|updates_api_servers)|way == 'rsync')/g;
+const NOT_TAKEN =
+  /include_tasks: .*\n(?: +vars: .*\n)? +when: .*(?:not site\.traits\.(?:writes_settings|updates_api_servers)|way == 'rsync')/g;
 
 /** Lists a playbook and all files that it includes under BCM, down to `depth` includes. */
 function filesOf(file, depth = 9) {

@@ -127,7 +127,7 @@ describe('start-cluster', () => {
   });
 });
 
-test('what must be confirmed ends with the whole command that confirms it', async () => {
+test('a refusal ends with the command that saves the newer data, or that confirms the lost nodes', async () => {
   const { cluster, snapshot } = await withSnapshot();
   cluster.write();
   for (const node of ['node002', 'node003']) cluster.machine(node).powerOff();
@@ -137,6 +137,6 @@ test('what must be confirmed ends with the whole command that confirms it', asyn
     const { events } = await runOn(cluster, 'restore-cluster', inputs, { allow });
     return events.findLast(event => event.type === 'run-ended')?.next?.at(-1);
   };
-  expect(await nextAfter()).toBe('quorate run --allow newer-data');
+  expect(await nextAfter()).toMatch(/^quorate run snapshot-without-quorum -e node=node001/);
   expect(await nextAfter('newer-data')).toBe('quorate run -e lost=node002,node003');
 });

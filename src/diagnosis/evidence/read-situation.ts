@@ -1,5 +1,6 @@
 // Gathers the evidence for a diagnosis. Each read starts as early as possible, and none waits for a node that is off.
 
+import { CONTROL_PLANE_GROUP } from '../../core/cluster.ts';
 import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
@@ -191,8 +192,14 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
   const names = states.map(node => node.name);
   const reachable = await nodes.onEach(nodes.listed, async host => host.name);
   const isReachable = (node: string): boolean => reachable.includes(node) || !nodes.listed.includes(node);
-  // The cluster description may be missing, because a host that is off can make it time out.
-  const neededHosts = description ? [...description.nodes, ...description.api_hosts] : site.apiHosts;
+  // The cluster description may be missing, because a host that is off can make it time out. As there, a host
+  // is ruled out if neither the databases nor the last check have a member on it.
+  const knowsMembers =
+    storedCluster && memory.hosts.length > 0 && !platform.traits.has_head_node && !platform.traits.local_api_servers;
+  const possibleHosts = knowsMembers
+    ? [...ownNodes, ...memory.hosts.map(host => host.name), ...probe.group(CONTROL_PLANE_GROUP)]
+    : site.apiHosts;
+  const neededHosts = description ? [...description.nodes, ...description.api_hosts] : possibleHosts;
   const withApiServer = platform.traits.local_api_servers ? voters : (site.assignedApiHosts ?? []);
   const [paths, inspected, rotation, workloads] = await measuring;
   const memberCopies = await readMemberCopies(probe, nodes.states(site), quorate, records.stoppedForBackup);
@@ -296,11 +303,12 @@ async function unlessClosed<T>(
 }
 
 /**
- * True if the cluster is healthy and has an odd number of members, at least three. In this usual case, the platform
+ * True if the cluster is healthy and has an odd number of voters, at least three. In this usual case, the platform
  * need not be queried.
  */
 function needsNoPlaybook(cluster: PlacedCluster | undefined): boolean {
   const count = cluster?.members.length ?? 0;
+  if (cluster?.members.some(({ role }) => role === 'learner')) return false;
   return cluster !== undefined && problemsOf(cluster).length === 0 && count > 1 && count % 2 === 1;
 }
 

@@ -11,7 +11,10 @@ const MOST_CHECKED = 4;
 const CHECK_MS = 3000;
 
 /** Moves the unfit spares to the end. A healthy cluster of three has no description, so nothing is checked for it. */
-export async function checkSpares(probe: Probe, situation: Situation): Promise<Pick<Situation, 'spares' | 'unfitSpares'>> {
+export async function checkSpares(
+  probe: Probe,
+  situation: Situation,
+): Promise<Pick<Situation, 'spares' | 'unfitSpares'>> {
   const { cluster, description, spares, nodes } = situation;
   if (!cluster?.linearizable || !description?.traits.starts_members) return { spares };
   const voters = cluster.members.filter(({ role }) => role === 'voter').length;

@@ -113,7 +113,7 @@ function restore(
   if (lost.length > 0 && !state.areLostNodesOff)
     return {
       action: areOff(lost),
-      hint: 'A node that is only cut off may still serve clients. Then type the command of the next step',
+      hint: `If ${lost.join(' or ')} is only cut off, it may still serve clients. Then type the command of the next step`,
       checkedAs,
       cures: [],
       effect: now => ({ ...now, areLostNodesOff: true }),

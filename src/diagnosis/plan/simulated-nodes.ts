@@ -9,11 +9,15 @@ import { effectOf, type FindingKind, nodesOf } from '../finding.ts';
 import type { Proposal } from './remedy.ts';
 import type { PlanState } from './state.ts';
 
-export function simulatedState({ cluster, spares, repairedNodes = new Map() }: PlanState, evidence: ClusterEvidence): StartingState {
+export function simulatedState(
+  { cluster, spares, repairedNodes = new Map() }: PlanState,
+  evidence: ClusterEvidence,
+): StartingState {
   const found = startingStateOf(evidence);
   const site = [...repairedNodes].reduce((now, [node, role]) => (role ? withRole(now, node, role) : now), found.site);
   // Without a description, the URL that the platform gives to a new or corrected member is unknown.
-  const isPlanned = (node: string): boolean => cluster.members.some(one => one.node === node && one.peerUrls.length === 0);
+  const isPlanned = (node: string): boolean =>
+    cluster.members.some(one => one.node === node && one.peerUrls.length === 0);
   const urls = new Map(Object.entries(site.peer_urls).filter(([node]) => evidence.description || !isPlanned(node)));
   const members = cluster.members.map(member => {
     const planned = member.peerUrls.length === 0 ? urls.get(member.node ?? '') : undefined;
@@ -43,7 +47,12 @@ const ROLE_AFTER: Partial<Record<FindingKind, NodeFacts['role']>> = {
 };
 
 /** Notes what a step has done to the nodes. `after` already has its effect on the members and the findings. */
-export function withRepairedNodes({ cures, checkedAs }: Proposal, before: PlanState, after: PlanState, evidence: ClusterEvidence): PlanState {
+export function withRepairedNodes(
+  { cures, checkedAs }: Proposal,
+  before: PlanState,
+  after: PlanState,
+  evidence: ClusterEvidence,
+): PlanState {
   const repaired = new Map(before.repairedNodes);
   const { site } = simulatedState(before, evidence);
   for (const finding of cures) {
@@ -59,7 +68,8 @@ export function withRepairedNodes({ cures, checkedAs }: Proposal, before: PlanSt
     if (node === undefined || role !== 'voter' || health !== 'healthy') continue;
     const earlier = before.cluster.members.find(member => member.id === id && member.role === 'voter');
     const staysOutside = after.open.some(one => one.kind === 'outside-overlay' && one.node === node);
-    const getsRoleBack = earlier?.health !== 'healthy' && (repaired.get(node) ?? roleOf(node, site)) === 'none' && !staysOutside;
+    const getsRoleBack =
+      earlier?.health !== 'healthy' && (repaired.get(node) ?? roleOf(node, site)) === 'none' && !staysOutside;
     if (!earlier || getsRoleBack) repaired.set(node, 'members');
   }
   return { ...after, repairedNodes: repaired };

@@ -10,7 +10,11 @@ import { MUST_AGREE } from '../model/must-agree.ts';
 const QUOTA = '--quota-backend-bytes';
 
 /** Refuses to start a new member on `host` if the database that it will receive does not fit into `quota`. */
-export async function quotaRefusals(probe: Probe, host: string, quota: string | undefined): Promise<readonly Refusal[]> {
+export async function quotaRefusals(
+  probe: Probe,
+  host: string,
+  quota: string | undefined,
+): Promise<readonly Refusal[]> {
   // 0 stands for the default, and a negative value turns the quota off.
   const quotaBytes = Number(quota) || Number(MUST_AGREE.get(QUOTA));
   if (quotaBytes < 0) return [];

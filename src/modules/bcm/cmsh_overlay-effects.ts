@@ -71,7 +71,13 @@ export interface Effects {
 }
 
 /** `remainingRoles` are the nodes' roles without those that the same change takes off their devices. */
-export function effectsOf(before: KnownOverlays, after: KnownOverlays, seen: NodeRoles, role: string, remainingRoles = seen.roles): Effects {
+export function effectsOf(
+  before: KnownOverlays,
+  after: KnownOverlays,
+  seen: NodeRoles,
+  role: string,
+  remainingRoles = seen.roles,
+): Effects {
   const start: string[] = [];
   const stop: string[] = [];
   const changed: string[] = [];

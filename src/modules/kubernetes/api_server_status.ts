@@ -112,7 +112,11 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
     );
     const not_ready = servers.filter(({ ready }) => !ready).map(({ host }) => host);
     if (restarted && not_ready.length > 0)
-      throw new Failure('condition-not-met', `the API server on ${not_ready.join(', ')} has not come back from its restart`, { next: [STATUS] });
+      throw new Failure(
+        'condition-not-met',
+        `the API server on ${not_ready.join(', ')} has not come back from its restart`,
+        { next: [STATUS] },
+      );
     const mustListAll = !platformOf(probe.cluster).traits.local_api_servers;
     return {
       servers,

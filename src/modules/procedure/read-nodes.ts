@@ -58,7 +58,10 @@ export async function withNodesRead(
   const comparesOptions = named.some(isHealthy) && !platformOf(probe.cluster).traits.writes_settings;
   const compared = comparesOptions ? [...new Set([...named, ...voterLabels(situation).filter(isKnown)])] : [];
   const [installations, ofHealthy] = await Promise.all([
-    readInstallations(probe, named.filter(node => !isHealthy(node))),
+    readInstallations(
+      probe,
+      named.filter(node => !isHealthy(node)),
+    ),
     Promise.all(reachableHosts(probe, compared.filter(isHealthy)).map(node => readHealthyMember(probe, node))),
   ]);
   const ofOthers = [...installations].map(([node, found]) => [node, readingOf(found)] as const);

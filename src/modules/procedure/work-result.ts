@@ -5,7 +5,13 @@ import { describeNode, type NodeStep } from '../../etcd/model/node-table.ts';
 import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
 import { readNode, stateOf } from '../../etcd/model/preconditions/node-states.ts';
 import type { Procedure } from '../../etcd/model/preconditions/procedures.ts';
-import { differingVoters, type Inputs, labelOf, memberOn, type StartingState } from '../../etcd/model/preconditions/situation.ts';
+import {
+  differingVoters,
+  type Inputs,
+  labelOf,
+  memberOn,
+  type StartingState,
+} from '../../etcd/model/preconditions/situation.ts';
 import { hasStoppedVoter, nodesNeeding, type Work, workOf } from '../../etcd/model/preconditions/work.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { namedNodes, nodesWithOtherKeys } from './read-nodes.ts';
@@ -26,7 +32,9 @@ export const workSchema = Type.Object({
     description:
       'By node: the steps that it still needs, out of `hand-over`, `stop`, `remove-entry`, `set-data-aside`, `add`, `join`, `give-role` and `promote`.',
   }),
-  node_states: Type.Record(Type.String(), Type.String(), { description: 'For the same nodes: their state, in a sentence.' }),
+  node_states: Type.Record(Type.String(), Type.String(), {
+    description: 'For the same nodes: their state, in a sentence.',
+  }),
   to_free: nodes('The nodes that need any of the steps up to `set-data-aside` before a member is added, in order.'),
   to_finish: nodes('The nodes that need any of the steps from `add` on, in order.'),
   to_clean: Type.Array(cleanUp, {
@@ -56,7 +64,12 @@ export const workSchema = Type.Object({
 
 type WorkResult = Static<typeof workSchema>;
 
-export async function workResult(probe: Probe, of: Procedure, inputs: Inputs, situation: StartingState): Promise<WorkResult> {
+export async function workResult(
+  probe: Probe,
+  of: Procedure,
+  inputs: Inputs,
+  situation: StartingState,
+): Promise<WorkResult> {
   const work = workOf(of, inputs, situation);
   const named = namedNodes(inputs, situation);
   const { clean, join, ...lists } = listsOf(work, of, inputs, situation);
@@ -69,7 +82,8 @@ export async function workResult(probe: Probe, of: Procedure, inputs: Inputs, si
   const leaving = of === 'remove-member' || of === 'cancel-add' ? membersMeant(inputs, situation) : [];
   const unplaced = work.size === 0 ? leaving[0] : undefined;
   // A migration removes its source last, unless only the remains of that member are left.
-  const staysForNow = (node: string): boolean => of === 'migrate-member' && node === inputs.from && !clean.includes(node);
+  const staysForNow = (node: string): boolean =>
+    of === 'migrate-member' && node === inputs.from && !clean.includes(node);
   return {
     ...lists,
     node_steps: Object.fromEntries([...work].map(([node, steps]) => [node, [...steps]])),

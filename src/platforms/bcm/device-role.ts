@@ -7,7 +7,8 @@ import { command } from './script.ts';
 
 type Roles = ReadonlyMap<string, readonly EffectiveRole[]>;
 
-const isOnDevice = ({ from, role }: EffectiveRole, wanted: string): boolean => from === 'node' && sameName(role, wanted);
+const isOnDevice = ({ from, role }: EffectiveRole, wanted: string): boolean =>
+  from === 'node' && sameName(role, wanted);
 
 export const hasDeviceRole = (roles: Roles, node: string, role: string): boolean =>
   roles.get(node)?.some(one => isOnDevice(one, role)) === true;
@@ -24,6 +25,7 @@ export const unassignment = (node: string): Risk => ({ kind: 'configuration', ov
 /** Returns the roles as they are after the unassignments among `changes`. */
 export function afterUnassignments(roles: Roles, changes: Probe['assumed'], role: string): Roles {
   const changed = changes.flatMap(risk => (risk.kind === 'configuration' ? [risk.overlay] : []));
-  const stays = (node: string, one: EffectiveRole): boolean => !isOnDevice(one, role) || !changed.includes(objectOf(node));
+  const stays = (node: string, one: EffectiveRole): boolean =>
+    !isOnDevice(one, role) || !changed.includes(objectOf(node));
   return new Map([...roles].map(([node, all]) => [node, all.filter(one => stays(node, one))]));
 }

@@ -10,7 +10,11 @@ const PROCESSES = ['runs', 'stopped', 'unknown'] as const;
 
 const states: readonly NodeFacts[] = ROLES.flatMap(role =>
   OPTIONS.flatMap(options =>
-    ENTRIES.flatMap(entry => DATA.flatMap(data => PROCESSES.flatMap(process => URLS.map(peerUrl => ({ role, options, entry, peerUrl, data, process }))))),
+    ENTRIES.flatMap(entry =>
+      DATA.flatMap(data =>
+        PROCESSES.flatMap(process => URLS.map(peerUrl => ({ role, options, entry, peerUrl, data, process }))),
+      ),
+    ),
   ),
 );
 
@@ -38,7 +42,9 @@ test('no member is started on the data of another member or cluster', () => {
 
 test('data are moved aside only after a running etcd was stopped', () => {
   const movesOpenData = (facts: NodeFacts): boolean =>
-    [rowOf(facts).toVoter, rowOf(facts).toFree].some(steps => steps.includes('set-data-aside') && !steps.slice(0, steps.indexOf('set-data-aside')).includes('stop'));
+    [rowOf(facts).toVoter, rowOf(facts).toFree].some(
+      steps => steps.includes('set-data-aside') && !steps.slice(0, steps.indexOf('set-data-aside')).includes('stop'),
+    );
   expect(breaking(facts => facts.process !== 'runs' || !movesOpenData(facts))).toEqual([]);
 });
 

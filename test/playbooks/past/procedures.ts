@@ -56,7 +56,13 @@ const OTHER_ROLES: Readonly<Record<string, (node: string) => string>> = {
   'assign the role to the category': () => `category; use default; ${ASSIGN}`,
 };
 
-const IN_OVERLAY = ['forget the priority', 'forget the clearing', 'forget existing', 'misspell the option', ...Object.keys(OTHER_ROLES)];
+const IN_OVERLAY = [
+  'forget the priority',
+  'forget the clearing',
+  'forget existing',
+  'misspell the option',
+  ...Object.keys(OTHER_ROLES),
+];
 
 async function startLearner({ stage }: OnStage, node: string, mistakes: readonly string[]): Promise<void> {
   const [otherRole] = mistakes.flatMap(mistake => OTHER_ROLES[mistake]?.(node) ?? []);

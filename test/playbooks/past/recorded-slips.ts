@@ -9,7 +9,9 @@ const inSection6 = (slips: string) => `bcm, extend 1: ${slips}, and stop after 6
 
 const TITLES = {
   'wrong-address': inSection6('mistype the address in 6.2 for node002'),
-  'wrong-address-of-a-voter': inSection6('mistype the address in 6.2 for node002, and forget --learner in 6.2 for node002'),
+  'wrong-address-of-a-voter': inSection6(
+    'mistype the address in 6.2 for node002, and forget --learner in 6.2 for node002',
+  ),
   'wrong-port': inSection6('give the client port in 6.2 for node002'),
   'wrong-scheme': inSection6('give the wrong scheme in 6.2 for node002'),
   'wrong-name': inSection6('mistype the name in 6.2 for node002'),

@@ -27,16 +27,19 @@ async function followPlan(cluster: MemoryCluster): Promise<void> {
   }
 }
 
-test.each(['remove-member', 'docs/article/remove-member.yml'])('%s stops a voter that runs outside the overlay', async name => {
-  const cluster = await memoryCluster({ voters: 3 });
-  await stageOn(cluster).retire('node003');
-  await cluster.pass(SETTLE_S);
-  cluster.machine('node003').start();
-  await cluster.pass(SETTLE_S);
-  const playbook = name.endsWith('.yml') ? readFileSync(name, 'utf8') : name;
-  expect(said(await runOn(cluster, playbook, { node: 'node003' }))).toBe('');
-  expect(votersOf(cluster)).toEqual(['node001', 'node002']);
-});
+test.each(['remove-member', 'docs/article/remove-member.yml'])(
+  '%s stops a voter that runs outside the overlay',
+  async name => {
+    const cluster = await memoryCluster({ voters: 3 });
+    await stageOn(cluster).retire('node003');
+    await cluster.pass(SETTLE_S);
+    cluster.machine('node003').start();
+    await cluster.pass(SETTLE_S);
+    const playbook = name.endsWith('.yml') ? readFileSync(name, 'utf8') : name;
+    expect(said(await runOn(cluster, playbook, { node: 'node003' }))).toBe('');
+    expect(votersOf(cluster)).toEqual(['node001', 'node002']);
+  },
+);
 
 test("a stopped voter in the learners' overlay is not replaced while its data are intact", async () => {
   const cluster = await afterSlips('bcm, add to 2: skip 6.5 for node003');
@@ -143,7 +146,10 @@ describe("a learners' overlay whose quota is below the size of the database", ()
 
   test("is refused in a playbook that keeps its options, and brought up to date by the manual's example", async () => {
     const cluster = await withOldOverlay();
-    const keeping = EXAMPLE.replace('options: "{{ site.learner_options }}"', 'options_present: [--initial-cluster-state=existing]');
+    const keeping = EXAMPLE.replace(
+      'options: "{{ site.learner_options }}"',
+      'options_present: [--initial-cluster-state=existing]',
+    );
     const refused = await runOn(cluster, keeping, { node: 'node004', even: true });
     expect(said(refused)).toContain('small-quota');
     expect(refused.events.filter(({ type }) => type === 'changing')).toEqual([]);
@@ -151,13 +157,28 @@ describe("a learners' overlay whose quota is below the size of the database", ()
   });
 });
 
-test.each(['bcm', 'systemd'] as const)('under %s, the restore that snapshot-without-quorum prints is not refused', async platform => {
-  const cluster = await memoryCluster({ platform, voters: 3, version: '3.5.16' });
-  cluster.write();
+test.each(['bcm', 'systemd'] as const)(
+  'under %s, the restore that snapshot-without-quorum prints is not refused',
+  async platform => {
+    const cluster = await memoryCluster({ platform, voters: 3, version: '3.5.16' });
+    cluster.write();
+    const stage = stageOn(cluster);
+    for (const node of ['node002', 'node003']) await stage.takeAway(node);
+    await cluster.pass(SETTLE_S);
+    const { events } = await runOn(cluster, 'snapshot-without-quorum', { node: 'node001' });
+    const [command] = /quorate run restore-cluster[^"]*/.exec(JSON.stringify(events)) ?? [];
+    expect(await stage.type(command)).toMatchObject({ exitCode: 0 });
+  },
+);
+
+test('status does not count a member that was replaced among the lost nodes', async () => {
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 3, version: '3.5.16' });
   const stage = stageOn(cluster);
-  for (const node of ['node002', 'node003']) await stage.takeAway(node);
+  await stage.takeAway('node003');
+  await runOn(cluster, 'replace-failed-member', { node: 'node003', replacement: 'node004' });
+  cluster.write();
+  for (const node of ['node002', 'node004']) await stage.takeAway(node);
   await cluster.pass(SETTLE_S);
-  const { events } = await runOn(cluster, 'snapshot-without-quorum', { node: 'node001' });
-  const [command] = /quorate run restore-cluster[^"]*/.exec(JSON.stringify(events)) ?? [];
-  expect(await stage.type(command)).toMatchObject({ exitCode: 0 });
+  const actions = (await stage.status()).fallback?.plan.map(({ action }) => action);
+  expect(actions).toContain('make sure that node002, node004 are off, and stay off');
 });

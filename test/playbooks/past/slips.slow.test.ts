@@ -1,7 +1,16 @@
 // From the state that each slip leaves, the advice of `status` and the intended playbook must both lead to health.
 import { test } from 'vitest';
 import { sweepSize } from '../../support/full.ts';
-import { judgeAdvice, judgePlaybook, monitored, pairsOfSlips, SINGLE_SLIPS, stageSlips, stateOf, trialCalled } from './trials.ts';
+import {
+  judgeAdvice,
+  judgePlaybook,
+  monitored,
+  pairsOfSlips,
+  SINGLE_SLIPS,
+  stageSlips,
+  stateOf,
+  trialCalled,
+} from './trials.ts';
 
 /** One slip for each kind of fault that this test has found. */
 const FOUND = [
@@ -27,7 +36,10 @@ const slips = [...SINGLE_SLIPS, ...pairsOfSlips(200, Number(process.env.QUORATE_
 const all = slips.flatMap(trial => [trial, monitored(trial)]);
 // The steps are odd, so that a sample has trials with and without an earlier status.
 const every = sweepSize({ ci: 53, full: 11, exhaustive: 1 });
-const trials = [...FOUND.map(trialCalled), ...all.filter(({ title }, at) => at % every === 0 && !FOUND.includes(title))];
+const trials = [
+  ...FOUND.map(trialCalled),
+  ...all.filter(({ title }, at) => at % every === 0 && !FOUND.includes(title)),
+];
 
 const verdicts = new Map<string, Promise<void>>();
 

@@ -88,8 +88,11 @@ export function stateOf(cluster: MemoryCluster): string {
       .map(({ id, peerUrls, isLearner, clientUrls }) => [numberOf(id), peerUrls, isLearner, clientUrls.length]),
     process: [server !== undefined, server?.leader !== undefined, enabledUnits.size],
     state: etcdFlags.get('initial-cluster-state'),
-    copies: [`/cm/shared/etcd-backups/${name}/etcd`, `/cm/shared/etcd-backups/${name}/etcd/etcd`, '/var/lib/etcd/etcd'].map(
- path => disk.find(`${path}/member`) !== undefined),
+    copies: [
+      `/cm/shared/etcd-backups/${name}/etcd`,
+      `/cm/shared/etcd-backups/${name}/etcd/etcd`,
+      '/var/lib/etcd/etcd',
+    ].map(path => disk.find(`${path}/member`) !== undefined),
   }));
   const { configurationoverlay, device, category } = cluster.bcm.state.objects;
   const otherRoles = [...device, ...category].map(({ roles }) => roles);

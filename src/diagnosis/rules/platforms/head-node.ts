@@ -39,7 +39,14 @@ export const ROLE_ON_CATEGORY: ClusterRule = {
     const [stray] = state.site.bound_nodes.flatMap(node => strayCategoryOf(node, state) ?? []);
     if (!stray) return undefined;
     const hint = "Take the role off the category. A new member gets it from the learners' overlay";
-    return { kind: 'role-on-category', text: stray.text, concerns: stray.nodes, command: stray.command, hint, isLast: true };
+    return {
+      kind: 'role-on-category',
+      text: stray.text,
+      concerns: stray.nodes,
+      command: stray.command,
+      hint,
+      isLast: true,
+    };
   },
 };
 

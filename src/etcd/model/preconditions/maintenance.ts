@@ -1,14 +1,7 @@
 // The preconditions of the procedures that keep the members as they are, or replace the whole cluster.
 import { hasPeerUrl, learnersOf } from '../cluster.ts';
 import { needsNamedNode } from './roles.ts';
-import {
-  addition,
-  needsFreeNodes,
-  needsMember,
-  needsOddNumber,
-  needsQuorum,
-  needsRoomFor,
-} from './rules.ts';
+import { addition, needsFreeNodes, needsMember, needsOddNumber, needsQuorum, needsRoomFor } from './rules.ts';
 import {
   hasQuorum,
   type Inputs,

@@ -169,7 +169,8 @@ export function* needsRoomFor(joining: readonly string[], situation: StartingSta
     const remedy = run('If nobody else is adding it now', playbook, { id: member.id });
     yield refusal(`${who} at ${member.peerUrls[0]} blocks the addition`, remedy);
   }
-  if (joining.some(node => !isHealthyVoter(node, situation))) yield* needsRolesOfMembers([...joining, leaving], situation);
+  if (joining.some(node => !isHealthyVoter(node, situation)))
+    yield* needsRolesOfMembers([...joining, leaving], situation);
   // A copy of a member's machine still has the settings of that member.
   for (const node of joining.filter(one => !memberOn(one, situation))) {
     const url = site.peer_urls[node] ?? '';

@@ -67,7 +67,9 @@ function inOrder(work: Work, situation: StartingState): Work {
 /** True if an earlier run has stopped a voter on purpose, so that not all voters can be healthy. */
 export function hasStoppedVoter(procedure: Procedure, { node, from, to }: Inputs, situation: StartingState): boolean {
   if (procedure === 'replace-online-member') return isStoppedVoter(node, situation);
-  return procedure === 'migrate-member' && isFinishedVoter(to, situation) && !situation.site.configured_nodes.includes(from);
+  return (
+    procedure === 'migrate-member' && isFinishedVoter(to, situation) && !situation.site.configured_nodes.includes(from)
+  );
 }
 
 /**

@@ -31,7 +31,9 @@ const returns = Type.Object({
   hosts: Type.Array(Type.String(), { description: 'The hosts whose data are copied.' }),
   saved: Type.Array(Type.Object({ host: Type.String(), path: Type.String() })),
   unsaved: Type.Array(Type.String(), { description: 'Without `required`: which data have no copy, and why.' }),
-  summary: Type.String({ description: 'Which data are saved and which are not, for the plan; empty if there are none.' }),
+  summary: Type.String({
+    description: 'Which data are saved and which are not, for the plan; empty if there are none.',
+  }),
 });
 
 type Params = Static<typeof params>;
