@@ -105,6 +105,8 @@ export interface MemberCopy {
   readonly directory: string;
   readonly revision: number;
   readonly memberIds: readonly string[];
+  /** True if the data lie one folder too deep in it, because rsync's source lacked its trailing slash. */
+  readonly isNested?: boolean;
   /** Why `restore-member` would refuse the copy. That is checked only if there is a quorum. */
   readonly whyStale?: string | undefined;
 }

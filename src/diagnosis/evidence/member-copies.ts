@@ -44,9 +44,11 @@ async function readCopy(
   directory: string,
   quorate: ClusterView | undefined,
 ): Promise<MemberCopy | undefined> {
-  const database = valueIfRead(await readDatabaseOn(host, databaseIn(`${directory}/etcd`)));
+  const readIn = async (folder: string) => valueIfRead(await readDatabaseOn(host, databaseIn(`${directory}/${folder}`)));
+  const inPlace = await readIn('etcd');
+  const database = inPlace ?? (await readIn('etcd/etcd'));
   if (!database) return undefined;
-  const copy = { node: host.name, directory, revision: database.revision, memberIds: database.memberIds };
+  const copy = { node: host.name, directory, revision: database.revision, memberIds: database.memberIds, isNested: !inPlace };
   if (!quorate) return copy;
   const marker = await readMarker(host, `${directory}/etcd`);
   if (marker?.host !== host.name)

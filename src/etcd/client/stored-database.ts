@@ -2,8 +2,10 @@
 import { posix } from 'node:path';
 import type { Probe } from '../../core/host.ts';
 import { readerOn } from '../../host/read-bytes.ts';
+import { readCommand } from '../../host/read-command.ts';
 import type { ValueOrReason } from '../model/answer.ts';
 import { newerAccounts } from '../model/database/accounts.ts';
+import { hasBuckets } from '../model/database/bolt.ts';
 import { type Coverage, coverageOf, type KnownKinship } from '../model/database/compare.ts';
 import { type Database, readDatabase } from '../model/database/database.ts';
 import { attempt } from './reads.ts';
@@ -13,6 +15,13 @@ export const databaseIn = (dataDir: string): string => posix.join(dataDir, 'memb
 /** Reads a snapshot or a member's database file on the probe's host. */
 export function readDatabaseOn(probe: Probe, path: string): Promise<ValueOrReason<Database>> {
   return attemptToRead(path, () => readDatabase(readerOn(probe, path)));
+}
+
+/** True if the directory only has the blank database that etcd creates before it tries to join, and no log. */
+export async function isLeftByFailedJoin(probe: Probe, dataDir: string): Promise<boolean> {
+  const filled = await attemptToRead(dataDir, () => hasBuckets(readerOn(probe, databaseIn(dataDir))));
+  if ('why' in filled || filled.value) return false;
+  return (await probe.read(readCommand(['test', '-e', posix.join(dataDir, 'member/wal')]))).code === 1;
 }
 
 export function readCoverage(data: Database, copy: Database, known?: KnownKinship): Promise<ValueOrReason<Coverage>> {

@@ -5,7 +5,7 @@ import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { type Client, openClient } from '../../etcd/client/client.ts';
 import { readLock } from '../../etcd/client/lock/key.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
-import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
+import { databaseIn, isLeftByFailedJoin, readDatabaseOn } from '../../etcd/client/stored-database.ts';
 import { valueIfRead } from '../../etcd/model/answer.ts';
 import type { MemberStatus } from '../../etcd/model/cluster.ts';
 
@@ -18,7 +18,8 @@ export async function readDataRevision(probe: Probe, access: ClusterAccess, data
   } catch (error) {
     if (!(error instanceof Failure) || error.code === 'unreachable' || error.code === 'interrupted') throw error;
   }
-  return valueIfRead(await readDatabaseOn(probe, databaseIn(dataDir)))?.revision ?? -1;
+  const database = valueIfRead(await readDatabaseOn(probe, databaseIn(dataDir)));
+  return database?.revision ?? ((await isLeftByFailedJoin(probe, dataDir)) ? 0 : -1);
 }
 
 /**

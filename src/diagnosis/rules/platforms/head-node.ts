@@ -123,7 +123,7 @@ function copyToPutBack(copy: MemberCopy, evidence: ClusterEvidence): Finding | u
   const host = nodes.find(one => one.name === node) ?? { name: node, role: null };
   const rsync = (name: string, target: string): string =>
     onNode(host, shellCommand(['rsync', '--archive', `${directory}/${name}/`, `${target}/`]));
-  const putBack = `${rsync('etcd', description.data_dir)} && ${rsync('etc', description.certificate_dir)}`;
+  const putBack = `${rsync(copy.isNested ? 'etcd/etcd' : 'etcd', description.data_dir)} && ${rsync('etc', description.certificate_dir)}`;
   return {
     kind: 'awaits-restore',
     node,

@@ -96,6 +96,12 @@ export async function openBolt(readAt: ReadAt): Promise<(name: string) => Promis
   };
 }
 
+export async function hasBuckets(readAt: ReadAt): Promise<boolean> {
+  const { pageBytes, rootId } = await readHeader(readAt);
+  const readPage = pageReader(readAt, pageBytes);
+  return (await bucketAt(await readPage(rootId), readPage).entries()).length > 0;
+}
+
 export async function readWhole(readAt: ReadAt, position: number, length: number): Promise<Buffer> {
   if (length > USUAL_PAGE_BYTES) await readWhole(readAt, position + length - 1, 1);
   if (length > LARGEST_PAGE_BYTES) throw new RangeError('a page has more than 2 GB');

@@ -4,7 +4,7 @@ import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
 import { findSurplus, readDataOn } from '../../../etcd/client/snapshot/surplus.ts';
-import { readDatabaseOn } from '../../../etcd/client/stored-database.ts';
+import { isLeftByFailedJoin, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
 import type { ValueOrReason } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
@@ -35,6 +35,7 @@ async function compareHost(
 ): Promise<DataAtStake | undefined> {
   const { site, snapshot, earlier } = given;
   const data = await readDataOn(host, dataDirOf(site, host.name));
+  if ('why' in data && (await isLeftByFailedJoin(host, dataDirOf(site, host.name)))) return undefined;
   const copy = await readingCopy;
   const atStake = (relation: string, revision: number): DataAtStake => {
     const newer_data = `${revision > 0 ? `revision ${revision}, ` : ''}written ${held.written_at}`;

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
-import { databaseIn, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
+import { databaseIn, isLeftByFailedJoin, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
 import { readInstallation } from '../../../etcd/client/survey/member-data.ts';
 import { valueIfRead } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
@@ -61,6 +61,7 @@ async function readEndangered(host: Probe, dataDir: string, { clusterId }: Searc
   if (threats.every(why => why === undefined) || (await belongsTo(host, dataDir, clusterId))) return undefined;
   const [bytes = 0, modified = 0] = stdout.split(' ').map(Number);
   const database = valueIfRead(await readDatabaseOn(host, path));
+  if (!database && (await isLeftByFailedJoin(host, dataDir))) return undefined;
   const damagedName = database ? undefined : `damaged-${host.name}-${modified}`;
   return { copy: { host: host.name, dataDir, bytes, damagedName }, database };
 }
