@@ -254,7 +254,7 @@ export class Etcd {
     const living = group.filter(server => this.#survives(server, log, reigning));
     const voters = living.filter(server => isVoter(server, log));
     const [candidate] = voters;
-    if (!candidate || voters.length < majorityOf(votersOf(log).length))
+    if (!candidate || new Set(voters.map(idOf)).size < majorityOf(votersOf(log).length))
       for (const server of living) server.leader = undefined;
     else if (reigning && voters.includes(reigning.server)) this.#replicate(reigning, reigning.server.data);
     else this.#elect(candidate);

@@ -40,6 +40,14 @@ export const isExamined = (node: NodeState | undefined): node is ExaminedNode =>
 /** True if BCM runs the node's etcd as a new member of an existing cluster. */
 export const isJoining = (node: NodeState | undefined): boolean => node?.role?.isForLearners === true;
 
+/** Returns another node that has the data of the same member. */
+export function twinOf({ name, report }: NodeState, nodes: readonly NodeState[]): ExaminedNode | undefined {
+  const { memberId, clusterId } = report?.data.owner ?? {};
+  const isSame = ({ report: { data } }: ExaminedNode): boolean =>
+    data.owner !== undefined && data.owner.memberId === memberId && data.owner.clusterId === clusterId;
+  return nodes.filter(isExamined).find(other => other.name !== name && isSame(other));
+}
+
 export const nodeOfMember = ({ nodes }: Situation, member: PlacedMember): NodeState | undefined =>
   nodes.find(({ name }) => name === member.node);
 

@@ -2,7 +2,7 @@ import { addressesIn, hostOfMember, type MemberLocator } from '../../core/survey
 import type { Role } from '../../etcd/model/cluster.ts';
 import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
-import { isJoining } from './check.ts';
+import { isJoining, twinOf } from './check.ts';
 
 /**
  * Infers the cluster when no member returns a member list. It uses the nodes that run etcd or should, and the members
@@ -30,7 +30,12 @@ export function presumedCluster(
     const { name, role, report, status } = node;
     // The data of a cluster that the node has founded by mistake say nothing about its member in this one.
     const isForeign = storedCluster !== undefined && report?.data.owner?.clusterId !== storedCluster.id;
-    const owner = isForeign ? undefined : report?.data.owner;
+    // Neither does a copy of the data that another node's member has.
+    const isCopy =
+      storedCluster !== undefined &&
+      twinOf(node, nodes) !== undefined &&
+      peers.some(peer => peer.node === name && peer.id !== report?.data.owner?.memberId);
+    const owner = isForeign || isCopy ? undefined : report?.data.owner;
     const { id: peerId, url: peerUrl } = peerOn(node) ?? {};
     if (!(isVanished ? lastHosts.includes(name) : hasTrace(node)) || wasRemoved(owner?.memberId ?? '', nodes))
       return [];

@@ -8,13 +8,14 @@ import type { ClusterView } from '../../etcd/client/survey/observe.ts';
 import { valueIfRead } from '../../etcd/model/answer.ts';
 import { readMarker, whyOutdated } from '../../facts/copy-marker.ts';
 import { COPIES_DIRECTORY } from '../../facts/older-data.ts';
+import { twinOf } from '../checks/check.ts';
 import type { MemberCopy, NodeState, StoppedForBackup } from '../situation.ts';
 
 /** Shared storage may hang. */
 const LIMIT_MS = 8000;
 
 /**
- * Reads the copies of the nodes of BCM that have no data, as after a reinstallation. If the cluster is `quorate`, it
+ * Reads the copies of the nodes of BCM that have no data, or those of another node. If the cluster is `quorate`, it
  * reads those of the stopped nodes without a role instead, and asks the leader whether they are stale.
  */
 export async function readMemberCopies(
@@ -23,9 +24,10 @@ export async function readMemberCopies(
   quorate: ClusterView | undefined,
   stopped: readonly StoppedForBackup[],
 ): Promise<readonly MemberCopy[]> {
-  const mayNeedCopy = ({ role, report }: NodeState): boolean => {
+  const mayNeedCopy = (node: NodeState): boolean => {
+    const { role, report } = node;
     if (role === undefined || !report) return false;
-    return quorate ? role === null && !report.unit.hasProcess : !report.data.owner;
+    return quorate ? role === null && !report.unit.hasProcess : !report.data.owner || twinOf(node, nodes) !== undefined;
   };
   const copies = nodes.filter(mayNeedCopy).map(({ name }) => {
     const recorded = quorate && stopped.find(({ node }) => node === name)?.copiesDir;
@@ -44,11 +46,18 @@ async function readCopy(
   directory: string,
   quorate: ClusterView | undefined,
 ): Promise<MemberCopy | undefined> {
-  const readIn = async (folder: string) => valueIfRead(await readDatabaseOn(host, databaseIn(`${directory}/${folder}`)));
+  const readIn = async (folder: string) =>
+    valueIfRead(await readDatabaseOn(host, databaseIn(`${directory}/${folder}`)));
   const inPlace = await readIn('etcd');
   const database = inPlace ?? (await readIn('etcd/etcd'));
   if (!database) return undefined;
-  const copy = { node: host.name, directory, revision: database.revision, memberIds: database.memberIds, isNested: !inPlace };
+  const copy = {
+    node: host.name,
+    directory,
+    revision: database.revision,
+    memberIds: database.memberIds,
+    isNested: !inPlace,
+  };
   if (!quorate) return copy;
   const marker = await readMarker(host, `${directory}/etcd`);
   if (marker?.host !== host.name)

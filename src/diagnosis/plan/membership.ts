@@ -4,6 +4,7 @@
 import type { NextInputs } from '../../core/commands/next-command.ts';
 import { learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
+import { holdsCopyOfAnother } from '../checks/member/lost-data.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
 import type { Proposal, Remedy } from './remedy.ts';
@@ -29,6 +30,10 @@ function isReusable(member: PlacedMember, state: PlanState, evidence: ClusterEvi
   return !isAway && isExamined(nodeOfMember(evidence, member));
 }
 
+/** The guard cannot tell a copy of another member's directory from that directory itself, but the examination can. */
+const allowedForCopy = (member: PlacedMember, evidence: ClusterEvidence): readonly string[] =>
+  holdsCopyOfAnother(member, evidence) ? ['shared-data'] : [];
+
 function removal(
   member: PlacedMember,
   state: PlanState,
@@ -42,7 +47,7 @@ function removal(
   const isAlarmed = member.health === 'healthy' && member.role === 'voter' && state.cluster.alarms.length > 0;
   return {
     action: `remove ${labelOf(member)}`,
-    run: { playbook, inputs, allow: isAlarmed ? ['alarm'] : [] },
+    run: { playbook, inputs, allow: [...(isAlarmed ? ['alarm'] : []), ...allowedForCopy(member, evidence)] },
     change: { kind: 'remove', id: member.id },
     cures: aboutMember(state, member),
     effect: now => {
@@ -71,7 +76,7 @@ const replace: Remedy = {
     return {
       action:
         replacement === node ? `set up ${node} anew, with the data of the others` : `replace ${node} by ${replacement}`,
-      run: { playbook: 'replace-failed-member', inputs },
+      run: { playbook: 'replace-failed-member', inputs, allow: allowedForCopy(member, evidence) },
       restartsVoters: true,
       cures: [member, ...learners].flatMap(one => aboutMember(state, one)),
       effect: now => withVoters(withMembers(now, others), [replacement]),

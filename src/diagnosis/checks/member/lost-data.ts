@@ -2,7 +2,14 @@ import { isStarted } from '../../../etcd/model/cluster.ts';
 import { dataFaultIn } from '../../../facts/host/log/node-log.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined } from '../check.ts';
+import {
+  type ClusterEvidence,
+  type ExaminedNode,
+  examinedMembers,
+  isExamined,
+  nodeOfMember,
+  twinOf,
+} from '../check.ts';
 import { differencesOf } from '../clues/differences.ts';
 import { currentSigns } from '../obstacles.ts';
 
@@ -61,4 +68,21 @@ function isOutvoted(clusterId: string, evidence: ClusterEvidence): boolean {
   const ids = examinedMembers(evidence).flatMap(({ node }) => node.report.data.owner?.clusterId ?? []);
   const count = (id: string): number => ids.filter(other => other === id).length;
   return ids.some(id => count(id) > count(clusterId));
+}
+
+const LOCAL_FILE_SYSTEM = /^(ext[234]|xfs|btrfs|zfs|overlay|tmpfs)/;
+
+/** The nodes are examined at about the same time, so the times of one and the same file differ by less than this. */
+const SAME_FILE_MS = 10_000;
+
+/** True if the member's node has the data of another member in files of its own, and not through shared storage. */
+export function holdsCopyOfAnother(member: PlacedMember, evidence: ClusterEvidence): boolean {
+  const node = nodeOfMember(evidence, member);
+  if (!isExamined(node) || node.report.data.owner?.memberId === member.id) return false;
+  const { data, disk } = node.report;
+  const original = twinOf(node, evidence.nodes)?.report.data;
+  if (!original || !LOCAL_FILE_SYSTEM.test(disk.type ?? '')) return false;
+  const differ = (a?: number, b?: number): boolean =>
+    a !== undefined && b !== undefined && Math.abs(a - b) > SAME_FILE_MS;
+  return differ(data.createdMs, original.createdMs) || differ(data.writtenMs, original.writtenMs);
 }

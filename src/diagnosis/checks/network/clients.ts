@@ -50,6 +50,8 @@ function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence): Findin
   const node = nodeOfMember(evidence, member);
   if (!isExamined(node)) return undefined;
   const other = evidence.cluster.members.find(({ id }) => id !== member.id && id === member.status?.memberId);
+  // If the node has a copy of that member's data, its settings are not at fault.
+  if (other && other.id === node.report.data.owner?.memberId) return undefined;
   if (other)
     return {
       kind: 'clients-blocked',

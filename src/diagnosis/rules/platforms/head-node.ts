@@ -5,6 +5,7 @@ import { strayCategoryOf } from '../../../etcd/model/preconditions/roles.ts';
 import { parseOptions } from '../../../etcd/model/settings.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import type { ClusterEvidence, ExaminedNode } from '../../checks/check.ts';
+import { holdsCopyOfAnother } from '../../checks/member/lost-data.ts';
 import { describeState, stateOf } from '../../checks/node-states.ts';
 import { startingStateOf } from '../../checks/starting-state.ts';
 import { manualSteps } from '../../commands.ts';
@@ -121,15 +122,20 @@ function copyToPutBack(copy: MemberCopy, evidence: ClusterEvidence): Finding | u
   const isSecond = cluster.members.length === 2 && member && cluster.members.every(({ id }) => memberIds.includes(id));
   if (!description || !(isAlone || isSecond)) return undefined;
   const host = nodes.find(one => one.name === node) ?? { name: node, role: null };
+  const data = nodes.find(one => one.name === node)?.report?.data;
+  // On shared storage, the other member's data would be its own files, and not a copy of them.
+  if (data?.owner && !(member && holdsCopyOfAnother(member, evidence))) return undefined;
   const rsync = (name: string, target: string): string =>
     onNode(host, shellCommand(['rsync', '--archive', `${directory}/${name}/`, `${target}/`]));
   const putBack = `${rsync(copy.isNested ? 'etcd/etcd' : 'etcd', description.data_dir)} && ${rsync('etc', description.certificate_dir)}`;
+  const aside = shellCommand(['mv', `${description.data_dir}/member`, `${description.data_dir}.of-another-member`]);
+  const commands = data?.owner ? `${onNode(host, aside)} && ${putBack}` : putBack;
   return {
     kind: 'awaits-restore',
     node,
     memberId: member?.id,
-    text: `${node} has no data, but ${directory} has a copy of its member at revision ${revision}; section 7.2 puts it back`,
-    command: host.role ? manualSteps(evidence.site).stop(host) : putBack,
+    text: `${node} has ${data?.owner ? "another member's" : 'no'} data, but ${directory} has a copy of its member at revision ${revision}; section 7.2 puts it back`,
+    command: host.role ? manualSteps(evidence.site).stop(host) : commands,
     hint: host.role ? 'First keep BCM from starting etcd there' : 'Finish your work on the node first',
     isLast: true,
   };

@@ -3,7 +3,13 @@ import { posix } from 'node:path';
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
-import { databaseIn, isLeftByFailedJoin, readCoverage, readDatabaseOn, readNewerAccounts } from '../../../etcd/client/stored-database.ts';
+import {
+  databaseIn,
+  isLeftByFailedJoin,
+  readCoverage,
+  readDatabaseOn,
+  readNewerAccounts,
+} from '../../../etcd/client/stored-database.ts';
 import { readInstallation } from '../../../etcd/client/survey/member-data.ts';
 import { valueIfRead } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
