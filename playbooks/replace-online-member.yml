@@ -81,7 +81,7 @@
           etcd_status:
           register: now
         - include_tasks: steps/remove-member.yml
-          vars: { steps: "{{ 'set-data-aside, join' | split(', ') }}" }
+          vars: { steps: "{{ 'save-data, set-data-aside' | split(', ') }}" }
           when: node not in now.member_nodes
         - include_tasks: steps/add-member.yml
           vars: { steps: "{{ plan.node_steps[node] }}" }

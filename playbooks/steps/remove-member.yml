@@ -58,7 +58,7 @@
     # Section 6.1. The article deletes the old data, but they may be the only copy of something.
     - when: "'set-data-aside' in steps and (not may_fail or answer is reachable)"
       block:
-        - when: "'join' in steps and not leaves"
+        - when: "'save-data' in steps"
           block:
             - name: Check that etcd is stopped on {{ node }}
               wait_for_etcd: { state: inactive, timeout: 0 }
@@ -75,7 +75,7 @@
             - name: Say which data are saved
               debug: { msg: "{{ old_copies.summary }}", in_plan: true }
               when: old_copies.summary != ''
-        - name: Move {{ 'old data on' if 'join' in steps and not leaves else 'the data of' }} {{ node }} aside
+        - name: Move {{ 'old data on' if 'save-data' in steps else 'the data of' }} {{ node }} aside
           directory: { path: "{{ data_dir }}", state: empty, keep: "{{ keep }}", mode: "0700", unless_active: etcd, via: "{{ restore.voters | default(omit) }}" }
           delegate_to: "{{ node }}"
           ignore_errors: "{{ may_fail }}"

@@ -32,6 +32,8 @@ export type NodeStep =
   /** Takes the role away, and stops etcd. */
   | 'stop'
   | 'remove-entry'
+  /** Saves old data that exist nowhere else, if the platform could delete them. */
+  | 'save-data'
   | 'set-data-aside'
   /** Adds a learner to the member list. */
   | 'add'
@@ -59,12 +61,13 @@ export interface NodeRow {
   readonly toFree: readonly NodeStep[];
 }
 
-export const ADD = ['set-data-aside', 'add', 'join', 'give-role', 'promote'] as const;
+export const ENTER = ['add', 'join', 'give-role', 'promote'] as const;
+const ADD = ['save-data', 'set-data-aside', ...ENTER] as const;
 export const LEAVE = ['hand-over', 'stop', 'remove-entry', 'set-data-aside'] as const;
 
 const NOT_A_MEMBER = { toVoter: ['stop', ...ADD], toFree: ['stop', 'set-data-aside'] } as const;
 const BEGIN_AGAIN = { toVoter: ['stop', 'remove-entry', ...ADD], toFree: LEAVE } as const;
-const JOIN_AGAIN = { ...BEGIN_AGAIN, withoutQuorum: ['stop', 'set-data-aside', 'join'] } as const;
+const JOIN_AGAIN = { ...BEGIN_AGAIN, withoutQuorum: ['stop', 'save-data', 'set-data-aside', 'join'] } as const;
 const GIVE_ROLE = { toVoter: ['give-role'], toFree: LEAVE } as const;
 
 const ADDED = ['added-learner', 'added-voter'] as const;

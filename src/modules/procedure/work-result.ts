@@ -30,7 +30,7 @@ const cleanUp = Type.Object({
 export const workSchema = Type.Object({
   node_steps: Type.Record(Type.String(), Type.Array(Type.String()), {
     description:
-      'By node: the steps that it still needs, out of `hand-over`, `stop`, `remove-entry`, `set-data-aside`, `add`, `join`, `give-role` and `promote`.',
+      'By node: the steps that it still needs, out of `hand-over`, `stop`, `remove-entry`, `save-data`, `set-data-aside`, `add`, `join`, `give-role` and `promote`.',
   }),
   node_states: Type.Record(Type.String(), Type.String(), {
     description: 'For the same nodes: their state, in a sentence.',

@@ -1,7 +1,7 @@
 // Determines the remaining work of a procedure whose preconditions hold. An earlier run, or a person, may have done some
 // or all of it.
 import { votersOf } from '../cluster.ts';
-import { ADD, LEAVE, type NodeStep } from '../node-table.ts';
+import { ENTER, LEAVE, type NodeStep } from '../node-table.ts';
 import { isStoppedVoter, nodeMeant } from './membership.ts';
 import { isFinishedVoter, stateOf } from './node-states.ts';
 import type { Procedure } from './procedures.ts';
@@ -19,7 +19,7 @@ export function workOf(procedure: Procedure, inputs: Inputs, situation: Starting
   const toVoters = (...joining: readonly string[]): Work =>
     new Map(joining.map(one => [one, stateOf(one, situation).toVoter]));
   const exchange = (leaving: string, joining: string): Work => new Map([...toVoters(joining), [leaving, LEAVE]]);
-  const renewal: Work = new Map([[node, [...new Set([...LEAVE, ...ADD])]]]);
+  const renewal: Work = new Map([[node, [...LEAVE, ...ENTER]]]);
   switch (procedure) {
     case 'add-member':
       return inOrder(toVoters(node), situation);
