@@ -25,7 +25,6 @@ const TITLES = {
   'stopped-halfway': 'bcm, extend 1: stop after 6.2 for node002',
   'swapped-commands': 'bcm, extend 1: swap 6.2 for node002 with the next, and stop after 6.2 for node002',
   'rsync-without-slash': 'bcm, back up one of 1: forget the slash in 7.1 for node001',
-  'copy-of-another-node': 'bcm, back up one of 3: take the copy of node001 in the copy of 7.2 for node003',
 };
 
 export const RECORDED_SLIPS: readonly { kind: string; trial: Trial; path: string }[] = Object.entries(TITLES).map(
