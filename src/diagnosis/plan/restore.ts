@@ -269,6 +269,8 @@ const afterEmptyStart: Remedy = {
       );
     }
     if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
+    if (refounding.foundedMs === undefined)
+      return { ...save(node, state, evidence), hint: `Save the data of ${node}, then decide which data to keep` };
     if (!snapshot) return save(node, state, evidence);
     const newRevision = Math.max(...refounding.founders.map(founder => revisionOn(founder, evidence)));
     return overNewCluster(snapshot, newRevision, finding, state, evidence);
