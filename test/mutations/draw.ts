@@ -4,19 +4,11 @@
 //   node test/mutations/draw.ts guards-3   also replaces this one, whose condition is gone
 import { globSync } from 'node:fs';
 import { randomFrom, shuffled } from '../campaigns/random.ts';
+import { AREAS } from './areas.ts';
 import { conditionsIn } from './conditions.ts';
 import { type Mutation, ROOT, readSample, sourceOf, writeSample } from './sample.ts';
 
 const SEED = 1;
-
-const AREAS = {
-  guards: { count: 10, files: ['src/etcd/guards/*.ts', 'src/etcd/model/quorum-impact.ts'] },
-  preconditions: { count: 7, files: ['src/etcd/model/preconditions/*.ts'] },
-  retention: { count: 4, files: ['src/modules/common/retention.ts', 'src/etcd/model/database/compare.ts'] },
-  restore: { count: 7, files: ['src/modules/etcd/restore/*.ts'] },
-  resume: { count: 6, files: ['src/runner/recovery/resume/*.ts'] },
-  planner: { count: 6, files: ['src/diagnosis/plan/*.ts'] },
-};
 
 type Candidate = Omit<Mutation, 'id'>;
 

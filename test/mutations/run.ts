@@ -1,7 +1,9 @@
 // `npm run mutations [ID…]` shows that the in-memory tests notice a weakened condition. It fails if a mutation survives
-// that is not marked as harmless, and records in sample.json which test has caught each of the others.
+// that is not marked as harmless, and records in sample.json which test has caught each of the others. With `--nearby`,
+// it tries only the tests of each mutation's own area.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import type { StepReport } from '../../scripts/run-step.ts';
+import { AREAS } from './areas.ts';
 import { type Failure, mutatedTests } from './mutated-tests.ts';
 import { locate, ROOT, readSample, SAMPLE, type TestName, writeSample } from './sample.ts';
 
@@ -9,7 +11,8 @@ import { locate, ROOT, readSample, SAMPLE, type TestName, writeSample } from './
 const UNRELATED = /^test\/(host\/|lab\/|language\/|linear-time)/;
 
 const sample = readSample();
-const named = process.argv.slice(2);
+const staysNearby = process.argv.includes('--nearby');
+const named = process.argv.slice(2).filter(word => word !== '--nearby');
 const unknown = named.find(name => !sample.some(({ id }) => id === name));
 if (unknown !== undefined) {
   console.error(`${SAMPLE} has no mutation ${unknown}`);
@@ -68,10 +71,15 @@ async function search(ids: readonly string[], files: readonly string[]): Promise
 }
 
 for (const { id, caughtBy } of chosen) if (caughtBy && tests.files.includes(caughtBy.file)) await catches(id, caughtBy);
-await search(
-  chosen.map(({ id }) => id),
-  cheapestFirst(tests.files.filter(file => !UNRELATED.test(file))),
-);
+const chosenIds = chosen.map(({ id }) => id);
+for (const [area, { nearby }] of Object.entries(AREAS)) {
+  const ids = chosenIds.filter(id => id.startsWith(`${area}-`));
+  await search(
+    ids,
+    nearby.flatMap(path => cheapestFirst(tests.files.filter(file => file.startsWith(path)))),
+  );
+}
+if (!staysNearby) await search(chosenIds, cheapestFirst(tests.files.filter(file => !UNRELATED.test(file))));
 const failsAnyway = await tests.firstFailure([], [...catchers.values()]);
 await tests.close();
 
