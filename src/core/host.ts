@@ -6,8 +6,10 @@ import type { InventoryHost } from './inventory.ts';
 import type { BootObstacle } from './platform/provisioning.ts';
 import type { LogRange, ServiceCommands, ServiceProcess } from './platform/service.ts';
 import type { HostSettings } from './platform/settings.ts';
-import type { ClusterMemory } from './survey/cluster-memory.ts';
+import type { ClusterCache, ReadPolicy } from './survey/cluster-cache.ts';
 import type { SnapshotEvidence } from './survey/evidence.ts';
+
+export type { ClusterCache };
 
 /** The result of a command. Output is UTF-8 text; `code` is the exit status, 128 + n if signal n ended it. */
 export interface Out {
@@ -96,60 +98,10 @@ export interface LocalFile {
  */
 export type LocalFiles = ReadonlyMap<string, LocalFile>;
 
-/** The members of a cluster when this process last read them. */
-export interface SeenMembers {
-  readonly clusterId: string;
-  readonly memberIds: readonly string[];
-  readonly hosts: readonly string[];
-  readonly atMs: number;
-}
-
 /** The directories in which a member keeps its data. */
 export interface DataPaths {
   readonly dataDir: string;
   readonly walDir: string;
-}
-
-/** Data that a run caches when it reads clusters, to speed up later reads. All hosts share one cache. */
-export interface ClusterCache {
-  /** The members last seen for each `ClusterAccess`. */
-  readonly members: Map<string, SeenMembers>;
-  /** The hosts on which another cluster was seen to serve, by `ClusterAccess`. */
-  readonly rivalHosts: Map<string, ReadonlySet<string>>;
-  /** The hosts on which members or their data were found, by member ID. */
-  readonly memberHosts: Map<string, string>;
-  /** The record of the target cluster, which persists between commands. */
-  readonly memory: ClusterMemory | undefined;
-  /** Endpoints that did not answer last time. They are tried again, with a shorter timeout. */
-  readonly unresponsive: Set<string>;
-  /** The host through which a cluster was last read, by `ClusterAccess`. It is tried first, alone. */
-  readonly lastClient: Map<string, string>;
-  /**
-   * The ID of the cluster that was last read through each `ClusterAccess`. Different access settings may lead to the
-   * same cluster.
-   */
-  readonly clusterIds: Map<string, string>;
-  /** Maps the addresses that etcd advertises to hosts. The inventory may list different addresses. */
-  readonly addresses: Map<string, string>;
-  /** When the run last changed the member on each host, its files or its process. */
-  readonly changedAtMs: Map<string, number>;
-  /** Grows whenever a command or a write of the run begins or ends on a host. */
-  readonly writeCounts: Map<string, number>;
-}
-
-export function newClusterCache(memory?: ClusterMemory): ClusterCache {
-  return {
-    members: new Map(),
-    rivalHosts: new Map(),
-    memberHosts: new Map(),
-    memory,
-    unresponsive: new Set(),
-    lastClient: new Map(),
-    clusterIds: new Map(),
-    addresses: new Map(),
-    changedAtMs: new Map(),
-    writeCounts: new Map(),
-  };
 }
 
 /** The host that a task is for, and how it is reached. */
@@ -161,13 +113,6 @@ export interface TaskHost extends InventoryHost {
 /** Options for a module's access to another host. With `becomes: false`, the task's `become` is not applied there. */
 export interface PeerOptions {
   readonly becomes: false;
-}
-
-/** Which earlier answers a probe takes in a real run (see `host/freshness.ts`). */
-export interface ReadReuse {
-  readonly takesDryRun: boolean;
-  /** The same probe without reuse. */
-  readonly direct: Probe;
 }
 
 /**
@@ -190,10 +135,10 @@ export interface Probe {
   readonly diff?: true;
   /** True in a simulation: the hosts never change, so nothing needs to be read twice. */
   readonly frozen?: true;
-  /** Set if a reading of the cluster that has only just ended will do. A guard's probe never has this. */
-  readonly takesRecentReadings?: true;
-  /** Set if `read` and `readFile` may return earlier answers. */
-  readonly reuse?: ReadReuse;
+  /** Decides which earlier answers the probe takes. The default is `anew`. */
+  readonly readPolicy?: ReadPolicy;
+  /** Set if `read` and `readFile` may return earlier answers: the same probe, but one that asks the host. */
+  readonly direct?: Probe;
   /** In check mode: the risks of all earlier changes that a real run would have made, in order. Empty in a real run. */
   readonly assumed: readonly Risk[];
   /** The facts that earlier tasks of the run have proved. */

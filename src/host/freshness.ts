@@ -1,5 +1,5 @@
 // The one place that decides whether an earlier answer from the hosts still stands.
-import type { Probe } from '../core/host.ts';
+import type { ReadPolicy } from '../core/survey/cluster-cache.ts';
 
 /**
  * The subject of an answer.
@@ -30,7 +30,8 @@ export interface Provenance {
   readonly topic: Topic;
   /** The host that the answer is about, or undefined if it is about several. */
   readonly host: string | undefined;
-  readonly isOfDryRun: boolean;
+  /** The policy of the probe that has read it. */
+  readonly readPolicy: ReadPolicy;
   readonly startedMs: number;
   /** Undefined while the read is running. */
   endedMs: number | undefined;
@@ -52,18 +53,30 @@ export function isOutdatedBy({ topic, host }: Provenance, changedHost: string, r
   return reach === 'site' && topic !== 'launch';
 }
 
-/** True if a probe may take an answer that has not been outdated. In a real run, a guard only joins simultaneous reads. */
-export function mayTake(answer: Provenance, { clock, check, reuse, takesRecentReadings }: Probe): boolean {
-  const { topic, isOfDryRun, startedMs, endedMs } = answer;
-  const ageMs = clock.now() - (endedMs ?? startedMs);
-  if (endedMs === undefined && ageMs < SIMULTANEOUS_MS) return true;
-  if (!isFresh(topic, ageMs)) return false;
-  if (check) return true;
-  if (topic === 'setup') return reuse !== undefined && (reuse.takesDryRun || !isOfDryRun);
-  return takesRecentReadings === true;
+const POLICIES: readonly ReadPolicy[] = ['anew', 'recent', 'setup', 'planned-setup', 'dry-run', 'frozen'];
+
+const includes = (policy: ReadPolicy, other: ReadPolicy): boolean =>
+  POLICIES.indexOf(policy) >= POLICIES.indexOf(other);
+
+export const atLeast = (policy: ReadPolicy, least: ReadPolicy): ReadPolicy =>
+  includes(policy, least) ? policy : least;
+
+/** True if an answer stands for the whole run, whatever happens. */
+export function isConstant({ topic, host }: Pick<Provenance, 'topic' | 'host'>, policy: ReadPolicy): boolean {
+  return policy === 'frozen' && host === undefined && topic !== 'data';
 }
 
-/** True if later callers may take an answer that this probe has read. A guard leaves no reading of the members. */
-export function mayLeave(topic: Topic, { check, takesRecentReadings }: Probe): boolean {
-  return topic !== 'members' || check || takesRecentReadings === true;
+/** True if a probe with this policy may take an answer that has not been outdated. */
+export function mayTake(answer: Provenance, policy: ReadPolicy, nowMs: number): boolean {
+  const { topic, startedMs, endedMs } = answer;
+  const ageMs = nowMs - (endedMs ?? startedMs);
+  if (endedMs === undefined && ageMs < SIMULTANEOUS_MS) return true;
+  if (!isFresh(topic, ageMs)) return false;
+  if (topic !== 'setup') return includes(policy, 'recent');
+  return includes(policy, includes(answer.readPolicy, 'dry-run') ? 'planned-setup' : 'setup');
+}
+
+/** True if later callers may take an answer that was read with this policy. A guard leaves no reading of the members. */
+export function mayLeave(topic: Topic, policy: ReadPolicy): boolean {
+  return topic !== 'members' || policy !== 'anew';
 }

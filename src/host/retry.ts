@@ -1,7 +1,8 @@
 // Helpers for retrying and polling, both built on p-retry.
 import pRetry from 'p-retry';
 import { Cancelled } from '../core/failure.ts';
-import type { Clock, ClusterCache } from '../core/host.ts';
+import type { Clock } from '../core/host.ts';
+import type { ClusterCache } from '../core/survey/cluster-cache.ts';
 import { forgetSharedReads } from './shared-reads.ts';
 
 export interface Waiter {

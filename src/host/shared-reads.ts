@@ -1,8 +1,18 @@
 // Keeps the answers that a run has got from its hosts, so that it does not ask the same thing again. `freshness.ts`
 // decides how long they stand.
 import { Cancelled } from '../core/failure.ts';
-import type { ClusterCache, Out, Probe, ReadCommand } from '../core/host.ts';
-import { isOutdatedBy, mayLeave, mayTake, type Provenance, type Reach, type Topic } from './freshness.ts';
+import type { Out, Probe, ReadCommand } from '../core/host.ts';
+import type { ClusterCache, Store } from '../core/survey/cluster-cache.ts';
+import {
+  atLeast,
+  isConstant,
+  isOutdatedBy,
+  mayLeave,
+  mayTake,
+  type Provenance,
+  type Reach,
+  type Topic,
+} from './freshness.ts';
 
 interface Read extends Provenance {
   readonly answer: Promise<unknown>;
@@ -17,31 +27,32 @@ interface Question {
   readonly host?: string;
 }
 
-const readsOfRuns = new WeakMap<ClusterCache, Map<Key, Read>>();
+const answers: Store<Map<Key, Read>> = () => new Map();
 
 /** Returns an earlier answer to the question if it still stands, and otherwise calls `read`. */
 export async function sharedRead<T>(probe: Probe, { key, topic, host }: Question, read: () => Promise<T>): Promise<T> {
-  const { clock, check } = probe;
-  const reads = readsOf(probe.clusterCache);
+  const { clock, readPolicy = 'anew' } = probe;
+  if (typeof key === 'string' && isConstant({ topic, host }, readPolicy)) return await probe.memo(key, read);
+  const reads = probe.clusterCache.of(answers);
   const last = reads.get(key);
-  if (last && mayTake(last, probe)) return await join(last, probe, read);
+  if (last && mayTake(last, readPolicy, clock.now())) return await join(last, probe, read);
 
   const answer = read();
-  const own: Read = { answer, topic, host, isOfDryRun: check, startedMs: clock.now(), endedMs: undefined };
+  const own: Read = { answer, topic, host, readPolicy, startedMs: clock.now(), endedMs: undefined };
   reads.set(key, own);
   try {
     const value = await answer;
     own.endedMs = clock.now();
     return value;
   } finally {
-    const isKept = own.endedMs !== undefined && mayLeave(topic, probe);
+    const isKept = own.endedMs !== undefined && mayLeave(topic, readPolicy);
     if (!isKept && reads.get(key) === own) reads.delete(key);
   }
 }
 
 /** Runs `read` once for all callers with the same `key` until it has finished. Do not use this for what a guard judges. */
 export function joinedRead<T>(probe: Probe, key: Key, read: () => Promise<T>): Promise<T> {
-  const last = readsOf(probe.clusterCache).get(key);
+  const last = probe.clusterCache.of(answers).get(key);
   const isRunning = last !== undefined && last.endedMs === undefined;
   return isRunning ? join(last, probe, read) : sharedRead(probe, { key, topic: 'data' }, read);
 }
@@ -60,7 +71,8 @@ export function reusingReads(direct: Probe, { takesDryRun }: { readonly takesDry
     await sharedRead(reusing, await questionTo(direct, 'setup', subject), read);
   const reusing: Probe = {
     ...direct,
-    reuse: { takesDryRun, direct },
+    readPolicy: atLeast(direct.readPolicy ?? 'anew', takesDryRun ? 'planned-setup' : 'setup'),
+    direct,
     read: command => ask(command, () => direct.read(command)),
     readFile: path => ask(path, () => direct.readFile(path)),
     peer: (host, options) => reusingReads(direct.peer(host, options), { takesDryRun }),
@@ -70,7 +82,7 @@ export function reusingReads(direct: Probe, { takesDryRun }: { readonly takesDry
 
 /** Returns a probe for questions whose answers change by themselves. */
 export const withoutReuse = (probe: Probe): Probe =>
-  probe.reuse ? { ...probe.reuse.direct, assumed: probe.assumed } : probe;
+  probe.direct ? { ...probe.direct, assumed: probe.assumed } : probe;
 
 /** Drops the answers that a command on `host` may outdate. Call this when the command begins, and when it ends. */
 export function noteChange(cache: ClusterCache, host: string, reach: Reach): void {
@@ -80,7 +92,7 @@ export function noteChange(cache: ClusterCache, host: string, reach: Reach): voi
 
 /** Drops all answers. Call this after a wait or a prompt. */
 export function forgetSharedReads(cache: ClusterCache): void {
-  readsOfRuns.delete(cache);
+  cache.discard(answers);
 }
 
 /** Drops only the readings of the members. */
@@ -89,14 +101,8 @@ export function forgetLiveReads(cache: ClusterCache): void {
 }
 
 function forgetWhere(cache: ClusterCache, isOutdated: (read: Read) => boolean): void {
-  const reads = readsOf(cache);
+  const reads = cache.of(answers);
   for (const [key, read] of reads) if (isOutdated(read)) reads.delete(key);
-}
-
-function readsOf(cache: ClusterCache): Map<Key, Read> {
-  const reads = readsOfRuns.get(cache) ?? new Map<Key, Read>();
-  readsOfRuns.set(cache, reads);
-  return reads;
 }
 
 /** Only probes with the same host, login and environment get the same key. */

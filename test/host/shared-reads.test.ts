@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Cancelled } from '../../src/core/failure.ts';
-import { newClusterCache } from '../../src/core/host.ts';
+import { ClusterCache } from '../../src/core/survey/cluster-cache.ts';
 import { pause } from '../../src/host/retry.ts';
 import { forgetSharedReads, noteChange, reusingReads, sharedOutput, sharedRead } from '../../src/host/shared-reads.ts';
 import { forgettingReads } from '../../src/runner/interpreter/prompts.ts';
@@ -10,10 +10,10 @@ const MAX_AGE_MS = 1000;
 /** The probes of a dry run and of a real run, and a question whose answer counts how often it was asked. */
 function run() {
   const clock = { ms: 0, now: () => clock.ms };
-  const real = { clock, check: false, clusterCache: newClusterCache(), signal: new AbortController().signal };
+  const real = { clock, clusterCache: new ClusterCache(), signal: new AbortController().signal };
   let count = 0;
   const ask = (probe, read = async () => ++count) => sharedRead(probe, { key: 'question', topic: 'members' }, read);
-  return { clock, real, dry: { ...real, check: true }, ask };
+  return { clock, real, dry: { ...real, readPolicy: 'dry-run' }, ask };
 }
 
 test('real tasks share only the reads that they make simultaneously', async () => {
@@ -46,7 +46,7 @@ test('the cancellation of one task does not end the read of another', async () =
 
 test('a task may take a reading that has just ended, but a guard neither takes nor leaves one', async () => {
   const { clock, real: guard, ask } = run();
-  const task = { ...guard, takesRecentReadings: true };
+  const task = { ...guard, readPolicy: 'recent' };
   expect([await ask(task), await ask(task), await ask(guard), await ask(guard), await ask(task)]).toEqual([
     1, 1, 2, 3, 4,
   ]);
@@ -72,7 +72,7 @@ function runWithHosts() {
   };
   const real = hostNamed('node001');
   const check = (probe, takesDryRun = true) => reusingReads(probe, { takesDryRun }).read(COMMAND);
-  return { clock, real, other: hostNamed('node002'), dry: { ...real, check: true }, check, ask };
+  return { clock, real, other: hostNamed('node002'), dry: { ...real, readPolicy: 'dry-run' }, check, ask };
 }
 
 test('checks of the set-up share an answer, and take the newer one after a guard has asked anew', async () => {
@@ -116,4 +116,13 @@ test('taking the lock outdates the reading of the cluster, but not the settings 
 test("a member's data are read anew even by a check of the set-up, because the answer has the host's clock", async () => {
   const probe = reusingReads(runWithHosts().real, { takesDryRun: true });
   expect([await sharedOutput(probe, 'data', COMMAND), await sharedOutput(probe, 'data', COMMAND)]).toEqual([1, 2]);
+});
+
+test('a simulation reads the cluster once, however long it waits', async () => {
+  const { clock, real, ask } = run();
+  const frozen = { ...real, readPolicy: 'frozen', memo: (key, read) => real.clusterCache.constant(key, read) };
+  await ask(frozen);
+  clock.ms += 60_000;
+  forgetSharedReads(real.clusterCache);
+  expect(await ask(frozen)).toBe(1);
 });

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { ClusterCache } from '../../src/core/survey/cluster-cache.ts';
 import { FIND_IMAGE_PROGRAM, READ_STATIC_POD, STOPPED_ETCD_MANIFEST } from '../../src/host/scripts/static-pod.ts';
 import { extraArgsOf, withExtraArgs } from '../../src/platforms/kubeadm/extra-args.ts';
 import { withFlags } from '../../src/platforms/kubeadm/manifest.ts';
@@ -76,9 +77,9 @@ function stoppedNode({ check = false } = {}) {
   };
   const probe = {
     name: 'node001',
-    check,
+    readPolicy: check ? 'dry-run' : 'recent',
     clock: { now: () => 0 },
-    clusterCache: {},
+    clusterCache: new ClusterCache(),
     memo: (key, compute) => memos.get(key) ?? memos.set(key, compute()).get(key),
     read: async ({ argv }) => answer(argv),
   };

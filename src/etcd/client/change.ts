@@ -1,6 +1,7 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
-import type { ClusterCache, Host } from '../../core/host.ts';
+import type { Host } from '../../core/host.ts';
+import type { Store } from '../../core/survey/cluster-cache.ts';
 import { WITHOUT_PROXY } from '../../host/read-command.ts';
 import { AGAIN, pause, poll, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
@@ -26,7 +27,7 @@ const UNHEALTHY_PAUSE_MS = 2000;
 const AFTER_REMOVE_MS = 2000;
 
 /** When the run last removed a member that may have been added just before. */
-const removals = new WeakMap<ClusterCache, number>();
+const lastRemoval: Store<{ atMs: number }> = () => ({ atMs: Number.NEGATIVE_INFINITY });
 
 /** The outcome of a change. After a timeout, a crash or a lost answer, it is unknown until the members are listed. */
 export type ChangeResult = { readonly kind: 'done' } | { readonly kind: 'refused' | 'unknown'; readonly why: string };
@@ -44,7 +45,7 @@ export async function addLearner(
     otherPeerUrls = [],
   }: { readonly name: string; readonly peerUrl: string; readonly otherPeerUrls?: readonly string[] },
 ): Promise<void> {
-  const waitMs = (removals.get(host.clusterCache) ?? -Infinity) + AFTER_REMOVE_MS - host.clock.now();
+  const waitMs = host.clusterCache.of(lastRemoval).atMs + AFTER_REMOVE_MS - host.clock.now();
   if (waitMs > 0) await pause(host, waitMs);
   let retries = 0;
   await poll(host, UNHEALTHY_PAUSE_MS, async () => {
@@ -93,7 +94,7 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
     throw new Failure('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
       hint: 'to see the state of the cluster: quorate status',
     });
-  if (target.role === 'learner' || !isStarted(target)) removals.set(host.clusterCache, host.clock.now());
+  if (target.role === 'learner' || !isStarted(target)) host.clusterCache.of(lastRemoval).atMs = host.clock.now();
 }
 
 /** Makes a member the leader, unless it already is. Throws the same errors as `moveLeader`. */

@@ -3,7 +3,8 @@
 
 import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
-import type { ClusterCache, Probe } from '../../core/host.ts';
+import type { Probe } from '../../core/host.ts';
+import type { Store } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { joinedRead } from '../../host/shared-reads.ts';
 import { certificateForClients, type EtcdSettings, effectiveSettings } from '../model/settings.ts';
@@ -23,7 +24,7 @@ interface KnownAccess {
  * Caches the access of each host with a running etcd, and that of a stopped member until the run writes to its host.
  * Other hosts may be configured at any time, as may those whose platform writes their settings or runs them from an image.
  */
-const known = new WeakMap<ClusterCache, Map<string, KnownAccess>>();
+const known: Store<Map<string, KnownAccess>> = () => new Map();
 
 const writeCountOf = ({ clusterCache, name }: Probe): number => clusterCache.writeCounts.get(name) ?? 0;
 
@@ -32,8 +33,7 @@ const writeCountOf = ({ clusterCache, name }: Probe): number => clusterCache.wri
  * settings, and passes on errors from `read`.
  */
 export async function readHostAccess(probe: Probe): Promise<HostAccess> {
-  const cache = known.get(probe.clusterCache) ?? new Map<string, KnownAccess>();
-  known.set(probe.clusterCache, cache);
+  const cache = probe.clusterCache.of(known);
   const cached = cache.get(probe.name);
   if (cached && (cached.writeCount === undefined || cached.writeCount === writeCountOf(probe))) return cached.access;
   return await joinedRead(probe, `access of ${probe.name}`, () => readAnew(probe, cache));

@@ -1,6 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
-import type { ClusterCache, Probe } from '../../core/host.ts';
+import type { Probe } from '../../core/host.ts';
+import type { Store } from '../../core/survey/cluster-cache.ts';
 import { sharedRead, withoutReuse } from '../../host/shared-reads.ts';
 import type { Cluster, ObservedMember } from '../model/cluster.ts';
 import { agreedList } from '../model/member-list.ts';
@@ -33,7 +34,7 @@ export async function readCluster(asker: Probe, access: ClusterAccess): Promise<
   // Finding out that there is no quorum takes seconds, so tasks share that answer too.
   const look = () => readNow(probe, access).catch(keepNoQuorum);
   const key = `cluster ${JSON.stringify(access)}`;
-  const view = await (probe.frozen ? probe.memo(key, look) : sharedRead(probe, { key, topic: 'members' }, look));
+  const view = await sharedRead(probe, { key, topic: 'members' }, look);
   if (view instanceof Failure) throw view;
   return {
     client: { ...view.client, probe: otherHost(probe, view.client.probe.name) },
@@ -47,23 +48,22 @@ function keepNoQuorum(error: unknown): Failure {
 }
 
 /** The results of the last reads, which a quick read can confirm. */
-const lastLooks = new WeakMap<ClusterCache, Map<string, ClusterView>>();
+const lastLooks: Store<Map<string, ClusterView>> = () => new Map();
 
 /**
  * Discards the cached cluster states, to force a full read. Call this after a member stops, because a quick read would
  * wait for that member in vain.
  */
 export function forgetLastLooks({ clusterCache }: Probe): void {
-  lastLooks.delete(clusterCache);
+  clusterCache.discard(lastLooks);
 }
 
 /** Reads the current cluster, and records the result for the stability of its members. */
 async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
-  const looks = lastLooks.get(probe.clusterCache) ?? new Map<string, ClusterView>();
-  lastLooks.set(probe.clusterCache, looks);
+  const looks = probe.clusterCache.of(lastLooks);
   const key = JSON.stringify(access);
   const outdated = (): void => void looks.delete(key);
-  const last = probe.frozen ? undefined : looks.get(key);
+  const last = probe.readPolicy === 'frozen' ? undefined : looks.get(key);
   pauseWatch(probe);
   try {
     const seen = (last && (await readQuickly(probe, access, last, outdated))) ?? (await readWhole(probe, access));

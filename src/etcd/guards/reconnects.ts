@@ -43,7 +43,7 @@ async function readConnections(probe: Probe, { access }: ServiceRisk): Promise<r
   const read = async () =>
     (await orNothing(async () => tryConnections(live, await readCluster(live, access), access))) ?? [];
   const key = `connections ${JSON.stringify(access)}`;
-  return await (probe.frozen ? probe.memo(key, read) : sharedRead(probe, { key, topic: 'setup' }, read));
+  return await sharedRead(probe, { key, topic: 'setup' }, read);
 }
 
 /** True if a restart would load other settings or authorities, so that its connections cannot be predicted. */

@@ -1,7 +1,8 @@
 // kubeadm installs neither etcd nor etcdctl on a node, so quorate uses the programs in the member's container image. If
 // one cannot be had from there, it uses the one on the node's PATH. It installs nothing.
 import { Failure } from '../../core/failure.ts';
-import type { ClusterCache, MemberPlatform, Probe } from '../../core/host.ts';
+import type { MemberPlatform, Probe } from '../../core/host.ts';
+import type { Store } from '../../core/survey/cluster-cache.ts';
 import { endsWithProcess } from '../../etcd/client/host-access.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { FIND_IMAGE_PROGRAM } from '../../host/scripts/static-pod.ts';
@@ -11,7 +12,7 @@ import { type PodState, readSharedPod } from './read-pod.ts';
 const CERTIFICATES = { inContainer: '/etc/kubernetes/pki/etcd', onHost: '/etc/kubernetes/pki/etcd' };
 
 /** The paths at which programs were found in the unpacked images, by host, image and name. */
-const foundPaths = new WeakMap<ClusterCache, Map<string, string>>();
+const foundPaths: Store<Map<string, string>> = () => new Map();
 
 export const imagePrograms: NonNullable<MemberPlatform['imagePrograms']> = {
   find: findImageProgram,
@@ -47,8 +48,7 @@ async function findImageProgram(host: Probe, name: string): Promise<string | und
   if (name === 'etcd') return await searchImage(host, name, state);
 
   // Each read of the cluster needs etcdctl. Searching the image of a stopped member means mounting it, if that works at all.
-  const paths = foundPaths.get(host.clusterCache) ?? new Map<string, string>();
-  foundPaths.set(host.clusterCache, paths);
+  const paths = host.clusterCache.of(foundPaths);
   const key = JSON.stringify([host.name, state.pod?.image, name]);
   const known = state.running ? undefined : paths.get(key);
   // The kubelet may have deleted the unused image since.

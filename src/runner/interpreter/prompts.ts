@@ -1,4 +1,4 @@
-import type { ClusterCache } from '../../core/host.ts';
+import type { ClusterCache } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { forgetSharedReads } from '../../host/shared-reads.ts';
 import type { Prompts } from '../run-deps.ts';

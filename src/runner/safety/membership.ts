@@ -73,7 +73,6 @@ function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Ris
     signal: deps.abort,
     clock: deps.clock,
     check: assumed !== undefined,
-    frozen: connections.frozen ? (true as const) : undefined,
     takesRecentReadings: true as const,
     assumed: assumed ?? [],
     progress: () => {},

@@ -1,6 +1,7 @@
 import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
 import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../core/host.ts';
-import { INPUT_FILE, newClusterCache } from '../../core/host.ts';
+import { INPUT_FILE } from '../../core/host.ts';
+import { ClusterCache } from '../../core/survey/cluster-cache.ts';
 import type { TestedProbe } from '../../etcd/client/tested-probe.ts';
 import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
 import { withoutScriptNames } from '../../host/scripts/named-script.ts';
@@ -24,9 +25,9 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
   const recording: Recording = { runs: [], writes: {}, progress: [], sleptMs: 0 };
   const hosts: NonNullable<ModuleCase['hosts']> = scene.hosts ?? { headnode: {} };
   const asked = new Map<string, number>();
-  const memos = new Map<string, Promise<unknown>>();
+  const check = scene.check ?? scene.assumed !== undefined;
   const cluster = bcmCluster(USUAL_NAME);
-  const clusterCache = newClusterCache();
+  const clusterCache = new ClusterCache();
   const signal = new AbortController().signal;
   const startMs = scene.nowMs ?? Date.UTC(2026, 0, 1);
   const clock: Clock = {
@@ -68,7 +69,8 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     hasPlainEtcdctl,
     signal,
     clock,
-    check: scene.check ?? scene.assumed !== undefined,
+    check,
+    readPolicy: check ? 'dry-run' : 'anew',
     ...(scene.diff ? { diff: true } : {}),
     assumed: scene.assumed ?? [],
     holdsSecret: text => scene.secrets?.some(secret => text.includes(secret)) ?? false,
@@ -101,12 +103,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     progress: ({ text }) => {
       recording.progress.push(text);
     },
-    memo: <T>(key: string, compute: () => Promise<T>): Promise<T> => {
-      const kept = memos.get(`${name}\0${key}`) ?? compute();
-      memos.set(`${name}\0${key}`, kept);
-      // The cast is safe because each key is always used with the same type.
-      return kept as Promise<T>;
-    },
+    memo: (key, compute) => clusterCache.constant(`${name}\0${key}`, compute),
   });
   return { host: make(Object.keys(hosts)[0] ?? 'headnode'), recording };
 }

@@ -1,6 +1,7 @@
 // Confirms that a member is still down, without waiting again for one that is known to hang.
-import type { ClusterCache } from '../../../core/host.ts';
+
 import { valuesWithin } from '../../../core/limits/within.ts';
+import type { Store } from '../../../core/survey/cluster-cache.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import type { Client } from '../client.ts';
 import { readStatus } from '../reads.ts';
@@ -12,7 +13,7 @@ import { readStatus } from '../reads.ts';
 const GRACE_MS = 200;
 
 /** The IDs of the members that have not yet answered a pending status request. */
-const unanswered = new WeakMap<ClusterCache, Set<string>>();
+const unanswered: Store<Set<string>> = () => new Set();
 
 /**
  * True if the member's port is still closed, or the member still hangs. `othersMs` is the time that the healthy members
@@ -25,8 +26,7 @@ export async function isStillDown(
   outdated: () => void,
 ): Promise<boolean> {
   const { probe } = client;
-  const asked = unanswered.get(probe.clusterCache) ?? new Set<string>();
-  unanswered.set(probe.clusterCache, asked);
+  const asked = probe.clusterCache.of(unanswered);
   // A member that had recovered would have answered the request that is still open.
   if (!member.isClosed && asked.has(member.id)) return true;
 

@@ -1,7 +1,8 @@
 // Records the cluster that a run has read. Detecting data loss takes all the checks of `status`, so a run never
 // overwrites the evidence for it.
 import type { ClusterAccess } from '../../../core/cluster.ts';
-import type { Probe, SeenMembers } from '../../../core/host.ts';
+import type { Probe } from '../../../core/host.ts';
+import type { SeenMembers } from '../../../core/survey/cluster-cache.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
 import { type Cluster, revisionOf } from '../../model/cluster.ts';
 import { similarity } from '../../model/survey/choose.ts';

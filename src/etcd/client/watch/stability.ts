@@ -2,8 +2,9 @@
 // is a series of readings without a gap. Between two of them, an unchanged raft term rules out an election, and the age
 // of a member's process rules out a restart.
 
-import type { ClusterCache, Probe } from '../../../core/host.ts';
+import type { Probe } from '../../../core/host.ts';
 import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
+import type { Store } from '../../../core/survey/cluster-cache.ts';
 import { type Cluster, type Member, termOf, votersOf } from '../../model/cluster.ts';
 import { loginTo } from '../ask-hosts.ts';
 import { otherHost } from '../client.ts';
@@ -25,12 +26,11 @@ interface Series {
 }
 
 /** The readings of each cluster, keyed by cluster ID. */
-const seriesOfRuns = new WeakMap<ClusterCache, Map<string, Series>>();
+const seriesOfClusters: Store<Map<string, Series>> = () => new Map();
 
 /** Records a reading of the live cluster that has just ended. */
 export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void {
-  const known = seriesOfRuns.get(clusterCache) ?? new Map<string, Series>();
-  seriesOfRuns.set(clusterCache, known);
+  const known = clusterCache.of(seriesOfClusters);
   const before = known.get(cluster.id);
   const lastSeenMs = clock.now();
   const term = termOf(cluster);
@@ -49,8 +49,8 @@ export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void
 
 /** Records that a reading has failed, so that no time before it counts. */
 export function noteFailedLook({ clusterCache }: Probe): void {
-  const known = seriesOfRuns.get(clusterCache);
-  for (const [id, series] of known ?? []) known?.set(id, { ...series, members: new Map() });
+  const known = clusterCache.of(seriesOfClusters);
+  for (const [id, series] of known) known.set(id, { ...series, members: new Map() });
 }
 
 /**
@@ -59,7 +59,7 @@ export function noteFailedLook({ clusterCache }: Probe): void {
  */
 export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof Since): Promise<number> {
   const { clusterCache } = probe;
-  const series = seriesOfRuns.get(clusterCache)?.get(cluster.id);
+  const series = clusterCache.of(seriesOfClusters).get(cluster.id);
   if (!series) return 0;
   const { lastSeenMs, members } = series;
   const voters = votersOf(cluster.members);

@@ -1,7 +1,8 @@
 // Keeps a run's view of the members continuous. Whenever its tasks leave the cluster unread for a second, the watch
 // makes a quick reading over the connection that they used. Each reading is an ordinary short job, so nothing stays
 // behind on a host, however the run ends.
-import type { ClusterCache, Probe } from '../../../core/host.ts';
+import type { Probe } from '../../../core/host.ts';
+import type { Store } from '../../../core/survey/cluster-cache.ts';
 import { NOT_NEEDED } from '../../../core/timer.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { otherHost } from '../client.ts';
@@ -15,21 +16,22 @@ const EVERY_MS = 1000;
 const UNATTENDED_MS = 300_000;
 
 interface Watch {
-  readonly probe: Probe;
+  /** Absent if the run does not watch its members. */
+  probe?: Probe;
   /** Ends the readings that follow a task's last one. */
   interlude?: AbortController;
 }
 
-const watches = new WeakMap<ClusterCache, Watch>();
+const watchOfRun: Store<Watch> = () => ({});
 
 /** Watches whichever cluster the run reads from now on, until the probe's signal fires. */
 export function watchMembers(probe: Probe): void {
-  watches.set(probe.clusterCache, { probe });
+  probe.clusterCache.of(watchOfRun).probe = probe;
 }
 
 /** Call this before a task reads the cluster, because the watch would only ask the same. */
 export function pauseWatch({ clusterCache }: Probe): void {
-  watches.get(clusterCache)?.interlude?.abort(NOT_NEEDED);
+  clusterCache.of(watchOfRun).interlude?.abort(NOT_NEEDED);
 }
 
 /**
@@ -37,8 +39,8 @@ export function pauseWatch({ clusterCache }: Probe): void {
  * so that it never adds to the load of a cluster in trouble.
  */
 export function continueWatch(view: ClusterView, outdated: () => void): void {
-  const watch = watches.get(view.client.probe.clusterCache);
-  if (!watch) return;
+  const watch = view.client.probe.clusterCache.of(watchOfRun);
+  if (!watch.probe) return;
   pauseWatch(watch.probe);
   watch.interlude = new AbortController();
   // The rejection is that of the sleep, which the next task or the end of the run cuts short.

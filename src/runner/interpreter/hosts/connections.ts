@@ -1,12 +1,12 @@
 import type { Clusters } from '../../../core/cluster.ts';
 import { Failure } from '../../../core/failure.ts';
-import { type ClusterCache, newClusterCache } from '../../../core/host.ts';
 import type { Inventory, InventoryHost, Login } from '../../../core/inventory.ts';
+import { ClusterCache } from '../../../core/survey/cluster-cache.ts';
 import type { Connection } from '../../../core/transport.ts';
 import type { RunDeps } from '../../run-deps.ts';
 import { SilentHosts } from './silent-hosts.ts';
 
-/** The hosts of a run: one connection for each host and user, opened at first use, and cached facts about each host. */
+/** The hosts of a run: one connection for each host and user, opened at first use, and the run's cache. */
 export class Connections {
   readonly inventory: Inventory;
   /** The etcd clusters. Before the first task, the platform detected on the hosts may replace the inventory's guess. */
@@ -27,7 +27,6 @@ export class Connections {
   readonly #process: string;
   readonly #open = new Map<string, Promise<Connection>>();
   readonly #established = new Map<Connection, string>();
-  readonly #memos = new Map<string, Promise<unknown>>();
   /** Hosts that tasks have added. */
   readonly #added = new Map<string, InventoryHost>();
   readonly #closing = new AbortController();
@@ -56,7 +55,7 @@ export class Connections {
     this.learnAddresses = site.learnAddresses;
     this.caller = site.caller;
     this.readDataPaths = site.readDataPaths;
-    this.clusterCache = newClusterCache(site.memory);
+    this.clusterCache = new ClusterCache(site.memory);
     this.#connect = connect;
     this.#usesGateways = site.inventory.hosts.values().some(({ via }) => via !== undefined);
   }
@@ -111,11 +110,6 @@ export class Connections {
       this.#established.set(connection, name);
       return connection;
     });
-  }
-
-  async memo<T>(host: string, key: string, compute: () => Promise<T>): Promise<T> {
-    // Each key is always used with the same type.
-    return (await cacheUnlessFailed(this.#memos, `${host}\0${key}`, compute)) as T;
   }
 
   /**

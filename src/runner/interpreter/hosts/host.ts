@@ -14,6 +14,7 @@ import {
   type TaskHost,
 } from '../../../core/host.ts';
 import type { Login } from '../../../core/inventory.ts';
+import type { ReadPolicy } from '../../../core/survey/cluster-cache.ts';
 import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
@@ -44,8 +45,6 @@ export interface ConnectionOptions {
   readonly clock: Clock;
   /** True in check mode and in a dry run. */
   readonly check: boolean;
-  /** If true, cached facts remain valid for the whole run. */
-  readonly frozen?: true | undefined;
   readonly diff?: true | undefined;
   readonly takesRecentReadings?: true | undefined;
   /** How far the effect of the commands can reach. By default, they may change any host. */
@@ -85,10 +84,10 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     signal,
     clock: connectionOptions.clock,
     check: connectionOptions.check,
+    readPolicy: readPolicyOf(connectionOptions),
     ...withoutUndefined({
-      frozen: connectionOptions.frozen,
+      frozen: connections.frozen || undefined,
       diff: connectionOptions.diff,
-      takesRecentReadings: connectionOptions.takesRecentReadings,
       paramsForm: connectionOptions.paramsForm,
     }),
     assumed: connectionOptions.assumed,
@@ -110,7 +109,8 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     dataPathsOn: async host => await connections.readDataPaths?.(probeOf(name, connectionOptions), host),
     progress: progress => connectionOptions.progress(progress),
     ...(connectionOptions.holdsSecret ? { holdsSecret: connectionOptions.holdsSecret } : {}),
-    memo: async (key, compute) => await connections.memo(name, `${key}${nearKey(connectionOptions)}`, compute),
+    memo: async (key, compute) =>
+      await connections.clusterCache.constant(`${name}\0${key}${nearKey(connectionOptions)}`, compute),
     cluster: connections.clusters[0],
     clusters: connections.clusters,
     platform: connections.platform,
@@ -124,6 +124,12 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
       return typeof value === 'string' ? value : undefined;
     },
   };
+}
+
+function readPolicyOf({ connections, check, takesRecentReadings }: ConnectionOptions): ReadPolicy {
+  if (connections.frozen) return 'frozen';
+  if (check) return 'dry-run';
+  return takesRecentReadings ? 'recent' : 'anew';
 }
 
 /** Access that can change a host; only `apply` in a real run gets one. */

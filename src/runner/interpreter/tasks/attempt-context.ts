@@ -50,7 +50,6 @@ export async function attemptContext(
     signal,
     clock: deps.clock,
     check: mode !== 'real',
-    frozen: connections.frozen ? true : undefined,
     diff: showsDiff ? true : undefined,
     takesRecentReadings: true,
     assumed: pass.dryRun.assumed,
