@@ -92,9 +92,9 @@ const start: Remedy = {
 };
 
 /** A renewal would wait in vain for a member that has lost its data. Its successor gets new certificates if it finds none. */
-function discardCertificates(finding: Finding, { nodes, site }: ClusterEvidence): Proposal | undefined {
+function discardCertificates(finding: Finding, { nodes }: ClusterEvidence): Proposal | undefined {
   const node = nodes.filter(isExamined).find(({ name }) => name === finding.node);
-  if (!node || platformOf(site.cluster).advice.createCertificate) return undefined;
+  if (!node) return undefined;
   const files = [node.report.certificate, node.report.peerCertificate].flatMap(one => one?.file ?? []);
   if (files.length === 0) return undefined;
   return {
@@ -109,8 +109,8 @@ const renewWrong: Remedy = {
   propose(finding, state, evidence) {
     const hasQuorum = state.cluster.linearizable;
     const isReplaced = hasQuorum && blockersOf(state, finding.memberId).some(one => effectOf(one) === 'lost');
-    const discarding = isReplaced ? discardCertificates(finding, evidence) : undefined;
-    if (discarding) return discarding;
+    if (isReplaced && !platformOf(evidence.site.cluster).advice.createCertificate)
+      return discardCertificates(finding, evidence);
     // The renewal starts the member and waits for it, so nothing else may block the start.
     const isReady = ({ memberId }: Finding): boolean =>
       blockersOf(state, memberId).every(one => one.kind === finding.kind || isStop(one) || effectOf(one) === 'lost');

@@ -109,6 +109,7 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
       `directory=${directory}`,
       `there=${disk.find(directory) ? 'yes' : 'no'}`,
       ...memberData(machine, directory, wal),
+      `file-system=${disk.mountPoints.get(directory) ? directory : '/'}`,
       `type=ext4\nsize-kib=50000000\nfree-kib=${machine.isFull ? 0 : 40_000_000}`,
     ]),
     ...certificateSections(machine, 'server', certificates.slice(0, 3)),

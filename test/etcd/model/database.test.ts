@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { hasBuckets } from '../../../src/etcd/model/database/bolt.ts';
 import { readDatabase } from '../../../src/etcd/model/database/database.ts';
 
 /** A snapshot of etcd 3.5.16 with a founder, a member that was promoted, and a learner that never started. */
@@ -13,4 +14,12 @@ test('a promoted member is a started voter, although etcd has not updated its re
     ['http://127.0.47.2:2380', 'voter', '127.0.47.2'],
     ['http://127.0.47.3:2380', 'learner', ''],
   ]);
+});
+
+test('the database that etcd 3.4.13 leaves after a failed join has no buckets', async () => {
+  const blank = gunzipSync(await readFile(new URL('failed-join.db.gz', import.meta.url)));
+  const answers = [blank, PROMOTED].map(file =>
+    hasBuckets(async (position, length) => file.subarray(position, position + length)),
+  );
+  expect(await Promise.all(answers)).toEqual([false, true]);
 });

@@ -72,17 +72,12 @@ function isOutvoted(clusterId: string, evidence: ClusterEvidence): boolean {
 
 const LOCAL_FILE_SYSTEM = /^(ext[234]|xfs|btrfs|zfs|overlay|tmpfs)/;
 
-/** The nodes are examined at about the same time, so the times of one and the same file differ by less than this. */
-const SAME_FILE_MS = 10_000;
-
 /** True if the member's node has the data of another member in files of its own, and not through shared storage. */
 export function holdsCopyOfAnother(member: PlacedMember, evidence: ClusterEvidence): boolean {
   const node = nodeOfMember(evidence, member);
   if (!isExamined(node) || node.report.data.owner?.memberId === member.id) return false;
-  const { data, disk } = node.report;
-  const original = twinOf(node, evidence.nodes)?.report.data;
-  if (!original || !LOCAL_FILE_SYSTEM.test(disk.type ?? '')) return false;
-  const differ = (a?: number, b?: number): boolean =>
-    a !== undefined && b !== undefined && Math.abs(a - b) > SAME_FILE_MS;
-  return differ(data.createdMs, original.createdMs) || differ(data.writtenMs, original.writtenMs);
+  const [disk, other] = [node.report.disk, twinOf(node, evidence.nodes)?.report.disk];
+  if (!other || !LOCAL_FILE_SYSTEM.test(disk.type ?? '')) return false;
+  // Two hosts can mount one disk of a storage network, but not as their root, and it would have the same size on both.
+  return disk.mountPoint === '/' || disk.sizeBytes !== other.sizeBytes;
 }
