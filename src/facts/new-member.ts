@@ -5,14 +5,14 @@ import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { onNode, shellCommand } from '../core/manual-steps.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
-import { certificateFault, readCertificate } from './certificate.ts';
+import type { CertificateFiles, HostSettings } from '../etcd/model/settings.ts';
 import { freeMegabytes } from '../host/disk-usage.ts';
 import { clusterNamed } from '../platforms/clusters.ts';
 import { findOutdatedAuthorities } from '../platforms/pki/present-authorities.ts';
 import type { Platform } from '../platforms/platform.ts';
 import { platformOf } from '../platforms/registry.ts';
+import { certificateFault, readCertificate } from './certificate.ts';
 import { megabytesFor } from './disk-room.ts';
-import type { CertificateFiles, HostSettings } from '../etcd/model/settings.ts';
 
 /** These are also the parameters of `etcd_node_check`. */
 export interface NewMember {

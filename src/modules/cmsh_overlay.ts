@@ -6,11 +6,16 @@ import type { Change, NotSeen } from '../core/module.ts';
 import { converge } from '../core/module.ts';
 import { type Static, Type } from '../core/schema.ts';
 import { bcmCluster } from '../platforms/bcm/cluster.ts';
-import { afterUnassignments, hasDeviceRole, unassignCommands, unassignment } from '../platforms/bcm/device-role.ts';
 import type { Device } from '../platforms/bcm/devices.ts';
 import { assumedOverlays, type Overlay, sameName, wantedOverlay } from '../platforms/bcm/overlay.ts';
 import { changeCommands, differences, type OverlayStep, overlayText } from '../platforms/bcm/overlay-change.ts';
 import { readOverlay } from '../platforms/bcm/read-overlay.ts';
+import {
+  afterUnassignments,
+  hasDeviceRole,
+  unassignCommands,
+  unassignment,
+} from '../platforms/bcm/roles/device-role.ts';
 import { alongside, change, readDevices, readEffectiveRoles, Unreadable } from '../platforms/bcm/session.ts';
 import {
   contradictions,

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { disputeAfter } from '../../src/diagnosis/checks/data.ts';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { KINDS } from '../../src/diagnosis/finding.ts';
+import { RECORDED_SLIPS, recordedReport } from '../playbooks/past/recorded-slips.ts';
 import { causeCases } from './cases.ts';
 import {
   after,
@@ -34,7 +35,6 @@ import {
   wiped,
   withoutMemberList,
 } from './edits.ts';
-import { RECORDED_SLIPS, recordedReport } from '../playbooks/past/recorded-slips.ts';
 import { measuredCases } from './measured-cases.ts';
 import { recordingNames, replayed } from './recordings.ts';
 

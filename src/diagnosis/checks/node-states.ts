@@ -5,7 +5,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { type Finding, type FindingKind, inOrder } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import type { ClusterEvidence } from './check.ts';
-import { allNodes, startingStateOf } from './starting-state.ts';
+import { allNodes, startingStateOf } from './member/starting-state.ts';
 
 export const stateOf = ({ name }: NodeState, evidence: ClusterEvidence): NamedNodeRow =>
   rowOf(readNode(name, startingStateOf(evidence)));

@@ -4,7 +4,7 @@ import type { NodeFacts } from '../../etcd/model/node-table.ts';
 import { roleOf, withRole } from '../../etcd/model/preconditions/node-states.ts';
 import type { StartingState } from '../../etcd/model/preconditions/situation.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
-import { startingStateOf } from '../checks/starting-state.ts';
+import { startingStateOf } from '../checks/member/starting-state.ts';
 import { effectOf, type FindingKind, nodesOf } from '../finding.ts';
 import type { Proposal } from './remedy.ts';
 import type { PlanState } from './state.ts';

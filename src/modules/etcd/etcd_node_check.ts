@@ -7,12 +7,12 @@ import { readSettings } from '../../etcd/client/read-settings.ts';
 import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { separateWalDir } from '../../etcd/model/settings.ts';
 import { dataFaultIn, signsOfLastStart } from '../../facts/host/log/node-log.ts';
+import { checkNode } from '../../facts/new-member.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOG_LINES } from '../../host/scripts/log-patterns.ts';
 import { withoutReuse } from '../../host/shared-reads.ts';
 import { PATH } from '../common/paths.ts';
 import { serviceNamed } from '../common/services.ts';
-import { checkNode } from '../../facts/new-member.ts';
 
 const params = Type.Object(
   {

@@ -5,7 +5,6 @@ import type { Probe } from '../../core/host.ts';
 import { parseOptions } from '../../etcd/model/settings.ts';
 import type { Layout, Overrides } from '../description.ts';
 import { repeatedInputs } from '../description.ts';
-import { afterUnassignments } from './device-role.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
 import { CLUSTER_FLAGS, readEtcdClusterObject } from './etcd-cluster.ts';
 import { withEtcdAddresses } from './etcd-network.ts';
@@ -17,10 +16,11 @@ import {
   urlOn,
   withoutTrialSuffix,
 } from './etcd-role.ts';
-import { learnerOptions } from './learner-options.ts';
 import { assumedOverlays, sameName } from './overlay.ts';
 import { readOverlay } from './read-overlay.ts';
-import { roleHint } from './role-hint.ts';
+import { afterUnassignments } from './roles/device-role.ts';
+import { learnerOptions } from './roles/learner-options.ts';
+import { roleHint } from './roles/role-hint.ts';
 import {
   readDevices,
   readEffectiveRoles,

@@ -7,7 +7,7 @@ import { bcmCluster } from '../../../src/platforms/bcm/cluster.ts';
 import { describeOverlays } from '../../../src/platforms/bcm/describe.ts';
 import { deviceQuestions, hostQuestions } from '../../../src/platforms/bcm/devices.ts';
 import { problemIn } from '../../../src/platforms/bcm/output.ts';
-import { roleHint } from '../../../src/platforms/bcm/role-hint.ts';
+import { roleHint } from '../../../src/platforms/bcm/roles/role-hint.ts';
 import { cmshHost } from '../../support/cmsh-host.ts';
 
 const MEMBERS = ['node1', 'node2', 'node3'];

@@ -3,7 +3,7 @@ import { isStarted } from '../../../etcd/model/cluster.ts';
 import { readNode } from '../../../etcd/model/preconditions/node-states.ts';
 import type { PlacedMember } from '../../situation.ts';
 import type { ClusterEvidence } from '../check.ts';
-import { startingStateOf } from '../starting-state.ts';
+import { startingStateOf } from './starting-state.ts';
 
 /** Describes how the peer URL of a member that never started differs from that of its node. */
 export function mistypedEntry(member: PlacedMember, evidence: ClusterEvidence): string | undefined {

@@ -1,8 +1,8 @@
 // Decides whether a restore builds the new data before or after it stops the old cluster.
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
-import { freeMegabytes } from '../../../host/disk-usage.ts';
 import { megabytesFor } from '../../../facts/disk-room.ts';
+import { freeMegabytes } from '../../../host/disk-usage.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type Order = Pick<Result, 'builds_ahead' | 'order_note'>;

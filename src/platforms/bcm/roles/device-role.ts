@@ -1,9 +1,9 @@
 // A role that is assigned on a device itself, and not through an overlay or a category.
-import type { Risk } from '../../core/guard.ts';
-import type { Probe } from '../../core/host.ts';
-import type { EffectiveRole } from './devices.ts';
-import { sameName } from './overlay.ts';
-import { command } from './script.ts';
+import type { Risk } from '../../../core/guard.ts';
+import type { Probe } from '../../../core/host.ts';
+import type { EffectiveRole } from '../devices.ts';
+import { sameName } from '../overlay.ts';
+import { command } from '../script.ts';
 
 type Roles = ReadonlyMap<string, readonly EffectiveRole[]>;
 

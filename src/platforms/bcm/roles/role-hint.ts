@@ -1,7 +1,7 @@
 // quorate stops etcd on a node by removing the node from an overlay. That has no effect if the role comes from another
 // source.
-import type { RoleSource } from './etcd-role.ts';
-import { etcdRolePath } from './etcd-role.ts';
+import type { RoleSource } from '../etcd-role.ts';
+import { etcdRolePath } from '../etcd-role.ts';
 
 export interface RoleSources {
   readonly overlay: string;

@@ -1,6 +1,6 @@
-import { isFlag } from '../../etcd/model/flags.ts';
-import { MUST_AGREE } from '../../etcd/model/must-agree.ts';
-import { parseOptions } from '../../etcd/model/settings.ts';
+import { isFlag } from '../../../etcd/model/flags.ts';
+import { MUST_AGREE } from '../../../etcd/model/must-agree.ts';
+import { parseOptions } from '../../../etcd/model/settings.ts';
 
 const STATE = 'initial-cluster-state';
 

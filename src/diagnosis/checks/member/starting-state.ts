@@ -1,13 +1,13 @@
 // Presents the evidence of `status` as the state from which a playbook would start.
-import type { NodeFacts } from '../../etcd/model/node-table.ts';
-import { roleOf, withRole } from '../../etcd/model/preconditions/node-states.ts';
-import type { HostReading, SiteNodes, StartingState } from '../../etcd/model/preconditions/situation.ts';
-import { isLeftOver } from '../../facts/host/node-report.ts';
-import type { EtcdRoleSource } from '../../platforms/manual-steps.ts';
-import { platformOf } from '../../platforms/registry.ts';
-import { nodesOf } from '../finding.ts';
-import type { NodeState } from '../situation.ts';
-import { type ClusterEvidence, type ExaminedNode, isExamined } from './check.ts';
+import type { NodeFacts } from '../../../etcd/model/node-table.ts';
+import { roleOf, withRole } from '../../../etcd/model/preconditions/node-states.ts';
+import type { HostReading, SiteNodes, StartingState } from '../../../etcd/model/preconditions/situation.ts';
+import { isLeftOver } from '../../../facts/host/node-report.ts';
+import type { EtcdRoleSource } from '../../../platforms/manual-steps.ts';
+import { platformOf } from '../../../platforms/registry.ts';
+import { nodesOf } from '../../finding.ts';
+import type { NodeState } from '../../situation.ts';
+import { type ClusterEvidence, type ExaminedNode, isExamined } from '../check.ts';
 
 /** Returns the examined nodes, including those on which another cluster runs. */
 export const allNodes = ({ nodes, strangers = [] }: ClusterEvidence): readonly NodeState[] => [
