@@ -3,7 +3,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { project } from '../playbook-tests/project.ts';
+import { project, testFile } from '../playbook-tests/project.ts';
 import { full } from '../support/full.ts';
 
 const read = path => readFileSync(path, 'utf8');
@@ -47,8 +47,20 @@ test.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replac
   },
 );
 
-test("the manual's excerpt has tasks of the first example, in their order", () => {
-  const shown = parse(/^```yaml\n([^`]*)^```$/m.exec(read('docs/article.md'))[1]);
+const [, excerpt] = /^```yaml\n([^`]*)^```$/m.exec(read('docs/article.md'));
+
+test("the manual's excerpt runs as it is printed", async () => {
+  const keys = [
+    'given: { members: 2, spare: 1 }',
+    'run: { playbook: excerpt.yml, inputs: { node: node003 } }',
+    'expect: { voters: [node001, node002, node003], healthy: [node001, node002, node003], quorum: interrupted }',
+  ];
+  const here = await project({ 'excerpt.yml': excerpt, 'excerpt.test.yml': testFile(keys.join('\n')) });
+  expect((await here.quorate('test', '--strict')).said).toContain('1 passed, 0 failed');
+});
+
+test("the named tasks of the manual's excerpt are those of the first example, in their order", () => {
+  const shown = parse(excerpt)[0].tasks.filter(({ name }) => name !== undefined);
   const tasks = parse(read('docs/article/add-member.yml'))[0].tasks.flatMap(task => task.block ?? task);
   expect(tasks.filter(task => shown.some(({ name }) => name === task.name))).toEqual(shown);
 });
