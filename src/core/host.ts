@@ -9,8 +9,6 @@ import type { HostSettings } from './platform/settings.ts';
 import type { ClusterCache, ReadPolicy } from './survey/cluster-cache.ts';
 import type { SnapshotEvidence } from './survey/evidence.ts';
 
-export type { ClusterCache };
-
 /** The result of a command. Output is UTF-8 text; `code` is the exit status, 128 + n if signal n ended it. */
 export interface Out {
   readonly code: number;

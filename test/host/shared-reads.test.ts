@@ -126,3 +126,11 @@ test('a simulation reads the cluster once, however long it waits', async () => {
   forgetSharedReads(real.clusterCache);
   expect(await ask(frozen)).toBe(1);
 });
+
+test('an answer about several hosts is read again after a change of files on any host', async () => {
+  const { dry } = run();
+  const survey = answer => sharedRead(dry, { key: 'survey', topic: 'setup' }, async () => answer);
+  await survey('before');
+  noteChange(dry.clusterCache, 'node002', 'host');
+  expect(await survey('after')).toBe('after');
+});

@@ -26,9 +26,9 @@ export const AREAS = {
       'test/playbooks/proof/undo',
     ],
   },
-  nodes: { count: 3, files: ['src/etcd/model/node-table.ts'], nearby: ['test/etcd/model/node-table'] },
+  nodes: { count: 2, files: ['src/etcd/model/node-table.ts'], nearby: ['test/etcd/model/node-table'] },
   freshness: {
-    count: 3,
+    count: 4,
     files: ['src/host/freshness.ts'],
     nearby: ['test/host/shared-reads', 'test/runner/safety/hand-over'],
   },

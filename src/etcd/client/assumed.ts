@@ -1,5 +1,6 @@
 import type { MembershipRisk, Risk, ServiceRisk } from '../../core/guard.ts';
-import type { ClusterCache, Probe } from '../../core/host.ts';
+import type { Probe } from '../../core/host.ts';
+import type { ClusterCache } from '../../core/survey/cluster-cache.ts';
 import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
 import type { Cluster, Health, ObservedMember } from '../model/cluster.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NODE_TABLE, type NodeFacts, rowOf } from '../../../src/etcd/model/node-table.ts';
+import { describeNode, NODE_TABLE, type NodeFacts, rowOf } from '../../../src/etcd/model/node-table.ts';
 
 const ROLES = ['members', 'learners', 'trial', 'other', 'none', 'unknown'] as const;
 const OPTIONS = ['joins', 'founds', 'differ', 'unknown'] as const;
@@ -51,4 +51,9 @@ test('data are moved aside only after a running etcd was stopped', () => {
 test('a voter whose data could not be read keeps its entry', () => {
   const isUnread = ({ entry, data }: NodeFacts): boolean => entry === 'voter' && data === 'unknown';
   expect(breaking(facts => !isUnread(facts) || !rowOf(facts).toVoter.includes('remove-entry'))).toEqual([]);
+});
+
+test('the article is cited only on request', () => {
+  const row = NODE_TABLE.find(({ article }) => article !== undefined);
+  expect([true, false].map(cites => describeNode('node001', row, cites).includes(row.article))).toEqual([true, false]);
 });

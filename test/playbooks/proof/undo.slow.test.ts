@@ -206,7 +206,9 @@ describe('under systemd', () => {
     expect(said(await runOn(cluster, play(`{ block: [${call}], rescue: [{ debug: { msg: handled } }] }`)))).toBe('');
     expectAsBefore(cluster);
     Reflect.deleteProperty(cluster.machine('node003'), 'start');
-    expect((await runOn(cluster, play(`${call}, { fail: { msg: later } }`))).outcome).toBe('failed');
+    expect((await runOn(cluster, play(`${call}, { fail: { msg: later }, when: not check_mode }`))).outcome).toBe(
+      'failed',
+    );
     expect(runningWith(cluster)).toHaveLength(3);
   });
 

@@ -28,3 +28,13 @@ export function isReadOnly(task: Task, params: Params): boolean {
   const changes = (task.module.kind === 'act' && task.module.changes?.(params)) || 'yes';
   return changes === 'no' || (changes === 'unknown' && saysNoChange(task));
 }
+
+/** True if a blind pass must treat the task's result as unknown, because the real run may get another one. */
+export function isOutOfSight({ task: { module }, pass }: Execution, params: Params): boolean {
+  const { isBlind, hasSkippedChanges } = pass.dryRun;
+  if (!isBlind) return false;
+  if (module.kind === 'control') return module.control(params).some(({ kind }) => kind === 'ask' || kind === 'job');
+  // A skipped snapshot is no change of the cluster, but its file is missing.
+  const missesSnapshot = pass.evidence.length > 0 && module.kind === 'observe' && !module.foresees;
+  return hasSkippedChanges || missesSnapshot;
+}

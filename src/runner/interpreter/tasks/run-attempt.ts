@@ -15,13 +15,12 @@ import {
 import { startTimeout, type Timeout } from '../timeout.ts';
 import { allHold, jsonOf, numberIfKnown, valueIfKnown, withoutOmitted, withRegister } from '../variables/values.ts';
 import { attemptContext, describeResult, type Retry } from './attempt-context.ts';
-import { isOutOfSight } from './blind.ts';
 import { environmentOf } from './environment.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
 import { applyModule } from './kinds/apply-module.ts';
 import { noteManualCheck } from './manual-steps.ts';
-import { modeOf } from './mode.ts';
+import { isOutOfSight, modeOf } from './mode.ts';
 
 /** Records whether an action that must run only once has started. */
 export interface OnceOnly {
