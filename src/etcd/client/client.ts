@@ -47,10 +47,13 @@ export async function openClient(probe: Probe, access: ClusterAccess): Promise<C
     rethrowUnlessFailure(error);
     if (error.code !== 'task-failed' || !isHostOfCluster(probe, access)) throw error;
     const own = await orNothing(() => readHostAccess(probe));
-    if (!own?.endpoints.length) throw error;
+    if (!own?.endpoints.some(url => url !== DEFAULT_CLIENT_URL)) throw error;
     return { ...clientWith(probe, { ...own, ...access }), isWithoutModule: true };
   }
 }
+
+/** An etcd that has only this URL was started by a package, and is no member of the site's cluster. */
+const DEFAULT_CLIENT_URL = 'http://localhost:2379';
 
 /** False if an etcd on the host may be that of another cluster than the one meant, as when its name is misspelt. */
 function isHostOfCluster(probe: Probe, access: ClusterAccess): boolean {

@@ -1,5 +1,4 @@
 import type { X509Certificate } from 'node:crypto';
-import { scriptOutput } from '../../host/script-output.ts';
 import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { converge } from '../../core/module.ts';
@@ -7,6 +6,7 @@ import { Type } from '../../core/schema.ts';
 import { dayOf } from '../../facts/certificate.ts';
 import { type Installation, installFilesArgv } from '../../host/install-file.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { scriptOutput } from '../../host/script-output.ts';
 import { LIST_BACKUPS } from '../../host/scripts/tls.ts';
 import { isKeyOf, readPublicKey } from '../../platforms/pki/authority.ts';
 import { listCertificates } from '../../platforms/pki/holders.ts';

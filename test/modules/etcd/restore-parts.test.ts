@@ -21,7 +21,9 @@ describe('the identity of a data directory', () => {
   const state = record(3, [0x08, 1, 0x18, 3]);
 
   function identityWith(log: readonly Buffer[]) {
-    const host = { read: async () => ({ stdout: Buffer.concat(log, READ_BYTES).toString('base64'), stderr: '' }) };
+    const host = {
+      read: async () => ({ code: 0, stdout: Buffer.concat(log, READ_BYTES).toString('base64'), stderr: '' }),
+    };
     return identityIn(host, '/data', { entries: [DATABASE, SEGMENT] }, undefined);
   }
 
