@@ -8,7 +8,7 @@ import {
 import { etcdRolePath, etcdRoleProperties, overlayNamesQuestion, readEtcdRole } from '../../platforms/bcm/etcd-role.ts';
 import { cleanLines, problemIn } from '../../platforms/bcm/output.ts';
 import { overlayPath, parseTogether, readTogether } from '../../platforms/bcm/reading.ts';
-import { answerTo, groupQuestion } from '../../platforms/bcm/site-roles.ts';
+import { answerTo, groupQuestion } from '../../platforms/bcm/roles/site-roles.ts';
 import { RELEASE_FILE, versionInRelease, versionQuestion } from '../../platforms/bcm/version.ts';
 import type { EtcdRoleSource } from '../../platforms/manual-steps.ts';
 import { type Assumption, type AssumptionResult, type ExaminedSite, shown } from './assumption.ts';

@@ -9,8 +9,8 @@ import { bcmClusters } from '../../platforms/bcm/cluster.ts';
 import { type Device, type EffectiveRole, hostQuestions, winningRole } from '../../platforms/bcm/devices.ts';
 import { etcdClusterNamesQuestion, etcdClusterQuestion } from '../../platforms/bcm/etcd-role.ts';
 import { activeHead, CMHA_PATHS } from '../../platforms/bcm/head-nodes.ts';
+import { answerTo, type RunCmsh, readSiteRoles } from '../../platforms/bcm/roles/site-roles.ts';
 import { invocation, scriptText } from '../../platforms/bcm/script.ts';
-import { answerTo, type RunCmsh, readSiteRoles } from '../../platforms/bcm/site-roles.ts';
 
 const TIMEOUT_MS = 30_000;
 

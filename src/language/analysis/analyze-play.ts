@@ -24,7 +24,6 @@ import {
 } from '../types/types.ts';
 import { type Analysis, FACTS_MODULE } from './analysis.ts';
 import { analyzeHandlers } from './analyze-handlers.ts';
-import { analyzeRoles, exposeRole } from './analyze-role.ts';
 import { analyzeSteps } from './analyze-steps.ts';
 import type { CheckedPlay } from './checked-play.ts';
 import { type Context, checkTemplate, outermostContext, tagsOf } from './context.ts';
@@ -39,6 +38,7 @@ import type { PlacedLayer } from './names/layers.ts';
 import { Names } from './names/names.ts';
 import { namesOfRoles } from './names/role-names.ts';
 import { noResults, type Results } from './names/task-results.ts';
+import { analyzeRoles, exposeRole } from './roles/analyze-role.ts';
 import { paramsOfPlay } from './shipped/common-params.ts';
 import { varsOfFiles } from './vars-files.ts';
 import { analyzeVarsPrompt } from './vars-prompt.ts';

@@ -35,8 +35,8 @@ import {
   readTogether,
   type Values,
 } from './reading.ts';
+import { type RolesByDevice, readSiteRoles } from './roles/site-roles.ts';
 import { invocation, scriptText } from './script.ts';
-import { type RolesByDevice, readSiteRoles } from './site-roles.ts';
 import { readInherited, readYesNo } from './values.ts';
 
 /** cmsh usually takes less than a second, but much longer if CMDaemon is busy. */

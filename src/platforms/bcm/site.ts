@@ -9,8 +9,8 @@ import { deviceStatusesQuestion, type EffectiveRole, type Question, winningRole 
 import { etcdRolePath, LEARNERS_SUFFIX, TRIAL_SUFFIX } from './etcd-role.ts';
 import { type CmshOutput, problemIn } from './output.ts';
 import { parseTogether, readTogether } from './reading.ts';
+import { type RunCmsh, readSiteRoles } from './roles/site-roles.ts';
 import { invocation, scriptText } from './script.ts';
-import { type RunCmsh, readSiteRoles } from './site-roles.ts';
 import { RELEASE_FILE, versionInRelease, versionQuestion } from './version.ts';
 
 const LIMIT_MS = 5000;

@@ -20,12 +20,14 @@ export function reportMissingSteps(analysis: Analysis, name: string, playbook: s
       .some(folder => STEP_FOLDERS.includes(folder))
   )
     return false;
-  const { shipped } = analysis.files;
-  const written = name.replace(/\{\{ ?site\.steps ?\}\}/, 'bcm');
+  const { files } = analysis;
+  const { shipped } = files;
+  if (shipped === undefined) return false;
+  const [anyPlatform = ''] = files.namesIn?.(posix.join(shipped, 'platforms')) ?? [];
+  const written = name.replace(/\{\{ ?site\.steps ?\}\}/, anyPlatform);
   const step = written.replace(/^(?:\.\.\/)+/, '');
-  if (shipped === undefined || !STEP_FOLDERS.some(folder => step.startsWith(`${folder}/`))) return false;
-  if (analysis.files.get(posix.join(shipped, step)) === undefined) return false;
-  if (includedTasksPaths(span.source.name, playbook, written).some(path => analysis.files.get(path))) return false;
+  const isShipped = STEP_FOLDERS.some(folder => step.startsWith(`${folder}/`)) && files.get(posix.join(shipped, step));
+  if (!isShipped || includedTasksPaths(span.source.name, playbook, written).some(path => files.get(path))) return false;
   analysis.lacksNames = true;
   if (!analysis.isFirst('missing steps')) return true;
   const folders = STEP_FOLDERS.map(folder => posix.join(shipped, folder));

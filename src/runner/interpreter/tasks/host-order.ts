@@ -5,7 +5,7 @@ import type { HostContext, StepContext } from '../state/host-context.ts';
 import type { Pass } from '../state/pass.ts';
 import { iterationsOf } from '../variables/loop.ts';
 import { jsonOf, withoutOmitted } from '../variables/values.ts';
-import { isInstant } from './read-ahead.ts';
+import { isInstant } from './ahead/read-ahead.ts';
 
 /** The hosts on which a task runs in parallel, and those on which it then runs one by one, in this order. */
 interface HostOrder {

@@ -9,7 +9,8 @@ import type { Pass } from '../state/pass.ts';
 import { varsLayer } from '../variables/scope.ts';
 import { taskName } from '../variables/step-name.ts';
 import { isSurelyTrue, numberIfKnown } from '../variables/values.ts';
-import { startChecksAhead } from './check-ahead.ts';
+import { startChecksAhead } from './ahead/check-ahead.ts';
+import { isInstant, startReadAhead } from './ahead/read-ahead.ts';
 import { failedResult } from './end-execution.ts';
 import type { Execution } from './execution.ts';
 import { orderOfHosts } from './host-order.ts';
@@ -17,7 +18,6 @@ import { runLoopItems } from './loop-items.ts';
 import { handlerName, notifiedBy } from './notify.ts';
 import { isOnce } from './once.ts';
 import { phaseOf } from './phase.ts';
-import { isInstant, startReadAhead } from './read-ahead.ts';
 import { runTaskOnHost } from './run-task-on-host.ts';
 
 /** Runs a task on all hosts, `forks` at once. Returns the faults of the hosts on which it failed. */

@@ -3,10 +3,10 @@ import { Unknown } from '../../../../core/value.ts';
 import { forgetLiveReads } from '../../../../host/shared-reads.ts';
 import type { ModuleOutcome } from '../../result.ts';
 import { resultMap } from '../../variables/values.ts';
+import { observeOrTakeAnswer } from '../ahead/read-ahead.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import { addFacts, withAnsibleNames } from '../facts.ts';
 import { noteManualSteps } from '../manual-steps.ts';
-import { observeOrTakeAnswer } from '../read-ahead.ts';
 
 /**
  * Reads a state. In check mode, a module that ignores skipped changes is not run, because it would report an outdated

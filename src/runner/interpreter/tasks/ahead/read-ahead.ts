@@ -2,16 +2,16 @@
 // waiting for a round trip each. The tasks still run in order, and each uses its prefetched answer only if its actual
 // request matches the predicted one exactly.
 
-import type { ObserveModule } from '../../../core/module.ts';
-import type { Step, Task } from '../../../core/plan.ts';
-import { Unknown } from '../../../core/value.ts';
-import { isFresh } from '../../../host/freshness.ts';
-import { probeOf } from '../hosts/host.ts';
-import type { HostContext, StepContext } from '../state/host-context.ts';
-import type { Window } from '../state/read-ahead-state.ts';
-import { valuesLayer } from '../variables/scope.ts';
-import { type AttemptContext, probeForObservation } from './attempt-context.ts';
-import { foresee, MOST_AHEAD } from './foresee.ts';
+import type { ObserveModule } from '../../../../core/module.ts';
+import type { Step, Task } from '../../../../core/plan.ts';
+import { Unknown } from '../../../../core/value.ts';
+import { isFresh } from '../../../../host/freshness.ts';
+import { probeOf } from '../../hosts/host.ts';
+import type { HostContext, StepContext } from '../../state/host-context.ts';
+import type { Window } from '../../state/read-ahead-state.ts';
+import { valuesLayer } from '../../variables/scope.ts';
+import { type AttemptContext, probeForObservation } from '../attempt-context.ts';
+import { foresee, MOST_AHEAD } from '../foresee.ts';
 
 /**
  * Starts prefetching the reads of this task and the following ones, unless an earlier task has already done so. Never

@@ -1,11 +1,11 @@
 // Runs the checks of a dry run at once if they do not depend on each other. The tasks still take their turns and decide
 // by themselves, but find their questions already asked (`host/shared-reads.ts`). A wrong guess only costs some reads.
-import type { Step, Task } from '../../../core/plan.ts';
-import { Unknown } from '../../../core/value.ts';
-import type { HostContext, StepContext } from '../state/host-context.ts';
-import { valuesLayer } from '../variables/scope.ts';
-import { type AttemptContext, probeForObservation } from './attempt-context.ts';
-import { foresee } from './foresee.ts';
+import type { Step, Task } from '../../../../core/plan.ts';
+import { Unknown } from '../../../../core/value.ts';
+import type { HostContext, StepContext } from '../../state/host-context.ts';
+import { valuesLayer } from '../../variables/scope.ts';
+import { type AttemptContext, probeForObservation } from '../attempt-context.ts';
+import { foresee } from '../foresee.ts';
 
 /** In check mode, starts the checks among this task and the following ones whose parameters are known. Never throws. */
 export async function startChecksAhead(

@@ -1,9 +1,9 @@
 // Reads the roles of a site's devices. It asks little of a large site, and a device without etcd cannot make it fail.
-import { controlPlaneQuestion } from './control-plane.ts';
-import { type EffectiveRole, effectiveRolesQuestion, type Question } from './devices.ts';
-import { overlayNamesQuestion } from './etcd-role.ts';
-import { type CmshOutput, cleanLines, problemIn } from './output.ts';
-import { isName } from './script.ts';
+import { controlPlaneQuestion } from '../control-plane.ts';
+import { type EffectiveRole, effectiveRolesQuestion, type Question } from '../devices.ts';
+import { overlayNamesQuestion } from '../etcd-role.ts';
+import { type CmshOutput, cleanLines, problemIn } from '../output.ts';
+import { isName } from '../script.ts';
 
 export type RolesByDevice = ReadonlyMap<string, readonly EffectiveRole[]>;
 

@@ -1,14 +1,14 @@
-import { switchOf } from '../../core/ansible/connection-vars.ts';
-import type { Include, Step } from '../../core/plan.ts';
-import { isMap } from '../../core/value.ts';
-import { withoutUndefined } from '../../core/without-undefined.ts';
-import type { Vars } from '../syntax/parse-values.ts';
-import { findRole, type Role, roleFolders } from '../syntax/role.ts';
-import { type RolePart, type RoleUse, roleUseOf } from '../syntax/role-use.ts';
-import type { RoleEntry, RoleInclude } from '../syntax/tree.ts';
-import { literalTemplate, type TypedTemplate } from '../templates/template.ts';
-import { ENTRY_WEIGHT } from './analysis.ts';
-import { withApply } from './apply.ts';
+import { switchOf } from '../../../core/ansible/connection-vars.ts';
+import type { Include, Step } from '../../../core/plan.ts';
+import { isMap } from '../../../core/value.ts';
+import { withoutUndefined } from '../../../core/without-undefined.ts';
+import type { Vars } from '../../syntax/parse-values.ts';
+import { findRole, type Role, roleFolders } from '../../syntax/role.ts';
+import { type RolePart, type RoleUse, roleUseOf } from '../../syntax/role-use.ts';
+import type { RoleEntry, RoleInclude } from '../../syntax/tree.ts';
+import { literalTemplate, type TypedTemplate } from '../../templates/template.ts';
+import { ENTRY_WEIGHT } from '../analysis.ts';
+import { withApply } from '../apply.ts';
 import {
   type Context,
   lateSteps,
@@ -16,14 +16,14 @@ import {
   type TypedRoleScope,
   tagsOf,
   withLoopOfInclude,
-} from './context.ts';
-import { handledBy, handledFailure, notHandled } from './handled-failures.ts';
-import { inherit, settingsOfInclude } from './inherited.ts';
-import { moduleDefaultsIn } from './modules/module-defaults.ts';
-import { canWait } from './modules/optional.ts';
-import { registerOf } from './names/registers.ts';
-import { namesOfRole } from './names/role-names.ts';
-import { isRequired } from './requirements.ts';
+} from '../context.ts';
+import { handledBy, handledFailure, notHandled } from '../handled-failures.ts';
+import { inherit, settingsOfInclude } from '../inherited.ts';
+import { moduleDefaultsIn } from '../modules/module-defaults.ts';
+import { canWait } from '../modules/optional.ts';
+import { registerOf } from '../names/registers.ts';
+import { namesOfRole } from '../names/role-names.ts';
+import { isRequired } from '../requirements.ts';
 import { argumentsTask, secretSpecsOf } from './role-arguments.ts';
 import { identityOf } from './role-identity.ts';
 

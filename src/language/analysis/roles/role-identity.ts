@@ -1,10 +1,10 @@
 // Decides which uses of a role are the same, by Ansible's rules.
-import type { RoleIdentity } from '../../core/plan.ts';
-import { isMap, type Json } from '../../core/value.ts';
-import { entry, type Node } from '../syntax/document.ts';
-import type { Role } from '../syntax/role.ts';
-import { toJson } from '../syntax/to-json.ts';
-import type { RoleEntrance } from './context.ts';
+import type { RoleIdentity } from '../../../core/plan.ts';
+import { isMap, type Json } from '../../../core/value.ts';
+import { entry, type Node } from '../../syntax/document.ts';
+import type { Role } from '../../syntax/role.ts';
+import { toJson } from '../../syntax/to-json.ts';
+import type { RoleEntrance } from '../context.ts';
 
 const NAMING_KEYS = ['role', 'name', 'when', 'tags', 'vars'];
 
@@ -35,6 +35,6 @@ function writtenValue(node: Node, key: string): Json {
 /** Returns JSON that does not depend on the order in which the keys of a map are written. */
 function canonicalText(json: Json): string {
   return JSON.stringify(json, (_key, value: Json) =>
-    isMap(value) ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => a.localeCompare(b))) : value,
+    isMap(value) ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))) : value,
   );
 }
