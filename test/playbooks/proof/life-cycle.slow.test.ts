@@ -68,6 +68,21 @@ test('a cluster that the run has started must still serve at its end', async () 
   expect([run.error?.code, said(run)]).toEqual(['fault-tolerance-lost', expect.stringContaining('node002')]);
 });
 
+test.each([
+  ['harmless', 'done'],
+  ['blocks-clients', 'failed'],
+])('during an allowed outage, a script that is %s reaches all members, and the run is %s', async (effect, outcome) => {
+  const { cluster, effects, stop, start } = await site('systemd');
+  const allow = ['quorum-lost', 'voters-down', 'leader', 'unseen', 'no-quorum', 'no-leader'];
+  const run = await runOn(
+    cluster,
+    playbookOf({ hosts: 'etcd_members', tasks: [stop, script(effect), start] }),
+    {},
+    { allow },
+  );
+  expect([run.outcome, effects.ranOn.length, cluster.healthyVoters.length], said(run)).toEqual([outcome, 3, 3]);
+});
+
 test('a play that does not take the leader last may not stop it', async () => {
   const { cluster, stop, start } = await site('systemd');
   expect(said(await runOn(cluster, playbookOf({ hosts: 'node001', tasks: [stop, start] })))).toContain('(leader');

@@ -102,6 +102,9 @@ async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attem
   const { safety, task, where } = attempt;
   const stopped = await waitForStopped(cluster, attempt);
   if (stopped) return await guardNextStop(stopped, cluster, attempt);
+  // After the last member has stopped, the latest view is still the one in which it served.
+  const rows = safety.history.at(cluster.access)?.members ?? [];
+  if (rows.some(({ host, state }) => host === where.on && state === 'stopped')) return;
   const verdict = verdictOnCommand(risks, await safety.commandWatch.recentView(cluster), attempt);
   if (!verdict) return;
   safety.emit({ type: 'judged', where, verdict });
