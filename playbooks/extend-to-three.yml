@@ -29,13 +29,13 @@
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
       when: plan.to_add != []
 
-    # Stops what a wrong attempt has left (5.1 and 5.2), and moves old data aside (6.1).
+    # Stops what a wrong attempt has left (5.1 and 5.2), and moves its data aside.
     - include_tasks: steps/remove-member.yml
       loop: "{{ plan.to_free }}"
       loop_control: { loop_var: node }
       vars: { steps: "{{ plan.node_steps[node] }}" }
 
-    # Adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
+    # Moves old data aside (6.1), adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
     - include_tasks: steps/add-member.yml
       loop: "{{ plan.to_finish }}"
       loop_control: { loop_var: node }

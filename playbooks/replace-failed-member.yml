@@ -43,7 +43,7 @@
           register: plan
         - import_tasks: steps/check-nodes.yml
 
-    # Takes the failed node out of the overlay (5.1), removes its member (5.2), and moves old data on the replacement aside (6.1).
+    # Takes the failed node out of the overlay (5.1), removes its member (5.2), and moves its data aside.
     - include_tasks: steps/remove-member.yml
       loop: "{{ plan.to_free }}"
       loop_control: { loop_var: node }
@@ -54,7 +54,7 @@
       block:
         - name: Wait until the remaining voters are healthy
           etcd_health: { stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
-        # Adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
+        # Moves old data aside (6.1), adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
         - include_tasks: steps/add-member.yml
           loop: "{{ plan.to_finish }}"
           loop_control: { loop_var: node }

@@ -4,8 +4,12 @@
   vars:
     peer_url: "{{ site.peer_urls[node] }}"
   block:
+    # Moves old data aside (6.1), unless that was done when etcd was stopped on the node.
+    - include_tasks: remove-member.yml
+      when: node in plan.unlisted
+
     - include_tasks: platforms/{{ site.steps }}/prepare-node.yml
-      when: "'promote' in steps and not site.traits.writes_settings"
+      when: "'promote' in steps"
 
     # Section 6.2.
     - name: Add {{ node }} as a learner

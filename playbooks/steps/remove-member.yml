@@ -1,6 +1,6 @@
 # Sections 5 and 6.1 of the vendor's article: frees `node` of etcd, whether its member leaves or a new one is to join there. `steps` lists
 # the steps that the node needs. Each task checks the present state first, so a partial removal is completed.
-- name: "{{ 'Remove' if leaves else 'Prepare' }} {{ node }}"
+- name: "{{ 'Remove' if leaves else 'Clean up' }} {{ node }}"
   vars:
     leaves: "{{ 'hand-over' in steps }}"
     # Neither a dead node nor a broken disk must keep a member from being removed.

@@ -39,11 +39,11 @@ test.each(rows.map(row => row.slice(1)))('section %s is in %s, in %s', (section,
 });
 
 test.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replace-online-member', 'snapshot'])(
-  'under BCM, %s can be followed in eight files, with two levels of includes',
+  'under BCM, %s can be followed in nine files, with two levels of includes',
   name => {
     const files = filesOf(`${name}.yml`);
-    expect(files.length, files.join()).toBeLessThanOrEqual(8);
-    expect(filesOf(`${name}.yml`, 2)).toEqual(files);
+    expect(files.length, files.join()).toBeLessThanOrEqual(9);
+    expect(new Set(filesOf(`${name}.yml`, 2))).toEqual(new Set(files));
   },
 );
 

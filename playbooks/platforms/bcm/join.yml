@@ -1,13 +1,4 @@
 # Has BCM run etcd on `node`: first in the learners' overlay, and then in that of the voters. `steps` lists the steps that the node needs.
-- when: "'promote' in steps"
-  block:
-    - name: Create the directory for certificates on {{ node }}
-      directory: { path: "{{ site.certificate_dir }}" }
-      delegate_to: "{{ node }}"
-    # BCM's own setup also marks etcd nodes as data nodes, so that a FULL install waits for a confirmation before it wipes the disk.
-    - name: Mark {{ node }} as a data node
-      cmsh_device: { node: "{{ node }}", data_node: true }
-
 - when: "'join' in steps"
   block:
     # When an overlay gains a node, BCM restarts all voters at once, and BCM 9 also the API servers.

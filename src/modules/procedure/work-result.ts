@@ -35,7 +35,7 @@ export const workSchema = Type.Object({
   node_states: Type.Record(Type.String(), Type.String(), {
     description: 'For the same nodes: their state, in a sentence.',
   }),
-  to_free: nodes('The nodes that need any of the steps up to `set-data-aside` before a member is added, in order.'),
+  to_free: nodes('The nodes on which etcd must be stopped before a member is added, in order.'),
   to_finish: nodes('The nodes that need any of the steps from `add` on, in order.'),
   to_clean: Type.Array(cleanUp, {
     description: 'The nodes on which a wrong or half-done attempt is cleaned up first.',
@@ -88,7 +88,7 @@ export async function workResult(
     ...lists,
     node_steps: Object.fromEntries([...work].map(([node, steps]) => [node, [...steps]])),
     node_states: Object.fromEntries([...work.keys()].map(node => [node, textOf(node)])),
-    to_free: [...new Set([...clean, ...nodesNeeding(work, 'set-data-aside')])].filter(node => !staysForNow(node)),
+    to_free: [...new Set([...clean, ...nodesNeeding(work, 'stop')])].filter(node => !staysForNow(node)),
     to_finish: nodesNeeding(work, 'give-role'),
     to_clean: clean.map(node => described(node, 'toVoter')),
     to_join: join.map(node => described(node, 'withoutQuorum')),
