@@ -30,7 +30,7 @@ const FOUND = [
   'bcm, back up one of 1: forget the slash in the copy of 7.2 for node001 (after a status)',
   'bcm, back up one of 2: forget the slash in 7.1 for node002',
   'bcm, back up one of 2: take the copy of node001 in the copy of 7.2 for node002',
-  'bcm, back up one of 3: take the copy of node001 in the copy of 7.2 for node003',
+  'bcm, back up one of 3: take the copy of node001 in the copy of 7.2 for node003, and skip the reinstallation for node003',
   'systemd, add to 2: skip enable for node003',
   'systemd, remove one of 2: name node001 in member remove for node002',
   'systemd, replace a failed one of 3: stop after member add for node003',

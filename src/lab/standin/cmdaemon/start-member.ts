@@ -45,7 +45,11 @@ export class Gain {
     if (record.certificate) {
       after(record, 23, async () => {
         await peersRestarted();
-        await start(record);
+        // The certificate may have been removed while CMDaemon did not run etcd there.
+        const { generation } = record;
+        const found = await record.node.inspect();
+        if (record.generation !== generation) return;
+        await (found?.certificate === false ? this.#equipAndStart(record) : start(record));
       });
       return;
     }
