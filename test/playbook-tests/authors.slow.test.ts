@@ -74,3 +74,15 @@ test.each([
   });
   expect((await here.quorate('test')).said).toContain('1 passed, 0 failed');
 });
+
+test.each(['import_tasks', 'include_tasks'])(
+  'a role that has only an %s with run_once is done for all hosts',
+  async how => {
+    const check = `assert: { that: "hostvars.node001.runner == 'node001' and hostvars.node002.runner | default('') != 'node002'" }`;
+    const here = await projectWith(`${playOf('node001,node002', check)}  roles: [ground, ground]\n`, '', {
+      'roles/ground/tasks/main.yml': `- { ${how}: note.yml, run_once: true }\n`,
+      'roles/ground/tasks/note.yml': '- set_fact: { runner: "{{ inventory_hostname }}" }\n',
+    });
+    expect((await here.quorate('test')).said).toContain('1 passed, 0 failed');
+  },
+);

@@ -70,6 +70,8 @@ export async function runInclude(
 ): Promise<Faults> {
   const faults: Faults = new Map();
   const contexts = enteringHosts(include, hosts, stepContext);
+  // With `run_once`, one host enters for all, so the role around the include has then run for the others too.
+  const standsForAll = contexts.length < hosts.length && stepContext.play.semantics !== 'ansible';
   const iterationsByHost = new Map<string, readonly Iteration[]>();
   const registers = new Map<string, Value[]>();
   const fail = (context: HostContext, error: unknown) => {
@@ -108,7 +110,7 @@ export async function runInclude(
           withItem(include.register === undefined ? {} : registerOf(include, inner), iteration),
         ]);
         if (!inner) continue;
-        stepContext.roleRun?.started.add(context.host);
+        for (const { host } of standsForAll ? hosts : [context]) stepContext.roleRun?.started.add(host);
         const late = include.late ? lateSteps(include.late, inner.names, known) : chosenSteps(include, inner.names);
         if (late instanceof Unknown) reportSkipped(include, inner, stepContext, late, iteration.label);
         else entries.push({ context: inner, iteration, late });

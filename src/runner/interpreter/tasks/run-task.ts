@@ -111,6 +111,7 @@ async function runOnce(task: Task, contexts: readonly HostContext[], stepContext
   pass.shared.runOnceResults.set(key, { result, batch });
   for (const { host } of contexts) {
     registerResult(task, host, result, pass);
+    if (!isAsInAnsible) stepContext.roleRun?.started.add(host);
     if (task.delegateFacts) continue;
     for (const [name, value] of Object.entries(result.facts ?? {})) pass.variables.setFact(host, name, value);
   }

@@ -43,9 +43,11 @@ export function iterationsOf(loop: Loop, names: Names): readonly Iteration[] | U
       ...(loop.indexVariable === undefined
         ? {}
         : { [loop.indexVariable]: index, ansible_index_var: loop.indexVariable }),
-      ...(loop.extended ? { ansible_loop: positionIn(list, index, loop.extended === 'all') } : {}),
+      ...(loop.extended ? { ansible_loop: positionIn(list, index, false) } : {}),
     };
-    const itemNames = names.with(valuesLayer('handed', loopVars));
+    // A result does not get `allitems`, with which the journal would grow with the square of the list.
+    const withItems = loop.extended === 'all' ? { ansible_loop: positionIn(list, index, true) } : {};
+    const itemNames = names.with(valuesLayer('handed', { ...loopVars, ...withItems }));
     return { names: itemNames, item, loopVars, label: textOf(loop.label?.render(itemNames) ?? item) };
   });
 }
