@@ -27,7 +27,9 @@
     - when: "'promote' in steps"
       block:
         - name: Wait until {{ node }} is in sync
-          wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0 }
+          wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0, polls: "{{ polls }}" }
+          # If the platform has restarted the new learner, join.yml has just watched it stay in sync.
+          vars: { polls: "{{ 1 if site.traits.restarts_learners and 'join' in steps else 3 }}" }
         - name: Promote {{ node }}
           etcdctl_member: { name: "{{ node }}", peer_url: "{{ peer_url }}", state: voter }
         # A brief check is enough, because the next addition or the final verification observes the cluster for longer.

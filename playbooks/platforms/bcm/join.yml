@@ -70,7 +70,9 @@
     - name: Wait until BCM runs etcd on {{ node }}
       systemd_check: { unit: etcd, other_than_pid: "{{ running.main_pid if restarts else omit }}", timeout: "{{ start_timeout }}" }
       delegate_to: "{{ node }}"
-    # These two waits share one observation period.
+    # These three waits share one observation period.
+    - name: Wait until {{ node }} is in sync again
+      wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0 }
     - name: Wait until etcd runs steadily on {{ node }}
       systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", count_proven: "{{ restarts }}", timeout: "{{ start_timeout }}" }
       delegate_to: "{{ node }}"
