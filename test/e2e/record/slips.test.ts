@@ -41,7 +41,11 @@ for (const [voters, wanted] of Map.groupBy(missing, ({ trial }) => trial.procedu
       await untilServing(stage, stage.members);
       for (const key of ['a', 'b', 'c']) await etcdctl(stage, 'node001', 'put', key, 'before the slip');
       await stage.status();
-      await typeWithSlips({ stage }, trial.procedure, trial.slips, () => stage.pause(COMMIT_S));
+      await typeWithSlips({ stage }, trial.procedure, trial.slips, async () => {
+        await stage.pause(COMMIT_S);
+        // Without writes, the members' files have the same sizes and times, and rsync copies none of them over another.
+        if (voters > 1) await stage.etcdctl('node001', ['put', 'during', 'the slip']);
+      });
       await stage.pause(START_S);
       await writeFile(path, gzipSync(await steadyRecording(stage), { level: 9 }));
     });

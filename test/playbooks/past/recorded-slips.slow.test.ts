@@ -10,7 +10,7 @@ const UNRELATED = ['backup-missing', 'processor-short', 'disk-slow', 'peers-slow
 
 function outlineOf({ causes, advice }: StatusReport) {
   const kinds = causes.map(({ kind }) => kind).filter(kind => !UNRELATED.includes(kind));
-  return { kinds: [...new Set(kinds)].toSorted(), command: advice.command?.replace(/id=\w+/, 'id=ID') };
+  return { kinds: [...new Set(kinds)].toSorted(), command: advice.command?.replace(/(?<=id=|began-empty-)\w+/, '…') };
 }
 
 test.each(RECORDED_SLIPS)('$kind has the recorded findings and first command in memory', async ({ trial, path }) => {

@@ -1,4 +1,4 @@
-// One slip of each kind, after which `npm run record` keeps what `status` reads on a practice cluster.
+// The slips after which `npm run record` keeps what `status` reads on a practice cluster.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';

@@ -5,7 +5,7 @@ import { valuesWithin } from '../../../core/limits/within.ts';
 import { addressesIn, hostsAt } from '../../../core/survey/placement.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { valueIfRead } from '../../model/answer.ts';
-import type { Member } from '../../model/cluster.ts';
+import { hasPeerUrl, type Member } from '../../model/cluster.ts';
 import { effectiveSettings } from '../../model/settings.ts';
 import { type Installation, isUnconfigured, ownerOn, type SurveyedHost } from '../../model/survey/host.ts';
 import { etcdctlHosts, otherHost } from '../client.ts';
@@ -22,7 +22,18 @@ export function noteHost(probe: Probe, host: SurveyedHost): void {
   if (installation) noteAddresses(probe, host.name, installation);
   const owner = ownerOn(host);
   // Every unconfigured etcd has the same ID, so that ID identifies no host.
-  if (owner && !isUnconfigured(host)) probe.clusterCache.memberHosts.set(owner.memberId, host.name);
+  if (!owner || isUnconfigured(host)) return;
+  const { memberHosts } = probe.clusterCache;
+  if (!memberHosts.has(owner.memberId) || !mayHaveCopy(host, owner.memberId))
+    memberHosts.set(owner.memberId, host.name);
+}
+
+/** True if the host has the data of a member whose peer URL it does not advertise. */
+function mayHaveCopy({ installation, members, database }: SurveyedHost, memberId: string): boolean {
+  const member = (valueIfRead(members) ?? valueIfRead(database)?.members)?.find(({ id }) => id === memberId);
+  const settings = valueIfRead(installation)?.settings;
+  const advertised = settings && effectiveSettings(settings)?.peerUrls;
+  return member !== undefined && advertised !== undefined && !advertised.some(url => hasPeerUrl(member, url));
 }
 
 function noteAddresses({ clusterCache }: Probe, host: string, { settings, addresses }: Installation): void {
