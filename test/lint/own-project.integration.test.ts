@@ -72,6 +72,6 @@ test.each(['-----BEGIN AGE ENCRYPTED FILE-----\n', '$ANSIBLE_VAULT;1.1;AES256\n0
 
 test("the manual's playbook for adding a member is reported without the option for joining", async () => {
   const text = await readFile('docs/article/add-member.yml', 'utf8');
-  const { lint } = await project({ 'site.yml': text.replace(/^.*--initial-cluster-state=existing.*\n/m, '') });
+  const { lint } = await project({ 'site.yml': text.replace(/^.*site\.learner_options.*\n/m, '') });
   expect((await lint()).findings).toEqual(['warning unprepared-start']);
 });
