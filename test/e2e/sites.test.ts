@@ -48,9 +48,9 @@ describeOnLab('a site with many traits', () => {
     );
   });
 
-  test('a role on the device is refused, with the command that moves it into the overlay', async () => {
+  test('a backup is refused for a role on the device, with the command that moves it into the overlay', async () => {
     const [, commands = ''] =
-      /cmsh -c "([^"]*unassign[^"]*)"/.exec(await refusal('remove-member', '-e', 'node=headnode')) ?? [];
+      /cmsh -c "([^"]*unassign[^"]*)"/.exec(await refusal('backup-member', '-e', 'node=headnode')) ?? [];
     await cmsh(lab, commands);
     expect(await cmsh(lab, 'device; use headnode; roles; list -p')).toContain(
       '[overlay:kube-research-etcd:500] Etcd::Host',

@@ -138,9 +138,18 @@ export const aboutCmsh: readonly Assumption[] = [
     },
   },
   {
-    text: 'An overlay gives the members their role',
+    text: 'No member has its role from a category, from which one node cannot be taken out',
     source: 'D',
     neededTo: 'change members',
+    async check({ bcm }) {
+      if (!etcdSource(bcm.roles)) return { said: 'no node has the role Etcd::Host' };
+      const nodes = [...bcm.roles].flatMap(([node, role]) => (role?.from === 'category' ? node : []));
+      return { asExpected: nodes.length === 0, said: nodes.join(', ') || 'none has' };
+    },
+  },
+  {
+    text: 'An overlay gives the members their role, as `backup-member` and `restore-cluster` need',
+    source: 'D',
     async check({ bcm }) {
       const sources = [
         ...new Set([...bcm.roles.values()].flatMap(role => (role ? [`${role.from} ${role.name}`] : []))),
