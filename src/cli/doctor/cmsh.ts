@@ -148,8 +148,9 @@ export const aboutCmsh: readonly Assumption[] = [
     },
   },
   {
-    text: 'An overlay gives the members their role, as `backup-member` and `restore-cluster` need',
+    text: 'An overlay gives the members their role, as a reinstallation, `backup-member` and `restore-cluster` need',
     source: 'D',
+    neededTo: 'reinstall a node',
     async check({ bcm }) {
       const sources = [
         ...new Set([...bcm.roles.values()].flatMap(role => (role ? [`${role.from} ${role.name}`] : []))),
