@@ -132,7 +132,7 @@ describeOnLab('etcd under BCM', () => {
       const damaged = `${BACKUP}/etcd-damaged`;
       await sh(
         'node001',
-        `cp ${snapshot} ${damaged} && printf x | dd of=${damaged} bs=1 seek=9000 conv=notrunc status=none`,
+        `cp ${snapshot} ${damaged} && printf DAMAGED | dd of=${damaged} bs=1 seek=9000 conv=notrunc status=none && ! cmp -s ${snapshot} ${damaged}`,
       );
       const insisted = ['-e', 'despite_quorum=true', '--yes', '--allow', 'quorum-lost'];
       const broken = await run('-e', `snapshot=${damaged}`, ...insisted);
