@@ -1,8 +1,13 @@
-// Each shipped playbook once on the in-memory cluster. platforms.slow.test.ts has the other platforms and the variants.
+// Each shipped playbook once on the in-memory cluster, where that one run is judged by its result, its number of
+// commands and the check of its goal. platforms.slow.test.ts has the other platforms and the variants.
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { stageOn } from '../support/memory-cluster/runs.ts';
-import { play, titleOf } from './scenario.ts';
+import type { PlatformName } from '../../src/core/cluster.ts';
+import { memoryStage } from '../../src/stage/memory-stage.ts';
+import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { BUDGETS } from './budgets.ts';
+import { CHANGE_NOTHING, expectGoalChecked } from './goals.ts';
+import { play, type Scenario, titleOf } from './scenario.ts';
 import { NEED_KUBERNETES } from './scenarios.ts';
 import { clusterFor, onceEach } from './staged.ts';
 
@@ -13,7 +18,23 @@ test('every shipped playbook has a scenario', () => {
   );
 });
 
+/** Plays a scenario, and returns the run that did the work. Those before it prepare the cluster, and the last repeats it. */
+async function playOn(platform: PlatformName, scenario: Scenario): Promise<MemoryRun> {
+  const runs: MemoryRun[] = [];
+  const stage = memoryStage(await clusterFor(scenario, { platform }), async (cluster, playbook, inputs, options) => {
+    const run = await runOn(cluster, playbook, inputs, options);
+    if (playbook === scenario.playbook) runs.push(run);
+    return run;
+  });
+  await play(stage, scenario);
+  return runs.at(-2) ?? expect.unreachable('the playbook was not run twice');
+}
+
 for (const [scenario, platform] of onceEach)
   test(`on ${platform}, ${titleOf(scenario)}`, async () => {
-    await play(stageOn(await clusterFor(scenario, { platform })), scenario);
+    const { playbook } = scenario;
+    const { outcome, commands, events } = await playOn(platform, scenario);
+    expect(outcome).toBe('done');
+    expect(commands.length, 'the budget of commands in budgets.ts').toBeLessThanOrEqual(BUDGETS[playbook] ?? 0);
+    if (!CHANGE_NOTHING.includes(playbook)) expectGoalChecked(playbook, events);
   });

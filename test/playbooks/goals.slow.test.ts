@@ -1,7 +1,5 @@
-// Every shipped playbook that changes something ends by checking its goal.
-import { readdirSync } from 'node:fs';
+// A playbook fails if it has missed its goal. each-playbook.test.ts shows that every playbook makes that check.
 import { describe, expect, test } from 'vitest';
-import type { StampedEvent } from '../../src/core/event.ts';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, withKey, withoutKeys } from '../../src/memory-cluster/database.ts';
@@ -9,51 +7,8 @@ import { takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import { type MemoryRun, runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { said } from './maintenance/watch.ts';
-import { NEED_KUBERNETES, usualScenarios } from './scenarios.ts';
-import { runsOn, staged } from './staged.ts';
 
-const CHANGE_NOTHING = ['preflight', 'verify', 'test-restore'];
-
-/** The module that proves the goal, for the playbooks whose goal `etcd_postconditions` cannot see. */
-const PROVEN_BY: Readonly<Record<string, string>> = {
-  'restart-api-server': 'api_server_status',
-  'start-api-servers': 'api_server_status',
-  'update-api-servers': 'api_server_status',
-  'raise-quota': 'etcd_space',
-  'set-options': 'etcd_settings',
-  'renew-certificate': 'etcd_served_certificates',
-  'rotate-authority': 'etcd_authority_check',
-  'schedule-snapshots': 'systemd_service',
-  // This module ends by reading the keys back.
-  'restore-keys': 'etcd_restore_keys',
-  // These modules end by verifying the files that they have made.
-  snapshot: 'etcd_snapshots',
-  'snapshot-without-quorum': 'etcd_snapshot',
-};
-
-const shipped = readdirSync('playbooks').flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []);
-/** A command announces a change before it is known whether it makes one. */
-const isChange = (event: StampedEvent, _: number, all: readonly StampedEvent[]): boolean =>
-  event.type === 'changing' &&
-  all.some(end => end.type === 'ended' && end.status === 'changed' && end.where.task === event.where.task);
 const changesOf = ({ events }: MemoryRun) => events.filter(({ type }) => type === 'changing');
-
-test.each(shipped.filter(name => ![...CHANGE_NOTHING, ...NEED_KUBERNETES].includes(name)))(
-  '%s checks its goal after its last change',
-  async name => {
-    const ofPlaybook = usualScenarios.filter(({ playbook, end }) => playbook === name && typeof end !== 'object');
-    const scenario = ofPlaybook.find(({ end }) => end === undefined) ?? ofPlaybook[0];
-    if (!scenario) throw new Error(`no test in docs/playbook-tests runs ${name} to its end`);
-    const { cluster, inputs } = await staged(scenario, runsOn(scenario, 'bcm') ? 'bcm' : 'systemd');
-    const run = await runOn(cluster, name, inputs, { allow: scenario.allow ?? [] });
-    expect(said(run)).toBe('');
-    const afterwards = run.events.slice(Math.max(0, run.events.findLastIndex(isChange)));
-    const modules = afterwards.flatMap(event =>
-      event.type === 'ended' && ['ok', 'changed'].includes(event.status) ? [event.where.module] : [],
-    );
-    expect(modules).toContain(PROVEN_BY[name] ?? 'etcd_postconditions');
-  },
-);
 
 const three = () => memoryCluster({ voters: 3, platform: 'systemd', version: '3.5.16' });
 

@@ -1,11 +1,8 @@
 // Each shipped playbook has a budget of commands, because their number does not depend on the machine. It is about 5 %
 // above what the usual scenario needs. Raise one only for a new check, and lower it when a playbook has learned to ask less.
-import { expect, test } from 'vitest';
-import { runOn } from '../support/memory-cluster/runs.ts';
-import { onceEach, staged } from './staged.ts';
 
 /** The procedures that wait for BCM spend most of their commands on polling. */
-const BUDGETS = {
+export const BUDGETS: Readonly<Record<string, number>> = {
   'add-member': 540,
   'backup-member': 205,
   'cancel-add': 215,
@@ -39,12 +36,3 @@ const BUDGETS = {
   'update-peer-url': 100,
   verify: 70,
 };
-
-for (const [scenario, platform] of onceEach)
-  test(`on ${platform}, ${scenario.playbook} stays within its budget of commands`, async () => {
-    const { playbook, allow = [] } = scenario;
-    const { cluster, inputs } = await staged(scenario, platform);
-    const { outcome, commands } = await runOn(cluster, playbook, inputs, { allow });
-    expect(outcome).toBe('done');
-    expect(commands.length).toBeLessThanOrEqual(BUDGETS[playbook]);
-  });
