@@ -1,4 +1,4 @@
-import { articleScenarios, articleSections } from '../src/cli/reference/article.ts';
+import { articleScenarios, articleSections } from '../src/reference/article.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const code = (text: string): string => `\`${text}\``;

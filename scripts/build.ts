@@ -4,9 +4,9 @@ import { copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promise
 import { join } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { execa } from 'execa';
-import { schemaText } from '../src/cli/reference/schema-text.ts';
-import { isSchemaName, publishedSchema, schemas } from '../src/cli/reference/schemas.ts';
 import { modules } from '../src/modules/index.ts';
+import { schemaText } from '../src/reference/schema-text.ts';
+import { isSchemaName, publishedSchema, schemas } from '../src/reference/schemas.ts';
 
 const options = {
   bundle: true,

@@ -1,13 +1,13 @@
 // docs/reference/commands.md, made from the real command line.
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import type { Io } from '../src/cli/io.ts';
-import { createProgram } from '../src/cli/program.ts';
 import {
   documentedCommands,
   environmentVariables,
   exitCodes,
   parametersOf,
-} from '../src/cli/reference/command-reference.ts';
+} from '../src/cli/help/command-reference.ts';
+import { createProgram } from '../src/cli/program.ts';
+import type { Io } from '../src/io/io.ts';
 import { traits } from '../src/lab/site/traits.ts';
 import { markdownTable } from './markdown-table.ts';
 

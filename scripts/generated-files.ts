@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
-import { findingKinds, findingReference } from '../src/cli/reference/finding-reference.ts';
-import { moduleSchema } from '../src/cli/reference/module-schema.ts';
-import { moduleReference } from '../src/cli/reference/reference.ts';
-import { schemaText } from '../src/cli/reference/schema-text.ts';
-import { isSchemaName, publishedSchema, schemas, schemaWithId } from '../src/cli/reference/schemas.ts';
 import { codes } from '../src/core/codes.ts';
 import type { Module } from '../src/core/module.ts';
 import { risks } from '../src/core/risk-names.ts';
+import { findingKinds, findingReference } from '../src/reference/finding-reference.ts';
+import { moduleSchema } from '../src/reference/module-schema.ts';
+import { moduleReference } from '../src/reference/reference.ts';
+import { schemaText } from '../src/reference/schema-text.ts';
+import { isSchemaName, publishedSchema, schemas, schemaWithId } from '../src/reference/schemas.ts';
 import { ansiblePage, ansibleSettingsPage } from './ansible-page.ts';
 import { articlePage } from './article-page.ts';
 import { commandsPage } from './commands-page.ts';

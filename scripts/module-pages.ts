@@ -1,6 +1,7 @@
 // The reference of modules: an index, and one page for each subject.
-import { moduleReference } from '../src/cli/reference/reference.ts';
+
 import type { Module } from '../src/core/module.ts';
+import { moduleReference } from '../src/reference/reference.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const MODULE_PAGES = 'docs/reference/modules';

@@ -1,10 +1,10 @@
-import { type Callable, callableReference, lookupReference } from '../src/cli/reference/vocabulary-reference.ts';
 import { filters } from '../src/language/runtime/filters/all.ts';
 import { functions } from '../src/language/runtime/functions.ts';
 import { lookups } from '../src/language/runtime/lookups/all.ts';
 import { lookupFunctions } from '../src/language/runtime/lookups/lookup-functions.ts';
 import { methods } from '../src/language/runtime/methods/all.ts';
 import { tests } from '../src/language/runtime/tests/all.ts';
+import { type Callable, callableReference, lookupReference } from '../src/reference/vocabulary-reference.ts';
 
 function chapter(title: string, entries: readonly Callable[]): string {
   const byName = entries.toSorted((a, b) => (a.name < b.name ? -1 : 1));

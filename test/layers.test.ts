@@ -72,14 +72,32 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   stage: ['core', 'host', 'platforms', 'diagnosis', 'runner', 'lab', 'memory-cluster'],
   'playbook-tests': ['core', 'generated', 'host', 'language', 'etcd', 'platforms', 'lab', 'memory-cluster', 'stage'],
+  doctor: ['core', 'host', 'etcd', 'platforms', 'facts', 'diagnosis'],
+  io: ['core', 'language', 'modules', 'lint'],
+  history: ['core', 'etcd', 'platforms', 'facts', 'diagnosis', 'modules', 'runner', 'io'],
+  project: [
+    ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms', 'diagnosis'],
+    ...['modules', 'lint', 'runner', 'sdk', 'playbook-tests', 'io', 'history'],
+  ],
+  snapshots: ['core', 'host', 'etcd', 'facts', 'runner', 'io', 'history', 'project'],
+  reference: [
+    ...['core', 'compatibility', 'language', 'platforms', 'diagnosis', 'modules', 'lint', 'runner', 'sdk'],
+    ...['stage', 'playbook-tests', 'io', 'project'],
+  ],
+  'lint-driver': ['core', 'generated', 'language', 'lint', 'playbook-tests', 'io', 'project'],
+  'test-driver': [
+    ...['core', 'compatibility', 'language', 'lint', 'runner', 'sdk', 'lab', 'memory-cluster', 'stage'],
+    ...['playbook-tests', 'io', 'project', 'lint-driver'],
+  ],
   'cli/output': ['core'],
   cli: [
-    ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms', 'diagnosis'],
-    ...['facts', 'modules', 'lint', 'runner', 'sdk', 'lab', 'memory-cluster', 'stage', 'playbook-tests', 'cli'],
+    ...['core', 'compatibility', 'host', 'language', 'etcd', 'platforms', 'facts', 'diagnosis', 'modules', 'lint'],
+    ...['runner', 'lab', 'playbook-tests', 'doctor', 'io', 'history', 'project', 'snapshots', 'reference'],
+    ...['lint-driver', 'test-driver', 'cli'],
   ],
   'api.ts': ['core', 'host', 'sdk'],
   'testing.ts': ['sdk'],
-  entry: ['core', 'cli', 'modules', 'sdk', 'api.ts', 'testing.ts'],
+  entry: ['core', 'modules', 'sdk', 'io', 'lint-driver', 'cli', 'api.ts', 'testing.ts'],
 };
 
 /** The programs' own entry points. Only they touch what belongs to a process. */
@@ -99,9 +117,7 @@ const entryPoints = [
 ];
 
 /** Layers in which the clock, randomness and the environment arrive as arguments. The others are where these come from. */
-const inside = new Set(
-  Object.keys(layers).filter(layer => !['cli', 'lab', 'host/transports', 'entry'].includes(layer)),
-);
+const inside = new Set(Object.keys(layers).filter(layer => !['lab', 'host/transports', 'entry'].includes(layer)));
 
 const root = new URL('../src/', import.meta.url).pathname;
 const files = (await readdir(root, { recursive: true })).filter(f => /\.ts$/.test(f) && !f.startsWith('generated/'));
@@ -288,6 +304,15 @@ describe('layers', () => {
     expect(large).toEqual([]);
   });
 
+  test('the top of src/modules has the five modules of the article, each as one file or one folder', () => {
+    const five = ['cmsh_overlay', 'etcdctl_member', 'rsync_dir', 'systemd_check', 'wait_for_learner'];
+    for (const name of five) {
+      const own = files.filter(file => file.startsWith('modules/') && file.includes(name));
+      const places = new Set(own.map(file => file.split('/')[1]));
+      expect([...places]).toEqual([expect.stringMatching(`^${name}(.ts)?$`)]);
+    }
+  });
+
   test('there is one barrel, the list of modules, and no utils', () => {
     expect(files.filter(f => f.endsWith('/index.ts'))).toEqual(['modules/index.ts']);
     expect(files.filter(f => f.includes('utils/'))).toEqual([]);
@@ -301,22 +326,22 @@ const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
   'core/cluster.ts': PLATFORM_NAMES,
   // Modules that only a platform's own steps use.
   'modules/bcm/': ['bcm'],
-  'modules/cmsh_overlay.ts': ['bcm'],
+  'modules/cmsh_overlay/': ['bcm'],
   'modules/systemd/': ['systemd'],
   'modules/kubeadm/': ['kubeadm'],
   // BCM's inventory, the doctor for BCM, and the cluster that tests of custom modules have.
-  'cli/load/bcm-inventory.ts': ['bcm'],
-  'cli/load/hosts.ts': ['bcm'],
+  'project/inventory/bcm-inventory.ts': ['bcm'],
+  'project/inventory/hosts.ts': ['bcm'],
   'cli/commands/doctor.ts': ['bcm'],
-  'cli/doctor/': ['bcm'],
+  'doctor/': ['bcm'],
   'sdk/testing/scripted-host.ts': ['bcm'],
   // The vendor's article is about BCM.
-  'cli/reference/article.ts': ['bcm'],
+  'reference/article.ts': ['bcm'],
   // The practice cluster, the in-memory cluster and the demo build one.
   'memory-cluster/': PLATFORM_NAMES,
   'stage/': PLATFORM_NAMES,
   'playbook-tests/cases.ts': ['bcm'],
-  'cli/test/on-lab.ts': PLATFORM_NAMES,
+  'test-driver/on-lab.ts': PLATFORM_NAMES,
   'lab/': PLATFORM_NAMES,
   'cli/commands/lab.ts': PLATFORM_NAMES,
   'cli/commands/demo.ts': PLATFORM_NAMES,

@@ -1,12 +1,12 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { shellCommand } from '../core/manual-steps.ts';
 import { visibleLine } from '../core/visible.ts';
+import type { Io } from '../io/io.ts';
+import { playbookPath } from '../io/playbook-paths.ts';
+import { readText } from '../io/text-file.ts';
 import type { Param } from '../language/analysis/checked-play.ts';
 import { namesNodes } from '../language/schemas/param-schema.ts';
-import type { Io } from './io.ts';
-import { loadPlaybook } from './load/playbook.ts';
-import { playbookPath } from './playbook-paths.ts';
-import { readText } from './text-file.ts';
+import { loadPlaybook } from '../project/playbook.ts';
 
 /** A `run` or `plan` command line, split into its parts. */
 interface Words {

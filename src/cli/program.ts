@@ -1,9 +1,9 @@
 import { Argument, Command, CommanderError, Option } from '@commander-js/extra-typings';
 import { loginOptions, playbookOptions, resumeOptions, runOptions, undoOptions } from '../core/run-options.ts';
-import { exit, type Io } from './io.ts';
-import { packageVersion } from './package.ts';
-import { missingPlaybookHelp, shippedPlaybooksHelp } from './playbooks-help.ts';
-import { groupCommands, helpLayout } from './reference/command-groups.ts';
+import { exit, type Io } from '../io/io.ts';
+import { packageVersion } from '../io/package.ts';
+import { groupCommands, helpLayout } from './help/command-groups.ts';
+import { missingPlaybookHelp, shippedPlaybooksHelp } from './help/playbooks-help.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
 
 const { inventory, modules } = playbookOptions;
@@ -63,7 +63,7 @@ export function createProgram(argv: readonly string[], io: Io) {
   }
 
   async function adviceOnPlaybook(): Promise<string> {
-    const { shippedNames } = await import('./playbook-paths.ts');
+    const { shippedNames } = await import('../io/playbook-paths.ts');
     const name = (await shippedNames(io)).find(one => one === argv[0]);
     return name === undefined ? '' : `  → ${name} is a playbook: quorate run ${name}\n`;
   }

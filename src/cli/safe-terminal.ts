@@ -1,5 +1,5 @@
 import { withEscapes } from '../core/visible.ts';
-import type { Terminal } from './io.ts';
+import type { Terminal } from '../io/io.ts';
 
 /** Escape sequences that a write may contain: redrawing at its beginning, and the colours of `output/text/paint`. */
 const REDRAW = /^\u001b\[(?:\d+A\r\u001b\[J|H\u001b\[2J)/;

@@ -1,8 +1,8 @@
 import { visibleText } from '../core/visible.ts';
+import { ask, canAsk } from '../io/ask.ts';
+import { askYesNo } from '../io/ask-yes-no.ts';
+import type { Io } from '../io/io.ts';
 import type { Prompts } from '../runner/run-deps.ts';
-import { ask, canAsk } from './ask.ts';
-import { askYesNo } from './ask-yes-no.ts';
-import type { Io } from './io.ts';
 import type { Shown } from './views.ts';
 
 /**

@@ -3,11 +3,11 @@ import { withBothNames } from '../compatibility/both-names.ts';
 import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
-import { type Io, wantsColour } from './io.ts';
-import type { LoadedPlan } from './load/run-origin.ts';
+import { type Io, wantsColour } from '../io/io.ts';
+import { shippedOrCopied } from '../io/playbook-paths.ts';
+import type { LoadedPlan } from '../project/run/run-origin.ts';
 import type { Detail } from './output/detail.ts';
 import { withVisibleEvents } from './output/text/visible-events.ts';
-import { shippedOrCopied } from './playbook-paths.ts';
 
 /** The view of a run, and a way to pause it while a question is asked. */
 export interface Shown {

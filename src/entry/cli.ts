@@ -2,13 +2,13 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import type { Io, Terminal } from '../cli/io.ts';
 import { processTitle } from '../cli/process-title.ts';
 import { program } from '../cli/program.ts';
 import { safeTerminal } from '../cli/safe-terminal.ts';
 import { Cancelled, Failure } from '../core/failure.ts';
 import { after } from '../core/timer.ts';
 import { visibleLine } from '../core/visible.ts';
+import type { Io, Terminal } from '../io/io.ts';
 
 const title = processTitle(process.argv.slice(2));
 if (title !== undefined) process.title = title;

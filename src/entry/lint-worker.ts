@@ -1,7 +1,7 @@
-// The worker process that takes over if linting is larger or slower than usual (see `cli/lint/lint-limits.ts`).
-import type { Io, Terminal } from '../cli/io.ts';
-import { checkAll } from '../cli/lint/lint-check.ts';
-import { type LintAnswer, type LintWork, timeLimit } from '../cli/lint/lint-limits.ts';
+// The worker process that takes over if linting is larger or slower than usual (see `lint-driver/limits.ts`).
+import type { Io, Terminal } from '../io/io.ts';
+import { checkAll } from '../lint-driver/check.ts';
+import { type LintAnswer, type LintWork, timeLimit } from '../lint-driver/limits.ts';
 
 const silent: Terminal = { isTTY: false, columns: 80, write: () => undefined };
 const never = new AbortController().signal;

@@ -4,13 +4,7 @@ import type { MemoryCluster } from './cluster.ts';
 import type { Member } from './database.ts';
 import { leaderOf, type Server } from './etcd.ts';
 import { emptyDisk } from './events.ts';
-import { addMember, promoteMember, removeMember } from './membership.ts';
-
-/**
- * The seconds to wait for the platform after a change. This is longer than BCM takes to issue a certificate and start a
- * member.
- */
-const FOLLOW_S = 90;
+import { addMember } from './membership.ts';
 
 export const peerUrlOf = (cluster: MemoryCluster, node: string): string =>
   `${cluster.platform.scheme}://${cluster.machine(node).address}:2380`;
@@ -31,32 +25,6 @@ export function memberOn(cluster: MemoryCluster, node: string): Member {
 /** Adds a learner without starting it. Like the other membership changes, it throws `EtcdError` if etcd refuses. */
 export function announceLearner(cluster: MemoryCluster, node: string): void {
   addMember(cluster.etcd, leadingServer(cluster), [peerUrlOf(cluster, node)], true);
-}
-
-export async function addLearner(cluster: MemoryCluster, node: string): Promise<void> {
-  announceLearner(cluster, node);
-  emptyDisk(cluster, node);
-  await cluster.platform.startLearner(cluster, cluster.machine(node));
-  await cluster.pass(FOLLOW_S);
-}
-
-export async function addVoter(cluster: MemoryCluster, node: string): Promise<void> {
-  await addLearner(cluster, node);
-  promoteMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, node).id);
-  await cluster.platform.finishJoining(cluster, cluster.machine(node));
-  await cluster.pass(FOLLOW_S);
-}
-
-/** Removes the member from etcd, and then tells the platform to stop running it. Its data is kept. */
-export async function removeNode(cluster: MemoryCluster, node: string): Promise<void> {
-  removeMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, node).id);
-  await cluster.platform.retire(cluster, cluster.machine(node));
-  await cluster.pass(FOLLOW_S);
-}
-
-/** Stops etcd on a reachable node, in such a way that the platform does not restart it. */
-export function stopForGood(cluster: MemoryCluster, node: string): Promise<void> {
-  return cluster.platform.stop(cluster, cluster.machine(node));
 }
 
 /** Simulates a replaced disk: the member's data is deleted, and etcd is started there and crashes. */

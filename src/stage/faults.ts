@@ -4,7 +4,7 @@ import type { PlatformName } from '../core/cluster.ts';
 import type { FindingKind } from '../diagnosis/finding.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
 import { announce, etcdctl, exceedQuota, idOn, misplace, must, serves } from './by-hand.ts';
-import { MACHINES, MANAGED, node as nodeNumber, type Stage } from './stage.ts';
+import { MACHINES, node as nodeNumber, type Stage } from './stage.ts';
 
 /**
  * A manual repair. The simulated operator makes it once, if a finding of one of these kinds has no command or its
@@ -38,9 +38,6 @@ export interface Fault<On extends Stage = Stage> {
   /** True if the fault may lose writes, because they reach only a member that is later discarded. */
   readonly loses?: true;
 }
-
-export const strikesOn = ({ platforms = MANAGED }: Pick<Fault, 'platforms'>, platform: PlatformName): boolean =>
-  platforms.includes(platform);
 
 const AWAY = ['node-off', 'node-unreachable'] as const;
 const REPLACED = /^quorate run replace-failed-member -e node=node002/m;

@@ -4,9 +4,9 @@
 //   npm run campaign:pairs -- --pairs 30 --seed 7 --minutes 15
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { strikesOn } from '../../src/stage/faults.ts';
 import { labStage } from '../../src/stage/lab/lab-stage.ts';
 import { memberFaults } from '../faults/catalogue.ts';
+import { strikesOn } from '../faults/strikes-on.ts';
 import { labNamed, succeeded } from '../support/lab.ts';
 import { expectHealth, healAfter, strikeIfPossible } from '../support/stage/trials.ts';
 import { remember, remembered } from './progress-file.ts';

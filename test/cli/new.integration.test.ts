@@ -2,7 +2,7 @@
 import { chmod, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { schemaLine } from '../../src/cli/reference/new-files.ts';
+import { schemaLine } from '../../src/cli/new-files.ts';
 import { type Site, site } from '../support/cli.ts';
 
 let here: Site;

@@ -1,8 +1,8 @@
 import { Command } from '@commander-js/extra-typings';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { commandLine } from '../../src/cli/command-line.ts';
 import { withOptions } from '../../src/cli/run-options.ts';
 import { type RunOption, recordedOptions, resumeOptions, runOptions } from '../../src/core/run-options.ts';
+import { commandLine } from '../../src/io/command-line.ts';
 import { type Site, site } from '../support/cli.ts';
 
 /** A value of each type that is not a default. */

@@ -3,8 +3,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { ansibleModules } from '../../src/cli/reference/ansible-reference.ts';
 import { modules } from '../../src/modules/index.ts';
+import { ansibleModules } from '../../src/reference/ansible-reference.ts';
 
 const validatorOf = (name: string) =>
   new Ajv2020().compile(JSON.parse(readFileSync(`schemas/${name}.schema.json`, 'utf8')));

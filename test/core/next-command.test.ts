@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { callerOf } from '../../src/cli/command-line.ts';
-import { withCompleteHints } from '../../src/cli/complete-hints.ts';
 import { completeCommands, formatCommand, SITE_INPUTS, STATUS } from '../../src/core/commands/next-command.ts';
 import type { RunEvent } from '../../src/core/event.ts';
+import { callerOf } from '../../src/io/command-line.ts';
+import { withCompleteHints } from '../../src/project/run/complete-hints.ts';
 
 const caller = {
   ...callerOf({ inventory: 'my hosts.ini', user: 'admin', become: true, vaultId: ['prod@prompt'] }),

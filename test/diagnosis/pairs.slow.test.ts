@@ -5,13 +5,14 @@
 import { describe, expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { copiesIn } from '../../src/memory-cluster/whereabouts.ts';
-import { faults, strikesOn } from '../../src/stage/faults.ts';
+import { faults } from '../../src/stage/faults.ts';
 import { MANAGED, nodesUpTo, type Stage } from '../../src/stage/stage.ts';
 import { randomFrom, shuffled } from '../campaigns/random.ts';
+import { strikesOn } from '../faults/strikes-on.ts';
 import { full } from '../support/full.ts';
 import { stageOn } from '../support/memory-cluster/runs.ts';
 import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../support/stage/trials.ts';
+import { copiesIn } from '../support/whereabouts.ts';
 import { flawsOfPlans } from './plan-rules.ts';
 
 const SAMPLE = 10;

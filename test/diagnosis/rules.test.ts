@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { findingKinds, occasionsOf } from '../../src/cli/reference/finding-reference.ts';
 import { isBelow } from '../../src/diagnosis/rules/apply.ts';
 import { RULES } from '../../src/diagnosis/rules/table.ts';
+import { findingKinds, occasionsOf } from '../../src/reference/finding-reference.ts';
 
 test('no two rules have the same ID', () => {
   expect(new Set(RULES.map(({ id }) => id)).size).toBe(RULES.length);

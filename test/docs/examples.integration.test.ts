@@ -2,7 +2,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { commands, fullName } from '../../scripts/commands-page.ts';
-import { environmentVariables } from '../../src/cli/reference/command-reference.ts';
+import { environmentVariables } from '../../src/cli/help/command-reference.ts';
 import { project } from '../playbook-tests/project.ts';
 import { site } from '../support/cli.ts';
 import { filesOfPage } from '../support/files-of-page.ts';

@@ -2,7 +2,7 @@
 // that install in test/e2e/install.test.ts and test/e2e/full/install, and those after a `$` in examples.integration.test.ts.
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { articleScenarios } from '../../src/cli/reference/article.ts';
+import { articleScenarios } from '../../src/reference/article.ts';
 import { project } from '../playbook-tests/project.ts';
 import { filesOfPage } from '../support/files-of-page.ts';
 

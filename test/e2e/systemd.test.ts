@@ -1,7 +1,7 @@
 // The chain of CI on an etcd 3.5 that systemd runs as kubespray sets it up. It has no stand-in.
 
 import { expect, test } from 'vitest';
-import type { ListedSnapshot } from '../../src/cli/snapshots/listing.ts';
+import type { ListedSnapshot } from '../../src/snapshots/listing.ts';
 import { withChain } from '../support/chain.ts';
 import { describeOnLab, succeeded } from '../support/lab.ts';
 import { disturb, inputs, quickly, resumeNewest, runPlaybook } from '../support/runs.ts';

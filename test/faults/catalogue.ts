@@ -1,8 +1,9 @@
 // The one catalogue of the faults that `quorate status` must explain. The name of a fault is also that of its recording.
-import { faults, strikesOn } from '../../src/stage/faults.ts';
+import { faults } from '../../src/stage/faults.ts';
 import type { LabFault, LabFaults, Site } from './fault.ts';
 import { ofMembers } from './of-members.ts';
 import { ofSettingsAndPaths } from './of-settings-and-paths.ts';
+import { strikesOn } from './strikes-on.ts';
 import { underBcm } from './under-bcm.ts';
 import { underSystemd } from './under-systemd.ts';
 

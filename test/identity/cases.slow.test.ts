@@ -3,21 +3,19 @@ import { describe, expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, withoutKeys } from '../../src/memory-cluster/database.ts';
+import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
+import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
+import { acceptOn, forgetCluster, statusOn } from '../../src/memory-cluster/status.ts';
 import {
-  bringBack,
-  emptyDisk,
   foundEmptyMajority,
   renameMembers,
   startDebianEtcd,
   startEtcd,
   startStrayCluster,
-  takeAway,
   unmountDisk,
-} from '../../src/memory-cluster/events.ts';
-import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
-import { acceptOn, forgetCluster, statusOn } from '../../src/memory-cluster/status.ts';
-import { copiesIn, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
+} from '../support/cluster-events.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { copiesIn, servingClusters } from '../support/whereabouts.ts';
 import { errorsIn, followAdvice } from './operator.ts';
 
 const THREE = ['node001', 'node002', 'node003'];

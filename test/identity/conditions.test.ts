@@ -6,19 +6,18 @@ import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, type Database, withKey, withoutKeys } from '../../src/memory-cluster/database.ts';
 import type { Content } from '../../src/memory-cluster/disk.ts';
+import { emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
+import type { AtMoment } from '../../src/memory-cluster/process.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
+import { applyRetention } from '../../src/modules/common/retention.ts';
 import {
-  emptyDisk,
   foundEmptyMajority,
   mountDisk,
   setLogin,
   startEtcd,
   startStrayCluster,
-  takeAway,
   unmountDisk,
-} from '../../src/memory-cluster/events.ts';
-import type { AtMoment } from '../../src/memory-cluster/process.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
-import { applyRetention } from '../../src/modules/common/retention.ts';
+} from '../support/cluster-events.ts';
 import { databaseAt } from '../support/database-answers.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 

@@ -3,11 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, foundingLog, withKey } from '../../src/memory-cluster/database.ts';
-import { bringBack, emptyDisk, startEtcd, takeAway } from '../../src/memory-cluster/events.ts';
+import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import type { Lack } from '../../src/memory-cluster/machine.ts';
 import { writeData } from '../../src/memory-cluster/settings.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
+import { startEtcd } from '../support/cluster-events.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { errorsIn } from './operator.ts';
 

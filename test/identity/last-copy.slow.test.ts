@@ -4,12 +4,13 @@ import { describe, expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, type Database, withKey } from '../../src/memory-cluster/database.ts';
-import { bringBack, emptyDisk, startEtcd, takeAway } from '../../src/memory-cluster/events.ts';
+import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import { forgetCluster, statusOn } from '../../src/memory-cluster/status.ts';
-import { copiesIn, destroyedWrites, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
 import { exclude } from '../playbooks/bcm/site.ts';
+import { startEtcd } from '../support/cluster-events.ts';
 import { databaseAt } from '../support/database-answers.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { copiesIn, destroyedWrites, servingClusters } from '../support/whereabouts.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 const STOP_OLD = ['quorum-lost', 'unseen'];

@@ -3,10 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { nameOfScript } from '../../src/host/scripts/named-script.ts';
 import { API_SERVER_UNIT } from '../../src/memory-cluster/api-server.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { emptyDisk, startEtcd } from '../../src/memory-cluster/events.ts';
+import { emptyDisk } from '../../src/memory-cluster/events.ts';
 import type { Lack } from '../../src/memory-cluster/machine.ts';
 import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
 import { lookOn } from '../../src/memory-cluster/status.ts';
+import { startEtcd } from '../support/cluster-events.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { errorsIn } from './operator.ts';
 

@@ -4,23 +4,21 @@
 import { describe, expect, test } from 'vitest';
 import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
+import { randomFrom, shuffled } from '../campaigns/random.ts';
 import {
-  bringBack,
-  emptyDisk,
   lengthenHistory,
   renameMembers,
   setLogin,
   startDebianEtcd,
   startEtcd,
   startStrayCluster,
-  takeAway,
   unmountDisk,
-} from '../../src/memory-cluster/events.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
-import { copiesIn, destroyedWrites, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
-import { randomFrom, shuffled } from '../campaigns/random.ts';
+} from '../support/cluster-events.ts';
 import { databaseAt } from '../support/database-answers.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { copiesIn, destroyedWrites, servingClusters } from '../support/whereabouts.ts';
 import { errorsIn, followAdvice, type Step } from './operator.ts';
 
 const VOTERS = ['node001', 'node002', 'node003'];

@@ -1,10 +1,10 @@
 // Files as they come from a web page, a chat or an old editor.
 import { expect, test } from 'vitest';
-import { readInputs } from '../../src/cli/load/inputs.ts';
 import type { Diagnostic } from '../../src/core/diagnostic.ts';
 import { validators } from '../../src/generated/validators.js';
 import { readInventories } from '../../src/language/inventory/inventory.ts';
 import { parseYaml } from '../../src/language/syntax/yaml.ts';
+import { readInputs } from '../../src/project/inputs/inputs.ts';
 import { site } from '../support/cli.ts';
 
 const findings = (name: string, text: string): readonly Diagnostic[] =>

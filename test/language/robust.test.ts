@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
+import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { analyzePlaybook } from '../../src/language/analysis/analyze-playbook.ts';
 import { readInventory } from '../../src/language/inventory/inventory.ts';
 import { noInputs, resolve } from '../../src/language/plan/resolve.ts';

@@ -3,7 +3,6 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import { parse, parseDocument } from 'yaml';
-import { publishedSchema } from '../../src/cli/reference/schemas.ts';
 import { hasErrors } from '../../src/core/diagnostic.ts';
 import { validators } from '../../src/generated/validators.js';
 import {
@@ -21,6 +20,7 @@ import {
 } from '../../src/language/syntax/keywords.ts';
 import { lint } from '../../src/lint/lint.ts';
 import { modules } from '../../src/modules/index.ts';
+import { publishedSchema } from '../../src/reference/schemas.ts';
 import { writtenSchema } from '../../src/sdk/custom/params.ts';
 import { foldersOf } from '../support/playbook-world.ts';
 

@@ -4,10 +4,10 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readExamples } from '../../scripts/examples.ts';
 import { compiledValidators } from '../../scripts/validators.ts';
-import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
-import { isSchemaName, publishedSchema, schemas } from '../../src/cli/reference/schemas.ts';
+import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { lint } from '../../src/lint/lint.ts';
 import { modules } from '../../src/modules/index.ts';
+import { isSchemaName, publishedSchema, schemas } from '../../src/reference/schemas.ts';
 import { validatorsOf } from '../support/playbook-world.ts';
 
 const SHIPPED = { playbooks: 'playbooks' };

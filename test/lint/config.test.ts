@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
+import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { applyConfig } from '../../src/lint/config.ts';
 import { configSchema } from '../../src/lint/config-schema.ts';
 import { matchesAny } from '../../src/lint/globs.ts';

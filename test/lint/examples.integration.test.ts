@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Example, lintCodes, readLintCases } from '../../scripts/lint-page.ts';
-import type { Io } from '../../src/cli/io.ts';
 import { program } from '../../src/cli/program.ts';
+import type { Io } from '../../src/io/io.ts';
 import { builtProgram } from '../support/built-program.ts';
 
 const cases = await readLintCases();

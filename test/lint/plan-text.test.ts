@@ -1,10 +1,10 @@
 // `--fix` proves by this that a playbook does the same afterwards.
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { otherPlan } from '../../src/cli/lint/lint-fix.ts';
 import { validators } from '../../src/generated/validators.js';
 import { applyFixes } from '../../src/lint/fixes.ts';
 import { lint } from '../../src/lint/lint.ts';
+import { otherPlan } from '../../src/lint-driver/fix.ts';
 import { modules } from '../../src/modules/index.ts';
 
 const real = new Map(modules.map(module => [module.name, module]));

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { readLintCases } from '../../scripts/lint-page.ts';
-import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
+import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { procedureCodes } from '../../src/lint/procedure/findings.ts';
 import { rules } from '../../src/lint/rules.ts';
 import { modules } from '../../src/modules/index.ts';

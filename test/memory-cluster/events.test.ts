@@ -5,9 +5,9 @@ import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { bytesOf } from '../../src/memory-cluster/commands/bytes.ts';
 import { connect, execute } from '../../src/memory-cluster/connection.ts';
+import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
+import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
 import {
-  bringBack,
-  emptyDisk,
   foundEmptyMajority,
   lengthenHistory,
   mountDisk,
@@ -16,12 +16,10 @@ import {
   startDebianEtcd,
   startEtcd,
   startStrayCluster,
-  takeAway,
   unmountDisk,
-} from '../../src/memory-cluster/events.ts';
-import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
-import { copiesOfKey, destroyedWrites, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
+} from '../support/cluster-events.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { copiesOfKey, destroyedWrites, servingClusters } from '../support/whereabouts.ts';
 
 const KEY = '/registry/0';
 const THREE = ['node001', 'node002', 'node003'];

@@ -1,10 +1,11 @@
 // A playbook does what it is named for, or fails and leaves things as they were.
 import { expect, test } from 'vitest';
 import { CERTIFICATE_DIR } from '../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import { leadingServer, stopForGood } from '../../src/memory-cluster/by-hand.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { withKey } from '../../src/memory-cluster/database.ts';
 import { expireCertificateSoon } from '../../src/memory-cluster/events.ts';
+import { stopForGood } from '../support/changes-by-hand.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 const BACKUP = '/cm/shared/backup/etcd';

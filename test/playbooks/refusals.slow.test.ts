@@ -1,16 +1,9 @@
 // A procedure that must not begin changes nothing, says why, and names a next command that is not refused in its turn.
 import { describe, expect, test } from 'vitest';
-import {
-  addLearner,
-  announceLearner,
-  leadingServer,
-  loseData,
-  memberOn,
-  removeNode,
-  stopForGood,
-} from '../../src/memory-cluster/by-hand.ts';
+import { announceLearner, leadingServer, loseData, memberOn } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { updateMember } from '../../src/memory-cluster/membership.ts';
+import { addLearner, removeNode, stopForGood } from '../support/changes-by-hand.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
 type Prepare = (cluster: MemoryCluster) => unknown;

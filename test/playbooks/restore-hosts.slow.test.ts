@@ -3,18 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { withRoles } from '../../src/memory-cluster/database.ts';
-import {
-  bringBack,
-  emptyDisk,
-  foundEmptyMajority,
-  startDebianEtcd,
-  startStrayCluster,
-  takeAway,
-} from '../../src/memory-cluster/events.ts';
+import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
-import { servingClusters } from '../../src/memory-cluster/whereabouts.ts';
 import { followAdvice } from '../identity/operator.ts';
+import { foundEmptyMajority, startDebianEtcd, startStrayCluster } from '../support/cluster-events.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { servingClusters } from '../support/whereabouts.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 const RESTORING = { allow: ['quorum-lost', 'unseen'] };

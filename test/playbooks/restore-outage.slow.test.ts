@@ -4,10 +4,10 @@ import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { AtMoment, Moment } from '../../src/memory-cluster/process.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
-import { servingClusters } from '../../src/memory-cluster/whereabouts.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
 import { sweepSize } from '../support/full.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { servingClusters } from '../support/whereabouts.ts';
 
 const ALLOW = { allow: ['quorum-lost'] };
 /** Without a quorum, etcd 3.5 does not list its members, so what is left of it is stopped unseen. */

@@ -4,8 +4,8 @@ import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { bringBack, takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
-import { servingClusters } from '../../src/memory-cluster/whereabouts.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { servingClusters } from '../support/whereabouts.ts';
 
 const lost = ['node002', 'node003'];
 

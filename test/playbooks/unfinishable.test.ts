@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { renameMembers, takeAway } from '../../src/memory-cluster/events.ts';
+import { takeAway } from '../../src/memory-cluster/events.ts';
+import { renameMembers } from '../support/cluster-events.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { said } from './maintenance/watch.ts';
 

@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { CLUSTER_LOOK } from '../../src/host/read-command.ts';
 import { leadingServer, peerUrlOf } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { setLogin } from '../../src/memory-cluster/events.ts';
 import { ETCD_UNIT } from '../../src/memory-cluster/machine.ts';
 import type { Moment } from '../../src/memory-cluster/process.ts';
+import { setLogin } from '../support/cluster-events.ts';
 import { type ProcessOptions, runOn } from '../support/memory-cluster/runs.ts';
 
 const NODES = ['node001', 'node002', 'node003'];

@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Io } from '../../src/cli/io.ts';
 import { program } from '../../src/cli/program.ts';
+import type { Io } from '../../src/io/io.ts';
 import { realClock } from './real-clock.ts';
 import { SYSTEM_PATH } from './system-path.ts';
 

@@ -1,6 +1,6 @@
-import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
 import type { Diagnostic } from '../../src/core/diagnostic.ts';
 import type { Source } from '../../src/core/source.ts';
+import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { analyzePlaybook, type ReadOptions } from '../../src/language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../src/language/analysis/inputs.ts';
 import type { KindOf } from '../../src/language/analysis/local-files.ts';

@@ -1,6 +1,7 @@
 // Replays the answers of cmsh that a report of `quorate doctor` contains.
-import { EXCHANGE_PREFIX, type Exchange } from '../../src/cli/doctor/transcript.ts';
+
 import type { Probe } from '../../src/core/host.ts';
+import { EXCHANGE_PREFIX, type Exchange } from '../../src/doctor/transcript.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
 export function exchangesIn(report: string): readonly Exchange[] {

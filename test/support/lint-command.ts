@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import type { Io, Terminal } from '../../src/cli/io.ts';
 import { program } from '../../src/cli/program.ts';
+import type { Io, Terminal } from '../../src/io/io.ts';
 
 export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
 

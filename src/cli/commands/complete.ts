@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { risks } from '../../core/risk-names.ts';
-import { exit, type Io } from '../io.ts';
-import { shippedNames } from '../playbook-paths.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { shippedNames } from '../../io/playbook-paths.ts';
 
 /** Possible completions: words with their descriptions, and whether file names are possible too. */
 interface Offer {
@@ -39,7 +39,7 @@ async function offerFor(io: Io, top: CommandUnknownOpts, before: readonly string
     if (option.argChoices) return named(option.argChoices);
     if (option.long === '--allow') return risksAfter(last);
     if (option.long === '--extra-vars' && command.name() !== 'resume') {
-      const { inputsOf } = await import('../reference/input-names.ts');
+      const { inputsOf } = await import('../../reference/input-names.ts');
       const inputs = given[0] === undefined ? [] : await inputsOf(io, given[0]);
       return { words: inputs.map(({ name, description = '' }) => [`${name}=`, description]) };
     }
@@ -95,8 +95,8 @@ async function argumentOf(io: Io, command: CommandUnknownOpts, given: readonly s
     case 'undo run':
     case 'report run':
     case 'show run': {
-      const { listRecordedRuns: pastRuns } = await import('../history/recorded-runs.ts');
-      const { stateDirectory } = await import('../history/state.ts');
+      const { listRecordedRuns: pastRuns } = await import('../../history/recorded-runs.ts');
+      const { stateDirectory } = await import('../../history/state.ts');
       const runs = await pastRuns(stateDirectory(io));
       return named(runs.map(({ run }) => run));
     }
@@ -105,12 +105,12 @@ async function argumentOf(io: Io, command: CommandUnknownOpts, given: readonly s
       return named([...faults, 'cmsh-profile', 'cmdaemon']);
     }
     case 'schema name': {
-      const { schemas } = await import('../reference/schemas.ts');
+      const { schemas } = await import('../../reference/schemas.ts');
       return { words: Object.entries(schemas).map(([name, { about }]) => [name, about]) };
     }
     case 'doc kind':
     case 'doc name': {
-      const { docEntries, kinds } = await import('../reference/doc-entries.ts');
+      const { docEntries, kinds } = await import('../../reference/doc-entries.ts');
       const [kind] = given;
       const listed = (await docEntries(io)).filter(entry => !entry.isUnlisted);
       const entries = listed.filter(entry => kind === undefined || entry.kind === kind);

@@ -1,4 +1,4 @@
-import { exit, type Io } from '../io.ts';
+import { exit, type Io } from '../../io/io.ts';
 
 type Shell = 'bash' | 'zsh' | 'fish';
 

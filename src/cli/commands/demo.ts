@@ -3,6 +3,8 @@ import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { shellCommand } from '../../core/manual-steps.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { whyDistrusted } from '../../io/trust.ts';
 import { removeLocalCluster, startLocalCluster } from '../../lab/local/cluster.ts';
 import { findEtcd } from '../../lab/local/programs.ts';
 import { whileWriting } from '../../lab/local/writing.ts';
@@ -12,9 +14,7 @@ import { LabProblem } from '../../lab/problem.ts';
 import { readRecord } from '../../lab/record.ts';
 import { labRequirements } from '../../lab/requirements.ts';
 import { foundText, writtenText } from '../../lab/writing.ts';
-import { exit, type Io } from '../io.ts';
-import { forgetEarlierCluster } from '../status/site.ts';
-import { whyDistrusted } from '../trust.ts';
+import { forgetEarlierCluster } from '../../project/site.ts';
 
 export interface DemoOptions {
   readonly platform?: 'bcm' | 'systemd' | 'local';

@@ -1,14 +1,14 @@
 import { visibleText } from '../../core/visible.ts';
+import { exit, type Io, wantsColour } from '../../io/io.ts';
+import { printDiagnostics } from '../../io/print-diagnostics.ts';
 import { didYouMean } from '../../language/hints/did-you-mean.ts';
 import { withoutPrefix } from '../../language/syntax/prefix.ts';
 import { playbooksByGroup, shippedPlaybooks } from '../../platforms/shipped-playbooks.ts';
-import { exit, type Io, wantsColour } from '../io.ts';
-import { withAnsibleModules } from '../load/ansible-modules.ts';
-import { findModules, missingFolders } from '../load/own-modules.ts';
+import { withAnsibleModules } from '../../project/ansible/modules.ts';
+import { findModules, missingFolders } from '../../project/own-modules.ts';
+import { type DocEntry, docEntries, type Kind, kinds, moduleEntry, playbookAt } from '../../reference/doc-entries.ts';
 import { renderMarkdown } from '../output/text/markdown.ts';
 import { painter } from '../output/text/paint.ts';
-import { printDiagnostics } from '../print-diagnostics.ts';
-import { type DocEntry, docEntries, type Kind, kinds, moduleEntry, playbookAt } from '../reference/doc-entries.ts';
 
 export interface DocOptions {
   readonly snippet?: true;

@@ -3,15 +3,15 @@ import type { Progress } from '../../core/host.ts';
 import { readContents } from '../../etcd/model/contents/contents.ts';
 import { differencesOf, readKeyDigests } from '../../etcd/model/contents/differences.ts';
 import { keyOfText } from '../../etcd/model/contents/key-names.ts';
-import { adviceFor } from '../inspect/advice.ts';
-import { ProgressLine } from '../inspect/progress-line.ts';
-import { type Comparison, type Inspection, renderComparison, renderInspection } from '../inspect/render.ts';
-import { NoSite, type SourceOptions, Sources } from '../inspect/sources.ts';
-import { exit, type Io, wantsColour } from '../io.ts';
-import { withLogin } from '../load/read-conventions.ts';
+import { exit, type Io, wantsColour } from '../../io/io.ts';
+import { printFailure } from '../../io/print-diagnostics.ts';
+import { withLogin } from '../../project/read-conventions.ts';
+import { adviceFor } from '../../snapshots/inspect/advice.ts';
+import { NoSite, type SourceOptions, Sources } from '../../snapshots/inspect/sources.ts';
+import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { painter } from '../output/text/paint.ts';
-import { printFailure } from '../print-diagnostics.ts';
-import { withUnlockedKey } from '../snapshots/unlock-key.ts';
+import { ProgressLine } from '../snapshots/progress-line.ts';
+import { type Comparison, type Inspection, renderComparison, renderInspection } from '../snapshots/render-contents.ts';
 
 export interface InspectOptions extends SourceOptions {
   readonly prefix: string;

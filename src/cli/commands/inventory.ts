@@ -1,9 +1,9 @@
 import { hasErrors } from '../../core/diagnostic.ts';
 import { visibleLine } from '../../core/visible.ts';
-import { exit, type Io } from '../io.ts';
-import { loadInventory } from '../load/hosts.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { printDiagnostics } from '../../io/print-diagnostics.ts';
+import { loadInventory } from '../../project/inventory/hosts.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
-import { printDiagnostics } from '../print-diagnostics.ts';
 
 /** Implements `quorate inventory`: shows the hosts and groups that a run would use. */
 export async function inventoryCommand(io: Io, options: { inventory?: string; json?: true }): Promise<number> {

@@ -9,6 +9,7 @@ import {
   Option,
 } from '@commander-js/extra-typings';
 import { execa } from 'execa';
+import { exit, type Io } from '../../io/io.ts';
 import { checkpoint, restore } from '../../lab/checkpoint.ts';
 import { faults, inflict, isFault, setProfile, setStandInFault } from '../../lab/faults.ts';
 import { type Lab, leaderOf } from '../../lab/hosts.ts';
@@ -29,7 +30,6 @@ import { type LabStatus, labStatus, statusText, unfinishedStatus } from '../../l
 import { settingsForms } from '../../lab/systemd/installation.ts';
 import { down, up, withLabLock } from '../../lab/up.ts';
 import { checkWriter, foundText, startWriter, stopWriter, writtenText } from '../../lab/writing.ts';
-import { exit, type Io } from '../io.ts';
 
 const profiles = ['strict', 'lax', 'silent'] as const satisfies readonly Profile[];
 /**

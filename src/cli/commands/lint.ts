@@ -1,20 +1,20 @@
 import { resolve } from 'node:path';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import { withEscapes } from '../../core/visible.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { packageVersion } from '../../io/package.ts';
+import { printDiagnostics } from '../../io/print-diagnostics.ts';
 import { BASELINE, noConfig } from '../../lint/config.ts';
 import { excessWarningsText, exemptWarningsText, summaryText } from '../../lint/formats/words.ts';
 import { withoutRepeats } from '../../lint/repeats.ts';
 import { countsOf, type LintReport, sortFindings } from '../../lint/report.ts';
 import { asReported } from '../../lint/severity/severity.ts';
-import { exit, type Io } from '../io.ts';
-import type { Checked, Settings } from '../lint/lint-check.ts';
-import { loadConfig } from '../lint/lint-config.ts';
-import { inventoryText } from '../lint/lint-inventory.ts';
-import { check } from '../lint/lint-limits.ts';
-import { LintTree } from '../lint/lint-tree.ts';
-import { repositoryPath } from '../lint/repository.ts';
-import { packageVersion } from '../package.ts';
-import { printDiagnostics } from '../print-diagnostics.ts';
+import type { Checked, Settings } from '../../lint-driver/check.ts';
+import { loadConfig } from '../../lint-driver/config.ts';
+import { inventoryText } from '../../lint-driver/inventory.ts';
+import { check } from '../../lint-driver/limits.ts';
+import { repositoryPath } from '../../lint-driver/repository.ts';
+import { LintTree } from '../../lint-driver/tree.ts';
 
 export interface LintCommandOptions {
   readonly format: 'human' | 'line' | 'json' | 'sarif' | 'junit' | 'github' | 'gitlab';
@@ -69,7 +69,7 @@ export async function lintCommand(io: Io, paths: readonly string[], options: Lin
   };
   if (options.writeBaseline) return writeBaseline(io, options, baseline ?? BASELINE, await check(io, paths, settings));
   if (!options.fix) return show(io, options, await check(io, paths, settings), maxWarnings);
-  const { fixAll } = await import('../lint/lint-fix.ts');
+  const { fixAll } = await import('../../lint-driver/fix.ts');
   const { checked, output, why } = await fixAll(io, paths, settings, options.diff === true);
   if (why !== undefined) return misused(io, why, 'check its permissions and its folder');
   (options.format === 'human' || options.output !== undefined ? io.out : io.err).write(withEscapes(output));
@@ -130,7 +130,7 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
     });
     if (output === undefined) io.out.write(report, format === 'github' ? 'workflow-commands' : undefined);
     else {
-      const { writeReport } = await import('../replace-file.ts');
+      const { writeReport } = await import('../../io/replace-file.ts');
       const why = await writeReport(io, output, report);
       if (why !== undefined)
         return misused(io, `${output} cannot be written: ${why}`, 'name another file with --output');
@@ -161,7 +161,7 @@ async function formatter(
 }
 
 async function writeBaseline(io: Io, options: LintCommandOptions, path: string, checked: Checked): Promise<number> {
-  const { saveBaseline } = await import('../lint/lint-baseline.ts');
+  const { saveBaseline } = await import('../../lint-driver/baseline.ts');
   const { why, count, left } = await saveBaseline(io, path, checked);
   if (why !== undefined) return misused(io, `${path} cannot be written: ${why}`, 'name another file with --baseline');
   io.err.write(`${count} ${count === 1 ? 'finding is' : 'findings are'} known from now on: ${path}\n`);

@@ -3,23 +3,23 @@ import type { Inventory } from '../../core/inventory.ts';
 import { keywordOf, type Step, sectionsOf, type Task, tasksOf } from '../../core/plan.ts';
 import type { RunCommandOptions } from '../../core/run-options.ts';
 import type { Scope } from '../../core/template.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { playbookPath } from '../../io/playbook-paths.ts';
+import { printDiagnostics } from '../../io/print-diagnostics.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import type { CheckedPlay } from '../../language/analysis/checked-play.ts';
 import { inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../../language/analysis/inputs.ts';
 import { nothingToRun } from '../../language/plan/resolve.ts';
 import { selectSteps, unknownTags } from '../../language/plan/tags.ts';
 import { Findings } from '../../language/syntax/findings.ts';
+import { readInputsFor } from '../../project/inputs/former-inputs.ts';
+import { loadInventory } from '../../project/inventory/hosts.ts';
+import { planOf } from '../../project/plan.ts';
+import { loadPlaybook } from '../../project/playbook.ts';
+import { prepareRun } from '../../project/read-conventions.ts';
 import { stepName } from '../../runner/interpreter/variables/step-name.ts';
-import { readInputsFor } from '../former-inputs.ts';
-import { exit, type Io } from '../io.ts';
-import { loadInventory } from '../load/hosts.ts';
-import { loadPlaybook } from '../load/playbook.ts';
-import { prepareRun } from '../load/read-conventions.ts';
 import { type ListedPlay, type ListedTask, renderListing } from '../output/listing.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
-import { playbookPath } from '../playbook-paths.ts';
-import { printDiagnostics } from '../print-diagnostics.ts';
-import { planOf } from './run.ts';
 
 /** A play to list; `hosts` is absent if they are not known. */
 interface Chosen {

@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { exit, type Io } from '../io.ts';
-import { packageVersion } from '../package.ts';
-import { documentedCommands, environmentVariables, exitCodes, parametersOf } from '../reference/command-reference.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { packageVersion } from '../../io/package.ts';
+import { documentedCommands, environmentVariables, exitCodes, parametersOf } from '../help/command-reference.ts';
 
 const FILES = [
   ['~/.local/state/quorate', 'The journals of past runs; QUORATE_STATE_DIR names another folder.'],

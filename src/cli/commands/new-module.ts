@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import type { Io } from '../../io/io.ts';
 import { modules } from '../../modules/index.ts';
-import type { Io } from '../io.ts';
-import { refuse, writeNew } from '../reference/new-files.ts';
+import { refuse, writeNew } from '../new-files.ts';
 
 /** Implements `quorate new module`: creates a working module and its cases. Never overwrites a file. */
 export async function newModule(io: Io, name: string, folder: string): Promise<number> {

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { shellCommand } from '../../core/manual-steps.ts';
-import type { Io } from '../io.ts';
-import { findCmsh } from '../load/hosts.ts';
-import { kindOfLocal } from '../load/local-file.ts';
-import { shippedNames } from '../playbook-paths.ts';
-import { refuse, schemaLine, writeNew } from '../reference/new-files.ts';
+import type { Io } from '../../io/io.ts';
+import { shippedNames } from '../../io/playbook-paths.ts';
+import { findCmsh } from '../../project/inventory/hosts.ts';
+import { kindOfLocal } from '../../project/local-file.ts';
+import { refuse, schemaLine, writeNew } from '../new-files.ts';
 
 const INVENTORY = 'hosts.yml';
 

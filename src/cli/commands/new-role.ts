@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { Io } from '../io.ts';
-import { refuse, schemaLine, writeNew } from '../reference/new-files.ts';
+import type { Io } from '../../io/io.ts';
+import { refuse, schemaLine, writeNew } from '../new-files.ts';
 
 /**
  * Implements `quorate new role`: creates tasks, handlers, defaults and argument specs that pass lint. Never overwrites

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { commandLine } from '../command-line.ts';
-import { journalOf } from '../history/recorded-runs.ts';
-import { isLocked, trustedStateDirectory } from '../history/state.ts';
-import { exit, type Io } from '../io.ts';
-import { replaceFile } from '../replace-file.ts';
+import { journalOf } from '../../history/recorded-runs.ts';
+import { isLocked, trustedStateDirectory } from '../../history/state.ts';
+import { commandLine } from '../../io/command-line.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { replaceFile } from '../../io/replace-file.ts';
 import { htmlReport } from '../report/html.ts';
 import { markdownReport } from '../report/markdown.ts';
 import { reportOf } from '../report/report.ts';

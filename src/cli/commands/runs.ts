@@ -2,13 +2,13 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withBothNames } from '../../compatibility/both-names.ts';
 import { jsonFields } from '../../compatibility/former-names.ts';
-import { journalOf, listRecordedRuns, type RecordedRunSummary } from '../history/recorded-runs.ts';
-import { isLocked, trustedStateDirectory } from '../history/state.ts';
-import { exit, type Io, wantsColour } from '../io.ts';
-import { tellIfPassive } from '../load/passive-head.ts';
+import { countOf } from '../../core/units/count-of.ts';
+import { journalOf, listRecordedRuns, type RecordedRunSummary } from '../../history/recorded-runs.ts';
+import { isLocked, trustedStateDirectory } from '../../history/state.ts';
+import { exit, type Io, wantsColour } from '../../io/io.ts';
+import { tellIfPassive } from '../../project/inventory/passive-head.ts';
 import { historyOf } from '../output/history.ts';
 import { renderHistory, renderRuns } from '../output/runs.ts';
-import { countOf } from '../output/text/format.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 

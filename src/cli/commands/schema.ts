@@ -1,14 +1,14 @@
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Module } from '../../core/module.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { printDiagnostics } from '../../io/print-diagnostics.ts';
 import { didYouMean } from '../../language/hints/did-you-mean.ts';
 import { modules } from '../../modules/index.ts';
-import { exit, type Io } from '../io.ts';
-import { libraryModulesOf } from '../load/ansible-modules.ts';
-import { findModules, missingFolders } from '../load/own-modules.ts';
-import { printDiagnostics } from '../print-diagnostics.ts';
-import { schemaText } from '../reference/schema-text.ts';
-import { isSchemaName, publishedSchema, schemas } from '../reference/schemas.ts';
+import { libraryModulesOf } from '../../project/ansible/modules.ts';
+import { findModules, missingFolders } from '../../project/own-modules.ts';
+import { schemaText } from '../../reference/schema-text.ts';
+import { isSchemaName, publishedSchema, schemas } from '../../reference/schemas.ts';
 
 /**
  * Implements `quorate schema [NAME]`: prints a JSON Schema that includes the custom modules in modules/ and in

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
 import { Failure } from '../../core/failure.ts';
+import { trustedStateDirectory, withStateDirectory } from '../../history/state.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { packageVersion } from '../../io/package.ts';
+import { findCmsh } from '../../project/inventory/hosts.ts';
 import { makeFolder } from '../../runner/journal/make-folder.ts';
-import { trustedStateDirectory, withStateDirectory } from '../history/state.ts';
-import { exit, type Io } from '../io.ts';
-import { findCmsh } from '../load/hosts.ts';
-import { packageVersion } from '../package.ts';
 
 /** The file in a release that lists the SHA-256 of all its other files, in the format of `sha256sum`. */
 const SUMS = 'SHA256SUMS';

@@ -5,16 +5,17 @@ import type { Probe } from '../../core/host.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { readLineage } from '../../facts/snapshots/lineage.ts';
 import { snapshotsOn, whyChecksumFailsOn } from '../../facts/snapshots/on-hosts.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { printDiagnostics, printFailure } from '../../io/print-diagnostics.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { exit, type Io } from '../io.ts';
-import { withLogin } from '../load/read-conventions.ts';
+import { withLogin } from '../../project/read-conventions.ts';
+import { loadSite, type Wanted, withProbe } from '../../project/site.ts';
+import { runsAboutSnapshots, usualFolders } from '../../snapshots/folders.ts';
+import { type ListedSnapshot, listSnapshots, recordedChecks } from '../../snapshots/listing.ts';
+import { scheduledCopies } from '../../snapshots/offsite.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
-import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
-import { runsAboutSnapshots, usualFolders } from '../snapshots/folders.ts';
-import { type ListedSnapshot, listSnapshots, recordedChecks } from '../snapshots/listing.ts';
-import { listRemote, scheduledCopies } from '../snapshots/offsite.ts';
-import { renderCopies, renderSnapshots, styleFor } from '../snapshots/render.ts';
-import { loadSite, type Wanted, withProbe } from '../status/site.ts';
+import { listRemote } from '../snapshots/list-remote.ts';
+import { renderCopies, renderSnapshots, styleFor } from '../snapshots/render-listing.ts';
 
 export interface SnapshotsOptions extends Wanted {
   readonly directory?: string;

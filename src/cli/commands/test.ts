@@ -1,16 +1,16 @@
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { visibleLine, visibleText } from '../../core/visible.ts';
+import { exit, type Io } from '../../io/io.ts';
+import { printDiagnostics } from '../../io/print-diagnostics.ts';
+import { writeReport } from '../../io/replace-file.ts';
 import { LabProblem } from '../../lab/problem.ts';
 import { casesOf, type TestCase } from '../../playbook-tests/cases.ts';
-import { exit, type Io } from '../io.ts';
-import { withVault } from '../load/vault.ts';
-import { printDiagnostics } from '../print-diagnostics.ts';
-import { writeReport } from '../replace-file.ts';
-import { type FoundTests, findTests, Misuse } from '../test/find-tests.ts';
-import { readTestFile } from '../test/read-tests.ts';
-import { resultsAsJunit, resultText, summaryText, type TestResult } from '../test/results.ts';
-import { type CaseOptions, isSelected, runCase } from '../test/run-case.ts';
+import { withVault } from '../../project/inputs/vault.ts';
+import { readTestFile } from '../../project/read-tests.ts';
+import { type FoundTests, findTests, Misuse } from '../../test-driver/find-tests.ts';
+import { resultsAsJunit, resultText, summaryText, type TestResult } from '../../test-driver/results.ts';
+import { type CaseOptions, isSelected, runCase } from '../../test-driver/run-case.ts';
 
 export interface TestCommandOptions extends CaseOptions {
   readonly name?: string | undefined;
@@ -97,7 +97,7 @@ async function runAll(
     show(await runCase(io, file, testCase, options, stop));
   }
   if (!isSelective && found.cases.size + found.modules.size > 0) {
-    const { runModuleCases } = await import('../test/module-cases.ts');
+    const { runModuleCases } = await import('../../test-driver/module-cases.ts');
     for await (const result of runModuleCases(io, found, stop)) {
       beginFile(result.file);
       show(result);
@@ -107,7 +107,7 @@ async function runAll(
   if (options.lab && cases.some(({ testCase }) => testCase.test.repeat))
     io.err.write('note: `repeat` counts only in memory, so each test ran once\n');
   if (found.ofModules.length > 0 && !isSelective) {
-    const { runModuleTests } = await import('../test/module-tests.ts');
+    const { runModuleTests } = await import('../../test-driver/module-tests.ts');
     results.push(await runModuleTests(io, found.ofModules, out, stop));
     if (stop.aborted) throw new Cancelled('the tests were interrupted');
   }

@@ -1,13 +1,13 @@
 import { Cancelled } from '../../core/failure.ts';
 import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
+import { earlierRuns } from '../../history/recorded-runs.ts';
+import { trustedStateDirectory } from '../../history/state.ts';
+import { askYesNo } from '../../io/ask-yes-no.ts';
+import { commandLine } from '../../io/command-line.ts';
+import { exit, type Io } from '../../io/io.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { undoableBlocks } from '../../runner/journal/undo-state.ts';
 import { findCompletingRun } from '../../runner/recovery/earlier-runs/repeated-run.ts';
-import { askYesNo } from '../ask-yes-no.ts';
-import { commandLine } from '../command-line.ts';
-import { earlierRuns } from '../history/recorded-runs.ts';
-import { trustedStateDirectory } from '../history/state.ts';
-import { exit, type Io } from '../io.ts';
 import { oneLine } from '../output/text/format.ts';
 import { continueRun, refuse } from './resume.ts';
 

@@ -1,5 +1,5 @@
+import { countOf } from '../../core/units/count-of.ts';
 import type { RunProgress } from './run-progress.ts';
-import { countOf } from './text/format.ts';
 
 /** Modules whose tasks are called commands in messages. */
 export const COMMANDS: ReadonlySet<string> = new Set(['command', 'shell', 'script', 'raw']);

@@ -1,8 +1,9 @@
 import type { MembershipView, QuorumStatus } from '../../core/guard.ts';
+import { countOf } from '../../core/units/count-of.ts';
 import { compareTexts } from '../../core/value.ts';
 import type { Layout } from './detail.ts';
 import { fittedTable, labelledRows } from './text/columns.ts';
-import { countOf, oneLine } from './text/format.ts';
+import { oneLine } from './text/format.ts';
 import { type Paint, unpainted } from './text/paint.ts';
 
 /**

@@ -8,6 +8,7 @@ import {
   type Where,
 } from '../../core/event.ts';
 import type { Change } from '../../core/module.ts';
+import { countOf } from '../../core/units/count-of.ts';
 import { type Detail, foldedInto, shownInputs } from './detail.ts';
 import { HostFolding } from './fold-hosts.ts';
 import { memberNames, quorumLine } from './membership.ts';
@@ -21,7 +22,6 @@ import { renderSummary } from './summary.ts';
 import {
   changeLine,
   conditionLine,
-  countOf,
   errorLines,
   formatDuration,
   hostOf,

@@ -1,4 +1,5 @@
 import { IDENTITY_ANNOUNCEMENT } from '../../core/event.ts';
+import { countOf } from '../../core/units/count-of.ts';
 import { type Detail, foldedInto, isChange, type Layout, needsAttention, shownInputs } from './detail.ts';
 import { quorumLine, renderMembers } from './membership.ts';
 import type { PlanReport } from './plan.ts';
@@ -9,7 +10,6 @@ import { simulationLines } from './simulation.ts';
 import { wrap } from './text/columns.ts';
 import {
   changeLine,
-  countOf,
   errorLines,
   oneLine,
   shownStatus,

@@ -1,6 +1,7 @@
 import type { RunEvent, Where } from '../../core/event.ts';
+import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
-import { countOf, oneLine, titleOf, titleWithItem } from './text/format.ts';
+import { oneLine, titleOf, titleWithItem } from './text/format.ts';
 import { MOST_LINES } from './text/host-ranges.ts';
 
 /** Summarizes the run that is resumed: completed, interrupted and failed tasks. */

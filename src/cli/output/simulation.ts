@@ -1,7 +1,8 @@
 import { unreachable, type Where } from '../../core/event.ts';
 import type { KillPoint, SimulationFinding, SimulationReport } from '../../core/simulation.ts';
+import { countOf } from '../../core/units/count-of.ts';
 import { wrap } from './text/columns.ts';
-import { countOf, oneLine, titleWithItem } from './text/format.ts';
+import { oneLine, titleWithItem } from './text/format.ts';
 import type { Paint } from './text/paint.ts';
 
 /**

@@ -1,5 +1,6 @@
 import type { HostTotals } from '../../core/event.ts';
 import type { MembershipView } from '../../core/guard.ts';
+import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
 import { describeChanges } from './changes.ts';
 import type { Layout } from './detail.ts';
@@ -7,7 +8,7 @@ import { leftFileRows } from './left-files.ts';
 import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
 import { fittedTable, labelledRows } from './text/columns.ts';
-import { countOf, formatDuration, statusWord } from './text/format.ts';
+import { formatDuration, statusWord } from './text/format.ts';
 import { MOST_LINES } from './text/host-ranges.ts';
 import { type Paint, type Style, unpainted } from './text/paint.ts';
 import { renderUnfinished, undoLines } from './unfinished-run.ts';

@@ -1,5 +1,6 @@
 import type { StampedEvent } from '../../core/event.ts';
-import { countOf, titleWithItem } from '../output/text/format.ts';
+import { countOf } from '../../core/units/count-of.ts';
+import { titleWithItem } from '../output/text/format.ts';
 
 /** A phase or a task, or a moment of the run if it has no duration. */
 export interface TimelineEntry {

@@ -1,7 +1,7 @@
 // Makes the status check behave as a Nagios plugin: it answers in time, and reports UNKNOWN if the plugin itself fails.
 import { Failure } from '../../core/failure.ts';
 import { within } from '../../core/limits/within.ts';
-import { exit, type Io } from '../io.ts';
+import { exit, type Io } from '../../io/io.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { nagiosResult } from './monitoring.ts';
 

@@ -15,8 +15,8 @@ import {
 } from '../../diagnosis/recording/recording.ts';
 import { type StatusReport, statusReport } from '../../diagnosis/report.ts';
 import type { ValueOrReason } from '../../etcd/model/answer.ts';
-import type { Io } from '../io.ts';
-import { packageVersion } from '../package.ts';
+import type { Io } from '../../io/io.ts';
+import { packageVersion } from '../../io/package.ts';
 import { renderStatus } from './status-report.ts';
 
 export interface Replay {

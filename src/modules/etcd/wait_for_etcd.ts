@@ -1,7 +1,7 @@
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { serviceParams, serviceResult, waitByHand, waitForService } from '../systemd/wait-for-service.ts';
+import { serviceParams, serviceResult, waitByHand, waitForService } from '../systemd_check/wait-for-service.ts';
 
 const { data_dir, db_size, timeout } = serviceParams.properties;
 

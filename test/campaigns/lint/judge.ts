@@ -1,7 +1,7 @@
 import { isScalar, parseAllDocuments } from 'yaml';
-import { renderDiagnostics } from '../../../src/cli/output/text/diagnostics.ts';
 import { type Diagnostic, hasErrors } from '../../../src/core/diagnostic.ts';
 import { positionOf } from '../../../src/core/source.ts';
+import { renderDiagnostics } from '../../../src/io/render-diagnostics.ts';
 import type { Input } from './input.ts';
 
 /** Gives the findings in an input. */

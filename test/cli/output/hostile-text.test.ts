@@ -9,7 +9,6 @@ import { manualTasksOf, planView } from '../../../src/cli/output/plan.ts';
 import { renderPlan } from '../../../src/cli/output/plan-text.ts';
 import { renderHistory, renderRuns } from '../../../src/cli/output/runs.ts';
 import { terminalView } from '../../../src/cli/output/terminal/terminal.ts';
-import { renderDiagnostics } from '../../../src/cli/output/text/diagnostics.ts';
 import { patchLines } from '../../../src/cli/output/text/patch.ts';
 import { withVisibleEvents, withVisibleText } from '../../../src/cli/output/text/visible-events.ts';
 import { safeTerminal } from '../../../src/cli/safe-terminal.ts';
@@ -17,6 +16,7 @@ import { renderStatus, statusReport } from '../../../src/cli/status/status-repor
 import type { Diagnostic } from '../../../src/core/diagnostic.ts';
 import type { StampedEvent, View } from '../../../src/core/event.ts';
 import { visibleLine, visibleText } from '../../../src/core/visible.ts';
+import { renderDiagnostics } from '../../../src/io/render-diagnostics.ts';
 import { asGithub } from '../../../src/lint/formats/github.ts';
 import { asGitlab } from '../../../src/lint/formats/gitlab.ts';
 import { asJson } from '../../../src/lint/formats/json.ts';

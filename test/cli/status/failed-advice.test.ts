@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { failedRunIn } from '../../../src/cli/status/failed-run.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import type { Json } from '../../../src/core/value.ts';
 import { repeats } from '../../../src/diagnosis/failed-advice.ts';
+import { failedRunIn } from '../../../src/history/failed-run.ts';
 import type { About } from '../../../src/runner/journal/format.ts';
 import { goodRun, stamped } from '../../support/run-events.ts';
 

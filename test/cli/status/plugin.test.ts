@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Io } from '../../../src/cli/io.ts';
 import { runAsPlugin } from '../../../src/cli/status/plugin.ts';
 import { Failure } from '../../../src/core/failure.ts';
+import type { Io } from '../../../src/io/io.ts';
 
 /** Its clock lets a wait end only when the test says so. */
 function plugin(check: Parameters<typeof runAsPlugin>[2], limitS?: number) {

@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
-import { publishedSchema } from '../../../src/cli/reference/schemas.ts';
 import { nagiosReport, prometheusText } from '../../../src/cli/status/monitoring.ts';
 import { renderStatus, statusReport } from '../../../src/cli/status/status-report.ts';
 import { withFormerStatusFields } from '../../../src/compatibility/status.ts';
 import { bcmCluster } from '../../../src/platforms/bcm/cluster.ts';
+import { publishedSchema } from '../../../src/reference/schemas.ts';
 import { scheduled } from '../../diagnosis/cases.ts';
 import {
   after,

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { READ_SETTINGS } from '../../../src/host/scripts/read-settings.ts';
-import { stopForGood } from '../../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../../src/memory-cluster/events.ts';
+import { stopForGood } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 
 const READ_TIMEOUT_MS = 3000;

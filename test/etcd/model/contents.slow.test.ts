@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { unlessInUse } from '../../../src/cli/inspect/in-use.ts';
 import { readContents } from '../../../src/etcd/model/contents/contents.ts';
 import { keyText, objectPlaceOf } from '../../../src/etcd/model/contents/key-names.ts';
 import { KeyTable } from '../../../src/etcd/model/contents/key-table.ts';
@@ -13,6 +12,7 @@ import { scanBucket } from '../../../src/etcd/model/contents/scan.ts';
 import { openBolt } from '../../../src/etcd/model/database/bolt.ts';
 import { pagesOf } from '../../../src/memory-cluster/commands/bolt.ts';
 import { EMPTY_DATABASE } from '../../../src/memory-cluster/database.ts';
+import { unlessInUse } from '../../../src/snapshots/inspect/in-use.ts';
 import { exhaustive } from '../../support/full.ts';
 
 /** A database of etcd 3.5 with a tree of three levels, overflow pages, history and deletions. */

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { readBcmInventory } from '../../../src/cli/load/bcm-inventory.ts';
 import { initialState } from '../../../src/lab/standin/state.ts';
 import { runCmsh } from '../../../src/memory-cluster/commands/cmsh.ts';
 import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
@@ -8,6 +7,7 @@ import { describeOverlays } from '../../../src/platforms/bcm/describe.ts';
 import { deviceQuestions, hostQuestions } from '../../../src/platforms/bcm/devices.ts';
 import { problemIn } from '../../../src/platforms/bcm/output.ts';
 import { roleHint } from '../../../src/platforms/bcm/roles/role-hint.ts';
+import { readBcmInventory } from '../../../src/project/inventory/bcm-inventory.ts';
 import { cmshHost } from '../../support/cmsh-host.ts';
 
 const MEMBERS = ['node1', 'node2', 'node3'];

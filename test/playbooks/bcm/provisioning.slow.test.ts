@@ -8,8 +8,8 @@ import { saveSnapshot } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { expireCertificateSoon } from '../../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { copiesIn, destroyedWrites, servingClusters } from '../../../src/memory-cluster/whereabouts.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { copiesIn, destroyedWrites, servingClusters } from '../../support/whereabouts.ts';
 import { said } from '../maintenance/watch.ts';
 import { exclude, reboot, refusalsIn, warningsOf } from './site.ts';
 

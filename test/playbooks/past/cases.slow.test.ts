@@ -1,14 +1,15 @@
 // Pasts that once led to harm, each with the outcome that its administrator expects.
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
-import { addLearner, addVoter, leadingServer, peerUrlOf, removeNode } from '../../../src/memory-cluster/by-hand.ts';
+import { leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { addMember } from '../../../src/memory-cluster/membership.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { acceptOn, forgetCluster, lookOn, statusOn } from '../../../src/memory-cluster/status.ts';
-import { destroyedWrites } from '../../../src/memory-cluster/whereabouts.ts';
+import { addLearner, addVoter, removeNode } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { destroyedWrites } from '../../support/whereabouts.ts';
 import { said } from '../maintenance/watch.ts';
 import { SINGLE_SLIPS, stageSlips } from './trials.ts';
 import { SETTLE_S } from './witness.ts';

@@ -1,9 +1,9 @@
 // Where each node has its own settings, a node that was set up by hand or long ago may lack the members' limits.
 
 import { describe, expect, test } from 'vitest';
-import { addLearner, addVoter, removeNode } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
+import { addLearner, addVoter, removeNode } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { said } from '../maintenance/watch.ts';
 

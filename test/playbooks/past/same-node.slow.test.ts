@@ -2,11 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
-import { addVoter, announceLearner } from '../../../src/memory-cluster/by-hand.ts';
+import { announceLearner } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { announce, misplace } from '../../../src/stage/by-hand.ts';
+import { addVoter } from '../../support/changes-by-hand.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { said } from '../maintenance/watch.ts';
 import { stageSlips, trialCalled } from './trials.ts';

@@ -5,9 +5,9 @@ import { effectiveRoles } from '../../../src/lab/standin/cmdaemon/effective-role
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { Data } from '../../../src/memory-cluster/database.ts';
 import { majorityOf, type Server, votersOf } from '../../../src/memory-cluster/etcd.ts';
-import { copiesIn, copiesOfKey } from '../../../src/memory-cluster/whereabouts.ts';
 import { flawsOfPlans } from '../../diagnosis/plan-rules.ts';
 import type { Step } from '../../identity/operator.ts';
+import { copiesIn, copiesOfKey } from '../../support/whereabouts.ts';
 import type { Intention } from './slips.ts';
 
 /** Longer than BCM takes to issue a certificate and start a member. */

@@ -1,7 +1,7 @@
 // A confirmation and an --allow cover the state for which they were given.
 import { expect, test } from 'vitest';
-import { addLearner } from '../../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { addLearner } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { brings, guardOf, remove, runSteps, task } from '../../support/world.ts';
 

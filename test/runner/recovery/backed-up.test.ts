@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { earlierRuns } from '../../../src/cli/history/recorded-runs.ts';
 import type { RunResult } from '../../../src/core/event.ts';
+import { earlierRuns } from '../../../src/history/recorded-runs.ts';
 import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
 import { stoppedForBackup } from '../../../src/runner/recovery/earlier-runs/backed-up.ts';
 

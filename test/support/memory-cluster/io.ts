@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import type { Io } from '../../../src/cli/io.ts';
 import type { Clock } from '../../../src/core/host.ts';
+import type { Io } from '../../../src/io/io.ts';
 
 const projectRoot = fileURLToPath(new URL('../../..', import.meta.url));
 const { signal: never } = new AbortController();

@@ -1,7 +1,18 @@
 // Runs playbooks on the in-memory cluster as `quorate run` and `quorate resume` do, with the real engine, modules and guard.
 
-import type { Io } from '../../../src/cli/io.ts';
-import { readOptions } from '../../../src/cli/load/playbook.ts';
+import { hasErrors } from '../../../src/core/diagnostic.ts';
+import type { Inventory } from '../../../src/core/inventory.ts';
+import type { Plan } from '../../../src/core/plan.ts';
+import type { Json } from '../../../src/core/value.ts';
+import type { Io } from '../../../src/io/io.ts';
+import { analyzePlaybook } from '../../../src/language/analysis/analyze-playbook.ts';
+import { resolve } from '../../../src/language/plan/resolve.ts';
+import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { RunProcess } from '../../../src/memory-cluster/process.ts';
+import { readOptions } from '../../../src/project/playbook.ts';
+import type { RunDeps } from '../../../src/runner/run-deps.ts';
+import { memoryStage } from '../../../src/stage/memory-stage.ts';
+import type { Stage } from '../../../src/stage/stage.ts';
 import {
   type BegunRun,
   beginRun,
@@ -9,18 +20,7 @@ import {
   type MemoryRun,
   type ProcessOptions,
   runProcess,
-} from '../../../src/cli/test/memory-run.ts';
-import { hasErrors } from '../../../src/core/diagnostic.ts';
-import type { Inventory } from '../../../src/core/inventory.ts';
-import type { Plan } from '../../../src/core/plan.ts';
-import type { Json } from '../../../src/core/value.ts';
-import { analyzePlaybook } from '../../../src/language/analysis/analyze-playbook.ts';
-import { resolve } from '../../../src/language/plan/resolve.ts';
-import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { RunProcess } from '../../../src/memory-cluster/process.ts';
-import type { RunDeps } from '../../../src/runner/run-deps.ts';
-import { memoryStage } from '../../../src/stage/memory-stage.ts';
-import type { Stage } from '../../../src/stage/stage.ts';
+} from '../../../src/test-driver/memory-run.ts';
 import { ioOf } from './io.ts';
 
 export type { MemoryRun, ProcessOptions };

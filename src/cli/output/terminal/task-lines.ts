@@ -1,10 +1,10 @@
 import type { Change } from '../../../core/module.ts';
+import { countOf } from '../../../core/units/count-of.ts';
 import { hostRanges } from '../../../core/units/node-ranges.ts';
 import { cut, pad, width, wrap } from '../text/columns.ts';
 import {
   changeLine,
   conditionLine,
-  countOf,
   durationColumn,
   elapsed,
   errorLines,

@@ -1,12 +1,13 @@
 import { IDENTITY_ANNOUNCEMENT, type StampedEvent, unreachable, type View } from '../../../core/event.ts';
 import type { Clock } from '../../../core/host.ts';
+import { countOf } from '../../../core/units/count-of.ts';
 import { type Detail, shownInputs } from '../detail.ts';
 import { renderMembers } from '../membership.ts';
 import { renderPlannedChanges } from '../planned-changes.ts';
 import { decisionText, recheckText, resumedLines, undoText } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
 import { renderSummary } from '../summary.ts';
-import { changeLine, countOf, formatDuration, isQuestion, oneLine } from '../text/format.ts';
+import { changeLine, formatDuration, isQuestion, oneLine } from '../text/format.ts';
 import { hostList } from '../text/host-ranges.ts';
 import { painter } from '../text/paint.ts';
 import { showDryRun } from './dry-run.ts';

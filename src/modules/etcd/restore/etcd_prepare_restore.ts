@@ -1,6 +1,6 @@
 import { converge } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
-import { list } from '../../files/rsync_dir-compare.ts';
+import { list } from '../../common/directory-listing.ts';
 import { buildData, checkSource, isPrepared, markPrepared, type RestoreSource } from './build-data.ts';
 import { lintNewMember, newIdentity, newMemberParams } from './new-member.ts';
 import { TEMPORARY } from './restore-target.ts';

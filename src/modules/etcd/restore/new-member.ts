@@ -10,8 +10,8 @@ import { BUMP_VERSIONS } from '../../../etcd/client/snapshot/restore-tool.ts';
 import { initialIds, initialMember } from '../../../etcd/model/initial-ids.ts';
 import { type DataOwner, lastSegment, ownerOfWal, readWal } from '../../../etcd/model/wal.ts';
 import { readBytes } from '../../../host/read-bytes.ts';
+import { type Listing, segmentOf } from '../../common/directory-listing.ts';
 import { PATH, pathRefusal, plainPath } from '../../common/paths.ts';
-import { type Listing, segmentOf } from '../../files/rsync_dir-compare.ts';
 
 export const newMemberParams = Type.Object(
   {

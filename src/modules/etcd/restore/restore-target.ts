@@ -1,8 +1,8 @@
 // The directories into which a snapshot is restored.
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
+import { type Listing, list } from '../../common/directory-listing.ts';
 import { pathRefusal } from '../../common/paths.ts';
-import { type Listing, list } from '../../files/rsync_dir-compare.ts';
 
 /**
  * The temporary directory for restored data. It is inside the data directory, so that its contents can be renamed into

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { renderDiagnostics } from '../../../../src/cli/output/text/diagnostics.ts';
 import type { Diagnostic } from '../../../../src/core/diagnostic.ts';
+import { renderDiagnostics } from '../../../../src/io/render-diagnostics.ts';
 
 const source = { name: 'a.yml', text: 'one\r\n\ttwo: three\nfour\nfive\nsix\n  seven\n' };
 const at = (start: number, end: number) => ({ source, start, end });

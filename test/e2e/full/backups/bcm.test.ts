@@ -1,7 +1,7 @@
 // Backups that are proven: the manual's example for copies off the site, its way back, and what can go wrong on the way.
 
 import { beforeAll, expect, test } from 'vitest';
-import type { ListedSnapshot } from '../../../../src/cli/snapshots/listing.ts';
+import type { ListedSnapshot } from '../../../../src/snapshots/listing.ts';
 import { withChain } from '../../../support/chain.ts';
 import { describeOnLab, succeeded, withEtcdctl } from '../../../support/lab.ts';
 import { written } from '../../../support/manual.ts';

@@ -1,7 +1,7 @@
 // Without a head node, the host of each member takes the scheduled snapshots.
 
 import { expect, test } from 'vitest';
-import type { Inspection } from '../../../../src/cli/inspect/render.ts';
+import type { Inspection } from '../../../../src/cli/snapshots/render-contents.ts';
 import { etcdctl, saveSnapshot, untilServing } from '../../../../src/stage/by-hand.ts';
 import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { nodesUpTo } from '../../../../src/stage/stage.ts';

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
-import type { Inspection } from '../../../../src/cli/inspect/render.ts';
+import type { Inspection } from '../../../../src/cli/snapshots/render-contents.ts';
 import { MANIFEST } from '../../../../src/host/scripts/find-api-server.ts';
 import { withChain } from '../../../support/chain.ts';
 import { describeWithKubernetes } from '../../../support/kubeadm-lab.ts';

@@ -1,0 +1,63 @@
+import { basename, dirname } from 'node:path/posix';
+import { formatBytes } from '../../core/units/bytes.ts';
+import { ageOf } from '../../diagnosis/words.ts';
+import type { OffsiteCopy } from '../../etcd/client/offsite/copies.ts';
+import { type Io, wantsColour } from '../../io/io.ts';
+import type { ListedSnapshot } from '../../snapshots/listing.ts';
+import { fitLines, fittedTable } from '../output/text/columns.ts';
+import { type Paint, painter } from '../output/text/paint.ts';
+
+interface Style {
+  readonly paint: Paint;
+  readonly columns: number;
+  readonly nowMs: number;
+}
+
+export const styleFor = ({ out, env, clock }: Io): Style => ({
+  paint: painter(wantsColour(out, env)),
+  columns: out.isTTY ? out.columns || 80 : Number.POSITIVE_INFINITY,
+  nowMs: clock.now(),
+});
+
+/** Renders a table of off-site copies. Ends with a newline. */
+export function renderCopies(copies: readonly OffsiteCopy[], { paint, columns, nowMs }: Style): string {
+  const head = ['OFF THE SITE', 'REVISION', 'AGE', 'SIZE', 'CONTENTS'].map(title => paint('dim', title));
+  const rows = copies.map(({ path, revision, takenMs, sizeBytes, hasKubernetesFiles }) => {
+    const contents = hasKubernetesFiles ? 'snapshot, files' : 'snapshot';
+    const figures = [String(revision ?? '-'), ageOf(nowMs - takenMs), formatBytes(sizeBytes)];
+    return [path, ...figures, revision === null ? paint('yellow', 'no side file') : contents];
+  });
+  return `${fittedTable([head, ...rows], { columns, right: [1, 2, 3], optional: [3, 2] }).join('\n')}\n`;
+}
+
+/** Renders a table of snapshots for each cluster and directory. Ends with a newline. */
+export function renderSnapshots(snapshots: readonly ListedSnapshot[], style: Style): string {
+  const { paint, columns, nowMs } = style;
+  const head = ['NAME', 'REVISION', 'AGE', 'SIZE', 'ON', 'LAST CHECK'].map(title => paint('dim', title));
+  const sections = [...Map.groupBy(snapshots, headingOf)].map(([heading, group]) => {
+    const rows = group.map(snapshot => [
+      basename(snapshot.path),
+      snapshot.revision === 0 && snapshot.damage !== null ? '-' : String(snapshot.revision),
+      ageOf(nowMs - snapshot.takenMs),
+      formatBytes(snapshot.sizeBytes),
+      snapshot.hosts.length > 1 ? `${snapshot.hosts.length} hosts` : snapshot.hosts.join(),
+      checkText(snapshot, style),
+    ]);
+    const damages = group.flatMap(({ path, damage }) => (damage === null ? [] : [`${basename(path)}: ${damage}`]));
+    const table = fittedTable([head, ...rows], { columns, right: [1, 2, 3], optional: [3, 2] });
+    return [paint('bold', heading), ...table, ...damages.map(line => paint('red', line))].join('\n');
+  });
+  return `${fitLines(sections.join('\n\n'), columns)}\n`;
+}
+
+function headingOf({ cluster, isOfFormerMembers, path }: ListedSnapshot): string {
+  return `${cluster ?? 'unknown cluster'}${isOfFormerMembers ? ', with former members' : ''}: ${dirname(path)}`;
+}
+
+function checkText({ lastCheck, damage }: ListedSnapshot, { paint, nowMs }: Style): string {
+  if (damage !== null) return paint('red', 'damaged');
+  if (!lastCheck) return paint('yellow', 'none');
+  const { kind, atMs, passed } = lastCheck;
+  const age = ageOf(nowMs - atMs);
+  return passed ? `${kind}, ${age}` : paint('red', `${kind} failed, ${age}`);
+}

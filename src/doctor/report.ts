@@ -1,0 +1,79 @@
+import { Cancelled } from '../core/failure.ts';
+import { countOf } from '../core/units/count-of.ts';
+import { type Assumption, checkOrExplain, type ExaminedSite } from './assumption.ts';
+import { aboutCmsh } from './cmsh.ts';
+import { aboutEtcd } from './etcd.ts';
+import { aboutKubernetes } from './kubernetes.ts';
+import { aboutNodes } from './nodes.ts';
+import { aboutPrograms } from './programs.ts';
+import { aboutProvisioning, aboutSettings } from './provisioning.ts';
+import { type CheckedAssumption, verdictOn } from './verdict.ts';
+
+export type Chapter = readonly [title: string, assumptions: readonly Assumption[]];
+
+/** The chapters that only read. */
+export const CHAPTERS: readonly Chapter[] = [
+  ['cmsh', aboutCmsh],
+  ['etcd', [...aboutEtcd, ...aboutSettings]],
+  ['The nodes of the members', aboutNodes],
+  ['The programs on those nodes', aboutPrograms],
+  ['Provisioning', aboutProvisioning],
+  ['Kubernetes', aboutKubernetes],
+];
+
+/** Responses are truncated to this many lines, which is enough to show their format. The transcript has all. */
+const MOST_LINES = 12;
+
+export interface Report {
+  readonly text: string;
+  /** The number of assumptions that do not hold at this site. */
+  readonly unexpected: number;
+}
+
+/**
+ * Checks the assumptions one at a time, to keep the load on the site low. `heading` holds lines that describe the site.
+ */
+export async function examineSite(
+  site: ExaminedSite,
+  heading: readonly string[],
+  chapters: readonly Chapter[],
+): Promise<Report> {
+  const lines = [...heading];
+  const counts = { expected: 0, unexpected: 0, untold: 0 };
+  const checked: CheckedAssumption[] = [];
+  for (const [title, assumptions] of chapters) {
+    lines.push('', title);
+    for (const assumption of assumptions) {
+      if (site.head.signal.aborted) throw new Cancelled('doctor was interrupted');
+      const answer = await checkOrExplain(site, () => assumption.check(site));
+      checked.push({ ...assumption, ...answer });
+      const knownVerdict = answer.asExpected ? ('expected' as const) : ('unexpected' as const);
+      const verdict = answer.asExpected === undefined ? 'untold' : knownVerdict;
+      counts[verdict] += 1;
+      lines.push(`${SIGNS[verdict]} ${assumption.text} (${assumption.source})`, ...quoted(answer.said));
+    }
+  }
+  const { expected, unexpected, untold } = counts;
+  const summary = [
+    `${expected} as expected`,
+    `${unexpected} not as expected`,
+    ...(untold > 0 ? [`${untold} can't be told here`] : []),
+  ];
+  lines.push('', `${countOf(expected + unexpected + untold, 'assumption')}: ${summary.join(', ')}`);
+  lines.push('', ...verdictOn(checked));
+  return { text: `${lines.join('\n')}\n`, unexpected };
+}
+
+const SIGNS = { expected: '✔', unexpected: '✖', untold: '?' } as const;
+
+function quoted(said: string): readonly string[] {
+  const lines = said.split('\n').filter(line => line.trim() !== '');
+  const more = lines.length - MOST_LINES;
+  return [...lines.slice(0, MOST_LINES), ...(more > 0 ? [`… ${countOf(more, 'more line')}`] : [])].map(
+    line => `    ${line}`,
+  );
+}
+
+/** Applies `disguise` to what the site has answered. The other lines of a report are quorate's own. */
+export const disguisedAnswers = (text: string, disguise: (text: string) => string): string =>
+  text.replace(/(?:^ {4}.*\n)+/gm, answer => `${disguise(answer.slice(0, -1))}\n`);

@@ -1,0 +1,320 @@
+import { Failure } from '../../core/failure.ts';
+import type { ClusterAccess, Risk } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import type { Change, NotSeen } from '../../core/module.ts';
+import { converge } from '../../core/module.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { bcmCluster } from '../../platforms/bcm/cluster.ts';
+import type { Device } from '../../platforms/bcm/devices.ts';
+import { assumedOverlays, type Overlay, sameName, wantedOverlay } from '../../platforms/bcm/overlay.ts';
+import { changeCommands, differences, type OverlayStep, overlayText } from '../../platforms/bcm/overlay-change.ts';
+import { readOverlay } from '../../platforms/bcm/read-overlay.ts';
+import {
+  afterUnassignments,
+  hasDeviceRole,
+  unassignCommands,
+  unassignment,
+} from '../../platforms/bcm/roles/device-role.ts';
+import { alongside, change, readDevices, readEffectiveRoles, Unreadable } from '../../platforms/bcm/session.ts';
+import {
+  contradictions,
+  type DesiredOverlay,
+  desiredOverlaySchema,
+  isFulfilledByAbsence,
+  isReadOnly,
+} from './desired.ts';
+import { type Effects, effectRisks, effectsOf, type KnownOverlays, type NodeRoles } from './effects.ts';
+
+const params = Type.Object(
+  {
+    overlays: Type.Array(desiredOverlaySchema, {
+      minItems: 1,
+      description: 'The overlays to configure. All changes are made in one commit.',
+    }),
+    unassign_from: Type.Optional(
+      Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$' }), {
+        description:
+          'Nodes that must not have the etcd role on their own device, where it overrides the overlays. It is unassigned after the overlays are committed.',
+      }),
+    ),
+    etcd_role: Type.String({
+      default: 'Etcd::Host',
+      pattern: '^[A-Za-z0-9_.:-]+$',
+      description: 'The role that runs etcd on a node; upper and lower case are equal.',
+    }),
+    cmsh: Type.String({ default: 'cmsh', pattern: '(^|/)cmsh$', description: 'The path of cmsh.' }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  overlays: Type.Array(
+    Type.Object({
+      name: Type.String(),
+      exists: Type.Boolean(),
+      priority: Type.Optional(Type.Integer({ description: 'Missing if the overlay does not exist.' })),
+      all_head_nodes: Type.Boolean(),
+      nodes: Type.Array(Type.String()),
+      categories: Type.Array(Type.String()),
+      roles: Type.Array(
+        Type.Object({
+          name: Type.String(),
+          options: Type.Array(Type.String()),
+          etcd_cluster: Type.Optional(Type.String()),
+        }),
+        { description: 'The etcd role and the requested roles, as far as the overlay has them.' },
+      ),
+    }),
+    { description: 'The current overlays, in the requested order.' },
+  ),
+  started_nodes: Type.Array(Type.String(), { description: 'Nodes that gained the etcd role.' }),
+  stopped_nodes: Type.Array(Type.String(), { description: 'Nodes that lost the etcd role.' }),
+  restarted_nodes: Type.Array(Type.String(), {
+    description: 'Nodes on which BCM restarts etcd because of the change.',
+  }),
+  commands: Type.Array(Type.String(), { description: 'The cmsh commands that were run.' }),
+});
+
+type Params = Static<typeof params>;
+type Result = Static<typeof returns>;
+
+/** The state that `observe` passes to `apply`. */
+interface State {
+  readonly commands: readonly string[];
+  readonly risks: readonly Risk[];
+  readonly effects: Effects;
+  /** The devices before the commit. A change of overlays leaves them as they are. */
+  readonly devices?: readonly Device[];
+}
+
+export const cmshOverlay = converge<typeof params, typeof returns, State>({
+  name: 'cmsh_overlay',
+  summary: "Configures BCM's configuration overlays, and the options of their roles, through cmsh.",
+  description: [
+    'Runs on the active head node. Settings that are omitted stay unchanged. All changes are made in **one** commit, so that a node that moves',
+    'between overlays is restarted only once (section 6.5 of the article). The result is verified with a new cmsh process, because exit statuses and',
+    'messages of cmsh are not reliable.',
+    '',
+    'BCM applies a commit some time later. This module does not wait for the services: use `systemd_check` and `etcd_health`. The guards expect',
+    'these effects, which the transcripts in the article show:',
+    '- When a node gains the etcd role, BCM restarts etcd on **all other nodes with the role, at the same moment** (6.3).',
+    '- When a node loses the role, BCM stops its etcd (5.1).',
+    '- When the role of a node comes from another overlay or has other options, BCM restarts only its etcd (6.5).',
+    '',
+    'A missing overlay is created by cloning another one. The clone keeps the priority and roles, but has no nodes, categories or head nodes, so it',
+    'applies only where you say. The task fails for nodes that BCM does not know, and for nodes whose role would still come from a source with a',
+    'higher priority.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    {
+      title: 'Start node003 as a learner (6.3)',
+      yaml: [
+        '- etcd_site:',
+        '  register: site',
+        '- cmsh_overlay:',
+        '    overlays:',
+        '      - name: kube-default-etcd-learners',
+        '        clone_from: kube-default-etcd',
+        '        priority: 510',
+        '        all_head_nodes: false',
+        '        categories: []',
+        '        nodes: [node003]',
+        '        roles:',
+        '          - name: etcd::host',
+        '            options: "{{ site.learner_options }}"',
+      ].join('\n'),
+    },
+    {
+      title: 'Move it to the default overlay (6.5)',
+      yaml: [
+        '- cmsh_overlay:',
+        '    overlays:',
+        '      - name: kube-default-etcd-learners',
+        '        nodes_absent: [node003]',
+        '      - name: kube-default-etcd',
+        '        nodes_present: [node003]',
+      ].join('\n'),
+    },
+    {
+      title: 'Read an overlay',
+      yaml: ['- cmsh_overlay:', '    overlays:', '      - name: kube-default-etcd', '  register: seen'].join('\n'),
+    },
+  ],
+  guarded: true,
+  lint: given => contradictions(given.overlays),
+  async observe(probe, given, applied) {
+    const contradiction = contradictions(given.overlays)[0];
+    if (contradiction !== undefined) {
+      throw new Failure('invalid-value', contradiction.message, hintOf(contradiction.hint));
+    }
+    try {
+      return await look(probe, given, applied);
+    } catch (error) {
+      if (error instanceof Unreadable) return { kind: 'unknown', why: error.message } satisfies NotSeen;
+      throw error;
+    }
+  },
+  risks: (_given, { risks }) => risks,
+  async apply(host, given, { commands, effects }) {
+    await change(host, given.cmsh, commands);
+    return done(commands, effects);
+  },
+  byHand: (given, { host }, { commands }) => [{ host, command: shellCommand([given.cmsh, '-c', commands.join('; ')]) }],
+  // The next cmsh process sees a commit at once, unless CMDaemon is busy.
+  settleMs: () => 30_000,
+});
+
+async function look(probe: Probe, given: Params, applied: State | undefined) {
+  const { unassign_from: devices = [], etcd_role: role } = given;
+  const nodeRoles =
+    given.overlays.every(isReadOnly) && devices.length === 0 ? undefined : readNodeRoles(probe, given, applied);
+  const found = await alongside(nodeRoles, readOverlays(probe, given));
+  const steps = given.overlays.map(entry => stepOf(entry, found, probe));
+  const changes: Change[] = steps.flatMap(step => changesOf(step, probe));
+  const result = resultOf(steps.map(step => [step.name, step.before]));
+  const names = steps.flatMap(step => [...(step.before?.roles ?? []), ...(step.after?.roles ?? [])]).map(r => r.name);
+  const touchesEtcd = names.some(name => sameName(name, given.etcd_role));
+  const isNeeded = changes.length + devices.length > 0;
+  const seen = isNeeded || touchesEtcd ? await nodeRoles?.catch(error => unreadable(error, isNeeded)) : undefined;
+  const assumed = assumedOverlays(probe);
+  const before: KnownOverlays = new Map([...assumed, ...steps.map(step => [step.name, step.before] as const)]);
+  const after: KnownOverlays = new Map([...before, ...steps.map(step => [step.name, step.after] as const)]);
+  const assigned = devices.filter(node => seen && hasDeviceRole(seen.roles, node, role));
+  const unassignments = assigned.map(unassignment);
+  changes.push(
+    ...assigned.map(node => ({ what: `device ${node}: ${role}`, before: 'assigned', after: 'not assigned' })),
+  );
+  const effects = seen && effectsOf(before, after, seen, role, afterUnassignments(seen.roles, unassignments, role));
+  const shadow = effects?.shadowed[0];
+  if (shadow !== undefined) {
+    throw new Failure(
+      'bcm-refused',
+      `${shadow.node} has ${given.etcd_role} from ${shadow.by}, which has a higher priority than the overlay ${shadow.overlay}`,
+      { hint: `to see where its roles come from: cmsh -c "device use ${shadow.node}; roles; list -p"` },
+    );
+  }
+  if (changes.length === 0 || seen === undefined || effects === undefined) {
+    return { kind: 'same', state: { commands: [], risks: [], effects: NO_EFFECTS }, result } as const;
+  }
+  refuseUnknownNodes(steps, seen);
+  const commands = [
+    ...changeCommands(steps, knownOf(found)),
+    ...assigned.flatMap(node => unassignCommands(node, role)),
+  ];
+  const changed = steps.filter(step => differences(step).length > 0).map(step => [step.name, step.after] as const);
+  const risks = [...effectRisks(effects, new Map(changed), accessOf(steps, role)), ...unassignments];
+  const foreseen = { ...resultOf(steps.map(step => [step.name, step.after])), ...done(commands, effects) };
+  return { kind: 'differs', state: { commands, risks, effects, devices: seen.devices }, changes, foreseen } as const;
+}
+
+/** With `--diff`, the first change includes the whole overlay. */
+function changesOf(step: OverlayStep, { diff }: Probe): readonly Change[] {
+  const [first, ...others] = differences(step);
+  if (!first || !diff) return first ? [first, ...others] : [];
+  return [{ ...first, texts: { before: overlayText(step.before), after: overlayText(step.after) } }, ...others];
+}
+
+/** Reads the requested overlays and those to clone. */
+async function readOverlays(probe: Probe, given: Params): Promise<Map<string, Overlay | undefined>> {
+  const assumed = assumedOverlays(probe);
+  const asked = given.overlays.flatMap(entry => entry.roles ?? []).map(role => role.name);
+  const roles = [given.etcd_role, ...asked].filter((name, at, all) => all.findIndex(n => sameName(n, name)) === at);
+  const read = async (name: string): Promise<readonly [string, Overlay | undefined]> => {
+    if (assumed.has(name)) return [name, assumed.get(name)];
+    return [name, await readOverlay(probe, given.cmsh, name, roles, given.etcd_role)];
+  };
+  const found = new Map(await Promise.all(given.overlays.map(entry => read(entry.name))));
+  const sources = given.overlays.flatMap(({ name, clone_from }) =>
+    clone_from !== undefined && found.get(name) === undefined && !found.has(clone_from) ? [clone_from] : [],
+  );
+  for (const [name, overlay] of await Promise.all([...new Set(sources)].map(read))) found.set(name, overlay);
+  return found;
+}
+
+function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): OverlayStep {
+  const { name, clone_from } = entry;
+  const before = found.get(name);
+  if (before !== undefined || isFulfilledByAbsence(entry)) {
+    return { name, before, after: before && wantedOverlay(entry, before, undefined) };
+  }
+  if (clone_from === undefined) {
+    throw new Failure('bcm-refused', `BCM on ${probe.name} has no configuration overlay ${name}`, {
+      hint: 'to list the overlays: cmsh -c "configurationoverlay; list"; to create it, add clone_from',
+    });
+  }
+  const cloned = found.get(clone_from);
+  if (cloned === undefined) {
+    throw new Failure('bcm-refused', `BCM on ${probe.name} has no configuration overlay ${clone_from} to clone`, {
+      hint: 'to list the overlays: cmsh -c "configurationoverlay; list"',
+    });
+  }
+  return { name, before, after: wantedOverlay(entry, undefined, cloned), clonedFrom: clone_from };
+}
+
+async function readNodeRoles(probe: Probe, given: Params, applied: State | undefined): Promise<NodeRoles> {
+  const devices = applied?.devices ?? (await readDevices(probe, given.cmsh));
+  const names = devices.map(device => device.name);
+  const roles = await readEffectiveRoles(probe, given.cmsh, names);
+  return { devices, roles: afterUnassignments(roles, probe.assumed, given.etcd_role) };
+}
+
+/** Unreadable roles are an error only if there is a change to make. */
+function unreadable(error: unknown, isNeeded: boolean): undefined {
+  if (error instanceof Unreadable && !isNeeded) return undefined;
+  throw error;
+}
+
+function refuseUnknownNodes(steps: readonly OverlayStep[], { devices }: NodeRoles): void {
+  for (const { name, before, after } of steps) {
+    const added = (after?.nodes ?? []).filter(node => !(before?.nodes ?? []).includes(node));
+    const unknown = added.find(node => !devices.some(device => device.name === node));
+    if (unknown === undefined) continue;
+    throw new Failure('bcm-refused', `BCM has no node ${unknown}, so it cannot be added to the overlay ${name}`, {
+      hint: `the known nodes: ${devices.map(device => device.name).join(', ')}`,
+    });
+  }
+}
+
+const NO_EFFECTS: Effects = { start: [], stop: [], restart: [], shadowed: [], roleOptions: {} };
+
+function knownOf(found: KnownOverlays): Map<string, Overlay> {
+  return new Map([...found].flatMap(([name, overlay]) => (overlay === undefined ? [] : [[name, overlay] as const])));
+}
+
+/** Returns the access settings for the overlays' etcd cluster. BCM names the environment module after the cluster. */
+function accessOf(steps: readonly OverlayStep[], etcdRole: string): ClusterAccess {
+  const roles = steps.flatMap(({ before, after }) => [...(after?.roles ?? []), ...(before?.roles ?? [])]);
+  const cluster = roles.find(role => sameName(role.name, etcdRole) && role.etcdCluster !== undefined)?.etcdCluster;
+  return cluster === undefined ? {} : bcmCluster(cluster).access;
+}
+
+function resultOf(overlays: readonly (readonly [string, Overlay | undefined])[]): Result {
+  const described = overlays.map(([name, overlay]) => ({
+    name,
+    exists: overlay !== undefined,
+    ...(overlay === undefined ? {} : { priority: overlay.priority }),
+    all_head_nodes: overlay?.allHeadNodes ?? false,
+    nodes: [...(overlay?.nodes ?? [])],
+    categories: [...(overlay?.categories ?? [])],
+    roles: (overlay?.roles ?? []).map(({ name: role, options, etcdCluster }) => ({
+      name: role,
+      options: [...options],
+      ...(etcdCluster === undefined ? {} : { etcd_cluster: etcdCluster }),
+    })),
+  }));
+  return { overlays: described, ...done([], NO_EFFECTS) };
+}
+
+function done(commands: readonly string[], { start, stop, restart }: Effects) {
+  return {
+    commands: [...commands],
+    started_nodes: [...start],
+    stopped_nodes: [...stop],
+    restarted_nodes: [...restart],
+  };
+}
+
+const hintOf = (hint: string | undefined): { hint?: string } => (hint === undefined ? {} : { hint });

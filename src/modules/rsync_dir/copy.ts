@@ -1,0 +1,76 @@
+// Copies a directory for `rsync_dir`, and reports progress.
+
+import { Failure } from '../../core/failure.ts';
+import type { Host } from '../../core/host.ts';
+import { within } from '../../core/limits/within.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { COPY_WITH_PROGRESS } from '../../host/scripts/move-data.ts';
+import { transferProgress } from '../../host/transfer.ts';
+import { COPY_FLAGS, exceptFlags, PLAIN_FLAGS, type Transfer } from './compare.ts';
+import { causeOf, lacksAttributes, onlyFilesVanished, PARTIAL_TRANSFER } from './errors.ts';
+
+const POLL_MS = 1000;
+
+/** Matches rsync's progress lines, such as `1,234,567 45% 12.34MB/s 0:00:01 (xfr#3, to-chk=5/10)`. */
+const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%/g;
+
+/**
+ * Copies the contents of `from` to `to` on this host. rsync writes its progress to a file, because the output of a
+ * command is available only after it has ended. Throws Failure `command-failed` with the first error of rsync.
+ */
+export async function copy(
+  host: Host,
+  transfer: Transfer,
+  o: { readonly exact: boolean; readonly sparse: boolean; readonly mayVanish?: boolean },
+  flags: readonly string[] = COPY_FLAGS,
+): Promise<void> {
+  const { from, to } = transfer;
+  const progressFile = `${to}.progress`;
+  const words = [
+    ...flags,
+    ...(o.exact ? ['--delete'] : []),
+    ...(o.sparse ? ['--sparse'] : []),
+    ...exceptFlags(transfer),
+    '--info=progress2',
+    '--no-inc-recursive',
+    '--',
+    `${from}/`,
+    `${to}/`,
+  ];
+  const startMs = host.clock.now();
+  let ended = false;
+  const copying = host.run(['sh', '-c', COPY_WITH_PROGRESS, 'sh', progressFile, ...words]).finally(() => {
+    ended = true;
+  });
+  // Errors are handled below, where the promise is awaited.
+  copying.catch(() => undefined);
+  for (;;) {
+    await within(host, POLL_MS, copying);
+    if (ended) break;
+    const out = await host.read(readCommand(['cat', '--', progressFile]));
+    const last = [...out.stdout.matchAll(PROGRESS)].at(-1);
+    if (last) {
+      const [bytes, percent] = [Number(last[1]?.replaceAll(',', '')), Number(last[2])];
+      const total = percent > 0 ? (bytes * 100) / percent : 0;
+      host.progress(transferProgress({ what: `copying ${from}`, total }, bytes, host.clock.now() - startMs));
+    }
+  }
+  const out = await copying;
+  if (out.code === 0) return;
+  if (flags === COPY_FLAGS && lacksAttributes(out)) return await copy(host, transfer, o, PLAIN_FLAGS);
+  if (!o.mayVanish || !onlyFilesVanished(out)) throw failure(host, transfer, causeOf(out));
+  if (o.exact && out.code === PARTIAL_TRANSFER) await deleteExtraFiles(host, transfer);
+}
+
+/** Deletes what exists only in the target. This pass copies nothing and reads no attributes. */
+async function deleteExtraFiles(host: Host, transfer: Transfer): Promise<void> {
+  const flags = ['--recursive', '--links', '--delete', '--existing', '--ignore-existing', ...exceptFlags(transfer)];
+  const out = await host.run(['rsync', ...flags, '--', `${transfer.from}/`, `${transfer.to}/`]);
+  if (out.code !== 0 && !onlyFilesVanished(out)) throw failure(host, transfer, causeOf(out));
+}
+
+function failure(host: Host, { from, to }: Transfer, why: string): Failure {
+  return new Failure('command-failed', `rsync on ${host.name} from ${from} to ${to}: ${why}`, {
+    hint: `check that there is enough disk space: ssh ${host.name} df -h ${to}`,
+  });
+}

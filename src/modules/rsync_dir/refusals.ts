@@ -1,0 +1,111 @@
+// The checks with which `rsync_dir` refuses a copy that could lose data.
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { type Marker, readMarker } from '../../facts/copy-marker.ts';
+import { isMemberData, type Listing, realPath, whyInUse } from '../common/directory-listing.ts';
+import { pathRefusal, plainPath } from '../common/paths.ts';
+import { digestOf } from './compare.ts';
+import type { Params } from './schema.ts';
+
+/** Refuses a write-ahead log directory that contains unrelated files, because a restore would delete them. */
+export function refuseLogDirectory(probe: Probe, walDir: string, { entries }: Listing): void {
+  const others = entries.filter(entry => !/\.(wal|tmp|broken)$|^lost\+found\//.test(entry));
+  if (others.length === 0) return;
+  throw new Failure(
+    'task-failed',
+    `${walDir} on ${probe.name} contains something else: ${others.slice(0, 3).join(', ')}`,
+    {
+      hint: 'choose another wal_dir, or move its contents away',
+    },
+  );
+}
+
+/** Checks both paths, before and after resolving links. Returns the resolved paths. */
+export async function resolvePaths(probe: Probe, given: Params): Promise<readonly [string, string]> {
+  const written = wrongPaths(plainPath(given.src), plainPath(given.dest));
+  if (written !== undefined) throw new Failure('invalid-value', written);
+  const [src, dest] = await Promise.all([realPath(probe, given.src), realPath(probe, given.dest)]);
+  const wrong = wrongPaths(src, dest);
+  if (wrong !== undefined) throw new Failure('invalid-value', wrong);
+  return [src, dest];
+}
+
+export function wrongPaths(src: string, dest: string): string | undefined {
+  const refused = pathRefusal(src, true) ?? pathRefusal(dest, true);
+  if (refused !== undefined) return refused;
+  if (src === dest) return `${src} would be copied onto itself`;
+  if (dest.startsWith(`${src}/`)) return `${dest} is inside ${src}`;
+  return src.startsWith(`${dest}/`) ? `${src} is inside ${dest}` : undefined;
+}
+
+export function refuseSource(probe: Probe, src: string, source: Listing, { marker }: Params): void {
+  const at = `${src} on ${probe.name}`;
+  const refused = (why: string, hint: string): Failure => new Failure('task-failed', `${at} ${why}`, { hint });
+  if (!source.exists)
+    throw refused('does not exist', `check that its file system is mounted: ssh ${probe.name} ls -ld ${src}`);
+  if (source.entries.length === 0) {
+    throw refused(
+      'is empty, so copying it would erase the destination',
+      'check that its file system is mounted: findmnt',
+    );
+  }
+  if (marker !== 'none' && !isMemberData(source)) {
+    throw refused(
+      "is not a member's data: member/snap/db or member/wal is missing",
+      'set src to the data directory of etcd',
+    );
+  }
+  if (marker === 'none' && source.entries.includes('member/snap/db')) {
+    throw refused("is a member's data, which needs a marker", 'add marker: write, or marker: check to restore it');
+  }
+}
+
+interface Directories {
+  readonly src: string;
+  readonly source: Listing;
+  readonly dest: string;
+  readonly target: Listing;
+}
+
+export async function refuseInUse(
+  probe: Probe,
+  { src, source, dest, target }: Directories,
+  { unless_active }: Params,
+): Promise<void> {
+  const why =
+    (await whyInUse(probe, src, source, unless_active)) ?? (await whyInUse(probe, dest, target, unless_active));
+  if (why === undefined) return;
+  throw new Failure('task-failed', `${why}. A copy of a running member would be incomplete`, {
+    hint: 'take the node out of its configuration overlay first, which stops etcd; quorate run backup-member does that',
+  });
+}
+
+/** Refuses a destination with unexpected contents, which is probably the wrong directory. */
+export async function refuseTarget(
+  probe: Probe,
+  { dest, source, target }: Omit<Directories, 'src'>,
+  given: Params,
+): Promise<void> {
+  const held = target.entries.filter(entry => entry !== 'lost+found/');
+  if (held.length === 0 || !given.delete) return;
+  const isOurs = {
+    write: async () => isMemberData(target) || (await readMarker(probe, dest)) !== undefined,
+    check: async () => held.includes('member/'),
+    none: async () => source.entries.some(entry => held.includes(entry)),
+  };
+  if (await isOurs[given.marker]()) return;
+  throw new Failure('task-failed', `${dest} on ${probe.name} contains something else: ${held.slice(0, 3).join(', ')}`, {
+    hint: 'choose another dest, or move its contents away',
+  });
+}
+
+/** The marker of a complete copy, if it exists and matches the files. */
+export async function validMarker(
+  probe: Probe,
+  dest: string,
+  target: Listing,
+  copied: boolean,
+): Promise<Marker | undefined> {
+  const marker = copied ? await readMarker(probe, dest) : undefined;
+  return marker && marker.files_sha256 === (await digestOf(probe, dest, target)) ? marker : undefined;
+}

@@ -1,0 +1,140 @@
+import { access, constants } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { isAbsolute, join, posix } from 'node:path';
+import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
+import type { Inventory } from '../../core/inventory.ts';
+import type { Io } from '../../io/io.ts';
+import { whyDistrusted } from '../../io/trust.ts';
+import { emptyInventory, runsOnlyHere, withLocalhost } from '../../language/inventory/localhost.ts';
+import { mergeVars } from '../../language/inventory/merge-vars.ts';
+import { varsBeside } from '../../language/inventory/vars-beside.ts';
+import { Findings } from '../../language/syntax/findings.ts';
+import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
+import { clustersWithoutBcm, withStackedEtcd } from '../../platforms/clusters.ts';
+import { ansibleConfig } from '../ansible/config.ts';
+import { machineOf } from '../machine.ts';
+import { untrustedNeighbours } from '../untrusted-neighbours.ts';
+import type { BcmInventory } from './bcm-inventory.ts';
+import { isControlPlaneNode, thisControlPlaneNode } from './control-plane-node.ts';
+import { inventorySources, listedBy } from './sources.ts';
+import { varsFolders } from './vars-folders.ts';
+
+const CMSH = '/cm/local/apps/cmd/bin/cmsh';
+
+/** An inventory, with the roles of the nodes if it came from cmsh, so that they need not be read again. */
+export interface LoadedInventory extends Outcome<Inventory> {
+  readonly roles?: Roles | undefined;
+  /** The folders that contain the inventory's files. */
+  readonly folders?: readonly string[];
+}
+
+export type Roles = ReadonlyMap<string, readonly EffectiveRole[]>;
+
+/**
+ * Reads the inventory from the `-i` argument, from cmsh on a head node, or from the source that Ansible's configuration
+ * names. Adds the `group_vars` and `host_vars` next to the inventory file and, if its path is given, next to the
+ * playbook. Diagnostics: `file-not-found`, `invalid-inventory`, `bcm-refused`, `passive-head-node`, and findings in
+ * those variables.
+ */
+export async function loadInventory(io: Io, file: string | undefined, playbook?: string): Promise<LoadedInventory> {
+  const found = new Findings();
+  const folders = varsFolders(io);
+  const given = playbook === undefined ? [] : varsBeside(posix.dirname(playbook), 'playbook', folders, found);
+  if (file !== undefined) {
+    const { readInventories } = await import('../../language/inventory/inventory.ts');
+    const { validators } = await import('../../generated/validators.js');
+    const { value: sources, diagnostics: missing } = await inventorySources(io, file, listedBy);
+    if (!sources) {
+      if (playbook === undefined || !runsOnlyHere(playbook, folders.readFile)) return { diagnostics: missing };
+      const warnings = missing.map(one => ({ ...one, severity: 'warning' as const }));
+      return outcome(mergeVars(emptyInventory, given, found, machineOf(io)), [...warnings, ...found.diagnostics]);
+    }
+    const besides = [...new Set(sources.map(({ name }) => posix.dirname(name)))];
+    const strange = besides.flatMap(folder => untrustedNeighbours(io, folder));
+    if (strange.length > 0) return { diagnostics: strange };
+    given.unshift(...besides.flatMap(folder => varsBeside(folder, 'inventory', folders, found)));
+    const { value, diagnostics } = readInventories(sources, validators.inventory, given, machineOf(io));
+    const located = value && (await withPlatform(io, value));
+    const all = [...diagnostics, ...found.diagnostics, ...(located?.diagnostics ?? [])];
+    return { ...outcome(located?.value, all), folders: besides };
+  }
+  const cmsh = await findCmsh(io);
+  if (cmsh !== undefined) {
+    const { value: written, diagnostics, roles, clusters } = await writtenByCmsh(io, cmsh, playbook !== undefined);
+    const merged = written && mergeVars(written, given, found, machineOf(io));
+    const inventory = merged && clusters ? { ...merged, clusters } : merged;
+    return { ...outcome(inventory, [...diagnostics, ...found.diagnostics]), roles };
+  }
+  const configured = ansibleConfig(io).reading('inventory');
+  if (configured !== undefined) return await loadInventory(io, configured, playbook);
+  if (playbook !== undefined && runsOnlyHere(playbook, folders.readFile)) {
+    return outcome(mergeVars(emptyInventory, given, found, machineOf(io)), found.diagnostics);
+  }
+  if (isControlPlaneNode()) {
+    const here = mergeVars(thisControlPlaneNode(), given, found, machineOf(io));
+    const located = here && (await withPlatform(io, here));
+    return outcome(located?.value, [...found.diagnostics, ...(located?.diagnostics ?? [])]);
+  }
+  return fault('invalid-inventory', 'there is no inventory, and this is not a head node, because it has no cmsh', {
+    hint: 'name one with -i FILE, or run quorate on the head node',
+  });
+}
+
+/**
+ * Adds the etcd clusters that the inventory describes, without contacting any host. Without BCM, it also adds
+ * localhost, on which procedures run.
+ */
+async function withPlatform(io: Io, inventory: Inventory): Promise<Outcome<Inventory>> {
+  const { withEtcdVars } = await import('../../language/inventory/etcd-vars.ts');
+  const isOnHeadNode = (await findCmsh(io)) !== undefined;
+  const stacked = withStackedEtcd(inventory, isOnHeadNode);
+  const { value, diagnostics } = withEtcdVars(stacked ?? inventory, machineOf(io));
+  const clusters = value && clustersWithoutBcm(value, isOnHeadNode, stacked !== undefined);
+  return outcome(clusters ? withLocalhost({ ...value, clusters }) : value, diagnostics);
+}
+
+function outcome(value: Inventory | undefined, diagnostics: readonly Diagnostic[]): Outcome<Inventory> {
+  return value && !hasErrors(diagnostics) ? { value, diagnostics } : { diagnostics };
+}
+
+function fault(code: 'file-not-found' | 'invalid-inventory', message: string, more: { hint?: string } = {}) {
+  return { diagnostics: [{ code, severity: 'error' as const, message, ...more }] };
+}
+
+/** Returns the path of cmsh; undefined if this machine is not a head node. */
+export async function findCmsh(io: Io): Promise<string | undefined> {
+  // Use only absolute PATH entries. An empty entry means the working directory, where another user may have put a fake
+  // cmsh.
+  const onPath = (io.env.PATH ?? '')
+    .split(':')
+    .filter(isAbsolute)
+    .map(folder => join(folder, 'cmsh'));
+  for (const path of [CMSH, ...onPath]) {
+    if (
+      await access(path, constants.X_OK).then(
+        () => whyDistrusted(path) === undefined,
+        () => false,
+      )
+    )
+      return path;
+  }
+  return undefined;
+}
+
+async function writtenByCmsh(io: Io, cmsh: string, forChanges: boolean): Promise<BcmInventory> {
+  // These imports are lazy, so that lint, which never gets here, does not load the code that starts processes.
+  const [{ openLocal }, { readBcmInventory }] = await Promise.all([
+    import('../../host/transports/local.ts'),
+    import('./bcm-inventory.ts'),
+  ]);
+  const local = hostname();
+  const connection = await openLocal({ name: local }, `inventory-${io.random(4)}`, {
+    clock: io.clock,
+    environment: io.env,
+  });
+  try {
+    return await readBcmInventory(connection, { cmsh, local, forChanges });
+  } finally {
+    await connection.close();
+  }
+}

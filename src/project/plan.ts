@@ -1,0 +1,130 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Diagnostic, hasErrors, type Outcome } from '../core/diagnostic.ts';
+import type { Plan } from '../core/plan.ts';
+import type { PlaybookOptions, RunCommandOptions } from '../core/run-options.ts';
+import { exit, type Io } from '../io/io.ts';
+import { playbookPath } from '../io/playbook-paths.ts';
+import { printDiagnostics } from '../io/print-diagnostics.ts';
+import { type Inputs, withNodeNames } from '../language/analysis/inputs.ts';
+import { withLocalhost } from '../language/inventory/localhost.ts';
+import { noticesOf } from '../language/plan/notices.ts';
+import { resolve } from '../language/plan/resolve.ts';
+import { hidesNames } from '../language/syntax/vault.ts';
+import { inventoryForCluster } from '../platforms/clusters.ts';
+import { withRunDefaults } from './conventions.ts';
+import { readInputsFor } from './inputs/former-inputs.ts';
+import { promptForInputs } from './inputs/missing-inputs.ts';
+import { type LoadedInventory, loadInventory } from './inventory/hosts.ts';
+import { readLimit } from './inventory/limit.ts';
+import { otherVarsFolders } from './inventory/vars-folders.ts';
+import { type LoadOptions, loadPlaybook } from './playbook.ts';
+import { checkTopology } from './run/connector.ts';
+import type { LoadedPlan } from './run/run-origin.ts';
+
+/** The options that determine the plan. With `json`, the user is never prompted. */
+type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json'> & Pick<LoadOptions, 'texts'>;
+
+/**
+ * Builds the plan from the inventory, inputs and playbook, and prints any findings. Returns the exit status instead if
+ * there are errors.
+ */
+export async function planOf(io: Io, name: string, options: PlanOptions): Promise<LoadedPlan | number> {
+  const [hosts, inputs] = await Promise.all([
+    loadInventory(io, options.inventory, playbookPath(io, name)),
+    readInputsFor(io, name, options.extraVars ?? []),
+  ]);
+  const cluster = inputs.value?.values.etcd_cluster;
+  const seen = hosts.value && inventoryForCluster(hosts.value, typeof cluster === 'string' ? cluster : undefined);
+  return await planFrom(io, name, options, seen ? { ...hosts, value: seen } : hosts, inputs);
+}
+
+/** Builds the plan like `planOf`, from hosts and inputs that were already read. */
+export async function planFrom(
+  io: Io,
+  name: string,
+  options: PlanOptions,
+  loaded: LoadedInventory,
+  inputs: Outcome<Inputs>,
+): Promise<LoadedPlan | number> {
+  const named = loaded.value && isPath(name) ? withLocalhost(loaded.value) : loaded.value;
+  const inventory = named && withRunDefaults(io, named, options.via);
+  const hosts = inventory ? { ...loaded, value: inventory } : loaded;
+  const { semantics, settings } = io.conventions ?? {};
+  const files = new Map<string, string>();
+  const read = (given: Inputs | undefined) =>
+    loadPlaybook(io, name, {
+      inventory: hosts,
+      inputs: given,
+      files,
+      folders: options.modules,
+      texts: options.texts,
+      following: options.thenRun,
+    });
+  const limit = await readLimit(io, options.limit, files);
+  const others = [
+    ...inputs.diagnostics,
+    ...hosts.diagnostics,
+    ...limit.diagnostics,
+    ...(await checkTopology(io, inventory)),
+  ];
+  const first = await read(inputs.value);
+  const isReadable = !hasErrors([...first.diagnostics, ...others]);
+  const mayAsk = isReadable && first.value && inputs.value && !options.json;
+  const typed = mayAsk ? await promptForInputs(io, first.value, inputs.value, hosts.value) : inputs.value;
+  const asked = typed && withNodeNames(first.value?.plays ?? [], typed, hosts.value);
+  // An input that was typed at the prompt, or whose spelling was normalized, can change which variable files are read.
+  const playbook = isDeepStrictEqual(asked?.values, inputs.value?.values) ? first : await read(asked);
+  const diagnostics = [...playbook.diagnostics, ...others].map(mustBeOpen(io));
+  const plan =
+    playbook.value && asked && hosts.value && !hasErrors(diagnostics)
+      ? resolve(playbook.value, {
+          inventory: hosts.value,
+          inputs: asked,
+          limit: limit.value ?? [],
+          selection: { tags: options.tags ?? [], skip: options.skipTags ?? [] },
+          startAt: options.startAtTask,
+          folder: io.cwd,
+          semantics,
+          alwaysSkipped: settings?.skip_tags?.split(',').map(tag => tag.trim()),
+          mergesMaps: settings?.hash_behaviour === 'merge',
+        })
+      : undefined;
+  const findings = [...diagnostics, ...(plan?.diagnostics ?? [])];
+  const unread = plan?.value ? otherVarsFolders(io, plan.value, loaded.folders) : [];
+  await printDiagnostics(io, [...findings, ...unread, ...notices(io, plan?.value, files)]);
+  if (!plan?.value || !playbook.value || !hosts.value || !asked) return statusOf(findings);
+  return { plan: plan.value, playbook: playbook.value, inventory: hosts.value, inputs: asked, files };
+}
+
+/**
+ * Chooses the exit status for errors. An unknown node counts as a failed check of the site rather than an invalid
+ * playbook, and scripts rely on that difference.
+ */
+function statusOf(findings: readonly Diagnostic[]): number {
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  return errors.length > 0 && errors.every(({ code }) => code === 'unknown-node') ? exit.failed : exit.invalid;
+}
+
+/** Returns notices about differences from Ansible. A playbook that declares params was not written for it and gets none. */
+function notices(
+  { conventions }: Io,
+  plan: Plan | undefined,
+  files: ReadonlyMap<string, string>,
+): readonly Diagnostic[] {
+  if (!conventions || !plan?.plays.some(play => play.extraVars)) return [];
+  const sources = [...files].map(([name, text]) => ({ name, text }));
+  const { semantics, settings } = conventions;
+  return noticesOf(plan.plays, sources, semantics, settings.ansible_managed === undefined ? [] : ['managed']);
+}
+
+/** True if the playbook is given as a path. Shipped playbooks have plain names, and need no implicit localhost. */
+const isPath = (name: string): boolean => /[/.]/.test(name);
+
+/**
+ * Turns a finding about an undecrypted value into an error, because a run, unlike lint, needs the value. If passwords
+ * are given, a single value that none of them decrypts is tolerated: it may be for other playbooks.
+ */
+const mustBeOpen =
+  ({ vault }: Io) =>
+  (finding: Diagnostic): Diagnostic =>
+    finding.code === 'encrypted-value' && (!vault || hidesNames(finding)) ? { ...finding, severity: 'error' } : finding;

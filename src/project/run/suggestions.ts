@@ -1,0 +1,60 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
+import { type RunCommandOptions, runOptions } from '../../core/run-options.ts';
+import { findHalfDone } from '../../diagnosis/half-done.ts';
+import { callerOf, commandLine, withStateDirectory } from '../../io/command-line.ts';
+import type { Io } from '../../io/io.ts';
+import type { About } from '../../runner/journal/format.ts';
+import type { RunDeps, Suggestions } from '../../runner/run-deps.ts';
+import { readInputs } from '../inputs/inputs.ts';
+
+/**
+ * Returns the commands to suggest for the run `id`, with its original options. They contain no secrets, because secret
+ * inputs are asked for again.
+ */
+export async function suggestionsFor(
+  io: Pick<Io, 'env' | 'cwd'>,
+  id: string,
+  { playbook, options, inputs, secrets }: Pick<About, 'playbook' | 'options' | 'inputs' | 'secrets'>,
+  asked: RunCommandOptions,
+): Promise<Suggestions> {
+  const extraVars = await inputWords(io, asked.extraVars ?? [], inputs, secrets);
+  const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };
+  return {
+    again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),
+    status: withStateDirectory(io, formatCommand({ ...STATUS, site }, callerOf(options))),
+    details: commandLine(io, ['runs', 'show', id]),
+  };
+}
+
+/** Returns the commands that undo what a run has left half done, for the same inventory and cluster. */
+export function undoCommands(io: Pick<Io, 'env'>, caller: Caller): NonNullable<RunDeps['undo']> {
+  return (changes, now) =>
+    findHalfDone(changes, now).map(({ what, ...run }) => ({
+      what,
+      command: withStateDirectory(io, formatCommand(run, caller)),
+    }));
+}
+
+/**
+ * Returns `-e` options for the inputs: files by their name, all others by their value, including values typed at a
+ * prompt.
+ */
+async function inputWords(
+  io: Pick<Io, 'env' | 'cwd'>,
+  given: readonly string[],
+  inputs: About['inputs'],
+  secrets: readonly string[],
+): Promise<readonly string[]> {
+  const files = given.filter(word => word.startsWith('@'));
+  const inFiles = (await readInputs(io, files)).value?.values ?? {};
+  const others = Object.entries(inputs).filter(
+    ([name, value]) => !secrets.includes(name) && !isDeepStrictEqual(inFiles[name], value),
+  );
+  return [
+    ...files,
+    ...others.map(([name, value]) =>
+      typeof value === 'string' ? `${name}=${value}` : JSON.stringify({ [name]: value }),
+    ),
+  ];
+}

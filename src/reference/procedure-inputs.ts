@@ -1,0 +1,47 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parse } from 'yaml';
+import { CLUSTER_PARAM } from '../language/analysis/shipped/common-params.ts';
+import { isSchema, type Schema } from '../language/schemas/schema-walk.ts';
+import { orExpression } from './module-schema.ts';
+
+/** A shipped procedure, and the schema of the `inputs` with which it is called. */
+export interface ProcedureInputs {
+  readonly name: string;
+  readonly schema: Schema;
+  readonly isAnyRequired: boolean;
+}
+
+/** Reads the inputs of the shipped procedures from their folder. */
+export function readProcedureInputs(folder: string): readonly ProcedureInputs[] {
+  const read = (path: string): unknown => parse(readFileSync(join(folder, path), 'utf8'));
+  const common = declarationsIn(read('common/params.yml'));
+  const files = readdirSync(folder).filter(file => file.endsWith('.yml'));
+  return files.toSorted().map(file => {
+    const [play] = [read(file)].flat().filter(isSchema);
+    const shared = [play?.common_params].flat();
+    const params = [...declarationsIn(play?.params), ...common.filter(([name]) => shared.includes(name))];
+    const inputs = params.filter(([name]) => name !== CLUSTER_PARAM);
+    const required = inputs.flatMap(([name, param]) => (Object.hasOwn(param, 'default') ? [] : [name]));
+    const properties = Object.fromEntries(inputs.map(([name, param]) => [name, inputSchema(param)]));
+    const schema = {
+      type: required.length > 0 ? 'object' : ['object', 'null'],
+      properties,
+      required,
+      additionalProperties: false,
+    };
+    return { name: basename(file, '.yml'), schema, isAnyRequired: required.length > 0 };
+  });
+}
+
+function declarationsIn(params: unknown): readonly (readonly [string, Schema])[] {
+  const entries = isSchema(params) ? Object.entries(params) : [];
+  return entries.flatMap(([name, param]) => (isSchema(param) ? [[name, param] as const] : []));
+}
+
+/** Returns the schema of a procedure's input. As with `-e`, a string is accepted for any type. */
+function inputSchema({ description, type, enum: choices }: Schema): Schema {
+  if (choices) return { description, ...orExpression({ enum: choices }) };
+  const types: Readonly<Record<string, readonly string[]>> = { string: [], node: ['array'], nodes: ['array'] };
+  return { description, type: [...(types[String(type)] ?? [type]), 'string', 'null'] };
+}

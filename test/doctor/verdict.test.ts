@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest';
+import { aboutCmsh } from '../../src/doctor/cmsh.ts';
+import { aboutPrograms } from '../../src/doctor/programs.ts';
+import { examineSite } from '../../src/doctor/report.ts';
+import { NO_NODES } from '../../src/platforms/platform.ts';
+import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
+
+const checksOfPrograms = aboutPrograms.filter(({ text }) => text.startsWith('They have'));
+
+/** Examines a site whose one member has every program and folder except the `missing` one. */
+async function examine({ missing = 'nothing', isReachable = true, whyNoInventory = undefined }) {
+  const { host } = scriptedHost({ name: 'doctor', params: {}, hosts: { node001: {} }, expect: {} });
+  const read = async ({ argv }) => {
+    if (!isReachable) throw new Error('Permission denied (publickey)');
+    const paths = argv.filter(word => word.startsWith('/') && !word.endsWith(`/${missing}`));
+    if (argv[0] === 'printenv') return { code: 0, stdout: '/usr/bin:/usr/sbin\n', stderr: '' };
+    return { code: paths.length > 0 ? 0 : 1, stdout: paths.join('\n'), stderr: '' };
+  };
+  const bcm = whyNoInventory ? NO_NODES : { ...NO_NODES, clusters: new Map([['node001', 'kube-default']]) };
+  const report = await examineSite(
+    { head: { ...host, read }, bcm, whyNoInventory },
+    [],
+    [['All', [aboutCmsh[0], ...checksOfPrograms]]],
+  );
+  return { ...report, verdict: report.text.trim().split('\n\n').at(-1) };
+}
+
+const ALL_JOBS = 'This site can take a snapshot.\nThis site can change members.\nThis site can reinstall a node.';
+
+test('a journal in memory is named, and is no fault', async () => {
+  const text = expect.stringContaining('node001: only since the last boot');
+  expect(await examine({ missing: 'journal' })).toEqual({ text, unexpected: 0, verdict: ALL_JOBS });
+});
+
+test('a missing program is named with its package, even if the three jobs do not need it', async () => {
+  const text = expect.stringContaining('node001: it lacks rsync: install the package rsync');
+  expect(await examine({ missing: 'rsync' })).toEqual({ text, unexpected: 1, verdict: ALL_JOBS });
+});
+
+test('a program that a change of members needs also stands in the way of a reinstallation', async () => {
+  expect((await examine({ missing: 'chroot' })).verdict.split('\n')).toEqual([
+    'This site can take a snapshot.',
+    'This site cannot change members yet. See above:',
+    expect.stringContaining('✖ They have chroot'),
+    'This site cannot reinstall a node yet, for the same reason.',
+  ]);
+});
+
+test('a host that cannot be examined fails the checks with the cause, and leaves the verdict open', async () => {
+  const { text, unexpected, verdict } = await examine({ isReachable: false });
+  expect(text).toContain('node001: could not be checked: Permission denied (publickey)');
+  expect(unexpected).toBe(checksOfPrograms.length);
+  expect(verdict.match(/^It is not known whether/gm)).toHaveLength(3);
+});
+
+test("without an inventory, cmsh's error is shown, and no job counts as possible", async () => {
+  const { text, unexpected, verdict } = await examine({
+    whyNoInventory: 'cmsh does not list the roles: Not connected!',
+  });
+  expect(text).toContain('Not connected!');
+  expect(unexpected).toBe(1);
+  expect(verdict.match(/^This site cannot/gm)).toHaveLength(3);
+});

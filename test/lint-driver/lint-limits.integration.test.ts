@@ -1,0 +1,87 @@
+// The last net of lint: what never ends, or takes all memory, in spite of all other limits. What does so here is a module of the user's own, because
+// whatever a text could do is to be limited before. Nothing is measured: the test waits for the finding, and its own limit only tells a hang.
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { noConfig } from '../../src/lint/config.ts';
+import type { Settings } from '../../src/lint-driver/check.ts';
+import { check, type LintLimits } from '../../src/lint-driver/limits.ts';
+import { ioIn } from '../support/lint-command.ts';
+
+const HANGS_MS = 180_000;
+/** So small that all goes on in the other process, where nothing but the one limit is reached. */
+const LIMITS: LintLimits = {
+  usualCharacters: 0,
+  usualMs: HANGS_MS,
+  fileMs: HANGS_MS,
+  includedMs: 0,
+  allMs: HANGS_MS,
+  megabytes: 100,
+};
+
+let folder = '';
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorate-limits-'));
+  await mkdir(join(folder, 'modules'));
+  await writeFile(join(folder, 'sound.yml'), '- hosts: all\n  tasks:\n    - debug: { msg: hi }\n');
+  await writeFile(join(folder, 'a.yml'), '- hosts: all\n  tasks:\n    - greedy: {}\n');
+});
+afterEach(() => rm(folder, { recursive: true, force: true }));
+
+async function lintWith(work: string, limits: Partial<LintLimits>, paths = ['sound.yml', 'a.yml']) {
+  const module = `import { defineModule, Type } from 'quorate';
+export default defineModule({
+  kind: 'observe',
+  name: 'greedy', summary: 'Takes all.', description: '', params: Type.Object({}), returns: Type.Object({}), examples: [],
+  lint: () => { ${work} return []; },
+  foresees: false, observe: async () => ({}),
+});
+`;
+  await writeFile(join(folder, 'modules/greedy.ts'), module);
+  const modules = { trusted: ['modules'], named: [] };
+  const settings: Settings = { config: noConfig, folder, modules, named: paths, texts: new Map() };
+  const { io, said } = ioIn(folder);
+  const { judged, files } = await check(io, paths, settings, { ...LIMITS, ...limits });
+  return { findings: judged.map(({ finding }) => `${finding.message} [${finding.code}]`), files, said };
+}
+
+test.each<[string, string, Partial<LintLimits>, readonly unknown[]]>([
+  ['nothing', '', {}, []],
+  // On a busy machine, the sound file may take so long.
+  [
+    'time',
+    'for (;;);',
+    { fileMs: 2000 },
+    [expect.stringMatching(/^lint was stopped at \S+: it takes more than 2 s \[lint-limit\]$/)],
+  ],
+  [
+    'time for all files',
+    'for (;;);',
+    { allMs: 6000 },
+    [expect.stringMatching(/^lint was stopped at \S+: all files take more than 0.1 minutes \[lint-limit\]$/)],
+  ],
+  [
+    'memory',
+    'const all = []; for (;;) all.push(new Array(1_000_000).fill(0));',
+    {},
+    ['lint was stopped at a.yml: it takes more than 100 MiB of memory [lint-limit]'],
+  ],
+  [
+    'memory at once',
+    'const all = []; for (;;) all.push(new Array(30_000_000));',
+    {},
+    ['lint was stopped at a.yml: it takes more than 100 MiB of memory [lint-limit]'],
+  ],
+])('%s', { timeout: HANGS_MS }, async (_what, work, limits, findings) => {
+  expect((await lintWith(work, limits)).findings).toEqual(findings);
+});
+
+test('however many files exceed a limit, the others are checked', { timeout: HANGS_MS }, async () => {
+  const greedy = ['a', 'b', 'c', 'd', 'e', 'f'].map(name => `${name}.yml`);
+  for (const name of greedy) await writeFile(join(folder, name), '- hosts: all\n  tasks:\n    - greedy: {}\n');
+  const work = 'const all = []; for (;;) all.push(new Array(30_000_000));';
+  const { findings, files } = await lintWith(work, {}, [...greedy, 'sound.yml']);
+  expect(findings).toEqual(greedy.map(name => expect.stringContaining(`stopped at ${name}`)));
+  expect(files).toEqual(['sound.yml']);
+});

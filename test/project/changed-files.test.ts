@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { changesSinceStart } from '../../src/project/run/changed-files.ts';
+
+const io = { cwd: '/root', packageRoot: '/opt/quorate' };
+const inventory = { origin: 'cmsh', hosts: new Map(), groups: new Map() };
+
+/** Returns the changes of a run that had read `path` besides its playbook, and that does not read it any more. */
+function changesWithout(path) {
+  const files = { '/root/site.yml': 'a', [path]: 'b' };
+  const about = { cwd: '/root', options: {}, files, inventory: { origin: 'cmsh', hosts: [], groups: {} } };
+  const loaded = { plan: { plays: [] }, inventory, files: new Map([['site.yml', 'a']]) };
+  return changesSinceStart(io, about, loaded).map(({ what }) => what);
+}
+
+test('the steps of a platform that this version no longer reads are not a change', () => {
+  expect(changesWithout('playbooks/platforms/local/start-learner.yml')).toEqual([]);
+});
+
+test("a file of the user's that is no longer read is a change", () => {
+  expect(changesWithout('/root/playbooks/tasks.yml')).toEqual(['/root/playbooks/tasks.yml']);
+});
