@@ -1,20 +1,17 @@
 import type { ClusterAccess } from '../../core/cluster.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
-import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { hostOfMember } from '../../core/survey/placement.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { ASSUMED_ID } from '../../etcd/client/assumed.ts';
 import { addLearner, removeMember } from '../../etcd/client/change.ts';
-import { memberName, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine, etcdctlWord } from '../../etcd/client/manual-steps.ts';
 import { promote } from '../../etcd/client/promote.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, listedMemberSchema } from '../../etcd/client/schemas.ts';
-import type { Cluster } from '../../etcd/model/cluster.ts';
+import { memberMeant } from './member-meant.ts';
 import { type Action, compareMembership, MIN_VERSION, withMembers } from './membership-change.ts';
 
 const params = Type.Object(
@@ -101,7 +98,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
   },
   async observe(probe, p) {
     const { cluster } = await readCluster(probe, accessOf(probe, p));
-    const seen = compareMembership(cluster, { ...p, ...memberMeant(probe, cluster, p) });
+    const seen = compareMembership(cluster, memberMeant(probe, cluster.members, p));
     return probe.diff && seen.kind === 'differs' ? withMembers(seen, cluster) : seen;
   },
   risks(p, action) {
@@ -182,19 +179,3 @@ const waitByHand: Readonly<Record<Exclude<Action['do'], 'none'>, string | undefi
   promote: 'it is promoted; etcd refuses a learner that is not in sync, but not one that is dead',
   remove: undefined,
 };
-
-/**
- * Resolves a node's name to its member. If the peer URL is on that node, other members with that name are ignored. A
- * learner named after another host was set up by someone else, so it may only be removed, unless that other host's own
- * member has a different name.
- */
-function memberMeant(probe: Probe, { members }: Cluster, { name: given, peer_url, state }: Params) {
-  if (given === undefined) return {};
-  const isPlaced = peer_url !== undefined && hostOfMember(probe, '', [peer_url]) === given;
-  const placed = members.find(member => nodeOf(probe, member) === given);
-  const name = isPlaced ? placed?.name || given : memberName(probe, members, given);
-  const isLearner = members.some(member => member.name === name && member.role === 'learner');
-  const isUnclaimed = members.some(member => nodeOf(probe, member) === name && member.name !== name);
-  const isBorrowed = state !== 'absent' && isLearner && probe.group('all').includes(name) && !isUnclaimed;
-  return { name: isBorrowed ? given : name, isPlaced };
-}

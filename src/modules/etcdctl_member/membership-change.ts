@@ -14,11 +14,11 @@ import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
 export const MIN_VERSION = '3.4.4';
 
 /** The member state that a task requests. */
-interface WantedMember {
+export interface WantedMember {
   readonly name?: string;
   readonly peer_url?: string;
   /** True if `peer_url` is on the host that the task names. Another member with the same name is then ignored. */
-  readonly isPlaced?: boolean;
+  readonly isUrlOnNode?: boolean;
   readonly state: 'learner' | 'voter' | 'absent';
 }
 
@@ -119,7 +119,7 @@ function toAdd({ name, peer_url: peerUrl }: WantedMember, cluster: Cluster): Dif
 }
 
 /** The member with the given name and peer URL. Throws Failure `wrong-cluster` if these belong to different members. */
-function selectMember(cluster: Cluster, { name, peer_url: url, isPlaced }: WantedMember): Member | undefined {
+function selectMember(cluster: Cluster, { name, peer_url: url, isUrlOnNode }: WantedMember): Member | undefined {
   if (name === undefined && url === undefined)
     throw new Failure('task-failed', 'etcdctl_member needs name or peer_url', {
       hint: 'add one of them',
@@ -127,7 +127,7 @@ function selectMember(cluster: Cluster, { name, peer_url: url, isPlaced }: Wante
   const byUrl = url === undefined ? undefined : cluster.members.find(m => hasPeerUrl(m, url));
   // If several members have the name, the URL decides.
   const byName =
-    byUrl?.name === name || isPlaced ? byUrl : findMember(cluster.members, name === undefined ? {} : { name });
+    byUrl?.name === name || isUrlOnNode ? byUrl : findMember(cluster.members, name === undefined ? {} : { name });
   if (byUrl && name !== undefined && isStarted(byUrl) && byUrl.name !== name)
     throw otherIdentity(`${url} belongs to the member ${byUrl.name} (${byUrl.id}), not to ${name}`);
   if (byName && url !== undefined && byName !== byUrl)
