@@ -15,6 +15,7 @@ import { keywordsPage } from './keywords-page.ts';
 import { type LintCase, lintPage, readLintCases } from './lint-page.ts';
 import { type RuleExport, readRuleExports, rulesModule } from './lint-rules.ts';
 import { modulePages } from './module-pages.ts';
+import { withOpenQuestions } from './open-questions-table.ts';
 import { playbooksPage } from './playbooks-page.ts';
 import { vocabularyPage } from './vocabulary-page.ts';
 
@@ -28,6 +29,8 @@ export interface Written {
   readonly article: string;
   /** docs/operate/playbooks.md as it is: only its tables of playbooks are made. */
   readonly playbooks: string;
+  /** docs/develop/cmsh.md as it is: only its table of open questions is made. */
+  readonly standIns: string;
   readonly examples: readonly Example[];
   readonly lintCases: readonly LintCase[];
   readonly lintRules: readonly RuleExport[];
@@ -38,6 +41,7 @@ export async function readWritten(): Promise<Written> {
     ansible: await readFile('docs/write/ansible.md', 'utf8'),
     article: await readFile('docs/article.md', 'utf8'),
     playbooks: await readFile('docs/operate/playbooks.md', 'utf8'),
+    standIns: await readFile('docs/develop/cmsh.md', 'utf8'),
     examples: await readExamples(),
     lintCases: await readLintCases(),
     lintRules: await readRuleExports(),
@@ -47,7 +51,7 @@ export async function readWritten(): Promise<Written> {
 /** Every committed file that is made from the code, by path. */
 export function committedFiles(
   modules: readonly Module[],
-  { ansible, article, playbooks, examples, lintCases, lintRules }: Written,
+  { ansible, article, playbooks, standIns, examples, lintCases, lintRules }: Written,
 ): ReadonlyMap<string, string> {
   return new Map([
     ...Object.keys(schemas)
@@ -74,6 +78,7 @@ export function committedFiles(
     ['docs/write/ansible.md', ansiblePage(ansible)],
     ['docs/article.md', articlePage(article)],
     ['docs/operate/playbooks.md', playbooksPage(playbooks)],
+    ['docs/develop/cmsh.md', withOpenQuestions(standIns)],
     ['docs/reference/ansible-settings.md', ansibleSettingsPage(NOTICE)],
     ['docs/reference/keywords.md', keywordsPage(examples, NOTICE)],
     ['docs/reference/commands.md', commandsPage(NOTICE)],

@@ -141,7 +141,7 @@ function knownHosts(hosts: readonly HostName[], identities: Identities): string 
 function moduleFiles(plan: HostPlan): HostFile[] {
   const { host, site, etcdVersion: version, etcdPorts } = plan;
   // At a site with the trait `cluster-name`, CMDaemon writes the environment module when it gives a host the etcd role.
-  if (site.includes('cluster-name') || lacksEtcd(plan, host)) return [];
+  if (site.includes('cluster-name') || site.includes('no-module') || lacksEtcd(plan, host)) return [];
   const cluster = etcdClusterOf(site);
   // On the head node there is no local member to point at.
   const endpoints = isHeadNode(host) ? [] : [`https://${etcdAddressOf(site, host.ip)}:${etcdPorts.client}`];
@@ -150,7 +150,7 @@ function moduleFiles(plan: HostPlan): HostFile[] {
       path: `${MODULE_DIRECTORY}/.modulerc`,
       text: `#%Module1.0\nmodule-version etcd/${cluster}/${version} default\n`,
     },
-    ...environmentModules({ cluster, version, endpoints }),
+    ...environmentModules({ cluster, version, endpoints, site }),
   ];
 }
 

@@ -3,6 +3,7 @@
 import type { PlatformName } from '../core/cluster.ts';
 import type { StampedEvent } from '../core/event.ts';
 import type { Inventory } from '../core/inventory.ts';
+import { releases } from '../lab/releases.ts';
 import { API_SERVER_UNIT, etcdServersOn } from './api-server.ts';
 import { BEGIN_MS, ClusterClock } from './clock.ts';
 import { runCmsh } from './commands/cmsh.ts';
@@ -43,7 +44,9 @@ export class MemoryCluster {
     const [head, ...others] = this.platform.hosts;
     this.machines = [machine(head), ...others.map(machine)];
     this.nodes = NODES.map(name => this.machine(name));
-    this.bcm = memoryStore(clusterState(NODES.slice(0, options.voters), { etcdVersion: version }));
+    const { bcm = '9', site = [] } = options;
+    const installation = { etcdVersion: version, bcmVersion: releases[bcm].version, site };
+    this.bcm = memoryStore(clusterState(NODES.slice(0, options.voters), installation));
     // Return the state without copying it. Readers do not modify it, and copying would take a sixth of a run's time.
     this.bcm.load = async () => this.bcm.state;
     this.platform.install(this);

@@ -1,6 +1,7 @@
 // A test can name several platforms and sizes. Each combination is a case.
 import { posix } from 'node:path';
 import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
+import type { ReleaseName } from '../lab/releases.ts';
 import { supports } from '../platforms/registry.ts';
 import { isPlaybookName } from '../platforms/shipped-playbooks.ts';
 import { type NamedFault, namedFaults } from '../stage/named-faults.ts';
@@ -27,6 +28,8 @@ export interface GivenFault {
 }
 
 export const sizesOf = ({ given }: PlaybookTest): readonly number[] => [given?.members ?? 3].flat();
+
+export const releaseOf = ({ given }: PlaybookTest): ReleaseName => `${given?.bcm ?? 9}`;
 
 export const isShipped = (playbook: string): boolean => !/[/.]/.test(playbook);
 

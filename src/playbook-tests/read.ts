@@ -2,6 +2,7 @@ import type { Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
 import { FLAG_VALUES, isFlag } from '../etcd/model/flags.ts';
 import { validateTests } from '../generated/test-validator.js';
+import { whyImpossible } from '../lab/site/open-questions.ts';
 import { didYouMean } from '../language/hints/did-you-mean.ts';
 import { explain, nodeAt } from '../language/schemas/schema-errors.ts';
 import { type Node, startOf } from '../language/syntax/document.ts';
@@ -10,7 +11,7 @@ import { toJson } from '../language/syntax/to-json.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
 import { namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
-import { faultsOf, isShipped, platformsOf, playbookOf, sizesOf } from './cases.ts';
+import { faultsOf, isShipped, platformsOf, playbookOf, releaseOf, sizesOf } from './cases.ts';
 import { GIVEN_VALUES, PLACEHOLDER } from './given.ts';
 import { type PlaybookTest, testFileSchema, type WrittenAnswer } from './schema.ts';
 
@@ -56,6 +57,7 @@ export function readTests(source: Source, playbooks: KnownPlaybooks): Outcome<re
     if (tests.findIndex(({ name }) => name === test.name) < index) report(['name'], 'another test has this name');
     checkPlaybook(test, source.name, playbooks, report);
     checkFaults(test, report);
+    checkSite(test, report);
     checkHosts(test, report);
     checkInputs(test, report);
     checkOutcome(test, report);
@@ -102,6 +104,15 @@ function checkFaults(test: PlaybookTest, report: Report): void {
       if (!fitting.includes(node)) report(at, `${name} needs a ${fault.target}, and ${node} is not one`, hint);
     }
   }
+}
+
+function checkSite(test: PlaybookTest, report: Report): void {
+  const { given = {} } = test;
+  for (const key of ['bcm', 'site'] as const)
+    if (given[key] !== undefined && !platformsOf(test).includes('bcm'))
+      report(['given', key], `\`${key}\` has no effect without the platform bcm`, 'remove it, or add that platform');
+  const why = whyImpossible(given.site ?? [], releaseOf(test));
+  if (why !== undefined) report(['given', 'site'], why, 'change `given.site`, or the release in `given.bcm`');
 }
 
 function checkHosts(test: PlaybookTest, report: Report): void {

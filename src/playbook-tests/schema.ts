@@ -2,6 +2,7 @@
 import { PLATFORM_NAMES } from '../core/cluster.ts';
 import { anything, byName, list, object, optional, text, texts, words } from '../core/events/shapes.ts';
 import { type Static, Type } from '../core/schema.ts';
+import { allAnswers } from '../lab/site/open-questions.ts';
 import { namedFaults } from '../stage/named-faults.ts';
 
 const flag = (description: string) => optional(Type.Boolean({ description }));
@@ -47,6 +48,13 @@ const given = object(
         pattern: '^3\\.[4-6]\\.\\d+$',
         description: 'The version of etcd; by default 3.4.23, and under kubeadm 3.5.24.',
       }),
+    ),
+    bcm: optional(Type.Enum([9, 10, 11], { description: 'Under BCM: its release; by default 9.' })),
+    site: optional(
+      list(
+        words(allAnswers),
+        'Under BCM: how it behaves where that is not documented, by the traits of `lab up --site`.',
+      ),
     ),
     groups: optional(byName(texts(), 'Further groups of the inventory, with their hosts.')),
     files: optional(

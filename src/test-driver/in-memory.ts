@@ -6,7 +6,7 @@ import type { Io } from '../io/io.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster, NODES } from '../memory-cluster/cluster.ts';
 import type { AtMoment } from '../memory-cluster/process.ts';
 import type { Assumption } from '../playbook-tests/assumptions.ts';
-import { faultsOf, isShipped, type TestCase } from '../playbook-tests/cases.ts';
+import { faultsOf, releaseOf, isShipped, type TestCase } from '../playbook-tests/cases.ts';
 import { emptyPlays } from '../playbook-tests/empty-plays.ts';
 import { Answers, missingAnswers, withHintOnEffects } from '../playbook-tests/memory/answers.ts';
 import { furnishHosts, type ProjectFile } from '../playbook-tests/memory/host-files.ts';
@@ -57,7 +57,8 @@ export function whyNotInMemory({ nodes }: TestCase): string | undefined {
 export async function clusterFor(testCase: TestCase, options: Partial<ClusterOptions> = {}): Promise<MemoryCluster> {
   const { test, members: voters, platform } = testCase;
   const apiServer = faultsOf(test).some(({ fault }) => fault.needsApiServer);
-  const cluster = await memoryCluster({ voters, platform, version: test.given?.etcd, apiServer, ...options });
+  const { etcd: version, site } = test.given ?? {};
+  const cluster = await memoryCluster({ voters, platform, version, apiServer, bcm: releaseOf(test), site, ...options });
   for (let i = 0; i < 3; i += 1) cluster.write();
   return cluster;
 }

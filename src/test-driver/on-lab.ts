@@ -8,7 +8,7 @@ import { thisMachine } from '../lab/machine.ts';
 import { mostNodes } from '../lab/names.ts';
 import { LabProblem } from '../lab/problem.ts';
 import { NODES } from '../memory-cluster/cluster.ts';
-import { faultsOf, isShipped, type TestCase } from '../playbook-tests/cases.ts';
+import { faultsOf, isShipped, releaseOf, type TestCase } from '../playbook-tests/cases.ts';
 import { emptyPlays } from '../playbook-tests/empty-plays.ts';
 import { labWatch } from '../playbook-tests/lab-watch.ts';
 import { Answers } from '../playbook-tests/memory/answers.ts';
@@ -30,6 +30,8 @@ export function whyNotOnLab({ test, platform, members, nodes }: TestCase): strin
   if (nodes.length > mostNodes) return `the practice cluster has at most ${mostNodes} nodes`;
   if (test.given?.etcd?.startsWith('3.6')) return 'the practice cluster has no etcd 3.6';
   if (platform === 'bcm' && test.given?.groups) return 'under BCM, the groups of the practice cluster come from cmsh';
+  if (platform === 'bcm' && test.given?.site?.some(trait => ['no-module', 'module-without-endpoints'].includes(trait)))
+    return 'a test needs the environment module to examine the practice cluster';
   const needsApiServer = faultsOf(test).some(({ fault }) => fault.needsApiServer);
   return platform === 'systemd' && needsApiServer ? 'the practice cluster has no API server under systemd' : undefined;
 }
@@ -43,7 +45,15 @@ export async function playOnLab(io: Io, testCase: TestCase, stop: AbortSignal): 
   try {
     const size = ['--nodes', `${nodes.length}`, '--members', `${members}`];
     const etcd = test.given?.etcd === undefined ? [] : ['--etcd', test.given.etcd.slice(0, 3)];
-    const up = await lab.lab('up', '--platform', platform, ...size, ...etcd, ...(needsAnsible ? ['--ansible'] : []));
+    const up = await lab.lab(
+      'up',
+      '--platform',
+      platform,
+      ...size,
+      ...etcd,
+      ...bcmOptions(testCase),
+      ...(needsAnsible ? ['--ansible'] : []),
+    );
     if (up.exitCode !== 0) throw new LabProblem('failed', `--lab needs a practice cluster:\n${up.stderr.trim()}`);
     const groups = Object.entries(test.given?.groups ?? {}).map(
       ([name, hosts]) => `\n[${name}]\n${hosts.join('\n')}\n`,
@@ -58,6 +68,12 @@ export async function playOnLab(io: Io, testCase: TestCase, stop: AbortSignal): 
   } finally {
     await lab.lab('down');
   }
+}
+
+function bcmOptions({ test, platform }: TestCase): readonly string[] {
+  if (platform !== 'bcm') return [];
+  const site = test.given?.site ?? [];
+  return ['--bcm', releaseOf(test), ...(site.length > 0 ? ['--site', site.join()] : [])];
 }
 
 /** Reads the user's playbook here, to learn what its lab needs. If that fails, the run on the lab reports why. */

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { headNode, nodeNames } from '../../src/lab/names.ts';
+import { releases } from '../../src/lab/releases.ts';
 import { firstMembers, lacksEtcd, readSite, traits } from '../../src/lab/site/traits.ts';
 
-const bcm9 = { staticPods: false };
-const bcm11 = { staticPods: true };
+const bcm9 = releases['9'];
+const bcm11 = releases['11'];
 
 test('traits can be named in any order, and added to a seed', () => {
   expect(readSite('rhel7,head-member,rhel7', bcm9)).toEqual(['head-member', 'rhel7']);
@@ -22,6 +23,8 @@ test.each([
   ['', /"" is neither/],
   ['constructor', /is neither/],
   ['edited-api-server', /needs --bcm 10 or 11/],
+  ['no-module', '--site no-module needs BCM 10 or 11'],
+  ['removal-restarts,removal-restarts-late', 'answer the same question'],
 ])('--site %j is refused', (text, message) => expect(() => readSite(text, bcm9)).toThrow(message));
 
 test('the head node takes the place of the first node', () => {

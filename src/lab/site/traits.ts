@@ -2,6 +2,8 @@
 import { digest } from '../../core/digest.ts';
 import { type HostName, headNode, isHeadNode } from '../names.ts';
 import { LabProblem } from '../problem.ts';
+import type { Release } from '../releases.ts';
+import { type Answer, allAnswers, isAnswer, whyImpossible } from './open-questions.ts';
 
 export const traits = {
   'head-member': 'the head node is the first member, in place of the first node',
@@ -28,25 +30,27 @@ export const traits = {
   'other-ports': 'etcd listens on the ports 5001 and 5002',
 } as const;
 
-export type Trait = keyof typeof traits;
+export type Trait = keyof typeof traits | Answer;
 
 /** The traits of a site. The site in the vendor's article has none. */
 export type SiteTraits = readonly Trait[];
 
-const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word);
-const allTraits: SiteTraits = Object.keys(traits).filter(isTrait);
+const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word) || isAnswer(word);
+const allTraits: SiteTraits = [...Object.keys(traits).filter(isTrait), ...allAnswers];
 const traitsSince10: SiteTraits = ['no-kubeadm-manage', 'edited-api-server', 'other-ports'];
 
-/** Reads `--site`: seeds and names of traits, separated by commas. */
-export function readSite(text: string, { staticPods }: { readonly staticPods: boolean }): SiteTraits {
+/** Reads `--site`: seeds and names of traits, separated by commas. A seed draws no answers to open questions. */
+export function readSite(text: string, { name, staticPods }: Release): SiteTraits {
   const possible = allTraits.filter(trait => staticPods || !traitsSince10.includes(trait));
   const chosen = text.split(',').flatMap((word): SiteTraits => {
-    if (/^\d+$/.test(word)) return possible.filter(trait => isDrawn(Number(word), trait));
+    if (/^\d+$/.test(word)) return possible.filter(trait => !isAnswer(trait) && isDrawn(Number(word), trait));
     if (!isTrait(word))
       throw new LabProblem('usage', `"${word}" is neither a seed nor a trait of a site: ${allTraits.join(', ')}`);
     if (!possible.includes(word)) throw new LabProblem('usage', `--site ${word} needs --bcm 10 or 11`);
     return [word];
   });
+  const why = whyImpossible(chosen, name);
+  if (why !== undefined) throw new LabProblem('usage', `--site ${why}`);
   return allTraits.filter(trait => chosen.includes(trait));
 }
 

@@ -11,7 +11,7 @@ import { applySetting, formatSettings } from './cmdaemon/settings.ts';
 import { sshNode } from './cmdaemon/ssh-node.ts';
 import { becomeActive, passiveHost } from './head-role.ts';
 import { controlPlaneHosts, staticApiServers } from './kubernetes/control-plane.ts';
-import { STATE_FILE } from './state.ts';
+import { hasRoles, STATE_FILE } from './state.ts';
 import { openStore, type Store } from './store.ts';
 
 const USAGE = `Usage: cmdaemon [--state <file>] [--get | --set <name>=<value> ...]
@@ -66,8 +66,8 @@ async function serve(store: Store): Promise<void> {
     return true;
   });
   const { objects, headNode, etcdVersion, site } = state;
-  const authority = openAuthority(CERTIFICATE_DIR, etcdVersion);
-  const nodes = objects.device.map(device => sshNode(device.name));
+  const authority = openAuthority(CERTIFICATE_DIR, etcdVersion, site);
+  const nodes = objects.device.filter(hasRoles).map(device => sshNode(device.name));
   const clock = {
     now: () => Date.now(),
     after: (delayMs: number, action: () => void) => void after(delayMs, action),

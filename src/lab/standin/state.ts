@@ -74,6 +74,8 @@ export interface BootRecord {
   wanted: '' | 'reboot' | 'reset' | 'imageupdate';
   /** The state of the confirmation that a FULL install of a data node requires. */
   installer: '' | 'waiting' | 'confirmed' | 'denied';
+  /** The ID of the boot whose FULL install has failed, if one has. */
+  failedBoot?: string;
 }
 
 export interface State {
@@ -104,6 +106,16 @@ export interface State {
 export const ETCD_CLUSTER = etcdClusterOf([]);
 /** Returns the name of the overlay that holds the API server hosts in BCM 10 and 11. */
 export const controlPlaneOverlayOf = (site: SiteTraits): string => `${etcdClusterOf(site)}-master`;
+
+/** These devices exist only in cmsh. */
+const NODES_WITHOUT_ROLES = [
+  { name: 'lite01', ip: '10.141.9.1', type: 'LiteNode' },
+  { name: 'cloud01', ip: '10.141.9.2', type: 'CloudNode' },
+];
+
+/** True if the device has the submode `roles`, and CMDaemon manages its services. */
+export const hasRoles = ({ values }: CmObject): boolean =>
+  !NODES_WITHOUT_ROLES.some(({ type }) => type === values.type);
 
 const NO_FAULTS: Faults = {
   notConnected: false,
@@ -141,10 +153,12 @@ export function initialState(options: {
   const cluster = etcdClusterOf(site);
   const role = etcdHostRole(options.ports, site);
   const withOwnRole = site.includes('device-role') ? members[0] : undefined;
+  const category = site.includes('list-cuts-cells') ? 'Kubernetes nodes of the first rack' : 'default';
   const devices = [
     withApiServer(device(headnode, 'HeadNode', ''), options.controlPlane === undefined),
     ...(secondHeadnode === undefined ? [] : [device(secondHeadnode, 'HeadNode', '')]),
-    ...nodes.map(node => device(node, 'PhysicalNode', 'default', members.includes(node.name))),
+    ...nodes.map(node => device(node, 'PhysicalNode', category, members.includes(node.name))),
+    ...(site.includes('nodes-without-roles') ? NODES_WITHOUT_ROLES.map(node => device(node, node.type, '')) : []),
   ];
   devices.find(({ name }) => name === withOwnRole)?.roles.push(structuredClone(role));
   const hasOtherForms = site.includes('cmsh-forms');
@@ -159,7 +173,7 @@ export function initialState(options: {
     headNode: headnode.name,
     objects: {
       device: devices,
-      category: [{ name: 'default', values: { installmode: 'AUTO' }, roles: [] }],
+      category: [{ name: category, values: { installmode: 'AUTO' }, roles: [] }],
       configurationoverlay: [
         {
           name: `${cluster}-etcd`,

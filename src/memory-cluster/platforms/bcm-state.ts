@@ -6,6 +6,7 @@ export function clusterState(members: readonly string[], changes: Partial<State>
     nodes: [1, 2, 3, 4, 5].map(n => ({ name: `node00${n}`, ip: `10.141.0.${n}` })),
     headnode: { name: 'headnode', ip: '10.141.255.254' },
     members,
+    site: changes.site ?? [],
     profile: 'strict',
     scale: 1,
     etcdVersion: '3.4.23',

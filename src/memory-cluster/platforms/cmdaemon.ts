@@ -4,11 +4,11 @@
 import { CURRENT_ETCD } from '../../lab/image/files.ts';
 import type { ApiServer } from '../../lab/standin/cmdaemon/api-server.ts';
 import { environmentModules } from '../../lab/standin/cmdaemon/environment-module.ts';
-import { CERTIFICATE_DIR, UNIT_PATH } from '../../lab/standin/cmdaemon/etcd-unit.ts';
+import { CERTIFICATE_DIR, UNIT_PATH, UNIT_RECORD } from '../../lab/standin/cmdaemon/etcd-unit.ts';
 import type { CertificateAuthority, ManagedNode } from '../../lab/standin/cmdaemon/managed-node.ts';
 import type { NodeFile } from '../../lab/standin/cmdaemon/node-file.ts';
 import { Reconciler } from '../../lab/standin/cmdaemon/reconciler.ts';
-import { ETCD_CLUSTER } from '../../lab/standin/state.ts';
+import { ETCD_CLUSTER, type State } from '../../lab/standin/state.ts';
 import type { Store } from '../../lab/standin/store.ts';
 import { type ExcludeList, isExcluded, parseExcludeList } from '../../platforms/bcm/exclude-list.ts';
 import { RELEASE_FILE } from '../../platforms/bcm/version.ts';
@@ -23,9 +23,13 @@ const RESTART_MS = 1000;
 const REBOOT_MS = 10_000;
 
 /** Starts CMDaemon. The first machine is the head node. */
-export function startCmDaemon(store: Store, machines: readonly [Machine, ...Machine[]], clock: ClusterClock): void {
-  for (const machine of machines.slice(1)) installImage(machine);
-  const nodes = machines.map(machine => managedNode(machine, clock));
+export function startCmDaemon(
+  store: Store & { readonly state: State },
+  machines: readonly [Machine, ...Machine[]],
+  clock: ClusterClock,
+): void {
+  for (const machine of machines.slice(1)) installImage(machine, store.state);
+  const nodes = machines.map(machine => managedNode(machine, clock, store.state));
   const reconciler = new Reconciler(store, nodes, authority, apiServerOn(machines[0]), clock);
   store.watch(() => void reconciler.stateChanged(), new AbortController().signal);
 
@@ -47,7 +51,7 @@ export function startCmDaemon(store: Store, machines: readonly [Machine, ...Mach
   monitor();
 }
 
-function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
+function managedNode(machine: Machine, clock: ClusterClock, state: State): ManagedNode {
   const { name, disk } = machine;
   const image = new Set(disk.below('/').keys());
   const ifReachable = async (action: () => void): Promise<boolean> => {
@@ -61,13 +65,20 @@ function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
       if (!machine.isReachable) return undefined;
       const certificate =
         disk.find(machine.etcdFlags.get('cert-file') ?? `${CERTIFICATE_DIR}/member.pem`) !== undefined;
-      return { unit: disk.text(UNIT_PATH), running: machine.pids.has(ETCD_UNIT), certificate, bootId: machine.bootId };
+      const unit = disk.text(UNIT_PATH);
+      return {
+        unit: unit && (disk.text(UNIT_RECORD) ?? unit),
+        running: machine.pids.has(ETCD_UNIT),
+        certificate,
+        bootId: machine.bootId,
+      };
     },
     writeFiles: files => ifReachable(() => writeFiles(machine, files)),
-    installUnit: ({ spool, text, environmentModules }) =>
+    installUnit: ({ spool, user, files, environmentModules }) =>
       ifReachable(() => {
         disk.makeDirectory(spool, 0o700);
-        writeFiles(machine, [{ path: UNIT_PATH, text, mode: 0o644 }, ...environmentModules]);
+        if (user !== undefined && !disk.find(UNIT_PATH)) disk.setOwner(spool, user);
+        writeFiles(machine, [...files, ...environmentModules]);
         machine.reloadUnits();
       }),
     restart: async () => {
@@ -91,7 +102,7 @@ function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
         machine.stop(ETCD_UNIT);
         disk.wipe();
         machine.reloadUnits();
-        installImage(machine);
+        installImage(machine, state);
       }),
   };
 }
@@ -107,15 +118,19 @@ function deleteSurplus(disk: Disk, image: ReadonlySet<string>, excludes: Exclude
 }
 
 /** Installs the nodes' software image, which has etcd, its environment module and the certificate directory. */
-function installImage(machine: Machine): void {
+function installImage(machine: Machine, { site, bcmVersion }: State): void {
+  if (site.includes('etcd-user')) machine.users.add('etcd');
   machine.disk.makeDirectory(CERTIFICATE_DIR);
-  machine.disk.writeText(RELEASE_FILE, 'Cluster Manager 9.2\n');
+  machine.disk.writeText(RELEASE_FILE, `Cluster Manager ${bcmVersion}\n`);
   writeFiles(
     machine,
     ['etcd', 'etcdctl'].map(name => ({ path: `${CURRENT_ETCD}/bin/${name}`, text: 'a program', mode: 0o755 })),
   );
   const endpoints = [`https://${machine.address}:2379`];
-  writeFiles(machine, environmentModules({ cluster: ETCD_CLUSTER, version: machine.installedVersion, endpoints }));
+  writeFiles(
+    machine,
+    environmentModules({ cluster: ETCD_CLUSTER, version: machine.installedVersion, endpoints, site }),
+  );
 }
 
 const authority: CertificateAuthority = {
@@ -145,5 +160,5 @@ function apiServerOn(head: Machine): ApiServer {
 }
 
 function writeFiles({ disk }: Machine, files: readonly NodeFile[]): void {
-  for (const { path, text, mode } of files) disk.writeText(path, text, mode);
+  for (const { path, text, mode, user } of files) disk.writeText(path, text, mode, user);
 }

@@ -1,4 +1,6 @@
 import type { PlatformName } from '../../core/cluster.ts';
+import type { ReleaseName } from '../../lab/releases.ts';
+import type { SiteTraits } from '../../lab/site/traits.ts';
 import type { SystemdInstallation } from '../../lab/systemd/installation.ts';
 import type { Machine } from '../machine.ts';
 
@@ -11,6 +13,10 @@ export interface ClusterOptions {
   readonly platform?: PlatformName | undefined;
   /** The version of etcd; by default the platform's usual one. */
   readonly version?: string | undefined;
+  /** For `bcm`: its release; by default 9. */
+  readonly bcm?: ReleaseName | undefined;
+  /** For `bcm`: the traits of the site. Those that need real hosts have no effect. */
+  readonly site?: SiteTraits | undefined;
   /** For `kubeadm`: the version of Kubernetes; by default 1.34.3. */
   readonly kubernetes?: string | undefined;
   /** For `kubeadm`: the members run on hosts of their own, and node005 is the control plane. */

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { SiteTraits } from '../../site/traits.ts';
 import { clientCertificate, environmentModules } from './environment-module.ts';
 import type { CertificateAuthority } from './managed-node.ts';
 import type { NodeFile } from './node-file.ts';
@@ -13,10 +14,10 @@ const OPENSSL_MS = 20_000;
 export const NEW_KEY = '-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650';
 
 /** Opens the certificate authorities stored in `directory` on this host, which is the head node. */
-export function openAuthority(directory: string, etcdVersion: string): CertificateAuthority {
+export function openAuthority(directory: string, etcdVersion: string, site: SiteTraits): CertificateAuthority {
   const prepared = new Map<string, Promise<void>>();
   const prepare = (cluster: string): Promise<void> => {
-    const known = prepared.get(cluster) ?? prepareCluster(directory, cluster, etcdVersion);
+    const known = prepared.get(cluster) ?? prepareCluster(directory, cluster, etcdVersion, site);
     prepared.set(cluster, known);
     return known;
   };
@@ -59,7 +60,7 @@ export function openAuthority(directory: string, etcdVersion: string): Certifica
   };
 }
 
-async function prepareCluster(directory: string, cluster: string, version: string): Promise<void> {
+async function prepareCluster(directory: string, cluster: string, version: string, site: SiteTraits): Promise<void> {
   const authority = `${directory}/etcdca-${cluster}`;
   const client = clientCertificate(cluster);
   await openssl(`
@@ -70,7 +71,7 @@ openssl req -x509 ${NEW_KEY} -keyout '${authority}.key' -out '${authority}.pem' 
 ${sign(authority, { into: client, subject: 'root', alternatives: '' })}
 chmod 644 '${authority}.pem' '${client}.pem'
 `);
-  for (const { path, text, mode } of environmentModules({ cluster, version, endpoints: [] })) {
+  for (const { path, text, mode } of environmentModules({ cluster, version, endpoints: [], site })) {
     await mkdir(dirname(path), { recursive: true });
     // Don't overwrite the module: on a head node that is a member, it contains that member's endpoint.
     if (!existsSync(path)) await writeFile(path, text, { mode });

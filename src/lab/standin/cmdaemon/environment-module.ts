@@ -1,6 +1,7 @@
 // The environment module of an etcd cluster: `module load etcd/CLUSTER` brings etcdctl, its certificates and its
 // endpoint.
 import { CURRENT_ETCD, etcdConfigDirectory } from '../../image/files.ts';
+import type { SiteTraits } from '../../site/traits.ts';
 import { ETCD_CLUSTER } from '../state.ts';
 import type { NodeFile } from './node-file.ts';
 
@@ -24,11 +25,14 @@ export function environmentModules(o: {
   readonly cluster: string;
   readonly version: string;
   readonly endpoints: readonly string[];
+  readonly site: SiteTraits;
 }): readonly NodeFile[] {
+  if (o.site.includes('no-module')) return [];
+  const endpoints = o.site.includes('module-without-endpoints') ? [] : o.endpoints;
   const client = clientCertificate(o.cluster);
   const environment = {
     ETCDCTL_API: '3',
-    ...(o.endpoints.length === 0 ? {} : { ETCDCTL_ENDPOINTS: o.endpoints.join(',') }),
+    ...(endpoints.length === 0 ? {} : { ETCDCTL_ENDPOINTS: endpoints.join(',') }),
     ETCDCTL_CACERT: `${etcdConfigDirectory}/etcdca-${o.cluster}.pem`,
     ETCDCTL_CERT: `${client}.pem`,
     ETCDCTL_KEY: `${client}.key`,

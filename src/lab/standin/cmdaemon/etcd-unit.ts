@@ -1,7 +1,7 @@
 // Derives each node's etcd.service from its roles, and compares two versions of that unit.
 
 import { CURRENT_ETCD } from '../../image/files.ts';
-import { etcdAddressOf } from '../../site/traits.ts';
+import { etcdAddressOf, type SiteTraits } from '../../site/traits.ts';
 import type { CmObject, Role, State, Value } from '../state.ts';
 import { effectiveRoles } from './effective-roles.ts';
 import { environmentModules } from './environment-module.ts';
@@ -38,6 +38,8 @@ export interface CertificateOwner {
 
 export interface EtcdUnit extends CertificateOwner {
   readonly spool: string;
+  /** The user that etcd runs as, unless that is root. */
+  readonly user?: string | undefined;
   readonly clientUrls: readonly string[];
   readonly environmentModules: readonly NodeFile[];
   /** etcd.service with all settings as flags. */
@@ -78,14 +80,26 @@ export function desiredUnits(state: State): Map<string, EtcdUnit> {
       cluster,
       ...owner,
       spool: text(member.role.values.spool),
+      user: userOf(state.site),
       clientUrls,
-      environmentModules: environmentModules({ cluster, version: state.etcdVersion, endpoints: clientUrls }),
-      text: formatUnit(cluster, flags),
+      environmentModules: environmentModules({
+        cluster,
+        version: state.etcdVersion,
+        endpoints: clientUrls,
+        site: state.site,
+      }),
+      text: formatUnit(state.site, cluster, flags),
       files: unitFiles(state, cluster, flags),
     };
   });
   return new Map(units.map(unit => [unit.node, unit]));
 }
+
+const userOf = (site: SiteTraits): string | undefined => (site.includes('etcd-user') ? 'etcd' : undefined);
+
+/** Gives the files of a certificate to the user that etcd runs as. */
+export const ownedByEtcd = (files: readonly NodeFile[], { user }: EtcdUnit): readonly NodeFile[] =>
+  files.map(file => ({ ...file, user }));
 
 function memberOf(state: State, device: CmObject): Member[] {
   const role = effectiveRoles(state, device).find(effective => effective.role.name === 'Etcd::Host')?.role;
@@ -142,15 +156,15 @@ function etcdFlags(
 function unitFiles({ site, bcmVersion }: State, cluster: string, flags: readonly string[]): readonly NodeFile[] {
   const file = (path: string, text: string): NodeFile => ({ path, text, mode: 0o644 });
   const hasSettingsFile = site.includes('settings-file') || Number.parseInt(bcmVersion, 10) >= 10;
-  if (!hasSettingsFile) return [file(UNIT_PATH, formatUnit(cluster, flags))];
+  if (!hasSettingsFile) return [file(UNIT_PATH, formatUnit(site, cluster, flags))];
   const variables = flags.map(flag => {
     const [name = '', ...value] = flag.replace(/^-+/, '').split('=');
     return `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${JSON.stringify(value.length > 0 ? value.join('=') : 'true')}\n`;
   });
   return [
     file(SETTINGS_FILE, variables.join('')),
-    file(UNIT_PATH, formatUnit(cluster, [], `EnvironmentFile=${SETTINGS_FILE}\n`)),
-    file(UNIT_RECORD, formatUnit(cluster, flags)),
+    file(UNIT_PATH, formatUnit(site, cluster, [], `EnvironmentFile=${SETTINGS_FILE}\n`)),
+    file(UNIT_RECORD, formatUnit(site, cluster, flags)),
   ];
 }
 
@@ -158,7 +172,9 @@ function unitFiles({ site, bcmVersion }: State, cluster: string, flags: readonly
  * Formats etcd.service. CMDaemon decides when to start, restart or give up on etcd, so systemd neither restarts it nor
  * limits its starts.
  */
-function formatUnit(cluster: string, flags: readonly string[], environment = ''): string {
+function formatUnit(site: SiteTraits, cluster: string, flags: readonly string[], environment = ''): string {
+  const user = userOf(site);
+  const account = user === undefined ? '' : `User=${user}\n`;
   return `[Unit]
 Description=etcd of ${cluster}, run by CMDaemon
 After=network.target
@@ -166,7 +182,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=notify
-${environment}ExecStart=${[`${CURRENT_ETCD}/bin/etcd`, ...flags.map(quoteForSystemd)].join(' \\\n  ')}
+${account}${environment}ExecStart=${[`${CURRENT_ETCD}/bin/etcd`, ...flags.map(quoteForSystemd)].join(' \\\n  ')}
 Restart=no
 TimeoutStartSec=infinity
 LimitNOFILE=65536
@@ -176,11 +192,13 @@ WantedBy=multi-user.target
 `;
 }
 
-export type UnitDifference = 'none' | 'peers-shrank' | 'peers-grew' | 'own-flags';
+/** `joined` means that only the learners' option is gone, which has no effect on a member that has data. */
+export type UnitDifference = 'none' | 'peers-shrank' | 'peers-grew' | 'joined' | 'own-flags';
 
 /** Classifies how a node's unit differs from the desired one. Added peers take precedence over changed flags. */
 export function compareUnits(present: string, wanted: string): UnitDifference {
   if (present === wanted) return 'none';
+  if (present.replace(JOINS, '') === wanted) return 'joined';
   const before = initialClusterOf(present);
   if (initialClusterOf(wanted).some(peer => !before.includes(peer))) return 'peers-grew';
   return withoutInitialCluster(present) === withoutInitialCluster(wanted) ? 'peers-shrank' : 'own-flags';
@@ -192,6 +210,7 @@ export function hasSameAuthority(present: string, wanted: string): boolean {
   return authority.exec(present)?.[0] === authority.exec(wanted)?.[0];
 }
 
+const JOINS = ' \\\n  --initial-cluster-state=existing';
 const INITIAL_CLUSTER = /^ {2}"?--initial-cluster=([^\s"]*)/m;
 
 function initialClusterOf(unit: string): string[] {

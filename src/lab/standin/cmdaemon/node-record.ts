@@ -19,6 +19,8 @@ export interface NodeRecord {
   attempts: number;
   /** The number of consecutive reports that etcd is stopped. */
   stoppedHeard: number;
+  /** True if etcd was last reported to run although CMDaemon had not started it. */
+  isStartedByHand?: boolean;
 }
 
 /** Cancels the node's scheduled actions and records the next pending one. */
@@ -61,6 +63,10 @@ export function diedEvents(host: string): NewEvent[] {
     { level: 'warning', host, text: 'Service etcd died' },
     { level: 'notice', host, text: 'Service etcd was not restarted' },
   ];
+}
+
+export function stoppedEvent(host: string): NewEvent {
+  return { level: 'notice', host, text: 'Service etcd was stopped' };
 }
 
 export function apiServerEvent(headNode: string): NewEvent {

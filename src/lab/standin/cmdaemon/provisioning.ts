@@ -88,6 +88,11 @@ export class Provisioning {
     if (device === undefined || before === bootId) return current();
     // Skip provisioning at the first boot, because the lab has just created the disks.
     const mode = before === '' || device.values.type === 'HeadNode' ? 'SKIP' : installModeOf(state, device);
+    const { failedBoot = bootId } = bootOf(state, record.node.name);
+    if (mode === 'FULL' && state.site.includes('installer-fails') && failedBoot === bootId) {
+      await this.#fail(record, bootId);
+      return false;
+    }
     if (mode === 'FULL' && !(await this.#install(record, isDataNode(state, device), current))) return false;
     if (mode === 'AUTO' && !(await record.node.synchronize(excludeListOf(state, device, 'sync')))) return false;
     if (mode === 'MAIN') await this.#setStatus(record, 'INSTALLING');
@@ -97,6 +102,16 @@ export class Provisioning {
       if (before !== '') booted.values.nextinstallmode = '';
     });
     return mode !== 'MAIN' && current();
+  }
+
+  /** The installer gives up before it has touched the disk, and the mode stays set for the next boot. */
+  async #fail(record: NodeRecord, bootId: string): Promise<void> {
+    await this.#setStatus(record, 'INSTALLING');
+    await this.#context.pause(5);
+    await this.#change(record, (boot, device) => {
+      boot.failedBoot = bootId;
+      device.values.status = 'INSTALLER_FAILED';
+    });
   }
 
   async #install(record: NodeRecord, asks: boolean, current: () => boolean): Promise<boolean> {

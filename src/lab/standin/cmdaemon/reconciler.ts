@@ -3,7 +3,7 @@
 //
 // Delays count from the commit and are multiplied by the lab's scale. A member is stopped, or restarted for its own
 // flags, after 1 s. If the initial cluster grew, all peers are reported as restarted after 11 s. kube-apiserver follows
-// after 13 s. start-member.ts has the delays for a new member.
+// after 13 s. start-member.ts has the delays for a new member, and restart-delays.ts those of other sites.
 //
 // The peers begin to restart after 3 s, so that they have finished when the event is logged. A leader whose followers
 // stop with it spends 7 s trying to transfer leadership (measured with etcd 3.4.23).
@@ -17,12 +17,21 @@ import type { State } from '../state.ts';
 import type { Store } from '../store.ts';
 import type { ApiServer } from './api-server.ts';
 import type { Clock } from './clock.ts';
-import { compareUnits, desiredUnits, type EtcdUnit, hasSameAuthority } from './etcd-unit.ts';
+import { compareUnits, desiredUnits, type EtcdUnit, hasSameAuthority, ownedByEtcd } from './etcd-unit.ts';
 import type { CertificateAuthority, ManagedNode, News } from './managed-node.ts';
 import type { NodeFile } from './node-file.ts';
-import { apiServerEvent, diedEvents, type NodeRecord, newRecord, renew, takeStock } from './node-record.ts';
+import {
+  apiServerEvent,
+  diedEvents,
+  type NodeRecord,
+  newRecord,
+  renew,
+  stoppedEvent,
+  takeStock,
+} from './node-record.ts';
 import { Provisioning } from './provisioning.ts';
-import { Gain } from './start-member.ts';
+import { restartDelayS } from './restart-delays.ts';
+import { FIRST_START_S, Gain } from './start-member.ts';
 
 const RETRY_S = 8;
 const SHORTEST_RETRY_MS = 200;
@@ -103,13 +112,25 @@ export class Reconciler {
       case 'running':
         record.stoppedHeard = 0;
         if (record.pending === 'given up') Object.assign(record, { pending: undefined, attempts: 0, hasRole: true });
+        if (record.up && !record.hasRole && record.pending === undefined) await this.#startedByHand(record);
         return;
       case 'stopped':
+        record.isStartedByHand = false;
         record.stoppedHeard += 1;
         // Require two reports, because the first may date from before the last restart finished.
         if (record.stoppedHeard >= 2 && record.hasRole && record.up && record.pending === undefined)
           return this.#died(record);
     }
+  }
+
+  async #startedByHand(record: NodeRecord): Promise<void> {
+    if (record.isStartedByHand) return;
+    record.isStartedByHand = true;
+    const { site, bootstrapped } = await this.#store.load();
+    if (!bootstrapped || !site.includes('stops-unassigned-etcd')) return;
+    this.#after(record, 30, async () => {
+      if (await record.node.stop()) await this.#log(stoppedEvent(record.node.name));
+    });
   }
 
   async #cameUp(record: NodeRecord): Promise<void> {
@@ -140,18 +161,22 @@ export class Reconciler {
     if (state.faults.slowdown === 0) return;
     const desired = desiredUnits(state);
     if (!state.bootstrapped) return this.#bootstrap(state, desired);
-    const grown: NodeRecord[] = [];
+    const delays = new Map<NodeRecord, number>();
     for (const record of this.#records.values()) {
-      if (record.up && this.#settle(state, record, desired.get(record.node.name)) === 'peers-grew') grown.push(record);
+      const delayS = record.up ? this.#settle(state, record, desired.get(record.node.name)) : undefined;
+      if (delayS !== undefined) delays.set(record, delayS);
     }
-    if (grown.length > 0) this.#restartTogether(grown);
+    if (delays.size > 0) this.#restartTogether([...delays.keys()], Math.min(...delays.values()));
     else await this.#followMembers(state);
   }
 
-  /** Schedules the actions for one node. Returns 'peers-grew' if it must be restarted together with its peers. */
-  #settle(state: State, record: NodeRecord, wanted: EtcdUnit | undefined): 'peers-grew' | undefined {
+  /** Schedules the actions for one node. If it must restart together with its peers, returns the seconds until then. */
+  #settle(state: State, record: NodeRecord, wanted: EtcdUnit | undefined): number | undefined {
     if (wanted === undefined) this.#settleWithout(record);
-    else if (!record.hasRole && (record.pending === undefined || record.pending === 'stop')) {
+    else if (!record.hasRole && record.isStartedByHand && state.site.includes('adopts-running-etcd')) {
+      Object.assign(record, { hasRole: true, isStartedByHand: false });
+      void this.#install(record, wanted);
+    } else if (!record.hasRole && (record.pending === undefined || record.pending === 'stop')) {
       if (record.unit !== undefined && !hasSameAuthority(record.unit, wanted.text)) record.certificate = false;
       this.#gain.begin(renew(record, 'gain'));
     } else if (record.pending === 'held down' && state.faults.peerStaysDown !== record.node.name)
@@ -159,9 +184,10 @@ export class Reconciler {
     else if (record.pending === 'given up' && record.unit !== wanted.text) void this.#start(renew(record, 'retry'));
     else if (record.pending === undefined && record.unit !== undefined) {
       const difference = compareUnits(record.unit, wanted.text);
-      if (difference === 'peers-grew') return difference;
-      if (difference === 'own-flags') this.#after(renew(record, 'restart'), 1, () => this.#start(record));
-      if (difference === 'peers-shrank') void this.#install(record, wanted);
+      const delayS = restartDelayS(difference, state.site);
+      if (delayS === undefined) void this.#install(record, wanted);
+      else if (difference === 'peers-grew' || difference === 'peers-shrank') return delayS;
+      else this.#after(renew(record, 'restart'), delayS, () => this.#start(record));
     }
     return undefined;
   }
@@ -177,17 +203,18 @@ export class Reconciler {
       if (!stopped) return;
       record.hasRole = false;
       record.attempts = 0;
-      await this.#log({ level: 'notice', host: record.node.name, text: 'Service etcd was stopped' });
+      await this.#log(stoppedEvent(record.node.name));
       await this.stateChanged();
     });
   }
 
-  #restartTogether(records: readonly NodeRecord[]): void {
+  #restartTogether(records: readonly NodeRecord[], delayS: number): void {
     const { promise, resolve } = Promise.withResolvers<void>();
-    this.#peersRestart = promise;
+    // A new member's start does not wait for a restart that is due after it.
+    if (delayS < FIRST_START_S) this.#peersRestart = promise;
     const generations = records.map(record => renew(record, 'restart').generation);
-    const due = this.#afterSeconds(11, async () => undefined);
-    void this.#afterSeconds(3, async () => {
+    const due = this.#afterSeconds(delayS + 8, async () => undefined);
+    void this.#afterSeconds(delayS, async () => {
       const state = await this.#store.load();
       const desired = desiredUnits(state);
       const current = records.filter((record, index) => record.generation === generations[index]);
@@ -299,7 +326,7 @@ export class Reconciler {
     const { name } = record.node;
     record.stoppedHeard = 0;
     if (outcome === 'running') {
-      Object.assign(record, { hasRole: true, attempts: 0, pending: undefined });
+      Object.assign(record, { hasRole: true, attempts: 0, pending: undefined, isStartedByHand: false });
       return [{ level: 'notice', host: name, text: 'Service etcd was restarted' }];
     }
     record.attempts += 1;
@@ -331,7 +358,7 @@ export class Reconciler {
     await Promise.all(
       members.map(async ({ unit, files, record }) => {
         if (record === undefined) return;
-        await record.node.writeFiles(files);
+        await record.node.writeFiles(ownedByEtcd(files, unit));
         await this.#install(record, unit);
         const outcome = await record.node.restart();
         Object.assign(record, { certificate: true, hasRole: outcome === 'running' });

@@ -96,6 +96,7 @@ systemctl daemon-reload
 function installScript(unit: EtcdUnit): string {
   return `set -e
 [ -d '${unit.spool}' ] || install -d -m 0700 '${unit.spool}'
+${unit.user === undefined ? '' : `[ -f ${UNIT_PATH} ] || chown ${unit.user} '${unit.spool}'`}
 ${writeScript([...unit.files, ...unit.environmentModules])}
 systemctl daemon-reload
 `;
@@ -103,12 +104,13 @@ systemctl daemon-reload
 
 /** Returns a script that writes each file atomically, with its mode. */
 function writeScript(files: readonly NodeFile[]): string {
-  const writes = files.map(({ path, text, mode, ifMissing }) => {
+  const writes = files.map(({ path, text, mode, user, ifMissing }) => {
     const directory = path.slice(0, path.lastIndexOf('/'));
     const encoded = Buffer.from(text).toString('base64');
     const write = `mkdir -p '${directory}'
 : > '${path}.new'
 chmod ${mode.toString(8)} '${path}.new'
+${user === undefined ? '' : `chown ${user} '${path}.new'`}
 echo ${encoded} | base64 -d > '${path}.new'
 mv '${path}.new' '${path}'`;
     return ifMissing ? `if [ ! -e '${path}' ]; then\n${write}\nfi` : write;

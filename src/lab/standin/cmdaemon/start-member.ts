@@ -6,9 +6,11 @@
 
 import { logEvent, type NewEvent } from '../events.ts';
 import type { State } from '../state.ts';
-import { desiredUnits } from './etcd-unit.ts';
+import { desiredUnits, ownedByEtcd } from './etcd-unit.ts';
 import type { CertificateAuthority } from './managed-node.ts';
 import type { NodeRecord } from './node-record.ts';
+
+export const FIRST_START_S = 23;
 
 /** The interval between checks for a withheld certificate, in seconds before the lab's scale is applied. */
 const LOOK_AGAIN_S = 10;
@@ -43,7 +45,7 @@ export class Gain {
   begin(record: NodeRecord): void {
     const { after, start, peersRestarted } = this.#context;
     if (record.certificate) {
-      after(record, 23, async () => {
+      after(record, FIRST_START_S, async () => {
         await peersRestarted();
         // The certificate may have been removed while CMDaemon did not run etcd there.
         const { generation } = record;
@@ -108,7 +110,7 @@ export class Gain {
     const wanted = desiredUnits(await this.#context.load()).get(record.node.name);
     if (wanted === undefined) return;
     const files = await this.#context.authority.issue(wanted);
-    record.certificate = await record.node.writeFiles(files);
+    record.certificate = await record.node.writeFiles(ownedByEtcd(files, wanted));
     await this.#context.start(record);
   }
 

@@ -18,17 +18,16 @@ export function parameterTable(rows: readonly (readonly [string, string])[], sty
   return columns([32, 48], ['Parameter', 'Value'], rows, style.headers);
 }
 
+export const cutCell = (cell: string, width: number): string =>
+  cell.length > width ? `${cell.slice(0, Math.max(width - 1, 0))}+` : cell;
+
 /** Renders one row per object. A cell that is wider than its column is cut and ends in `+`. */
 export function listTable(header: readonly Column[], rows: readonly (readonly string[])[], style: TableStyle): string {
   const widths = header.map(({ header: label, width }, index) => {
     if (style.cellWidth > 0) return style.cellWidth;
     return width > 0 ? width : Math.max(label.length, ...rows.map(row => row[index]?.length ?? 0));
   });
-  const cut = (row: readonly string[]): string[] =>
-    row.map((cell, index) => {
-      const width = widths[index] ?? 0;
-      return cell.length > width ? `${cell.slice(0, Math.max(width - 1, 0))}+` : cell;
-    });
+  const cut = (row: readonly string[]): string[] => row.map((cell, index) => cutCell(cell, widths[index] ?? 0));
   return columns(widths, cut(header.map(column => column.header)), rows.map(cut), style.headers);
 }
 

@@ -4,10 +4,11 @@ import type { CmObject, Role } from '../../state.ts';
 import { levelOf } from '../location.ts';
 import { findProperty, isNameKey, KINDS, type Kind, valueLines } from '../properties.ts';
 import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
-import { type Column, delimitedList, listTable } from '../tables.ts';
+import { type Column, cutCell, delimitedList, listTable } from '../tables.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 
 const NAME_WIDTH = 26;
+const DEFAULT_WIDTH = 20;
 
 export const listCommands: readonly CommandDescription[] = [
   {
@@ -25,7 +26,13 @@ export const listCommands: readonly CommandDescription[] = [
       if (typeof columns === 'string') return failure(columns);
       const rows = objects.objects.map(object => columns.map(({ key }) => cell(session, objects.kind, object, key)));
       const delimiter = options.get('-d') ?? options.get('--delimiter');
-      if (delimiter !== undefined) return answer(delimitedList(columns, rows, delimiter));
+      if (delimiter !== undefined) {
+        const cut = (row: readonly string[]): string[] =>
+          row.map((text, at) => cutCell(text, columns[at]?.width || DEFAULT_WIDTH));
+        return answer(
+          delimitedList(columns, session.state.site.includes('list-cuts-cells') ? rows.map(cut) : rows, delimiter),
+        );
+      }
       const { cellWidth, noHeaders } = session.state.faults;
       return answer(listTable(columns, rows, { headers: !noHeaders, cellWidth }));
     },

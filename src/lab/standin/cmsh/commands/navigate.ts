@@ -1,3 +1,4 @@
+import { hasRoles } from '../../state.ts';
 import { levelOf, parentOf } from '../location.ts';
 import { answer, failure, findRole, notFound } from '../session.ts';
 import type { CommandDescription } from './command.ts';
@@ -34,6 +35,9 @@ export const navigationCommands: readonly CommandDescription[] = [
     levels: ['object'],
     modes: ['device', 'category', 'configurationoverlay'],
     run: session => {
+      const { mode, object } = session.location;
+      const device = session.state.objects.device.find(({ name }) => mode === 'device' && name === object);
+      if (device && !hasRoles(device)) return failure('Command not found: roles');
       session.location = { ...session.location, roles: true };
       return answer();
     },

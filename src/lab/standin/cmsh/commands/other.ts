@@ -52,7 +52,8 @@ export const otherCommands: readonly CommandDescription[] = [
       const { mode } = session.location;
       const group = words.find(word => word.group);
       if (mode === undefined || group === undefined) return failure('Usage: foreach <object> ... (commands)');
-      const { options, rest, illegal } = takeOptions(texts(words.filter(word => !word.group)), [], ['-n', '-l', '-e']);
+      const known = session.state.site.includes('foreach-no-selection') ? ['-n'] : ['-n', '-l', '-e'];
+      const { options, rest, illegal } = takeOptions(texts(words.filter(word => !word.group)), [], known);
       if (illegal !== undefined) return failure(`Illegal option: ${illegal}`);
       const all = session.drafts.list(session.state, mode).map(object => object.name);
       const named = rest.includes('*') ? all : parseNodeList([options.get('-n') ?? '', ...rest].join(' ')).nodes;
@@ -108,11 +109,13 @@ export const otherCommands: readonly CommandDescription[] = [
   },
 ];
 
-/** Returns the devices that have a role from any source, or that an overlay applies to. */
+/** Returns the devices that have a role, or that an overlay applies to. */
 function devicesWith({ state }: Session, roleName: string | undefined, overlayName: string | undefined): string[] {
   const overlay = state.objects.configurationoverlay.find(({ name }) => name === overlayName);
+  const rolesOf = (device: CmObject): readonly Role[] =>
+    state.site.includes('foreach-own-roles') ? device.roles : effectiveRoles(state, device).map(({ role }) => role);
   const hasRole = (device: CmObject): boolean =>
-    effectiveRoles(state, device).some(({ role }) => role.name.toLowerCase() === roleName?.toLowerCase());
+    rolesOf(device).some(role => role.name.toLowerCase() === roleName?.toLowerCase());
   return state.objects.device
     .filter(device => hasRole(device) || (overlay && appliesTo(overlay, device)))
     .map(({ name }) => name);

@@ -97,6 +97,8 @@ function changing(name: string, usage: string, summary: string, change: Change):
       if (name === 'set' && isNameKey(target.kind, key)) return rename(session, target, values[0]);
       const property = findProperty(target.kind, key);
       if (property === undefined) return noProperty(key);
+      if (name === 'removefrom' && key === 'options' && session.state.site.includes('no-removefrom-options'))
+        return failure(`${property.label} is not a list`);
       const result = change(property, values, readProperty(target.role ?? target.object, property));
       if ('problem' in result) return failure(result.problem);
       write(session, target, propertyKey(property), result.value);
