@@ -97,6 +97,7 @@ export const codes = {
   'bcm-refused': 'cmsh reported an error, or the value that it read back differs from the one that was written.',
   'passive-head-node': 'This machine is the passive head node, and BCM accepts changes only on the active one.',
   'guard-refused': 'A guard refused a change because of its risk.',
+  'api-server-lost': 'After a change of members, an API server of Kubernetes is not ready that was ready before.',
   'cluster-harmed': 'After the last task, the cluster has a new alarm, refuses writes, or has lost connections.',
   'fault-tolerance-lost':
     'A run would leave, or has left, a cluster that tolerates fewer failed voters than before, and no play declares that as its goal.',

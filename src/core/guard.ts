@@ -1,9 +1,9 @@
-import type { ClusterAccess } from './cluster.ts';
+import type { ClusterAccess, EtcdCluster } from './cluster.ts';
 import type { Change } from './events/change.ts';
 import type { membershipView, plannedChange, quorumStatus, Risk, RiskOf, refusal, verdict } from './events/risks.ts';
 import type { Host, Probe } from './host.ts';
 import type { Static } from './schema.ts';
-import type { ExaminationScope, Measurement } from './survey/checks.ts';
+import type { ApiServerReading, ExaminationScope, Measurement } from './survey/checks.ts';
 import type { SnapshotEvidence } from './survey/evidence.ts';
 
 export type { ClusterAccess, Risk, SnapshotEvidence };
@@ -129,6 +129,19 @@ export interface Guard {
    * was known to exist before.
    */
   clustersFoundedSince(probe: Probe, access: ClusterAccess, founding: FoundingQuery): Promise<readonly string[]>;
+  /** Absent in a guard that knows only etcd. */
+  readonly apiServers?: ApiServerChecks;
+}
+
+/** Measures the API servers of Kubernetes that use the run's cluster. */
+export interface ApiServerChecks {
+  /** Returns the hosts on which one may run. */
+  findHosts(probe: Probe): Promise<readonly string[]>;
+  read(probe: Probe, hosts: readonly string[]): Promise<readonly ApiServerReading[]>;
+  /** True if the run's `changes` mean that the one on this host need not serve. */
+  isStoppedOnPurpose(host: Probe, changes: readonly OwnChange[], hasLostMember: boolean): boolean;
+  /** Returns the advice for a host that has lost its API server. */
+  howToRebuild(cluster: EtcdCluster, host: string): string;
 }
 
 export interface FoundingQuery {

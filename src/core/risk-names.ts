@@ -28,6 +28,12 @@ export const risks = {
     explanation: 'A cluster without voters cannot be started again. Add and promote another member first.',
     page: 'safety.md#the-verdicts',
   },
+  'last-api-server': {
+    summary: 'A node would be reinstalled that has the last ready API server of Kubernetes.',
+    explanation:
+      'Kubernetes would have no API server, and BCM may not set this one up again. Make one ready on another node first. If you accept the risk, the run still fails unless the API server is back at its end.',
+    page: 'bcm.md',
+  },
   'only-copy': {
     summary:
       'A member that may have the only copy of some writes would be wiped, removed, or started into another history.',

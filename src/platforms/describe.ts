@@ -1,6 +1,8 @@
-import { ETCD_GROUP, type EtcdCluster } from '../core/cluster.ts';
+import { CONTROL_PLANE_GROUP, ETCD_GROUP, type EtcdCluster } from '../core/cluster.ts';
 import type { DataPaths, Probe } from '../core/host.ts';
+import { orNothing } from '../core/limits/or-nothing.ts';
 import { undecidedCluster } from '../etcd/client/access.ts';
+import { otherHost } from '../etcd/client/client.ts';
 import { attempt } from '../etcd/client/reads.ts';
 import { valueIfRead } from '../etcd/model/answer.ts';
 import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
@@ -16,7 +18,21 @@ export async function describeCluster(probe: Probe, overrides: Overrides = {}): 
   const cluster = await confirmPlatform(probe, named);
   const layout = await platformOf(cluster).describe(probe, cluster, overrides);
   const { steps, traits } = platformOf(layout);
+  if (!overrides.api_hosts?.length) probe.clusterCache.apiHosts.set(named.name, layout.api_hosts);
   return { ...layout, steps, traits };
+}
+
+/** Returns the hosts on which the cluster's API servers may run. The platform is asked only if no task has asked it. */
+export async function findApiHosts(probe: Probe): Promise<readonly string[]> {
+  const known = probe.clusterCache.apiHosts.get(probe.cluster.name);
+  if (known) return known;
+  const platform = platformOf(probe.cluster);
+  const listed = probe.group(CONTROL_PLANE_GROUP);
+  const members = probe.group(probe.cluster.group);
+  if (!platform.traits.has_head_node) return platform.traits.local_api_servers ? members : listed;
+  const [head = probe.name] = platform.controlHosts(probe);
+  const description = await orNothing(() => describeCluster(otherHost(probe, head)));
+  return description?.api_hosts ?? [...new Set([head, ...members, ...listed])];
 }
 
 /**

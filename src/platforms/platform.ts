@@ -36,6 +36,8 @@ export interface Platform extends MemberPlatform {
   addresses?(probe: Probe): Promise<ReadonlyMap<string, string>>;
   /** Reads the platform's own records of the nodes, without contacting them. Unavailable information is left out. */
   readNodes(probe: Probe, inventory: Inventory, loaded: LoadedWithInventory): Promise<PlatformNodes>;
+  /** Reads the roles that the platform gives a node besides etcd. Returns undefined if they cannot be read. */
+  readOtherRoles?(probe: Probe, node: string): Promise<readonly string[] | undefined>;
   /**
    * Returns the platform that runs the members instead of this one, if the services of the examined hosts show that.
    */

@@ -41,6 +41,10 @@ export const remedies: ReadonlyMap<string, string> = new Map<Code, string>([
     'fault-tolerance-lost',
     'Bring the missing voter back. If a smaller cluster is the goal, set `lowers_fault_tolerance: true` in the play.',
   ],
+  [
+    'api-server-lost',
+    'The change of etcd is complete. `quorate status` shows what the API server needs, and `quorate resume` checks it again.',
+  ],
   ['cluster-harmed', '`quorate status` shows the cause. `quorate undo` takes back the changes that have an `undo`.'],
   ['locked', 'The message names the holder. Wait for that run, or resume it if it was killed.'],
   ['not-confirmed', 'Run it again and confirm it. Without a terminal, read `quorate plan` first and add `--yes`.'],

@@ -14,6 +14,7 @@ import { predictLoss } from './safety/fault-tolerance.ts';
 import { holdLocks } from './safety/guards/check-guards.ts';
 import { prepareHandOver } from './safety/hand-over.ts';
 import { clusterAt, watchMembership } from './safety/membership.ts';
+import { changesMembers, recordApiServers } from './safety/proof/api-servers.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 import { showMembership } from './safety/show-membership.ts';
 
@@ -43,6 +44,8 @@ export async function planChanges(
   if (refusal && refusedChanges(plannedChanges, safety.consent.allowed).length === 0) throw refusal;
   await predictLoss(plan, checked.safety, before);
   if (!safety.halted(false)) await confirmPlannedChanges(plan, plannedChanges, safety);
+  const memberChange = plannedChanges.find(({ verdict }) => changesMembers(verdict.risk));
+  if (memberChange && !safety.halted(false)) await recordApiServers(memberChange.host, safety);
   if (!safety.halted(false)) await handOver();
   real.dryRun.adopt(checked.dryRun);
   real.resumption.decisions.adopt(checked.resumption.decisions);

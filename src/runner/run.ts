@@ -26,6 +26,7 @@ import { announceIdentity } from './safety/announce-identity.ts';
 import { predictLoss } from './safety/fault-tolerance.ts';
 import { probeForRun, startWatch } from './safety/membership.ts';
 import { refuseRivalClusters } from './safety/other-clusters.ts';
+import { compareApiServers } from './safety/proof/api-servers.ts';
 import { checkFinalState } from './safety/proof/final-check.ts';
 import { proveBeforeStopping } from './safety/proof/prove-members.ts';
 import type { SafetyState } from './safety/safety-state.ts';
@@ -81,6 +82,8 @@ async function runPhases(plan: Plan, own: Assembly): Promise<Assembly> {
   }
   const decisive = unchanged ?? own;
   await refuseRivalClusters(safety, decisive.pass);
+  // A resume that has no task left must compare them too.
+  if (!safety.check && !safety.halted(false) && decisive.pass.failedHosts.size === 0) await compareApiServers(safety);
   return decisive;
 }
 

@@ -13,7 +13,7 @@ export const BUDGETS: Readonly<Record<string, number>> = {
   'move-leader': 55,
   preflight: 90,
   'raise-quota': 535,
-  'remove-member': 210,
+  'remove-member': 220,
   'renew-certificate': 295,
   'replace-failed-member': 535,
   'replace-online-member': 875,

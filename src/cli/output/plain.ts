@@ -150,6 +150,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
       case 'seen':
       case 'watching':
       case 'examined':
+      case 'api-servers':
         return '';
       case 'undo':
         return event.stage === 'started' ? line(event, 'undo', undoText(event)) : '';

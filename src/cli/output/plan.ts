@@ -110,6 +110,7 @@ export function planView(): View & { report(): PlanReport } {
         case 'rechecked':
         case 'watching':
         case 'examined':
+        case 'api-servers':
         case 'undo':
         case 'settling':
           break;

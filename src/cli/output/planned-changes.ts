@@ -86,6 +86,7 @@ const BESIDE_STEP = 36;
  * safe for the quorum.
  */
 function isRoutine({ verdict: { kind, risk } }: PlannedChange): boolean {
+  if (risk.kind === 'service' && risk.reinstalls) return false;
   return kind === 'safe' && ['membership', 'service', 'leadership'].includes(risk.kind);
 }
 

@@ -89,6 +89,7 @@ export class RunProgress {
       case 'rechecked':
       case 'watching':
       case 'examined':
+      case 'api-servers':
       case 'undo':
       case 'settling':
       case 'run-ended':

@@ -146,6 +146,10 @@ export const events = {
     passed: texts('The checks that the cluster has passed, and must pass again after a change.'),
     unproven: list(unprovenMember, 'The members that were touched since the last examination.'),
   },
+  /** Precedes a run's first change of the members. */
+  'api-servers': {
+    ready: texts('The hosts whose API server of Kubernetes is ready, and must be ready at the end of the run.'),
+  },
   /** Records the state of a block's `undo` section. The tasks between `started` and the next stage belong to it. */
   undo: {
     block: undoableBlock,

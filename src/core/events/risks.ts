@@ -64,6 +64,7 @@ const risks = {
     path: optional(
       text('For a wipe on one host: the path that looks like the data of a member. It may be a mere copy.'),
     ),
+    reinstalls: mark('For a wipe on one host: its whole disk is erased, with everything else that runs there.'),
     keepsProcess: mark('For a restart: the process only stops answering for a while, as in a defragmentation.'),
     reboots: mark('For a restart: the whole host boots again.'),
     changesSettings: mark('For a restart: the same change gives etcd other settings.'),

@@ -30,3 +30,9 @@ export interface ExaminationScope {
   /** The hosts of the members through which a write is tried; all voters if absent. */
   readonly writesThrough?: readonly string[] | undefined;
 }
+
+/** The state of the API server of Kubernetes on one host. `unknown` means that it could not be asked. */
+export interface ApiServerReading {
+  readonly host: string;
+  readonly state: 'ready' | 'not-ready' | 'missing' | 'unreachable' | 'unknown';
+}

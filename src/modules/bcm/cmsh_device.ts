@@ -97,7 +97,9 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     if (provision === undefined) return changeOfModes(given, device);
     const effect = given.provision === 'FULL' ? 'wipe' : 'restart';
     const access = givenAccess(given);
-    return [{ kind: 'service', effect, hosts: [given.node], together: false, access }];
+    const risk: Risk = { kind: 'service', effect, hosts: [given.node], together: false, access };
+    // A node that is in the installer already has nothing left that serves.
+    return [effect === 'wipe' && provision !== 'wait' ? { ...risk, reinstalls: true } : risk];
   },
   async apply(host, given, { sets, provision }) {
     const enter = ['device', command(['use', given.node])];

@@ -8,6 +8,7 @@ import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
 import { requireKubeadmManage } from './kubeadm-manage.ts';
 import { bcmSteps } from './manual-steps.ts';
 import { findBootObstacles, whyBcmMayDelete } from './provisioning.ts';
+import { readOtherRoles } from './roles/other-roles.ts';
 import { readBcmSite } from './site.ts';
 
 /** Bright Cluster Manager writes the unit `etcd` on the nodes that have the role Etcd::Host, and starts it. */
@@ -38,6 +39,7 @@ export const bcm: Platform = {
     const site = isAskable ? await readBcmSite(otherHost(probe, here), cmsh, [...hosts.keys()], roles) : NO_NODES;
     return head === undefined ? site : { ...site, apiHosts: [head, ...site.apiHosts] };
   },
+  readOtherRoles,
   controlHosts: probe => probe.group('headnode'),
   provisioner: {
     deletion: 'a reboot or `imageupdate -w`',

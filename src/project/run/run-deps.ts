@@ -22,6 +22,7 @@ import { withLocalhost } from '../../language/inventory/localhost.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses, readDataPaths } from '../../platforms/describe.ts';
 import { detectPlatform, needsDetection } from '../../platforms/detect.ts';
+import { withApiServers } from '../../platforms/kubernetes/guard.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { needsConfirmation } from '../../runner/dry-run/guarded-tasks.ts';
 import { jsonOf } from '../../runner/interpreter/variables/values.ts';
@@ -74,7 +75,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     run: id,
     readInventory,
     connect: connector(io, id, others),
-    guard: membershipGuard(),
+    guard: withApiServers(membershipGuard()),
     transferLeadership,
     lock: etcdLock(lockOwner(io, id)),
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),

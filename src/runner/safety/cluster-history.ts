@@ -45,6 +45,11 @@ export class ClusterHistory {
     return this.#record.watched;
   }
 
+  /** Undefined until the run is about to change the members. */
+  get readyApiServers(): readonly string[] | undefined {
+    return this.#record.readyApiServers;
+  }
+
   get harmedVoters(): readonly WatchedVoter[] {
     const harmed = this.clusters.flatMap(({ members }) => members.filter(({ state }) => state === 'harmed'));
     return this.watchedVoters.filter(voter => harmed.some(({ id }) => id === voter.id));
@@ -147,7 +152,7 @@ export class ClusterHistory {
     if (
       risks.length > 0 ||
       starts.length > 0 ||
-      changes.some(({ after }) => after === 'stopped' || after === 'started')
+      changes.some(({ after }) => after === 'stopped' || after === 'started' || after === 'restarted')
     )
       this.#changes.push({ module: where.module, on: where.on, changes, risks, starts });
   }

@@ -15,6 +15,7 @@ import {
 import { recordedCommands } from './manual-steps.ts';
 import { readMemberHosts } from './member-hosts.ts';
 import { clusterOn } from './membership.ts';
+import { changesMembers, recordApiServers } from './proof/api-servers.ts';
 import { examineBeforeChange } from './proof/examinations.ts';
 import { restartOrder } from './rolling-restart.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
@@ -68,6 +69,8 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt): Guarded
     },
 
     async permit(byHand) {
+      // The dry run may not have foreseen this change.
+      if (risks.some(changesMembers)) await recordApiServers(attempt.where.on, safety);
       await permitChange(risks, attempt);
       return { ...recordedCommands(risks, byHand, attempt), ...unjudgedEffects(risks, attempt) };
     },

@@ -123,6 +123,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
       case 'seen':
       case 'watching':
       case 'examined':
+      case 'api-servers':
         break;
       case 'undo':
         if (event.stage === 'started') screen.say(`${paint('yellow', undoText(event))}\n`);

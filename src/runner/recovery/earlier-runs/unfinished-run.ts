@@ -25,7 +25,11 @@ export async function unfinishedRun(
     const { run, outcome, header, events } = earlier;
     const canUndo = undoableBlocks(events).length > 0;
     if (outcome !== 'running' && (canUndo || changedMembers(events))) {
-      const isOver = outcome === 'done' || endsUndone(events.at(-1)) || (await findCompletingRun(earlier, later));
+      const isOver =
+        outcome === 'done' ||
+        lacksOnlyApiServer(events.at(-1)) ||
+        endsUndone(events.at(-1)) ||
+        (await findCompletingRun(earlier, later));
       if (isOver || (!canUndo && wasResumedInVain(events)) || isOutdated(events, now, drift)) return undefined;
       return { run, playbook: header.about.playbook, nodes: nodesOf(earlier), ...(canUndo && { canUndo }) };
     }
@@ -42,6 +46,10 @@ export function changedMembers(events: readonly StampedEvent[]): boolean {
   const judged = new Set(events.flatMap(event => (event.type === 'judged' ? [executionKey(event.where)] : [])));
   return events.some(event => event.type === 'changing' && judged.has(executionKey(event.where)));
 }
+
+/** True if the run has done all its tasks, and has lost an API server, which a resume would not bring back. */
+const lacksOnlyApiServer = (end: StampedEvent | undefined): boolean =>
+  end?.type === 'run-ended' && end.error?.code === 'api-server-lost';
 
 /** True if the last resume failed without changing anything, so that another one would fail too. */
 function wasResumedInVain(events: readonly StampedEvent[]): boolean {

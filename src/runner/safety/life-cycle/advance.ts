@@ -21,6 +21,8 @@ export interface RunRecord {
   readonly watched: readonly WatchedVoter[];
   /** False until a `seen` event arrives. Journals of format 2 have none, so their `membership` events are used. */
   readonly hasSeen: boolean;
+  /** The hosts whose API server was ready before the first change of members. */
+  readonly readyApiServers?: readonly string[];
 }
 
 export const emptyRecord = (own: ClusterAccess): RunRecord => ({
@@ -47,6 +49,8 @@ export function advance(record: RunRecord, event: RunEvent, site: Site): RunReco
       return afterChange(record, event, site);
     case 'examined':
       return update(record, findCluster(record, event.access), cluster => withExamination(cluster, event));
+    case 'api-servers':
+      return { ...record, readyApiServers: event.ready };
     case 'watching':
       return { ...record, watched: event.voters };
     case 'resumed':

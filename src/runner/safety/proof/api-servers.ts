@@ -1,0 +1,84 @@
+// A run that changes the members must leave every API server of Kubernetes ready that was ready before.
+import { Failure } from '../../../core/failure.ts';
+import type { Risk } from '../../../core/guard.ts';
+import type { ApiServerReading } from '../../../core/survey/checks.ts';
+import { AGAIN, poll } from '../../../host/retry.ts';
+import { waiterOf } from '../../interpreter/run-context.ts';
+import { isOutOfService } from '../life-cycle/member.ts';
+import { ownCluster, probeForRun } from '../membership.ts';
+import type { SafetyState } from '../safety-state.ts';
+
+/** How long an API server may take to be ready again after the last task. */
+const RETURN_S = 120;
+/** A shorter wait is usual after a restart, and not worth a warning. */
+const QUIET_S = 20;
+const POLL_MS = 2000;
+
+const STATES: Readonly<Record<ApiServerReading['state'], string>> = {
+  ready: 'is ready',
+  'not-ready': 'is not ready',
+  missing: 'is gone',
+  unreachable: 'is on a host that does not answer',
+  unknown: 'cannot be asked whether it is ready',
+};
+
+export const changesMembers = (risk: Risk): boolean =>
+  risk.kind === 'membership' || (risk.kind === 'service' && risk.reinstalls === true);
+
+/** Writes to the journal which API servers are ready, unless the run has done so. `from` is the host of the change. */
+export async function recordApiServers(from: string, safety: SafetyState): Promise<void> {
+  const { apiServers } = safety.deps.guard;
+  if (!apiServers || safety.history.readyApiServers) return;
+  const probe = probeForRun(from, safety);
+  const readings = await apiServers.read(probe, await apiServers.findHosts(probe));
+  for (const reading of readings.filter(({ state }) => state === 'unknown'))
+    safety.emit({ type: 'warning', message: `${describe(reading)}, so the run does not check it at its end` });
+  safety.emit({
+    type: 'api-servers',
+    ready: readings.filter(({ state }) => state === 'ready').map(({ host }) => host),
+  });
+}
+
+/** Throws Failure `api-server-lost` unless the recorded API servers are ready again in time. */
+export async function compareApiServers(safety: SafetyState): Promise<void> {
+  const { history, deps } = safety;
+  const { apiServers } = deps.guard;
+  if (!apiServers) return;
+  const members = history.at(ownCluster(safety).access)?.members ?? [];
+  const due = (history.readyApiServers ?? []).filter(host => {
+    const hasLostMember = members.filter(row => row.host === host).every(isOutOfService);
+    return !apiServers.isStoppedOnPurpose(probeForRun(host, safety), history.changes, hasLostMember);
+  });
+  const [first] = due;
+  if (first === undefined) return;
+  const probe = probeForRun(first, safety);
+  const findLost = async () => (await apiServers.read(probe, due)).filter(({ state }) => state !== 'ready');
+
+  const startMs = deps.clock.now();
+  let isAnnounced = false;
+  const lost = await poll(waiterOf(safety), POLL_MS, async () => {
+    const found = await findLost();
+    const waitedS = (deps.clock.now() - startMs) / 1000;
+    if (found.length === 0 || waitedS >= RETURN_S) return found;
+    if (waitedS >= QUIET_S && !isAnnounced) {
+      safety.emit({
+        type: 'warning',
+        message: `${describeAll(found)}; the run waits up to ${RETURN_S} s for that to change`,
+      });
+      isAnnounced = true;
+    }
+    return AGAIN;
+  });
+  if (lost.length === 0) return;
+  const gone = lost.find(({ state }) => state === 'missing');
+  throw new Failure('api-server-lost', `all tasks are done, but ${describeAll(lost)}, unlike before the run`, {
+    hint: gone
+      ? apiServers.howToRebuild(probe.cluster, gone.host)
+      : 'to see the cause and the next command: quorate status',
+  });
+}
+
+const describe = ({ host, state }: ApiServerReading): string =>
+  `the API server of Kubernetes on ${host} ${STATES[state]}`;
+
+const describeAll = (readings: readonly ApiServerReading[]): string => readings.map(describe).join(', and ');
