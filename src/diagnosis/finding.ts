@@ -134,6 +134,7 @@ export const KINDS = {
   'snapshot-unusable': error('take a snapshot', { outlastsRestore }),
   'api-server-stopped': warning('start the API servers'),
   'api-server-missing': warning('bring the API server on NODES back'),
+  'api-server-outdated': warning("update the API servers' list of members"),
   'api-server-denied': warning('give the API server on NODES full access to etcd'),
   'manifest-copied': warning('move the copy of the manifest on NODES away', { outlastsRestore }),
   'annotation-outdated': warning('correct the annotation of the pod on NODES'),

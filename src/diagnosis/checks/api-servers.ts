@@ -1,6 +1,7 @@
 // Checks whether the API servers of Kubernetes can work with the cluster.
 
 import { MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { howToRebuild } from '../../platforms/kubernetes/serving.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { onNode } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
@@ -103,7 +104,7 @@ export function missing(evidence: ClusterEvidence): readonly Finding[] {
     kind: 'api-server-missing',
     node,
     text: `${node} belongs to the control plane, but no API server of Kubernetes runs there, and none would be started`,
-    hint: `If it ran as a static pod, put its manifest back as ${MANIFEST}. If it ran as a unit: ${onNode({ name: node }, 'systemctl status kube-apiserver')}`,
+    hint: `${howToRebuild(evidence.site.cluster, node)}. If it ran as a unit: ${onNode({ name: node }, 'systemctl status kube-apiserver')}`,
   }));
 }
 

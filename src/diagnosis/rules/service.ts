@@ -3,6 +3,7 @@
 import * as apiServers from '../checks/api-servers.ts';
 import { cutOffFindings, unreachableMembers } from '../checks/network/clients.ts';
 import { behindProxy, brokenPeerPaths, lostLinks } from '../checks/network/links.ts';
+import { outdatedLists } from '../checks/service/api-server-lists.ts';
 import * as burdens from '../checks/service/burdens.ts';
 import { foreignCallers, loggedErrors } from '../checks/service/logged-errors.ts';
 import * as performance from '../checks/service/performance.ts';
@@ -220,6 +221,15 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
     needs: ['apiServers'],
     applies: withQuorum,
     find: apiServers.missing,
+  },
+  {
+    id: 'api-servers/outdated',
+    check: 'api-servers',
+    kinds: ['api-server-outdated'],
+    when: 'The list of etcd servers of an API server has a former member, or under BCM lacks a voter.',
+    needs: ['apiServers'],
+    applies: withQuorum,
+    find: outdatedLists,
   },
   {
     id: 'api-servers/agreement',
