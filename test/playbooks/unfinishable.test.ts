@@ -58,6 +58,28 @@ describe('a failure in the dry run after the first change', () => {
     });
   });
 
+  test('does not refuse the resume of a run that has made changes', async () => {
+    const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+    const restart = node => ({ systemd_service: { name: 'etcd', state: 'restarted' }, delegate_to: node });
+    const play = {
+      hosts: 'node001',
+      tasks: [
+        restart('node002'),
+        { command: 'cat /etc/ready', register: 'ready', check_mode: false },
+        restart('node003'),
+        { assert: { that: "ready.stdout == 'yes'" } },
+      ],
+    };
+    const run = await runOn(cluster, `${JSON.stringify([play])}\n`);
+    expect(said(run)).toContain('/etc/ready');
+    cluster.machine('node001').disk.writeText('/etc/ready', 'no');
+
+    const resumed = await run.resume();
+
+    expect(resumed.outcome).toBe('failed');
+    expect(resumed.commands).toContainEqual(expect.stringMatching(/^node003: .*systemctl restart/));
+  });
+
   test('can be accepted', async () => {
     const run = await restartWith(ENDS_EARLY, ['unfinishable']);
     expect(run.outcome).toBe('failed');

@@ -80,6 +80,20 @@ describe.skipIf(sshdMissing)('ssh', () => {
     });
   });
 
+  test('ssh may not ask for a password, even if the options of the host allow it', async () => {
+    const directory = mkdtempSync('/tmp/quorate-test-batch-mode-');
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const script = `#!/bin/sh\n/usr/bin/ssh -G "$@" >> ${directory}/settings\nexec /usr/bin/ssh "$@"\n`;
+    writeFileSync(`${directory}/ssh`, script, { mode: 0o755 });
+    const environment = { ...process.env, PATH: `${directory}:${process.env.PATH}` };
+    const host = { ...sshd.host, sshCommonArgs: ['-o', 'BatchMode=no'] };
+    const options = { ...common, environment, sshArgs: sshd.args.ordinary };
+    await using(await openSsh(host, `${run}-batch`, options), async () => {
+      const modes = readFileSync(`${directory}/settings`, 'utf8').match(/^batchmode .*/gm);
+      expect(new Set(modes)).toEqual(new Set(['batchmode yes']));
+    });
+  });
+
   test('a host whose shell cannot be driven is asked command by command', async () => {
     await using(await open('bare'), async connection => {
       const out = await connection.execute(

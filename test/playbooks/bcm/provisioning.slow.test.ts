@@ -33,6 +33,17 @@ const copiesAside = (cluster: MemoryCluster): readonly string[] =>
   copiesIn(cluster).flatMap(({ host, path }) => (path.includes('.aside/') ? [host] : []));
 
 describe('after a restore from the wrong snapshot', () => {
+  test('`keep` does not delete the saved data', async () => {
+    const { cluster, inputs } = await withOldSnapshot();
+    expect(said(await runOn(cluster, 'restore-cluster', inputs, { allow }))).toBe('');
+    const saved = savedCopies(cluster);
+    expect(saved).toHaveLength(1);
+
+    expect(said(await runOn(cluster, 'snapshot', { keep: 1 }))).toBe('');
+
+    expect(savedCopies(cluster)).toEqual(saved);
+  });
+
   test.each(['reboot', 'imageupdate -w'])('the newer data survive `%s`, and can be restored', async command => {
     const { cluster, inputs } = await withOldSnapshot();
     const run = await runOn(cluster, 'restore-cluster', inputs, { allow });
