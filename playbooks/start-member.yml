@@ -1,6 +1,6 @@
 # Starts etcd on the nodes of members, for example after it was stopped by hand. Restarts it if it runs but does not answer, and unmasks its
-# unit if necessary. Starting a dead member is never refused. Without quorum, name all stopped members, because they wait for each other.
-# Fails if the cluster still has no quorum.
+# unit if necessary. A start is refused if it could found a new cluster or overwrite the only copy of the data.
+# Without quorum, name all stopped members, because they wait for each other. Fails if the cluster still has no quorum.
 #
 # A node that is missing from its configuration overlay is put back into it, because its next boot would delete the member. BCM restarts
 # the other voters for that, so it has to wait if one of them is down. A second voter that was added and has never joined is started with

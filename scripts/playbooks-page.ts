@@ -17,19 +17,27 @@ function platformsOf(name: PlaybookName): string {
 }
 
 function rowOf(name: PlaybookName): readonly string[] {
-  const { purpose, goal, page } = shippedPlaybooks[name];
+  const { purpose, page } = shippedPlaybooks[name];
   const described = page === undefined ? purpose : `[${purpose}](${page})`;
-  return [`[\`${name}\`](../../playbooks/${name}.yml)`, described, goal, platformsOf(name)];
+  return [`[\`${name}\`](../../playbooks/${name}.yml)`, described, platformsOf(name)];
+}
+
+/** Lists each goal once, with the playbooks that share it. */
+function goalsTable(): string {
+  const names = playbooksByGroup().flatMap(([, ofGroup]) => ofGroup);
+  const byGoal = Map.groupBy(names, name => shippedPlaybooks[name].goal);
+  return markdownTable(
+    ['playbook', 'goal'],
+    [...byGoal].map(([goal, sharing]) => [code(sharing), goal]),
+  );
 }
 
 /** Fills the tables of playbooks in docs/operate/playbooks.md. */
 export function playbooksPage(text: string): string {
   const tables = playbooksByGroup().map(
-    ([title, names]) =>
-      `## ${title}\n\n${markdownTable(['playbook', 'purpose', 'goal', 'platforms'], names.map(rowOf))}`,
+    ([title, names]) => `## ${title}\n\n${markdownTable(['playbook', 'purpose', 'platforms'], names.map(rowOf))}`,
   );
-  return text.replace(
-    /<!-- playbooks -->[\s\S]*?<!-- end -->/,
-    () => `<!-- playbooks -->\n\n${tables.join('\n')}\n<!-- end -->`,
-  );
+  return text
+    .replace(/<!-- playbooks -->[\s\S]*?<!-- end -->/, () => `<!-- playbooks -->\n\n${tables.join('\n')}\n<!-- end -->`)
+    .replace(/<!-- goals -->[\s\S]*?<!-- end -->/, () => `<!-- goals -->\n\n${goalsTable()}\n<!-- end -->`);
 }

@@ -1,11 +1,12 @@
-// `npm run transcripts -- [SCENARIO…]` types the commands of docs/operate/scenarios on the practice cluster, and writes their output
+// `npm run transcripts -- [PAGE…]` types the commands of the manual's transcripts on the practice cluster, and writes their output
 // into the pages. The comment above a block has the commands of `quorate lab` that prepare its cluster.
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { globSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { execa } from 'execa';
 import manifest from '../package.json' with { type: 'json' };
 
-const FOLDER = 'docs/operate/scenarios';
+const PAGES = [...globSync('docs/operate/scenarios/*.md'), 'docs/operate/lost-quorum.md'];
 const PROMPT = '[root@headnode ~]# ';
 const BLOCK = /^<!-- transcript[^:]*: (.*) -->\n```console\n([\s\S]*?)^```$/m;
 
@@ -20,8 +21,11 @@ async function lab(command: string, ...words: readonly string[]): Promise<string
 
 const onHeadNode = (line: string): Promise<string> => lab('exec', 'headnode', '--', 'bash', '-lc', `${line} 2>&1`);
 
-async function record(scenario: string): Promise<void> {
-  const path = `${FOLDER}/${scenario}.md`;
+/** `status` exits with 4 if it finds an error, which a page may show on purpose. */
+const outputOf = (line: string): Promise<string> =>
+  onHeadNode(line === 'quorate status' ? `{ ${line} || [ $? = 4 ]; }` : line);
+
+async function record(path: string): Promise<void> {
   const [, preparation, block] = BLOCK.exec(await readFile(path, 'utf8')) ?? [];
   if (preparation === undefined || block === undefined) throw new Error(`${path} has no transcript`);
   const lines: string[] = [];
@@ -31,8 +35,8 @@ async function record(scenario: string): Promise<void> {
       await lab(command, ...words);
     }
     for (const typed of block.split('\n').filter(line => line.startsWith(PROMPT)))
-      lines.push(typed, await onHeadNode(typed.slice(PROMPT.length)));
-    if (scenario === SAMPLE)
+      lines.push(typed, await outputOf(typed.slice(PROMPT.length)));
+    if (basename(path, '.md') === SAMPLE)
       await writeFile('docs/sample-report.html', `${await onHeadNode('quorate report last --format html')}\n`);
   } finally {
     await lab('down');
@@ -47,5 +51,6 @@ async function record(scenario: string): Promise<void> {
 }
 
 const named = process.argv.slice(2);
-const scenarios = named.length > 0 ? named : (await readdir(FOLDER)).map(file => basename(file, '.md'));
-for (const scenario of scenarios) await record(scenario);
+const pages = PAGES.filter(path => named.length === 0 || named.includes(basename(path, '.md')));
+if (pages.length < named.length) throw new Error(`only these pages have a transcript: ${PAGES.join(', ')}`);
+for (const path of pages) await record(path);

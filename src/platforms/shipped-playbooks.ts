@@ -15,7 +15,7 @@ export const playbookGroups = {
 
 export interface ShippedPlaybook {
   readonly group: keyof typeof playbookGroups;
-  /** It is refused on all other platforms, before its first change. */
+  /** The platforms that have this playbook. On any other, a run is refused before its first change. */
   readonly platforms: readonly PlatformVariant[];
   /** The playbook's job, as the rest of a sentence that begins with its name. */
   readonly purpose: string;
@@ -34,6 +34,7 @@ const CHANGEABLE = [...WITH_NEW_MEMBERS, 'kubeadm-external'] as const;
 export const EVERYWHERE = [...CHANGEABLE, 'external'] as const;
 
 const MEMBERS = 'the cluster has exactly the requested members, healthy and with the same data';
+const REMOVED = 'the member is gone. If the other voters are all healthy and had the same data before, they still have';
 const SAME_CLUSTER = 'the members are healthy, in the same cluster as before';
 const API_SERVERS_READY = 'each host answers, and its API server is ready';
 
@@ -81,13 +82,13 @@ const table = {
     group: 'members',
     platforms: CHANGEABLE,
     purpose: 'removes a learner that is stuck',
-    goal: MEMBERS,
+    goal: REMOVED,
   },
   'remove-member': {
     group: 'article',
     platforms: CHANGEABLE,
     purpose: 'removes a member',
-    goal: MEMBERS,
+    goal: REMOVED,
   },
   'replace-online-member': {
     group: 'article',
@@ -132,7 +133,7 @@ const table = {
     group: 'article',
     platforms: EVERYWHERE,
     purpose: 'takes a snapshot of each healthy voter',
-    goal: 'the files are verified',
+    goal: 'each file is verified',
     page: 'backups.md',
   },
   'schedule-snapshots': {
@@ -167,7 +168,7 @@ const table = {
     group: 'recovery',
     platforms: EVERYWHERE,
     purpose: "saves a survivor's data",
-    goal: 'the file is verified',
+    goal: 'each file is verified',
     page: 'lost-quorum.md',
   },
   'restore-cluster': {
@@ -195,7 +196,7 @@ const table = {
     group: 'maintenance',
     platforms: CHANGEABLE,
     purpose: 'restarts, patches or reboots the members in turn',
-    goal: 'another process of etcd runs on each node that its `tasks` have not left out',
+    goal: 'etcd has restarted on each selected node, unless your `tasks` have skipped that node',
     page: 'maintenance.md#restarts-reboots-and-patches',
   },
   'set-options': {

@@ -5,6 +5,7 @@ import manifest from '../../package.json' with { type: 'json' };
 const recordings = [
   { path: 'docs/run.svg', command: 'node scripts/picture.ts' },
   { path: 'docs/sample-report.html', command: 'npm run transcripts' },
+  { path: 'docs/operate/lost-quorum.md', command: 'npm run transcripts' },
   ...globSync('docs/operate/scenarios/*.md').map(path => ({ path, command: 'npm run transcripts' })),
 ];
 

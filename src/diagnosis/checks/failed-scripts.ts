@@ -2,7 +2,7 @@ import type { ScriptName } from '../../host/scripts/named-script.ts';
 import type { Situation } from '../situation.ts';
 import type { CheckName } from './all.ts';
 
-/** What each script reads, and the checks that cannot pass without it. A failed examination has a finding of its own. */
+/** The subject of each script, and the checks that cannot pass without it. A failed examination has a finding of its own. */
 const READINGS: Partial<Record<ScriptName, readonly [subject: string, ...checks: CheckName[]]>> = {
   'certificates-in': ["a client's certificate", 'certificates'],
   'file-bytes': ['a database', 'identity'],

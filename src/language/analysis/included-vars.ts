@@ -71,7 +71,10 @@ function read(analysis: Analysis, including: Including, file: string, scope: Sco
   return vars && single !== OMIT ? new Map([[String(single), mapTemplate([...vars], span)]]) : vars;
 }
 
-/** Defers reading variable files until the run, so they may define any name. Each is read once per set of options. */
+/**
+ * Handles an `include_vars` whose files are known only at run time. The analysis must then assume that any variable may
+ * be defined. The run reads each file once for each set of options.
+ */
 function readLater(analysis: Analysis, including: Including, beforeReading?: (file: string) => void): IncludedVars {
   analysis.lacksNames = true;
   const known = new Map<string, Vars>();

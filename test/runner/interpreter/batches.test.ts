@@ -164,7 +164,7 @@ describe('run_once', () => {
     expect(ends(events)).toEqual(four.map(host => `acts@${host} skipped`));
   });
 
-  test('its failure is that of all', async () => {
+  test('if the task fails, it fails for all hosts', async () => {
     const log: string[] = [];
     const { outcome } = await runPlays(playOf([task(fails, { runOnce: lit(true) }), task(notes(log, 't'))]));
     expect([outcome, log]).toEqual(['failed', []]);

@@ -169,7 +169,7 @@ export function slowDisks(evidence: ClusterEvidence): Finding | undefined {
       ...slow.map(one => describeDelays(one, diskDelays(one))),
       ...slow.flatMap(({ member }) => loadOn(member, evidence)),
     ],
-    hint: `Stop whatever else writes much there, or give etcd a faster disk or one of its own. ${AFTER_WINDOW}`,
+    hint: `Stop other programs that write heavily to that disk, or give etcd a faster disk or one of its own. ${AFTER_WINDOW}`,
   };
 }
 

@@ -12,7 +12,7 @@ export interface PlacedMember extends ObservedMember {
   readonly node?: string | undefined;
 }
 
-/** What was found on a node itself. */
+/** The facts that were read on the node itself. */
 export interface HostReading {
   /** The IDs in its write-ahead log, if it has one. */
   readonly owner: DataOwner | undefined;

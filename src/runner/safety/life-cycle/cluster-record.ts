@@ -1,4 +1,4 @@
-// What a run knows of one cluster, and the questions that its safety asks of that.
+// A run's record of one cluster, and the queries that the proof and the final comparison make on it.
 import type { ClusterAccess, Guard, KnownMembership, MembershipRisk, MembershipView } from '../../../core/guard.ts';
 import { awaitsProof, type ListedMember, type MemberRow } from './member.ts';
 
