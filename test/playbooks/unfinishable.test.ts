@@ -65,16 +65,17 @@ describe('a failure in the dry run after the first change', () => {
       hosts: 'node001',
       tasks: [
         restart('node002'),
-        { command: 'cat /etc/ready', register: 'ready', check_mode: false },
+        { command: 'cat /etc/ready' },
         restart('node003'),
-        { assert: { that: "ready.stdout == 'yes'" } },
+        // This error is certain, but only in the resume.
+        { assert: { that: 'allowed_risks == []' } },
       ],
     };
     const run = await runOn(cluster, `${JSON.stringify([play])}\n`);
     expect(said(run)).toContain('/etc/ready');
-    cluster.machine('node001').disk.writeText('/etc/ready', 'no');
+    cluster.machine('node001').disk.writeText('/etc/ready', 'yes');
 
-    const resumed = await run.resume();
+    const resumed = await run.resume({ allow: ['leader'] });
 
     expect(resumed.outcome).toBe('failed');
     expect(resumed.commands).toContainEqual(expect.stringMatching(/^node003: .*systemctl restart/));
