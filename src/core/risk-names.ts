@@ -51,19 +51,19 @@ export const risks = {
     summary: 'A snapshot would replace a cluster that has a quorum.',
     explanation:
       'Every write since the snapshot would be lost, although the cluster works. Replace single members instead, unless you want to go back in time.',
-    page: 'lost-quorum.md#5-restore',
+    page: 'lost-quorum.md',
   },
   'newer-data': {
     summary: 'A node holds data that the snapshot to restore does not have.',
     explanation:
       'The restore would discard these writes. The refusal names the command that restores from that node instead.',
-    page: 'lost-quorum.md#5-restore',
+    page: 'lost-quorum.md',
   },
   'restored-cluster': {
     summary: 'The run has restored this cluster, and a change of it is refused for another risk too.',
     explanation:
       'An `--allow` that was given for the old cluster does not cover the new one. Name both risks if you accept the other one for the new cluster as well.',
-    page: 'lost-quorum.md#5-restore',
+    page: 'lost-quorum.md',
   },
   'no-snapshot': {
     summary: 'The quorum would be lost for a moment, and there is no fresh snapshot.',
