@@ -17,7 +17,7 @@ import { hostPaths, labPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { hasBcm, type LabRecord, nameOption, readRecord, writeRecord } from './record.ts';
 import { type ReleaseName, releases } from './releases.ts';
-import { etcdPortsOf, firstMembers, type SiteTraits } from './site/traits.ts';
+import { controlPlaneOf, etcdPortsOf, firstMembers, type SiteTraits } from './site/traits.ts';
 import { initialState, type Profile, STATE_FILE } from './standin/state.ts';
 import { installMembers } from './systemd/install.ts';
 import type { SystemdInstallation } from './systemd/installation.ts';
@@ -160,7 +160,7 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
     etcdVersion: image.etcdVersion,
     bcmVersion: release.version,
     etcdPorts: etcdPortsOf(options.site),
-    controlPlane: release.staticPods ? [headNode, ...nodes.slice(0, 1)].map(({ name }) => name) : [],
+    controlPlane: release.staticPods ? controlPlaneOf(options.site, nodes) : [],
     apiServerProgram: options.apiServerProgram,
     imageRoot: image.root,
     etcdPrograms: image.etcdPrograms,

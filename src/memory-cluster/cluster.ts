@@ -11,7 +11,7 @@ import { systemdPlatform } from './platforms/systemd.ts';
 export { type ClusterOptions, type MemoryCluster, NODES };
 
 const PLATFORMS: Readonly<Record<PlatformName, (options: ClusterOptions) => MemoryPlatform>> = {
-  bcm: () => bcmPlatform,
+  bcm: bcmPlatform,
   systemd: options => systemdPlatform('systemd', options),
   kubeadm: kubeadmPlatform,
   local: localPlatform,

@@ -3,7 +3,9 @@
 import type { PlatformName } from '../core/cluster.ts';
 import type { StampedEvent } from '../core/event.ts';
 import type { Inventory } from '../core/inventory.ts';
+import { nodeNames } from '../lab/names.ts';
 import { releases } from '../lab/releases.ts';
+import { controlPlaneOf } from '../lab/site/traits.ts';
 import { API_SERVER_UNIT, etcdServersOn } from './api-server.ts';
 import { BEGIN_MS, ClusterClock } from './clock.ts';
 import { runCmsh } from './commands/cmsh.ts';
@@ -46,7 +48,8 @@ export class MemoryCluster {
     this.nodes = NODES.map(name => this.machine(name));
     const { bcm = '9', site = [] } = options;
     const installation = { etcdVersion: version, bcmVersion: releases[bcm].version, site };
-    this.bcm = memoryStore(clusterState(NODES.slice(0, options.voters), installation));
+    const controlPlane = releases[bcm].staticPods ? controlPlaneOf(site, nodeNames(NODES.length)) : undefined;
+    this.bcm = memoryStore(clusterState(NODES.slice(0, options.voters), installation, controlPlane));
     // Return the state without copying it. Readers do not modify it, and copying would take a sixth of a run's time.
     this.bcm.load = async () => this.bcm.state;
     this.platform.install(this);

@@ -80,18 +80,18 @@ describeOnLab('a site with many traits', () => {
   });
 
   test('options that BCM drops from a manifest are put back, and the hint completes the update', async () => {
-    const manifests = () => Promise.all(['headnode', 'node001'].map(host => lab.must(host, ['cat', MANIFEST])));
+    const hosts = ['headnode', 'node002', 'node003'];
+    const manifests = () => Promise.all(hosts.map(host => lab.must(host, ['cat', MANIFEST])));
     const original = await manifests();
-    for (const host of ['headnode', 'node001'])
-      await lab.must(host, ['sed', '--in-place', 's|,https://10.142.0.3:5001||', MANIFEST]);
-    const [, outdated] = await manifests();
+    for (const host of hosts) await lab.must(host, ['sed', '--in-place', 's|,https://10.142.0.3:5001||', MANIFEST]);
+    const [, ...outdated] = await manifests();
 
     const stopped = await runPlaybook(lab, ['update-api-servers']);
     expect(stopped.said).toMatch(
       /dropped --oidc-client-id, --oidc-issuer-url from the manifest of the API server on headnode/,
     );
     expect(stopped.exitCode).toBe(4);
-    expect(await manifests()).toEqual([original[0], outdated]);
+    expect(await manifests()).toEqual([original[0], ...outdated]);
 
     const [, next = ''] = /quorate run (.*)$/m.exec(stopped.said) ?? [];
     expect(await runPlaybook(lab, next.split(' '))).toMatchObject({ exitCode: 0, said: '' });

@@ -64,6 +64,18 @@ const table = [
     answers: { 'installer-fails': 'the first one on each node ends with the status `INSTALLER_FAILED`' },
   },
   {
+    question: 'Does a node of the control plane get its API server back after a FULL install?',
+    releases: SINCE_10,
+    usual: 'no',
+    answers: { 'rejoins-control-plane': 'yes, 60 s after it has come up' },
+  },
+  {
+    question: "What updates the list of members in the API servers' manifests?",
+    releases: ['10'],
+    usual: 'only `cm-kubeadm-manage`',
+    answers: { 'rewrites-manifests': 'CMDaemon does too, on all hosts at once, which restarts the API servers' },
+  },
+  {
     question: 'Is there an environment module `etcd/CLUSTER`?',
     releases: SINCE_10,
     usual: "yes, and it sets the endpoint of the host's member",

@@ -17,6 +17,8 @@ export const traits = {
   'bare-node': 'the last node lacks the package cm-etcd, unless it is a member',
   'no-kubeadm-manage': '`cm-kubeadm-manage` is not installed; a copy lies in `/root`',
   'edited-api-server': 'the manifests of the API servers have options that kubeadm does not know of',
+  'stacked-control-plane':
+    'the API servers run on the hosts of the first three members, not on the head node and the first node',
   'late-installer': 'the node installer asks for its confirmation ten seconds after it has begun',
   'https-proxy': 'root has `https_proxy` set to a proxy that does not answer',
   'noisy-login': "root's shell prints at each login, with escape codes and without a line break",
@@ -37,7 +39,7 @@ export type SiteTraits = readonly Trait[];
 
 const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word) || isAnswer(word);
 const allTraits: SiteTraits = [...Object.keys(traits).filter(isTrait), ...allAnswers];
-const traitsSince10: SiteTraits = ['no-kubeadm-manage', 'edited-api-server', 'other-ports'];
+const traitsSince10: SiteTraits = ['no-kubeadm-manage', 'edited-api-server', 'stacked-control-plane', 'other-ports'];
 
 /** Reads `--site`: seeds and names of traits, separated by commas. A seed draws no answers to open questions. */
 export function readSite(text: string, { name, staticPods }: Release): SiteTraits {
@@ -80,6 +82,12 @@ export const addressesOf = (site: SiteTraits, ip: string): readonly string[] => 
 export function firstMembers(site: SiteTraits, nodes: readonly HostName[], count: number): readonly string[] {
   const hosts = site.includes('head-member') ? nodes.with(0, headNode) : nodes;
   return hosts.slice(0, count).map(({ name }) => name);
+}
+
+/** The hosts that run the API servers of BCM 10 and 11. */
+export function controlPlaneOf(site: SiteTraits, nodes: readonly HostName[]): readonly string[] {
+  if (site.includes('stacked-control-plane')) return firstMembers(site, nodes, 3);
+  return [headNode, ...nodes.slice(0, 1)].map(({ name }) => name);
 }
 
 /**

@@ -1,4 +1,5 @@
 // The entry point of the practice cluster's CMDaemon. It runs as a separate program, so it may use `process`.
+
 import { mkdirSync } from 'node:fs';
 import { after } from '../../core/timer.ts';
 import { etcdClusterOf } from '../site/traits.ts';
@@ -11,6 +12,7 @@ import { applySetting, formatSettings } from './cmdaemon/settings.ts';
 import { sshNode } from './cmdaemon/ssh-node.ts';
 import { becomeActive, passiveHost } from './head-role.ts';
 import { controlPlaneHosts, staticApiServers } from './kubernetes/control-plane.ts';
+import { sshAccess } from './kubernetes/ssh-access.ts';
 import { hasRoles, STATE_FILE } from './state.ts';
 import { openStore, type Store } from './store.ts';
 
@@ -73,10 +75,9 @@ async function serve(store: Store): Promise<void> {
     after: (delayMs: number, action: () => void) => void after(delayMs, action),
   };
   const head = objects.device.find(device => device.name === headNode);
-  const controlPlane = controlPlaneHosts(state).map(host => ({ ...host, node: sshNode(host.name) }));
   const apiServer =
-    controlPlane.length > 0
-      ? staticApiServers(controlPlane, site)
+    controlPlaneHosts(state).length > 0
+      ? staticApiServers(state, sshAccess(state))
       : localApiServer(authority, { name: headNode, ip: String(head?.values.ip ?? '127.0.0.1') }, site);
   const reconciler = new Reconciler(store, nodes, authority, apiServer, clock);
   const attempt = (work: Promise<void>): void => void work.catch(error => process.stderr.write(`${error}\n`));

@@ -41,7 +41,7 @@ const readStaticPod: Program = (_, { machine }) => {
   return sections.join('') + section('end');
 };
 
-const findApiServer: Program = (_, { machine }) => {
+export const findApiServer: Program = (_, { machine }) => {
   const name = processName('kube-apiserver');
   const pod = machine.unit(name);
   const process = `pid=${machine.pids.get(name) ?? ''}`;
@@ -119,7 +119,7 @@ const systemctlWithoutPods: Program = (words, shell) => {
   return failed(5, `Unit ${processName(pod)} not found.`);
 };
 
-const askApiServer: Program = (words, { cluster, machine }) =>
+export const askApiServer: Program = (words, { cluster, machine }) =>
   cluster.isApiServerReadyOn(machine) ? 'ok' : failed(7, `curl: (7) Failed to connect to ${words.at(-1)}`);
 
 /** Returns the kubeadm-specific simulation of a command, or undefined if the command behaves as on other platforms. */

@@ -26,11 +26,13 @@ export class Kubelet {
   savedLog: readonly JournalEntry[] = [];
   apiServerStartedAtMs = 0;
   readonly #machine: Machine;
+  readonly #podNames: readonly PodName[];
   /** The pods, keyed by their manifest's text, so that a pod's back-off survives moving the file away and back. */
   readonly #podsByText = new Map<string, Pod>();
   readonly #current = new Map<PodName, Pod | undefined>();
 
-  constructor(machine: Machine) {
+  constructor(machine: Machine, podNames: readonly PodName[] = POD_NAMES) {
+    this.#podNames = podNames;
     this.#machine = machine;
   }
 
@@ -47,7 +49,7 @@ export class Kubelet {
 
   /** Starts and stops processes so that they match the manifests. */
   sync(): void {
-    if (this.isRunning) for (const name of POD_NAMES) this.#syncPod(name);
+    if (this.isRunning) for (const name of this.#podNames) this.#syncPod(name);
     // The back-off is kept in memory only.
     else for (const pod of this.#podsByText.values()) pod.dueAtMs = 0;
   }

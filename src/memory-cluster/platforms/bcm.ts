@@ -1,15 +1,31 @@
 // The platform `bcm`. An administrator changes it through cmsh, as in section 6 of the vendor's article.
+
 import type { InventoryHost } from '../../core/inventory.ts';
+import { nodeNames } from '../../lab/names.ts';
+import { releases } from '../../lab/releases.ts';
+import { controlPlaneOf } from '../../lab/site/traits.ts';
 import { desiredUnits } from '../../lab/standin/cmdaemon/etcd-unit.ts';
 import { bcmClusters } from '../../platforms/bcm/cluster.ts';
 import type { MemoryPlatform } from '../model.ts';
+import { findControlPlaneCommand, startControlPlane } from './bcm-control-plane.ts';
 import { startCmDaemon } from './cmdaemon.ts';
-import { HEAD_NODE, NODE_HOSTS } from './platform.ts';
+import { type ClusterOptions, HEAD_NODE, NODE_HOSTS } from './platform.ts';
 
 const OVERLAY = 'kube-default-etcd';
 const LEARNERS = `${OVERLAY}-learners`;
 
-export const bcmPlatform: MemoryPlatform = {
+export function bcmPlatform({ bcm: release = '9', site = [] }: ClusterOptions): MemoryPlatform {
+  if (!releases[release].staticPods) return bcm9;
+  return {
+    ...bcm9,
+    hosts: [{ ...HEAD_NODE, runsPods: true }, ...NODE_HOSTS.map(host => ({ ...host, runsPods: true }))],
+    apiHost: controlPlaneOf(site, nodeNames(NODE_HOSTS.length))[0],
+    findCommand: findControlPlaneCommand,
+    install: cluster => startCmDaemon(cluster.bcm, cluster.machines, cluster.clock, startControlPlane(cluster)),
+  };
+}
+
+const bcm9: MemoryPlatform = {
   name: 'bcm',
   hosts: [HEAD_NODE, ...NODE_HOSTS],
   sharedPrefix: '/cm/shared/',

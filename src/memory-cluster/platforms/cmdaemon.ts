@@ -27,10 +27,11 @@ export function startCmDaemon(
   store: Store & { readonly state: State },
   machines: readonly [Machine, ...Machine[]],
   clock: ClusterClock,
+  apiServer: ApiServer = apiServerOn(machines[0]),
 ): void {
   for (const machine of machines.slice(1)) installImage(machine, store.state);
   const nodes = machines.map(machine => managedNode(machine, clock, store.state));
-  const reconciler = new Reconciler(store, nodes, authority, apiServerOn(machines[0]), clock);
+  const reconciler = new Reconciler(store, nodes, authority, apiServer, clock);
   store.watch(() => void reconciler.stateChanged(), new AbortController().signal);
 
   const seenBoots = new Map<Machine, string>();

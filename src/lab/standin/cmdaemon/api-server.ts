@@ -1,7 +1,9 @@
 // Manages kube-apiserver on the head node as CMDaemon does, with a systemd unit that lists the etcd servers.
+
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { etcdClusterOf, kubeClusterOf, type SiteTraits } from '../../site/traits.ts';
+import type { State } from '../state.ts';
 import { clientCertificate } from './environment-module.ts';
 import { CERTIFICATE_DIR } from './etcd-unit.ts';
 import type { CertificateAuthority } from './managed-node.ts';
@@ -23,6 +25,8 @@ export interface ApiServer {
   etcdServers(): Promise<readonly string[]>;
   /** Starts or restarts the API server, and enables it at boot. */
   restart(): Promise<void>;
+  /** Sets the API server of a node up again, if it should have one and an installation has wiped it. */
+  rejoin?(node: string, state: State): Promise<void>;
 }
 
 /** Returns the API server on this host, which is the head node. `ip` is the host's address. */

@@ -146,6 +146,11 @@ export class Reconciler {
       record.pending = 'restart';
       this.#after(record, 1, () => this.#start(record));
     }
+    if (state.bootstrapped && state.site.includes('rejoins-control-plane'))
+      void this.#afterSeconds(
+        60,
+        async () => await this.#apiServer.rejoin?.(record.node.name, await this.#store.load()),
+      );
     await this.#setStatus(record, 'UP');
     await this.stateChanged();
   }

@@ -79,7 +79,10 @@ systemctl daemon-reload
 `;
 }
 
-// Imitates a FULL install by deleting the few places where a node keeps its own files. Host keys and root's
+/** A real installer runs before systemd does. Here systemd is running already, and has files open in these folders. */
+const IN_USE = ['- /var/lib/systemd/*', '- /var/lib/dbus/*', '- /var/log/journal/*', `- ${INSTALLED_FILES}`];
+
+// Imitates a FULL install by deleting whatever is not in the image, and the journal. Host keys and root's
 // authorized_keys stay, because BCM would restore them. Debian's unit of etcd goes too: an image of BCM has none, and it
 // would take the place of the deleted one, with another user and data directory.
 function wipeScript(spool: string): string {
@@ -87,10 +90,12 @@ function wipeScript(spool: string): string {
 systemctl stop etcd 2>/dev/null || true
 rm -rf ${CERTIFICATE_DIR} ${UNIT_PATH} ${UNIT_RECORD} ${SPOOL} ${SPOOL}.* '${spool}' '${spool}'.*
 rm -f /usr/lib/systemd/system/etcd.service /etc/init.d/etcd
-rm -rf /root/[!.]* /home/* /srv/* /tmp/* /var/tmp/* /var/lib/quorate*
+rm -rf /root/[!.]* /home/* /srv/* /tmp/* /var/tmp/* /var/lib/quorate* /etc/kubernetes
 install -d -m 0700 ${SPOOL}
 systemctl daemon-reload
-`;
+systemctl try-restart kubelet 2>/dev/null || true
+journalctl --quiet --rotate --vacuum-size=1 || true
+${syncScript(IN_USE)}`;
 }
 
 function installScript(unit: EtcdUnit): string {

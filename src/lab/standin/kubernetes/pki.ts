@@ -11,6 +11,7 @@ import { pkiOf } from './manifest.ts';
 
 const SIGNED = ['apiserver', 'apiserver-kubelet-client', 'front-proxy-client', 'apiserver-etcd-client'];
 const ETCD_CLIENT = { subject: 'kube-apiserver-etcd-client', alternatives: '' };
+const ETCD_AUTHORITY = 'etcd/ca.crt';
 const AUTHORITIES = ['ca', 'front-proxy-ca'];
 
 /**
@@ -35,21 +36,25 @@ ${sign(etcd, { ...ETCD_CLIENT, into: 'apiserver-etcd-client' })}
 openssl genrsa -out sa.key 2048
 openssl rsa -in sa.key -pubout -out sa.pub
 `);
-  const file = async (path: string, from: string): Promise<NodeFile> => ({
-    path: `${pki}/${path}`,
-    text: await readFile(from, 'utf8'),
-    mode: from.endsWith('.key') ? 0o600 : 0o644,
-  });
-  const files = await Promise.all([
-    ...[...AUTHORITIES, ...SIGNED].flatMap(name => [
-      file(`${name}.crt`, `${made}/${name}.pem`),
-      file(`${name}.key`, `${made}/${name}.key`),
-    ]),
-    ...['sa.key', 'sa.pub'].map(name => file(name, `${made}/${name}`)),
-    file('etcd/ca.crt', `${etcd}.pem`),
-  ]);
+  const files = await readCertificates(site, name =>
+    name === ETCD_AUTHORITY ? `${etcd}.pem` : `${made}/${name.replace('.crt', '.pem')}`,
+  );
   await rm(made, { recursive: true });
   return files;
+}
+
+/** Reads the files that each control-plane host needs, by default from the head node's own copies. */
+export function readCertificates(site: SiteTraits, sourceOf?: (name: string) => string): Promise<readonly NodeFile[]> {
+  const pairs = [...AUTHORITIES, ...SIGNED].flatMap(name => [`${name}.crt`, `${name}.key`]);
+  const files = [...pairs, 'sa.key', 'sa.pub', ETCD_AUTHORITY].map(async name => {
+    const path = `${pkiOf(site)}/${name}`;
+    return {
+      path,
+      text: await readFile(sourceOf?.(name) ?? path, 'utf8'),
+      mode: name.endsWith('.key') ? 0o600 : 0o644,
+    };
+  });
+  return Promise.all(files);
 }
 
 /** Issues a new certificate with which an API server reaches etcd. */

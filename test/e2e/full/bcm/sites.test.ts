@@ -58,7 +58,12 @@ describeOnLab('BCM 11 with a silent cmsh', () => {
         expect(await runPlaybook(lab, ['update-api-servers', '-e', 'api_manifests=edit'])).toMatchObject({
           exitCode: 0,
         });
-        await lab.must('node001', ['grep', '-r', 'oidc-client-id', '/etc/kubernetes/manifests']);
+        await lab.must(site.includes('stacked-control-plane') ? 'node003' : 'node001', [
+          'grep',
+          '-r',
+          'oidc-client-id',
+          '/etc/kubernetes/manifests',
+        ]);
       } else expect(run).toMatchObject({ exitCode: 0, said: '' });
     });
     expect(await memberList(lab, 'node002')).toEqual(nodes);
