@@ -3,7 +3,7 @@ import type { Clock } from '../../core/host.ts';
 import { within } from '../../core/limits/within.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Child } from './child.ts';
-import { driver, type RecordsOf, recordName } from './driver.ts';
+import { driver, type KeptScript, type RecordsOf, recordName } from './driver.ts';
 
 /** A reply from the driver. The protocol is described in `driver.sh`. */
 export type Reply =
@@ -47,6 +47,8 @@ export class Channel {
   readonly #child: Child;
   readonly #lines: AsyncIterator<Buffer>;
   readonly #over: AbortController;
+  /** The scripts that the driver has, by their variables. */
+  readonly #scripts = new Map<string, string>();
   #usable = true;
   #unanswered = 0;
   #lastReply: Promise<unknown> = Promise.resolve();
@@ -118,6 +120,13 @@ export class Channel {
   /** False once the channel has broken. True does not guarantee that the next request succeeds. */
   get usable(): boolean {
     return this.#usable;
+  }
+
+  /** Sends a script for the next request, unless the driver still has it. */
+  keep({ variable, quoted }: KeptScript): void {
+    if (this.#scripts.get(variable) === quoted) return;
+    this.#scripts.set(variable, quoted);
+    this.#child.stdin.write(`keep ${variable} 0 ${quoted}\n`);
   }
 
   /**

@@ -3,6 +3,8 @@
 # and answers each before it reads the next.
 #
 #   run ID SIZE COMMAND    SIZE bytes of input follow the line. COMMAND is shell text without a newline.
+#   keep NAME 0 WORD       sets the variable NAME for later commands, and has no answer. The shell reads a request byte by byte,
+#                          which for a long script takes longer than running it
 #   settle ID              waits for the end of a job that another channel began; one that was not begun never will be
 #   end ID                 ends the process group of a job: TERM, then KILL
 #   earlier ID             of what earlier processes of this run left: ends their drivers and the jobs that only look; answers as a
@@ -268,6 +270,7 @@ while read -r verb id size command; do
   [ "$count" -lt 32 ] || forget
   case $verb in
     run) begin ;;
+    keep) eval "$id=$command" ;;
     settle) if ! claim "$id"; then await "$id"; elif forgotten "$id"; then echo "= $id vanished"; else echo "= $id never"; fi ;;
     earlier) echo "= $id done 0 - -"; earlier | base64 -w 0; echo; echo ;;
     end) if claim "$id"; then echo "= $id never"; else end "$id"; echo "= $id ended"; fi ;;

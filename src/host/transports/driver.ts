@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Failure } from '../../core/failure.ts';
 import { INPUT_FILE, type RunOptions, VARIABLE_NAME } from '../../core/host.ts';
+import { nameOfScript } from '../scripts/named-script.ts';
 import { quote, quoteArgument } from './quote.ts';
 
 /**
@@ -58,11 +59,32 @@ export function exportStatements(environment: CommandOptions['environment'] = {}
   });
 }
 
+/** One of quorate's scripts, which a driver gets only once and then keeps in a variable. */
+export interface KeptScript {
+  readonly variable: string;
+  readonly quoted: string;
+}
+
+/** The position of the script in `sh -c SCRIPT`. */
+const SCRIPT_AT = 2;
+
+export function keptScriptOf(argv: readonly string[]): KeptScript | undefined {
+  const text = argv[SCRIPT_AT] ?? '';
+  const name = nameOfScript(text);
+  if (name === undefined || text.includes(INPUT_FILE)) return undefined;
+  return { variable: `quorate_${name.replaceAll('-', '_')}`, quoted: quote(text) };
+}
+
 /** Builds the COMMAND field of the driver's `run` request. Environment values do not appear in the process list. */
-export function commandText(argv: readonly string[], options: CommandOptions, hasInput: boolean): string {
+export function commandText(
+  argv: readonly string[],
+  options: CommandOptions,
+  hasInput: boolean,
+  kept?: KeptScript,
+): string {
   const file = '"$base/$id.input"';
   const usesFile = argv.some(a => a.includes(INPUT_FILE));
-  const words = argv.map(a => quoteArgument(a, file));
+  const words = argv.map((word, at) => (kept && at === SCRIPT_AT ? `"$${kept.variable}"` : quoteArgument(word, file)));
   return [
     ...(options.cwd === undefined ? [] : [`cd -- ${quote(options.cwd)} || exit 125`]),
     ...(usesFile ? ['exec < /dev/null'] : []),

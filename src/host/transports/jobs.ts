@@ -5,7 +5,7 @@ import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Connection, Job, JobRecord } from '../../core/transport.ts';
 import type { ByteJob, ByteOut } from './byte-job.ts';
 import { type Channel, ChannelLost, MOST_OUTPUT_MIB, type Reply, tooMuchOutput } from './channel.ts';
-import { commandText } from './driver.ts';
+import { commandText, keptScriptOf } from './driver.ts';
 import type { EarlierJobs } from './earlier-jobs.ts';
 import { Files } from './files.ts';
 import { followOutput, tailCommand } from './live-output.ts';
@@ -195,7 +195,8 @@ export class Jobs implements Connection {
   async #try(id: string, job: ByteJob, stopping: AbortSignal): Promise<Reply> {
     if (!JOB_ID.test(id)) throw new Error(`not usable as the name of a job: ${id}`);
     const size = job.input?.length ?? 0;
-    const line = `run ${id} ${size} ${commandText(job.argv, job, size > 0)}`;
+    const script = keptScriptOf(job.argv);
+    const line = `run ${id} ${size} ${commandText(job.argv, job, size > 0, script)}`;
     const channel = await (job.isPipelined ? this.#pool.acquireShared('run') : this.#pool.acquire(stopping));
     if (stopping.aborted) this.#pool.release(channel);
     stopping.throwIfAborted();
@@ -217,6 +218,7 @@ export class Jobs implements Connection {
     };
     stopping.addEventListener('abort', end, { once: true });
     try {
+      if (script) channel.keep(script);
       const reply = await channel.request(line, job.input).catch((error: unknown) => {
         if (!(error instanceof ChannelLost)) throw error;
         if (stubborn) throw this.#lost(job, 'it could not be ended');

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AnswerLost, Cancelled, Failure } from '../../../src/core/failure.ts';
 import { INPUT_FILE } from '../../../src/core/host.ts';
 import type { Connection, Job } from '../../../src/core/transport.ts';
+import { namedScript } from '../../../src/host/scripts/named-script.ts';
 import { isAlive } from '../../support/processes.ts';
 
 /** Shell text: the process id of the shell at the far end of the channel, seen from a job. */
@@ -47,6 +48,13 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
     for (let i = 0; i < 100 && !condition(); i += 1) await new Promise(resolve => setTimeout(resolve, 50));
     return condition();
   };
+
+  test('a named script arrives unchanged, also when it is repeated and when its text changes', async () => {
+    for (const text of ['a  \\n $HOME "*" `id`', 'a  \\n $HOME "*" `id`', 'two\nlines']) {
+      const out = await connection.execute(sh(namedScript('same-file', `printf %s '${text}'`)));
+      expect(out).toMatchObject({ code: 0, stdout: text });
+    }
+  });
 
   describe('pipelined reads', () => {
     const numbers = Array.from({ length: 50 }, (_, i) => i);
