@@ -88,7 +88,7 @@ const asListed = ({ id, name, role, peerUrls, clientUrls }: Member): Member => (
   clientUrls,
 });
 
-const isListedAlike = (a: Member, b: Member): boolean => isDeepStrictEqual(asListed(a), asListed(b));
+export const isListedAlike = (a: Member, b: Member): boolean => isDeepStrictEqual(asListed(a), asListed(b));
 
 /**
  * Runs all queries in one command and returns their JSON results as a flat list, which is empty if the command fails.

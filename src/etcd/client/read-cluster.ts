@@ -50,6 +50,11 @@ function keepNoQuorum(error: unknown): Failure {
 /** The results of the last reads, which a quick read can confirm. */
 const lastLooks: Store<Map<string, ClusterView>> = () => new Map();
 
+/** Returns the last reading of a cluster, however old, unless it is known to be outdated. */
+export function lastLookAt(probe: Probe, access: ClusterAccess): ClusterView | undefined {
+  return probe.clusterCache.of(lastLooks).get(JSON.stringify(access));
+}
+
 /**
  * Discards the cached cluster states, to force a full read. Call this after a member stops, because a quick read would
  * wait for that member in vain.

@@ -29,16 +29,22 @@ export async function readSpace(client: Client, member: ObservedMember): Promise
       readCommand(curlArgv(client, member.clientUrls[0], 'metrics'), { timeoutMs: 10_000 }),
     );
     if (out.code !== 0) return (await spaceBySettings(client, member)) ?? { why: lastLine(out.stderr) };
-    const metric = (name: string) => metricIn(out.stdout, name) ?? Number.NaN;
-    const size = metric('etcd_mvcc_db_total_size_in_bytes');
-    const inUse = metric('etcd_mvcc_db_total_size_in_use_in_bytes');
-    const quota = metric('etcd_server_quota_backend_bytes');
-    if ([size, inUse, quota].some(Number.isNaN)) return { why: 'its metrics do not report the size of its database' };
-    return { value: { size, inUse, quota } };
+    return spaceIn(out.stdout);
   } catch (error) {
     return { why: describeFailure(error) };
   }
 }
+
+export function spaceIn(metrics: string): ValueOrReason<Space> {
+  const metric = (name: string) => metricIn(metrics, name) ?? Number.NaN;
+  const size = metric('etcd_mvcc_db_total_size_in_bytes');
+  const inUse = metric('etcd_mvcc_db_total_size_in_use_in_bytes');
+  const quota = metric('etcd_server_quota_backend_bytes');
+  if ([size, inUse, quota].some(Number.isNaN)) return { why: 'its metrics do not report the size of its database' };
+  return { value: { size, inUse, quota } };
+}
+
+export const hasNoRoom = ({ size, quota }: Space): boolean => quota > 0 && size >= quota;
 
 /**
  * Reads the sizes from the member's status and settings, because with `--listen-client-http-urls` the client URL serves

@@ -9,7 +9,7 @@ import type { Client } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { tryConnections } from '../client/paths/connections.ts';
 import { readCluster } from '../client/read-cluster.ts';
-import { readSpace } from '../client/space.ts';
+import { hasNoRoom, readSpace } from '../client/space.ts';
 import { type Cluster, displayName, type ObservedMember } from '../model/cluster.ts';
 
 const ALARMS = ['NOSPACE', 'CORRUPT'];
@@ -37,7 +37,7 @@ export async function examine(
   return [...serving, ...tried, ...writes, ...ALARMS.map(alarm => checkAlarm(alarm, cluster))];
 }
 
-function checkOf(kind: Measurement['kind'], subject: string, failure: string | undefined): Measurement {
+export function checkOf(kind: Measurement['kind'], subject: string, failure: string | undefined): Measurement {
   return { kind, subjects: [subject], result: failure === undefined ? 'passed' : 'failed', why: failure ?? '' };
 }
 
@@ -55,7 +55,7 @@ async function checkWrite(host: Host, client: Client, member: ObservedMember, on
     orNothing(() => writeThrough(host, client, member)),
     readSpace(client, member),
   ]);
-  if ('value' in space && space.value.quota > 0 && space.value.size >= space.value.quota) {
+  if ('value' in space && hasNoRoom(space.value)) {
     const sizes = `its database has ${formatBytes(space.value.size)}, and its quota is ${formatBytes(space.value.quota)}`;
     return checkOf('write', on, `the member on ${on} has no room for a write, because ${sizes}`);
   }

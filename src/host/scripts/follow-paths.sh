@@ -4,10 +4,33 @@
 # path's number, curl's exit status and curl's output. If the connection failed, the host's address, its hardware
 # address and the route to it follow.
 #
+# If the URLs end in a list of pages, as in #health,metrics, it requests those instead, and does not look into failures.
+# For each page, it prints the path's number and the lines that match $WANTED_LINES, each after " | ".
+#
 # An inner shell expands its own arguments, and the answer of curl is split into words on purpose.
 # shellcheck disable=SC2016,SC2086
 
 LC_ALL=C; export LC_ALL
+# The pages of a path share its connection. A curl before 7.52 does not know --fail-early, and prints nothing.
+get_pages() {
+  number=0 paths=$(($# / 4)) IFS=,
+  while [ "$number" -lt "$paths" ]; do
+    url=$1 authority=$2 cert=$3 key=$4
+    shift 4
+    set -- "$@" --next --silent --globoff --noproxy '*' --proto =http,https --max-time 2 --http1.1 --no-sessionid \
+      --fail --include --write-out "\\npath $number\\n"
+    [ -z "$cert" ] || set -- "$@" --cert "$cert" --key "$key"
+    [ -z "$authority" ] || set -- "$@" --cacert "$authority"
+    [ -n "$cert$authority" ] || set -- "$@" --insecure
+    for page in ${url#*#}; do set -- "$@" --url "${url%#*}/$page"; done
+    number=$((number + 1))
+  done
+  shift
+  curl -q --fail-early "$@" | awk -v wanted="$WANTED_LINES" '
+    $0 ~ wanted { sub(/\r$/, ""); lines = lines " | " $0 }
+    /^path [0-9]+$/ { print $2 lines; lines = "" }'
+}
+case $1 in *'#'*) get_pages "$@"; exit; esac
 # It runs only in a subshell, which curl replaces.
 get() {
   exec curl -q --silent --show-error --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null \

@@ -1,9 +1,10 @@
 // Simulates the programs that connect to other hosts.
 import { PORT_OPEN } from '../../host/read-command.ts';
-import { bytesInUse } from '../database.ts';
-import { type Etcd, idOf, isLoopback, type Server } from '../etcd.ts';
+import { WANTED_LINES } from '../../host/scripts/follow-paths.ts';
+import { isLoopback, type Server } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
 import { handshakeError, tlsAt } from '../tls.ts';
+import { pages } from './pages.ts';
 import { failed, lines, optionsOf, type Program, type Shell, succeedsIf, unknown } from './program.ts';
 
 function reached(host: string, { cluster, machine }: Shell): Machine | undefined {
@@ -57,49 +58,24 @@ export const curl: Program = (words, shell) => {
   return server?.isReady ? page(server, shell.cluster.etcd) : refused;
 };
 
-const pages: Readonly<Record<string, (server: Server, etcd: Etcd) => string>> = {
-  '/version': ({ settings }) => JSON.stringify({ etcdserver: settings.version }),
-  '/metrics': (server, etcd) => {
-    const { log, database } = server.data;
-    const connected = etcd.peersOf(server).map(idOf);
-    const peers = log.members.filter(({ id }) => id !== log.memberId);
-    return lines([
-      ...peers.map(
-        ({ id }) =>
-          `etcd_network_active_peers{Local="${log.memberId}",Remote="${id}"} ${Number(connected.includes(id))}`,
-      ),
-      `etcd_mvcc_db_total_size_in_bytes ${database.fileBytes.toExponential()}`,
-      `etcd_mvcc_db_total_size_in_use_in_bytes ${bytesInUse(database).toExponential()}`,
-      `etcd_server_quota_backend_bytes ${server.settings.quotaBytes.toExponential()}`,
-    ]);
-  },
-  '/debug/vars': (server, etcd) => {
-    const { leader, data } = server;
-    const commit = data.log.index;
-    if (leader?.server !== server)
-      return JSON.stringify({ 'raft.status': { raftState: 'StateFollower', commit, progress: {} } });
-    const connected = etcd.peersOf(server).map(idOf);
-    const progress = data.log.members.map(({ id }) => {
-      const match = leader.matches.get(id) ?? 0;
-      return [id, { match, next: match + 1, state: connected.includes(id) ? 'StateReplicate' : 'StateProbe' }];
-    });
-    return JSON.stringify({
-      'raft.status': { raftState: 'StateLeader', commit, progress: Object.fromEntries(progress) },
-    });
-  },
-};
+function wantedLines(names: readonly string[], server: Server, { cluster }: Shell): string {
+  if (!server.isReady) return '';
+  const all = names.flatMap(name => (pages[`/${name}`] ?? unknown('page'))(server, cluster.etcd).split('\n'));
+  return `| ${all.filter(line => line.match(WANTED_LINES)).join(' | ')}`;
+}
 
 /** Simulates the script that tests connections to etcd URLs. */
 export const followPaths: Program = (words, shell) => {
   const follow = ([url = '', authority = '', cert = '', key = '']: readonly string[]): string => {
-    const { protocol, hostname, port } = new URL(url);
+    const { protocol, hostname, port, origin, hash } = new URL(url);
     const server = serverAt(url, shell);
     if (!server)
       return listenerAt(hostname, port, shell)
         ? '35 wrong version number'
         : `7 Failed to connect to ${hostname} port ${port}`;
-    const tls = protocol === 'https:' ? tlsAt(shell.cluster.machine(server.host.name), url) : undefined;
-    return (tls && handshakeError(shell.machine.disk, { authority, cert, key }, tls)) ?? '0 http=200';
+    const tls = protocol === 'https:' ? tlsAt(shell.cluster.machine(server.host.name), origin) : undefined;
+    const error = tls && handshakeError(shell.machine.disk, { authority, cert, key }, tls);
+    return error ?? (hash === '' ? '0 http=200' : wantedLines(hash.slice(1).split(','), server, shell));
   };
   return lines(Array.from({ length: words.length / 4 }, (_, i) => `${i} ${follow(words.slice(4 * i))}`));
 };

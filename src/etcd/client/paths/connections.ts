@@ -4,9 +4,10 @@ import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import type { Measurement } from '../../../core/survey/checks.ts';
+import type { Store } from '../../../core/survey/cluster-cache.ts';
 import { sharedRead } from '../../../host/shared-reads.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
-import { certificateForPeers } from '../../model/settings.ts';
+import { certificateForPeers, type HostSettings } from '../../model/settings.ts';
 import { openClient, otherHost } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import type { ClusterView } from '../read-cluster.ts';
@@ -23,6 +24,9 @@ interface Hosted {
   readonly host: string;
 }
 
+/** The settings of each host when its connections to peers were last tested; undefined if they could not be read. */
+export const testedSettings: Store<Map<string, HostSettings | undefined>> = () => new Map();
+
 /**
  * Opens a new connection from each healthy member's host to each healthy peer, with that member's own certificate, and
  * one as a client to each healthy voter from another member's host. With `linksOf`, the connections of peers are
@@ -33,6 +37,7 @@ export async function tryConnections(
   { cluster, client }: ClusterView,
   access: ClusterAccess,
   linksOf?: readonly string[],
+  follow: typeof followRoutes = followRoutes,
 ): Promise<readonly Connection[]> {
   const healthy = cluster.members.flatMap((member): Hosted[] => {
     const host = nodeOf(probe, member);
@@ -49,7 +54,7 @@ export async function tryConnections(
     const served = healthy.filter(({ member }, i) => member.role === 'voter' && clientHostOf(i) === name);
     const isWanted = ({ host }: Hosted): boolean => !linksOf || linksOf.includes(name) || linksOf.includes(host);
     const routes = await Promise.all([peerRoutes(from, peers.filter(isWanted)), clientRoutes(from, served, access)]);
-    return await followRoutes(from, routes.flat());
+    return await follow(from, routes.flat());
   });
   const paths = (await Promise.all(fromEachHost)).flat();
   return healthy.flatMap(({ member, host }) => {
@@ -63,6 +68,7 @@ async function peerRoutes(from: Probe, peers: readonly Hosted[]): Promise<readon
   if (peers.length === 0) return [];
   const question = { key: `launch on ${from.name}`, topic: 'launch', host: from.name } as const;
   const settings = await orNothing(() => sharedRead(from, question, () => readSettings(from)));
+  from.clusterCache.of(testedSettings).set(from.name, settings);
   const files = certificateForPeers(settings?.running);
   return peers.flatMap(({ member }) =>
     member.peerUrls.map((url): Route => ({ user: 'peer', url, memberId: member.id, files })),

@@ -32,6 +32,10 @@ export interface Route {
   readonly files?: Partial<CertificateFiles> | undefined;
 }
 
+interface PageRequest extends Route {
+  readonly pages?: readonly string[];
+}
+
 export interface Path extends Route {
   readonly from: string;
   readonly end: PathEnd;
@@ -63,18 +67,34 @@ export const isBroken = ({ end }: Path): boolean => end !== 'open' && end !== 'u
 export const isUndelivered = ({ end, reason = '', message }: Path): boolean =>
   end === 'connection' && /No route to host|is unreachable|no usable route/.test(`${reason} ${message}`);
 
-/** Tests all the given connections from one host, using a single command. */
-export async function followRoutes(host: Probe, given: readonly Route[]): Promise<readonly Path[]> {
-  const routes = given.filter(({ url }) => /^https?:$/.test(URL.parse(url)?.protocol ?? ''));
+export const isHttp = (url: string): boolean => /^https?:$/.test(URL.parse(url)?.protocol ?? '');
+
+/** Returns the lines that `FOLLOW_PATHS` prints, or none if it cannot be run. */
+async function runScript(host: Probe, routes: readonly PageRequest[]): Promise<readonly string[]> {
   if (routes.length === 0) return [];
-  const words = routes.flatMap(({ url, files }) => [
-    new URL(url).origin,
+  const words = routes.flatMap(({ url, files, pages }) => [
+    new URL(url).origin + (pages ? `#${pages.join(',')}` : ''),
     files?.authority ?? '',
     files?.cert ?? '',
     files?.key ?? '',
   ]);
   const command = readCommand(['sh', '-c', FOLLOW_PATHS, 'paths', ...words], { timeoutMs: 10_000 });
-  const lines = (await orNothing(() => host.read(command)))?.stdout.split('\n') ?? [];
+  return (await orNothing(() => host.read(command)))?.stdout.split('\n') ?? [];
+}
+
+/**
+ * Requests pages over one new connection for each route, using a single command. Returns the `WANTED_LINES` of each
+ * route's pages as one text, which lacks those of a page that did not arrive.
+ */
+export async function requestPages(host: Probe, requests: readonly PageRequest[]): Promise<readonly string[]> {
+  const pages = (await runScript(host, requests)).map(line => line.split(' | '));
+  return requests.map((_, i) => pages.flatMap(([number, ...lines]) => (number === String(i) ? lines : [])).join('\n'));
+}
+
+/** Tests all the given connections from one host, using a single command. */
+export async function followRoutes(host: Probe, given: readonly Route[]): Promise<readonly Path[]> {
+  const routes = given.filter(({ url }) => isHttp(url));
+  const lines = await runScript(host, routes);
   return routes.map((route, i) => ({
     ...route,
     from: host.name,
