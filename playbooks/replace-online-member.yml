@@ -52,7 +52,7 @@
       when: way == 'rsync' and plan.boot_id == boot and node in plan.voter_nodes
 
     - include_tasks: steps/remove-member.yml
-      vars: { steps: "{{ 'hand-over, stop, remove-entry, set-data-aside' | split(', ') }}" }
+      vars: { steps: [hand-over, stop, remove-entry, set-data-aside] }
       when: way == 'learner' and plan.boot_id in [boot, '']
 
     # Section 5 of the vendor's article, which knows only `way=rsync`.
@@ -72,7 +72,7 @@
           when: way == 'rsync'
         # Either the copy is stale, or an earlier run used way=rsync and this one does not.
         - include_tasks: steps/remove-member.yml
-          vars: { steps: "{{ 'hand-over, stop, remove-entry, set-data-aside' | split(', ') }}" }
+          vars: { steps: [hand-over, stop, remove-entry, set-data-aside] }
           when: check_mode or way == 'learner' or put_back.stale | default('') != ''
 
     - name: Add {{ node }}
@@ -81,7 +81,7 @@
           etcd_status:
           register: now
         - include_tasks: steps/remove-member.yml
-          vars: { steps: "{{ 'save-data, set-data-aside' | split(', ') }}" }
+          vars: { steps: [save-data, set-data-aside] }
           when: node not in now.member_nodes
         - include_tasks: steps/add-member.yml
           vars: { steps: "{{ plan.node_steps[node] }}" }

@@ -30,7 +30,7 @@
         - import_tasks: save-old-data.yml
           vars: { holders: "{{ answering }}" }
         - include_tasks: remove-member.yml
-          vars: { steps: "{{ 'set-data-aside' | split }}", keep: 0 }
+          vars: { steps: [set-data-aside], keep: 0 }
           loop: "{{ answering }}"
           loop_control: { loop_var: node }
 

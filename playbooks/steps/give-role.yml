@@ -2,4 +2,4 @@
 - name: Give {{ node }} the role of the members
   block:
     - include_tasks: platforms/{{ site.steps }}/join.yml
-      vars: { peer_url: "{{ site.peer_urls[node] }}", steps: "{{ 'give-role' | split }}" }
+      vars: { peer_url: "{{ site.peer_urls[node] }}", steps: [give-role] }

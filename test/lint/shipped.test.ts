@@ -36,10 +36,7 @@ const join = 'platforms/bcm/join.yml';
 
 const instead = (from: RegExp | string, to: string) => (text: string) => text.replaceAll(from, to);
 const withoutWait = instead(/wait_for_learner:.*/g, 'etcd_status:');
-/** Two of the rules keep quiet about tasks that have different conditions, or one that may differ by host. */
-const withAllSteps = instead(/when: "'[\w-]+' in steps"/g, 'vars: {}');
-const withoutSnapshot = (text: string) =>
-  withAllSteps(text).replaceAll(/(?<!restarts the voters\s+)etcd_snapshot: .*/g, 'etcd_status:');
+const withoutSnapshot = instead(/(?<!restarts the voters\s+)etcd_snapshot: .*/g, 'etcd_status:');
 
 describe('shipped playbooks', () => {
   const playbooks = paths.filter(path => !path.includes('/'));
@@ -57,7 +54,7 @@ describe('shipped playbooks', () => {
   test.each<[playbook: string, files: readonly string[], by: (text: string) => string, finding: string]>([
     ['extend-to-three.yml', [add, join], withoutWait, `${add} unwatched-promotion`],
     ['migrate-member.yml', [add, join], withoutWait, `${add} unwatched-promotion`],
-    ['add-member.yml', ['add-member.yml', remove, add, join], withoutSnapshot, `${join} late-snapshot`],
+    ['add-member.yml', ['add-member.yml', remove, join], withoutSnapshot, `${join} late-snapshot`],
     ['add-member.yml', [join], instead(/ +- \{ name: .*, nodes_absent: .*\n/g, ''), `${join} overlay-left`],
     [
       'remove-member.yml',
@@ -72,8 +69,8 @@ describe('shipped playbooks', () => {
   });
 
   test('on several hosts', async () => {
-    const by = (text: string) => withAllSteps(text).replace(/hosts: headnode\n +expect_hosts: 1/, 'hosts: etcd');
-    const codes = await found('migrate-member.yml', { files: ['migrate-member.yml', remove], by });
-    expect(new Set(codes)).toEqual(new Set([`${remove} parallel-change`]));
+    const by = instead(/hosts: headnode\n +expect_hosts: 1/g, 'hosts: etcd');
+    const codes = await found('migrate-member.yml', { files: ['migrate-member.yml'], by });
+    expect(new Set(codes)).toEqual(new Set([`${remove} parallel-change`, `${add} parallel-change`]));
   });
 });

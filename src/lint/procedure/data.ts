@@ -1,6 +1,7 @@
 // Checks the steps that take snapshots or act on a member's data directory.
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
+import { mayBeChosenTogether } from '../choices.ts';
 import { alwaysTogether, sameText, savesSnapshot, withExpressions } from '../task-effects.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
@@ -12,7 +13,9 @@ export function* snapshot(state: ClusterState, step: ProcedureStep<'snapshot'>):
   const { node, at: occurrence } = step;
   const earlier = state.before(step);
   const isFirst = state.isComplete && !earlier.some(({ kind }) => kind === 'snapshot');
-  const change = earlier.find(({ kind, at }) => kind === 'membership' && alwaysTogether(at, occurrence));
+  const change = earlier.find(
+    ({ kind, at }) => kind === 'membership' && (alwaysTogether(at, occurrence) || mayBeChosenTogether(at, occurrence)),
+  );
   if (isFirst && change) {
     yield {
       code: 'late-snapshot',

@@ -1,6 +1,6 @@
 import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
-import type { CompareNode, Node } from '../../syntax/expressions/syntax.ts';
-import { booleanType, describe, type Type } from '../../types/types.ts';
+import type { CompareNode, CompareOperator, Node } from '../../syntax/expressions/syntax.ts';
+import { alternatives, booleanType, describe, type Type } from '../../types/types.ts';
 import { isReplaceable } from './properties.ts';
 import { comparisonHint, comparisonIs } from './type-rules.ts';
 import type { View, Walk } from './walk.ts';
@@ -20,7 +20,12 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
         ? `\`${operator}\` cannot look for ${a} in ${b}`
         : `${a} and ${b} have no order`;
       walk.report.mismatch(at, message, comparisonHint(left, right));
-    } else if (is === 'never' && !isSwitch(left, right) && !operands.some(one => isReplaceable(walk, one))) {
+    } else if (
+      is === 'never' &&
+      !isSwitch(left, right) &&
+      !isChoice(left, operator, right, operand) &&
+      !operands.some(one => isReplaceable(walk, one))
+    ) {
       const isMinor = mayBeIntended(operands, left, right);
       const outcome = operator === '==' || operator === 'in' ? 'always false' : 'always true';
       walk.report.add('warning', 'type-mismatch', at, `this is ${outcome}: ${a} against ${b}`, neverHint(left, right), {
@@ -40,6 +45,18 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
 function isSwitch(left: Type, right: Type): boolean {
   const isOneText = (type: Type): boolean => type.kind === 'string' && type.values?.length === 1;
   return isOneText(left) && isOneText(right) && neverHint(left, right) === undefined;
+}
+
+/**
+ * True if a word is looked up in a variable with a list of words, as in `'stop' in steps`. Another caller may pass
+ * another list. A nearly identical word in the list suggests a typo instead.
+ */
+function isChoice(word: Type, operator: CompareOperator, list: Type, written: Node): boolean {
+  if (!operator.endsWith('in') || word.kind !== 'string' || list.kind !== 'list' || written.kind !== 'name')
+    return false;
+  const isUnlike = (item: Type): boolean =>
+    item.kind === 'string' && (word.values ?? []).every(value => surelyMeant(value, item.values ?? []) === undefined);
+  return alternatives(list.items).every(isUnlike);
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Level } from '../../../core/precedence.ts';
+import type { Template } from '../../../core/template.ts';
 import type { Json } from '../../../core/value.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
 import { type StaticNames, staticValue, unknownItem } from '../occurrences/static-values.ts';
@@ -12,6 +13,22 @@ export type Iterations = ReadonlyMap<TypedTemplate, number>;
  * on conditions, hosts or earlier tasks.
  */
 const certain: ReadonlySet<Level> = new Set<Level>(['play', 'block', 'task', 'role-params', 'handed']);
+
+/** Include vars and role params are evaluated once, where they are passed. Other variables are evaluated at each use. */
+const isGiven = ({ level }: PlacedLayer): boolean => level === 'handed' || level === 'role-params';
+
+/** Returns the template from which a variable certainly gets its value, and the layers that this template sees. */
+function definitionOf(name: string, layers: readonly PlacedLayer[]): [Template, readonly PlacedLayer[]] | undefined {
+  for (const layer of layers) {
+    const { names, loop, level, outer = [] } = layer;
+    const named = names.get(name);
+    if (!named) continue;
+    if (loop) return [loop.list, outer];
+    if ('check' in named && certain.has(level)) return [named, isGiven(layer) ? outer : layers];
+    if (level !== 'handed') return undefined;
+  }
+  return undefined;
+}
 
 /** Resolves variables at a point in the playbook, as far as possible without running it. */
 export class StaticScope {
@@ -46,6 +63,24 @@ export class StaticScope {
     return undefined;
   };
 
+  /**
+   * Returns the names on which the templates depend in the end. A variable whose definition is certain is replaced by
+   * the names in that definition, and a loop's item by those in its list.
+   */
+  sourcesOf(templates: readonly Template[]): ReadonlySet<string> {
+    const sources = new Set<string>();
+    // The map grows while it is read, and has each definition only once.
+    const definitions = new Map(templates.map(template => [template, this.#layers]));
+    for (const [template, layers] of definitions) {
+      for (const { name } of template.uses()) {
+        const definition = definitionOf(name, layers);
+        if (definition) definitions.set(...definition);
+        else sources.add(name);
+      }
+    }
+    return sources;
+  }
+
   /** True if every enclosing loop has enough items to reach this iteration, or its length is unknown. */
   get isReached(): boolean {
     return this.#layers.every(layer => {
@@ -57,10 +92,7 @@ export class StaticScope {
   #valueOf(template: TypedTemplate, layer: PlacedLayer): Json | undefined {
     if (this.#values.has(template)) return this.#values.get(template);
     this.#underway.add(template);
-    // Include vars and role params are evaluated once, where they are passed. Other variables are evaluated at each
-    // use.
-    const isGiven = layer.level === 'handed' || layer.level === 'role-params';
-    const value = staticValue(template, isGiven ? this.#outside(layer) : this.get);
+    const value = staticValue(template, isGiven(layer) ? this.#outside(layer) : this.get);
     this.#underway.delete(template);
     this.#values.set(template, value);
     return value;

@@ -48,6 +48,16 @@ export class TaskOccurrence {
     return this.#conditions;
   }
 
+  /** The inputs, results and facts that decide whether the task runs. */
+  get sourcesOfConditions(): ReadonlySet<string> {
+    return this.#scope.sourcesOf(this.#when);
+  }
+
+  /** The inputs, results and facts from which the task's parameters are made. */
+  get sourcesOfParams(): ReadonlySet<string> {
+    return this.#scope.sourcesOf([this.task.args]);
+  }
+
   get names(): StaticNames {
     return this.#scope.get;
   }
