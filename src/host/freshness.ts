@@ -11,19 +11,31 @@ import type { ReadPolicy } from '../core/survey/cluster-cache.ts';
  */
 export type Topic = 'members' | 'setup' | 'launch' | 'data' | 'series';
 
+/**
+ * The subject of an answer that outlasts waits, and that every probe takes.
+ * - `constant`: an answer that follows from its question, as when that has the checksum of a file.
+ * - `layout`: names, addresses and paths, which procedures leave as they are. A prompt ends such an answer.
+ * - `installation`: the programs on a host, and their configuration. A change of that host ends it too.
+ */
+export type LastingTopic = 'constant' | 'layout' | 'installation';
+
+type AgeingTopic = Topic | Exclude<LastingTopic, 'constant'>;
+
 /** Others can change a cluster too, so even an answer that the run has not outdated is used only for this long. */
-const MAX_AGE_MS: Readonly<Record<Topic, number>> = {
+const MAX_AGE_MS: Readonly<Record<AgeingTopic, number>> = {
   members: 1_000,
   setup: 10_000,
   launch: 10_000,
   data: 0,
   series: 5_000,
+  layout: 600_000,
+  installation: 600_000,
 };
 
 /** Reads that begin within this time of each other count as simultaneous. */
 const SIMULTANEOUS_MS = 20;
 
-export const isFresh = (topic: Topic, ageMs: number): boolean => ageMs < MAX_AGE_MS[topic];
+export const isFresh = (topic: AgeingTopic, ageMs: number): boolean => ageMs < MAX_AGE_MS[topic];
 
 /** The circumstances of an answer, which decide whether it may be used again. */
 export interface Provenance {
@@ -74,6 +86,22 @@ export function mayTake(answer: Provenance, policy: ReadPolicy, nowMs: number): 
   if (!isFresh(topic, ageMs)) return false;
   if (topic !== 'setup') return includes(policy, 'recent');
   return includes(policy, includes(answer.readPolicy, 'dry-run') ? 'planned-setup' : 'setup');
+}
+
+/** A moment of a run, as it concerns one host. */
+export interface RunMoment {
+  readonly atMs: number;
+  /** The number of prompts so far. */
+  readonly prompts: number;
+  /** Grows with each change of the host. */
+  readonly writes: number;
+}
+
+/** True if a lasting answer that was asked for `then` may still be used `now`. */
+export function stillStands(topic: LastingTopic, then: RunMoment, now: RunMoment, policy: ReadPolicy): boolean {
+  if (topic === 'constant' || policy === 'frozen') return true;
+  if (topic === 'installation' && now.writes !== then.writes) return false;
+  return now.prompts === then.prompts && isFresh(topic, now.atMs - then.atMs);
 }
 
 /** True if later callers may take an answer that was read with this policy. A guard leaves no reading of the members. */

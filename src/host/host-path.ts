@@ -3,6 +3,7 @@ import type { Module } from '../core/module.ts';
 import { parametersOf } from '../core/parameters/convert.ts';
 import type { Json } from '../core/value.ts';
 import { readCommand } from './read-command.ts';
+import { lastingRead } from './shared-reads.ts';
 
 type Params = Readonly<Record<string, Json>>;
 
@@ -73,5 +74,7 @@ async function answerOf(argv: readonly string[], probe: Probe): Promise<string |
     return code === 0 ? stdout.replace(/\n$/, '') : undefined;
   };
   // Only the working directory and the environment are cached, because links and users can change during the run.
-  return ['pwd', 'printenv'].includes(argv[0] ?? '') ? await probe.memo(argv.join('\0'), read) : await read();
+  return ['pwd', 'printenv'].includes(argv[0] ?? '')
+    ? await lastingRead(probe, 'constant', argv.join('\0'), read)
+    : await read();
 }

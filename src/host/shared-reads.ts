@@ -7,10 +7,13 @@ import {
   atLeast,
   isConstant,
   isOutdatedBy,
+  type LastingTopic,
   mayLeave,
   mayTake,
   type Provenance,
   type Reach,
+  type RunMoment,
+  stillStands,
   type Topic,
 } from './freshness.ts';
 
@@ -32,7 +35,8 @@ const answers: Store<Map<Key, Read>> = () => new Map();
 /** Returns an earlier answer to the question if it still stands, and otherwise calls `read`. */
 export async function sharedRead<T>(probe: Probe, { key, topic, host }: Question, read: () => Promise<T>): Promise<T> {
   const { clock, readPolicy = 'anew' } = probe;
-  if (typeof key === 'string' && isConstant({ topic, host }, readPolicy)) return await probe.memo(key, read);
+  if (typeof key === 'string' && isConstant({ topic, host }, readPolicy))
+    return await lastingRead(probe, 'constant', key, read);
   const reads = probe.clusterCache.of(answers);
   const last = reads.get(key);
   if (last && mayTake(last, readPolicy, clock.now())) return await join(last, probe, read);
@@ -47,6 +51,38 @@ export async function sharedRead<T>(probe: Probe, { key, topic, host }: Question
   } finally {
     const isKept = own.endedMs !== undefined && mayLeave(topic, readPolicy);
     if (!isKept && reads.get(key) === own) reads.delete(key);
+  }
+}
+
+const prompts: Store<{ count: number }> = () => ({ count: 0 });
+
+interface Slot<T> {
+  last?: { readonly answer: Promise<T>; readonly asked: RunMoment } | undefined;
+}
+
+/**
+ * Like `sharedRead`, for answers that seldom change. Only probes with the same host, login and environment share one.
+ * A failure is not kept.
+ */
+export async function lastingRead<T>(
+  probe: Probe,
+  topic: LastingTopic,
+  key: string,
+  read: () => Promise<T>,
+): Promise<T> {
+  const { name, clock, clusterCache, readPolicy = 'anew' } = probe;
+  const slot = await probe.memo<Slot<T>>(JSON.stringify([topic, key]), async () => ({}));
+  const writes = clusterCache.writeCounts.get(name) ?? 0;
+  const now = { atMs: clock.now(), prompts: clusterCache.of(prompts).count, writes };
+  if (slot.last && stillStands(topic, slot.last.asked, now, readPolicy)) return await join(slot.last, probe, read);
+
+  const own = { answer: read(), asked: now };
+  slot.last = own;
+  try {
+    return await own.answer;
+  } catch (error) {
+    if (slot.last === own) slot.last = undefined;
+    throw error;
   }
 }
 
@@ -90,7 +126,13 @@ export function noteChange(cache: ClusterCache, host: string, reach: Reach): voi
   forgetWhere(cache, read => isOutdatedBy(read, host, reach));
 }
 
-/** Drops all answers. Call this after a wait or a prompt. */
+/** Drops all answers but the constant ones, because the user may have changed anything during a prompt. */
+export function notePrompt(cache: ClusterCache): void {
+  cache.of(prompts).count += 1;
+  forgetSharedReads(cache);
+}
+
+/** Drops all answers but the lasting ones. Call this after a wait. */
 export function forgetSharedReads(cache: ClusterCache): void {
   cache.discard(answers);
 }
@@ -112,7 +154,7 @@ async function questionTo(probe: Probe, topic: Topic, subject: ReadCommand | str
 }
 
 /** Waits for a read that another task started. If that task is cancelled but this one is not, the read is repeated. */
-async function join<T>({ answer }: Read, { signal }: Probe, read: () => Promise<T>): Promise<T> {
+async function join<T>({ answer }: Pick<Read, 'answer'>, { signal }: Probe, read: () => Promise<T>): Promise<T> {
   try {
     // Each key is always used with the same type.
     return (await answer) as T;

@@ -2,7 +2,14 @@ import { expect, test } from 'vitest';
 import { Cancelled } from '../../src/core/failure.ts';
 import { ClusterCache } from '../../src/core/survey/cluster-cache.ts';
 import { pause } from '../../src/host/retry.ts';
-import { forgetSharedReads, noteChange, reusingReads, sharedOutput, sharedRead } from '../../src/host/shared-reads.ts';
+import {
+  forgetSharedReads,
+  lastingRead,
+  noteChange,
+  reusingReads,
+  sharedOutput,
+  sharedRead,
+} from '../../src/host/shared-reads.ts';
 import { forgettingReads } from '../../src/runner/interpreter/prompts.ts';
 
 const MAX_AGE_MS = 1000;
@@ -133,4 +140,38 @@ test('an answer about several hosts is read again after a change of files on any
   await survey('before');
   noteChange(dry.clusterCache, 'node002', 'host');
   expect(await survey('after')).toBe('after');
+});
+
+function hostWithMemo() {
+  const { clock, real } = runWithHosts();
+  return { clock, probe: { ...real, memo: (key, read) => real.clusterCache.constant(key, read) } };
+}
+
+test.each([
+  ['a wait', [], ({ probe }) => pause(probe, 1)],
+  ['a change of another host', [], ({ probe }) => noteChange(probe.clusterCache, 'node002', 'site')],
+  ['a change of the host', ['installation'], ({ probe }) => noteChange(probe.clusterCache, 'node001', 'host')],
+  [
+    'a prompt',
+    ['layout', 'installation'],
+    ({ probe }) => forgettingReads({ prompt: async () => '' }, probe.clusterCache).prompt('Go on?'),
+  ],
+  ['ten minutes', ['layout', 'installation'], ({ clock }) => Object.assign(clock, { ms: 600_000 })],
+])('after %s, the lasting answers about %j are read again', async (_, expected, happen) => {
+  const scene = hostWithMemo();
+  async function topicsRead() {
+    const topics = [];
+    for (const topic of ['constant', 'layout', 'installation'])
+      await lastingRead(scene.probe, topic, 'question', async () => topics.push(topic));
+    return topics;
+  }
+  expect(await topicsRead()).toHaveLength(3);
+  await happen(scene);
+  expect(await topicsRead()).toEqual(expected);
+});
+
+test('a lasting read that has failed is tried again', async () => {
+  const ask = lastingRead.bind(undefined, hostWithMemo().probe, 'constant', 'question');
+  await expect(ask(() => Promise.reject(new Error('no answer')))).rejects.toThrow('no answer');
+  expect(await ask(async () => 'an answer')).toBe('an answer');
 });

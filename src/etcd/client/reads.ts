@@ -1,6 +1,7 @@
 import { Unreachable } from '../../core/failure.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { lastingRead } from '../../host/shared-reads.ts';
 import type { ValueOrReason } from '../model/answer.ts';
 import type { Alarm, Member, MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
@@ -15,12 +16,9 @@ const NO_ANSWER = 'its output is not JSON';
 /** The exit statuses with which a shell reports a program that is not executable, or missing. */
 const CANNOT_EXECUTE: readonly number[] = [126, 127];
 
-/**
- * Returns etcdctl's own version, which may differ from the members', or an empty string if it is unknown. It is read
- * once per host and run.
- */
+/** Returns etcdctl's own version, which may differ from the members', or an empty string if it is unknown. */
 export function readEtcdctlVersion({ probe, etcdctl }: Client): Promise<string> {
-  return probe.memo(`version of ${etcdctl}`, async () => {
+  return lastingRead(probe, 'installation', `version of ${etcdctl}`, async () => {
     const out = await probe.read(readCommand([etcdctl, 'version'], { timeoutMs: 10_000 }));
     return /^etcdctl version: (\S+)/m.exec(out.stdout)?.[1] ?? '';
   });

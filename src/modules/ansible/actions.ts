@@ -4,6 +4,7 @@ import { MANAGER_DEFAULTS } from '../../core/parameters/convert.ts';
 import type { Json } from '../../core/value.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { lastingRead } from '../../host/shared-reads.ts';
 import type { ModuleResult } from './module-result.ts';
 import type { ParameterPath } from './sent-files.ts';
 import { synchronize } from './synchronize.ts';
@@ -101,7 +102,9 @@ async function managerFor(
 
 async function findManager(probe: Probe, isKnown: (module: string) => boolean): Promise<string> {
   for (const [path, module] of managers.filter(([, module]) => isKnown(module))) {
-    const { code } = await probe.memo(`ansible ${path}`, () => probe.read(readCommand(['test', '-e', path])));
+    const { code } = await lastingRead(probe, 'layout', `ansible ${path}`, () =>
+      probe.read(readCommand(['test', '-e', path])),
+    );
     if (code === 0) return module;
   }
   throw new Failure('task-failed', `${probe.name} has no package manager for this module`, {

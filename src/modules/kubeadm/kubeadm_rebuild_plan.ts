@@ -3,6 +3,7 @@ import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { fileOn, unlessDamaged } from '../../etcd/client/snapshot/pages.ts';
 import { countKeys } from '../../etcd/model/contents/values.ts';
+import { lastingRead } from '../../host/shared-reads.ts';
 import { differencesOf } from '../../platforms/kubeadm/rebuild/differences.ts';
 import { hadNoEndpoint, isManifest, versionOf } from '../../platforms/kubeadm/rebuild/new-node.ts';
 import { parseMapping } from '../../platforms/kubeadm/rebuild/old-node.ts';
@@ -48,7 +49,10 @@ export const kubeadmRebuildPlan = act<typeof rebuildParams, typeof returns>({
         snapshot: name,
         digest: rebuild.digest,
         files: [...rebuild.files.keys()],
-        summary: [...linesAbout(copy, await copy.host.memo(`keys ${sha256}`, count)), ...summaryOf(rebuild, name)],
+        summary: [
+          ...linesAbout(copy, await lastingRead(copy.host, 'constant', `keys ${sha256}`, count)),
+          ...summaryOf(rebuild, name),
+        ],
       };
     }),
 });

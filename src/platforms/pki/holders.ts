@@ -1,5 +1,6 @@
 // Finds the files on a cluster's hosts that involve its CA: the trust bundles that contain it, and the certificates
 // that it has issued.
+
 import type { X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import type { Probe } from '../../core/host.ts';
@@ -10,6 +11,7 @@ import { bootOf } from '../../host/boot.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
+import { lastingRead } from '../../host/shared-reads.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from '../kubernetes/api-server.ts';
 import { authorityPlaces, certificatesIn } from './authority.ts';
 import { isSignedBy } from './signatures.ts';
@@ -81,7 +83,9 @@ export async function findHolders(probe: Probe, apiHosts: readonly string[]): Pr
 }
 
 async function isListedUnderOtherName(holders: readonly Holder[]): Promise<boolean> {
-  const identities = await Promise.all(holders.map(({ probe }) => probe.memo('boot', async () => await bootOf(probe))));
+  const identities = await Promise.all(
+    holders.map(({ probe }) => lastingRead(probe, 'layout', 'boot', async () => await bootOf(probe))),
+  );
   const own = identities[holders.findIndex(({ probe }) => probe.name === 'localhost')];
   return identities.filter(identity => identity === own).length > 1;
 }

@@ -9,6 +9,7 @@ import { type EtcdSettings, effectiveSettings, type HostSettings } from '../../e
 import { readStartsAtBoot } from '../../host/boot.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { readAccess, readText } from '../../host/read-file.ts';
+import { lastingRead } from '../../host/shared-reads.ts';
 import { type HostIdentity, hasPeerAddress } from './renaming.ts';
 import type { UnitFile, UnitFiles } from './unit-files.ts';
 
@@ -51,8 +52,8 @@ export async function readHost(probe: Probe, startsAtBoot: StartsAtBoot = isUnit
   const reading = readSettings(probe);
   const [etcd, hostname, addresses, isEnabled] = await Promise.all([
     reading,
-    probe.memo('host name', () => read('uname', '-n')),
-    probe.memo('addresses', () => read('hostname', '-I')),
+    lastingRead(probe, 'installation', 'host name', () => read('uname', '-n')),
+    lastingRead(probe, 'installation', 'addresses', () => read('hostname', '-I')),
     startsAtBoot(probe, reading),
   ]);
   if (etcd.unreadable.length > 0 && probe.setting('etcdctl_endpoints') === undefined)

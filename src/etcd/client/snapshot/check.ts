@@ -4,6 +4,7 @@ import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
 import { readBytes, readerOn } from '../../../host/read-bytes.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';
+import { lastingRead } from '../../../host/shared-reads.ts';
 import { valueIfRead } from '../../model/answer.ts';
 import { readHeader } from '../../model/database/bolt.ts';
 import { type Client, otherHost } from '../client.ts';
@@ -38,7 +39,9 @@ export function parseSnapshotSums(path: string, sums: string, hint: string): Sna
 export async function readOnce(probe: Probe, path: string, argv: readonly string[]): Promise<Out> {
   const state = await probe.read(readCommand(['stat', '-L', '--format=%d %i %s %z', '--', path]));
   if (state.code !== 0) return state;
-  return await probe.memo(JSON.stringify([state.stdout, argv]), () => probe.read(readCommand(argv)));
+  return await lastingRead(probe, 'constant', JSON.stringify([state.stdout, argv]), () =>
+    probe.read(readCommand(argv)),
+  );
 }
 
 /** A file to be restored: a snapshot, or a bare copy of `member/snap/db`. */

@@ -1,4 +1,5 @@
 // Decides which keys of a snapshot `restore-keys` puts back.
+
 import { commandFor } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host, Probe } from '../../../core/host.ts';
@@ -18,6 +19,7 @@ import {
   objectPlaceOf,
 } from '../../../etcd/model/contents/key-names.ts';
 import { readValues, type Values } from '../../../etcd/model/contents/values.ts';
+import { lastingRead } from '../../../host/shared-reads.ts';
 import { type OpenSnapshot, type Source, sourceParams, withSnapshot } from '../snapshots/snapshot-source.ts';
 
 /** The most keys that a result names. */
@@ -43,7 +45,13 @@ export async function readStoredKeys(from: Host, wanted: Wanted): Promise<Stored
   const stored = await withSnapshot(from, wanted, snapshotHosts(from), async snapshot => {
     const { host, name, path, size, sha256, time, passedOver } = snapshot;
     const read = () => unlessDamaged(name, () => readValues(fileOn(host, path, size), prefix));
-    return { name, sha256, time, passedOver, ...(await host.memo(`values ${sha256} ${prefix}`, read)) };
+    return {
+      name,
+      sha256,
+      time,
+      passedOver,
+      ...(await lastingRead(host, 'constant', `values ${sha256} ${prefix}`, read)),
+    };
   });
   if (stored.values.size === 0)
     throw new Failure('task-failed', `${stored.name} has no keys that begin with ${wanted.prefix}`, {
