@@ -22,6 +22,7 @@ const IN_MEMORY = [
   'test/diagnosis/{pairs,replay}.slow.test.ts',
   'test/playbooks/proof/drawn-playbooks.slow.test.ts',
   'test/playbooks/proof/property.slow.test.ts',
+  'test/playbooks/bcm/{open-questions,restarts}.slow.test.ts',
   'test/docs/article.slow.test.ts',
 ];
 

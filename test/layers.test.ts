@@ -341,6 +341,7 @@ const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
   'memory-cluster/': PLATFORM_NAMES,
   'stage/': PLATFORM_NAMES,
   'playbook-tests/cases.ts': ['bcm'],
+  'playbook-tests/read.ts': ['bcm'],
   'test-driver/on-lab.ts': PLATFORM_NAMES,
   'lab/': PLATFORM_NAMES,
   'cli/commands/lab.ts': PLATFORM_NAMES,

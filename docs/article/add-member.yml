@@ -81,7 +81,7 @@
               - { name: "{{ site.learners_overlay }}", nodes_absent: ["{{ node }}"] }
               - { name: "{{ site.overlay }}", nodes_present: ["{{ node }}"] }
         - name: 6.5 Wait until BCM has restarted etcd on {{ node }}
-          systemd_check: { unit: etcd, other_than_pid: "{{ learner.main_pid }}", stable_for: "{{ stable_for }}", timeout: 300 }
+          systemd_check: { unit: etcd, other_than_pid: "{{ learner.main_pid }}", restart_within: 120, stable_for: "{{ stable_for }}", timeout: 300 }
           delegate_to: "{{ node }}"
         - name: 6.4 Wait until {{ node }} is in sync again
           wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ spool }}" }

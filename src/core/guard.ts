@@ -100,6 +100,8 @@ export interface KnownMembership {
 export interface Judgement {
   readonly verdict: Verdict;
   readonly seen?: MembershipView;
+  /** In check mode: the dangers that the plan should name although they do not change the verdict. */
+  readonly warnings?: readonly string[];
 }
 
 /** Assesses a change against the live cluster just before it is made; in check mode, against the assumed state. */

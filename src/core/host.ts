@@ -3,7 +3,7 @@ import type { Clusters, EtcdCluster } from './cluster.ts';
 import type { Caller } from './commands/next-command.ts';
 import type { Risk } from './events/risks.ts';
 import type { InventoryHost } from './inventory.ts';
-import type { BootObstacle } from './platform/provisioning.ts';
+import type { BootObstacle, ServiceEvent } from './platform/provisioning.ts';
 import type { LogRange, ServiceCommands, ServiceProcess } from './platform/service.ts';
 import type { HostSettings } from './platform/settings.ts';
 import type { ClusterCache, ReadPolicy } from './survey/cluster-cache.ts';
@@ -278,4 +278,15 @@ export interface Provisioner {
   whyMayDelete(host: Probe, path: string): Promise<string | undefined>;
   /** Finds what would keep a member from surviving a reboot. Throws Failure if that cannot be read. */
   findBootObstacles(host: Probe): Promise<readonly BootObstacle[]>;
+  readonly serviceLog?: ServiceLog;
+}
+
+/** The log in which a platform notes that it has started or stopped a service. */
+export interface ServiceLog {
+  /** The name of the platform, for messages. */
+  readonly owner: string;
+  /** The modules that make the platform start or stop etcd. */
+  readonly modules: readonly string[];
+  /** Returns the entries since a time, oldest first. Throws Failure if they cannot be read. */
+  read(head: Probe, sinceMs: number): Promise<readonly ServiceEvent[]>;
 }

@@ -1,4 +1,4 @@
-import { type ErrorReport, executionKey, type RunEvent, type Status, type UndoableBlock, type Where } from './event.ts';
+import { type ErrorReport, executionKey, type StampedEvent, type Status, type UndoableBlock, type Where } from './event.ts';
 import type { Change } from './events/change.ts';
 import type { SnapshotEvidence } from './survey/evidence.ts';
 import type { JobRecord } from './transport.ts';
@@ -51,7 +51,7 @@ export interface RecordedRun {
    * The events from which `ClusterHistory` reconstructs the cluster states that the run has observed and the changes
    * that it has made.
    */
-  readonly history?: readonly RunEvent[];
+  readonly history?: readonly StampedEvent[];
   /** The `--allow` that the run began with, unless a resume has found the cluster changed since. */
   readonly allowed?: readonly string[];
   /** The blocks whose changes are in effect and can be taken back. */

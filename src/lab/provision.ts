@@ -1,5 +1,6 @@
 import { chmod, lchown, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { PACE_FILE } from '../platforms/bcm/commits/pace.ts';
 import { RELEASE_FILE } from '../platforms/bcm/version.ts';
 import { ADMIN } from './admin.ts';
 import { headNodes } from './head-nodes.ts';
@@ -30,6 +31,7 @@ export interface HostPlan {
   readonly identities: Identities;
   readonly etcdVersion: string;
   readonly bcmVersion: string;
+  readonly scale: number;
   readonly etcdPorts: EtcdPorts;
   readonly controlPlane: readonly string[];
   readonly apiServerProgram?: string | undefined;
@@ -177,8 +179,9 @@ function operatorFiles({ site }: HostPlan): HostFile[] {
   ];
 }
 
-function headNodeFiles({ hosts, controlPlane, site }: HostPlan): HostFile[] {
+function headNodeFiles({ hosts, controlPlane, site, scale }: HostPlan): HostFile[] {
   return [
+    { path: PACE_FILE, text: `${Math.max(scale, FASTEST_PACE)}\n` },
     ...(headNodes(hosts).length === 1
       ? [{ path: '/var/spool/cmd', directory: 0o700 }]
       : [
@@ -198,6 +201,9 @@ function headNodeFiles({ hosts, controlPlane, site }: HostPlan): HostFile[] {
         )),
   ];
 }
+
+/** At any scale, the stand-in needs some time to reach the nodes. */
+const FASTEST_PACE = 0.1;
 
 /** The path of cmha, according to one site's public notes. */
 const CMHA = '/cm/local/apps/cluster-tools/bin/cmha';

@@ -59,7 +59,10 @@ export function assemble(deps: RunDeps, options: PassOptions): Assembly {
   /** The one sink of the events of all parts. */
   function emit(event: RunEvent): void {
     if (undo.isReplaying) return;
-    if (!check) safety.history.add(event);
+    if (!check) {
+      safety.history.add(event);
+      safety.possibleRestarts.add(event, deps.clock.now());
+    }
     const visible = hiddenTasks.visiblePartOf(event);
     try {
       if (visible) options.emit(visible);

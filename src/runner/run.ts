@@ -30,6 +30,7 @@ import { compareApiServers } from './safety/proof/api-servers.ts';
 import { checkFinalState } from './safety/proof/final-check.ts';
 import { proveBeforeStopping } from './safety/proof/prove-members.ts';
 import type { SafetyState } from './safety/safety-state.ts';
+import { recordServiceLog } from './safety/service-log.ts';
 import { showMembership } from './safety/show-membership.ts';
 
 /**
@@ -59,6 +60,8 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     // The result is settled first, so that a fault of the undo does not hide the cause.
     const summary = summarizeResult(decisive.pass, fault ?? pass.halted(false));
     if (!isUndo) await windDown(plan, summary.outcome, own);
+    safety.possibleRestarts.warnIfPending();
+    await recordServiceLog(safety, startMs);
     return await endRun(own, { decisive, summary, startMs });
   } finally {
     ended.abort();
@@ -78,9 +81,10 @@ async function runPhases(plan: Plan, own: Assembly): Promise<Assembly> {
   if (!unchanged) {
     await runPlays(plan, pass);
     await finishJobs(pass);
-    await checkResult(plan, safety, before);
   }
   const decisive = unchanged ?? own;
+  const hasWaited = decisive.pass.failedHosts.size === 0 && (await safety.possibleRestarts.waitUntilDue());
+  if (!unchanged || hasWaited) await checkResult(plan, safety, before);
   await refuseRivalClusters(safety, decisive.pass);
   // A resume that has no task left must compare them too.
   if (!safety.check && !safety.halted(false) && decisive.pass.failedHosts.size === 0) await compareApiServers(safety);

@@ -67,8 +67,9 @@
   # If the settings of the node stay the same, or BCM did not run etcd there, it may leave the running process alone.
   vars: { restarts: "{{ node in site.differing_nodes or 'join' in steps }}" }
   block:
+    # A restart after the promotion would hit a voter. But BCM 10 and 11 are not known to restart the node at all.
     - name: Wait until BCM runs etcd on {{ node }}
-      systemd_check: { unit: etcd, other_than_pid: "{{ running.main_pid if restarts else omit }}", timeout: "{{ start_timeout }}" }
+      systemd_check: { unit: etcd, other_than_pid: "{{ running.main_pid if restarts else omit }}", restart_within: 120, timeout: "{{ start_timeout }}" }
       delegate_to: "{{ node }}"
     # These three waits share one observation period.
     - name: Wait until {{ node }} is in sync again

@@ -150,6 +150,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
       case 'seen':
       case 'watching':
       case 'examined':
+      case 'service-log':
       case 'api-servers':
         return '';
       case 'undo':
@@ -179,6 +180,8 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
           ],
         );
       }
+      case 'waiting':
+        return line(event, 'waiting', oneLine(event.message));
       case 'warning':
         return event.message === IDENTITY_ANNOUNCEMENT ? '' : line(event, 'warning', oneLine(event.message));
       case 'run-ended':

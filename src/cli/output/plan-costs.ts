@@ -2,7 +2,7 @@
 // with a timeout of 1 s, measured on the practice cluster on one machine with default settings; a slow disk or network
 // makes them longer.
 import { unreachable } from '../../core/event.ts';
-import type { Verdict } from '../../core/guard.ts';
+import type { Risk, Verdict } from '../../core/guard.ts';
 
 /** Returns the reason why a change can't be undone, or undefined if it can. */
 export function whyIrreversible({ risk }: Verdict): string | undefined {
@@ -48,6 +48,13 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
   }
 }
 
+/** Announces the restart that may follow a change, if there is one. */
+export function describePossibleRestart(risk: Risk): string | undefined {
+  if (risk.kind !== 'service' || !risk.mayRestart) return undefined;
+  const { by, hosts, withinMs } = risk.mayRestart;
+  return `${by} may restart etcd on ${hosts.join(', ')} within ${withinMs / 1000} s: writes would pause for a few seconds`;
+}
+
 /** Describes how long a change is expected to interrupt writes. Returns undefined if writes continue. */
 export function expectedInterruption({ kind, risk, before, after }: Verdict): string | undefined {
   switch (risk.kind) {
@@ -57,6 +64,7 @@ export function expectedInterruption({ kind, risk, before, after }: Verdict): st
         : undefined;
     case 'service':
       if (kind === 'refused' && after !== undefined && after.spareVoters < 0) return 'for good';
+      if (risk.mayRestart) return describePossibleRestart(risk);
       // The change affects a learner, or a host that is not a member.
       if (before === undefined || before.healthy === after?.healthy) return undefined;
       if (kind !== 'interrupts') return 'at most 0.2 s, if the member is the leader';

@@ -110,6 +110,8 @@ export function planView(): View & { report(): PlanReport } {
         case 'rechecked':
         case 'watching':
         case 'examined':
+        case 'service-log':
+        case 'waiting':
         case 'api-servers':
         case 'undo':
         case 'settling':

@@ -1,5 +1,6 @@
 import { type PlannedChange, type QuorumStatus, refusalsOf } from '../../core/guard.ts';
 import type { Detail, Layout } from './detail.ts';
+import { describePossibleRestart } from './plan-costs.ts';
 import { fittedTable, width, wrap } from './text/columns.ts';
 import { oneLine, titleWithItem, verdictStyle } from './text/format.ts';
 import { unpainted } from './text/paint.ts';
@@ -36,7 +37,8 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
     const [title = '', ...rest] = wrap(titleAmong(steps, step), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
-    below.set(rows.length - 1, isBrief && isRoutine(step) ? [] : notes(step, allowed));
+    const explanation = isBrief && isRoutine(step) ? [] : notes(step, allowed);
+    below.set(rows.length - 1, explanation.concat(describePossibleRestart(risk) ?? []));
   }
   const right = ['', 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE'].map(title => head.indexOf(title));
   const optional = ['QUORUM', 'LEARNERS'].map(title => head.indexOf(title));

@@ -89,6 +89,8 @@ export class RunProgress {
       case 'rechecked':
       case 'watching':
       case 'examined':
+      case 'service-log':
+      case 'waiting':
       case 'api-servers':
       case 'undo':
       case 'settling':

@@ -20,6 +20,7 @@ export class SignOfLife {
   event(event: StampedEvent): void {
     if (event.type === 'task-started') this.#activity = titleWithItem(event.name, event.within);
     if (event.type === 'dry-run') this.#activity = `dry run: ${oneLine(event.at ?? 'reading the cluster')}`;
+    if (event.type === 'waiting') this.#activity = 'waiting before the last check';
     if (event.type === 'run-ended') this.stop();
     else if (!this.#cancel) this.noteOutput(event.atMs);
   }

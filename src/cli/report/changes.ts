@@ -8,7 +8,10 @@ import { titleWithItem } from '../output/text/format.ts';
 /** A change that a run has begun. */
 export interface ReportedChange {
   readonly title: string;
+  readonly module: string;
   readonly host: string;
+  /** The hosts on which the change may start etcd. */
+  readonly starts: readonly string[];
   readonly begunAtMs: number;
   /** The change's duration. Absent if the process that started the change did not see it finish. */
   readonly durationMs?: number | undefined;
@@ -74,7 +77,9 @@ function reported(execution: Execution): ReportedChange {
   const isCommand = COMMANDS.has(where.module);
   return {
     title: stepTitle(where),
+    module: where.module,
     host: where.on,
+    starts: begun.starts ?? [],
     begunAtMs: atMs,
     durationMs: ended && !isInterrupted ? ended.atMs - atMs : undefined,
     outcome: outcomeOf(execution),

@@ -6,6 +6,7 @@ import type { Change } from '../../core/module.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { formatDuration } from '../output/text/format.ts';
 import type { ReportedChange } from './changes.ts';
+import type { Commits } from './commits.ts';
 import type { ClusterState, MemberState, MembershipHistory } from './membership.ts';
 import { dateAndTime, type RunReport } from './report.ts';
 import { STYLE } from './style.ts';
@@ -36,7 +37,7 @@ ${membership.states.length > 1 && membershipSection(membership, time)}
 ${decisions.length === 0 ? html`<p>None.</p>` : decisionTable(decisions, time)}
 <h2>Timeline</h2>
 ${timelineTable(timeline, time)}
-<h2>Changes</h2>
+${report.commits && commitSection(report.commits, time)}<h2>Changes</h2>
 <p class="aside">${changes.length === 0 ? 'Nothing was changed.' : 'The command below a change is the one that makes it by hand.'}</p>
 ${changes.map(change => changeCard(change, time))}
 ${snapshots.length > 0 && snapshotSection(snapshots, time)}
@@ -102,6 +103,19 @@ function timelineTable(timeline: readonly TimelineEntry[], time: Clock): Html {
   return html`<table class="timeline">
 <thead><tr><th>UTC</th><th>Step</th><th></th><th class="number">Took</th><th></th></tr></thead>
 <tbody>${rows}</tbody></table>`;
+}
+
+function commitSection({ heading, rows }: Commits, time: Clock): Html {
+  const cell = (lines: readonly string[]): Html => html`<td>${lines.map(line => html`<div>${line}</div>`)}</td>`;
+  const body = rows.map(
+    ({ atMs, title, expected, logged }) =>
+      html`<tr><td class="time">${time(atMs)}</td><td>${title}</td>${cell(expected)}${cell(logged)}</tr>\n`,
+  );
+  return html`<h2>${heading}</h2>
+<table>
+<thead><tr><th>UTC</th><th>Step</th><th>The plan expected that etcd</th><th>Logged</th></tr></thead>
+<tbody>${body}</tbody></table>
+<p class="aside">Each event stands beside the last commit before it, which need not be its cause.</p>\n`;
 }
 
 function changeCard(change: ReportedChange, time: Clock): Html {

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../core/units/bytes.ts';
 import { changeLine, formatDuration } from '../output/text/format.ts';
 import type { ReportedChange } from './changes.ts';
+import type { Commits } from './commits.ts';
 import { dateAndTime, type RunReport } from './report.ts';
 
 /** Renders a short form of the report as Markdown, for use in a ticket. */
@@ -12,6 +13,7 @@ export function markdownReport(report: RunReport): string {
     message === undefined ? '' : markdown`> ${message}`,
     facts.map(({ label, text }) => markdown`- **${label}:** ${text}`).join('\n'),
     changes.length === 0 ? 'Nothing was changed.' : section('Changes', [...CHANGES_HEAD, ...changes.map(changeRow)]),
+    report.commits ? commitSection(report.commits) : '',
     section(
       'Overrides and refusals',
       decisions.map(({ atMs, kind, text }) => markdown`- ${dateAndTime(atMs)}, ${kind}: ${text}`),
@@ -44,6 +46,18 @@ function changeRow({ begunAtMs, title, host, verdicts, outcome, durationMs, diff
   const what = diff.length > 0 ? diff.map(changeLine) : commands.map(({ command }) => command);
   const step = title.includes(host) ? title : `${title}, on ${host}`;
   return markdown`| ${time} | ${step} | ${verdict} | ${outcome}${took} | ${what.join('; ')} |`;
+}
+
+function commitSection({ heading, rows }: Commits): string {
+  const lines = rows.map(
+    ({ atMs, title, expected, logged }) =>
+      markdown`| ${dateAndTime(atMs).slice(11, 19)} | ${title} | ${expected.join('; ')} | ${logged.join('; ')} |`,
+  );
+  return section(markdown`${heading}`, [
+    '| UTC | step | the plan expected that etcd | logged |',
+    '|---|---|---|---|',
+    ...lines,
+  ]);
 }
 
 function section(title: string, lines: readonly string[]): string {

@@ -9,6 +9,7 @@ import { memberNames, quorumLine } from '../output/membership.ts';
 import { formatDuration } from '../output/text/format.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { changesOf, type ReportedChange, stepTitle } from './changes.ts';
+import { type Commits, commitsOf } from './commits.ts';
 import { type MembershipHistory, membershipOf } from './membership.ts';
 import { killedAt, type TimelineEntry, timelineOf } from './timeline.ts';
 
@@ -22,6 +23,7 @@ export interface RunReport {
   readonly membership: MembershipHistory;
   readonly timeline: readonly TimelineEntry[];
   readonly changes: readonly ReportedChange[];
+  readonly commits?: Commits | undefined;
   readonly decisions: readonly Decision[];
   readonly snapshots: readonly Snapshot[];
   readonly warnings: readonly string[];
@@ -60,6 +62,7 @@ export function reportOf({ header, events }: JournalContents, isRunning: boolean
     membership: membershipOf(events, changes, header.about.inventory.hosts),
     timeline: [...timelineOf(events), ...(isRunning ? [] : killedAt(last))],
     changes,
+    commits: commitsOf(events, changes),
     decisions: decisions.toSorted((a, b) => a.atMs - b.atMs),
     snapshots: [...snapshots.values()].flatMap(same => same.slice(0, 1)),
     warnings: events.flatMap(event => (event.type === 'warning' ? [event.message] : [])),

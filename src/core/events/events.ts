@@ -2,6 +2,7 @@
 // the masking of secrets all follow from it.
 import type { Form } from '../ansible/forms.ts';
 import type { Progress } from '../host.ts';
+import type { ServiceEvent } from '../platform/provisioning.ts';
 import { Type } from '../schema.ts';
 import type { JobRecord } from '../transport.ts';
 import {
@@ -201,6 +202,15 @@ export const events = {
   },
   /** A task that must run only once was interrupted, and it is now known whether it was completed. */
   decided: { where, decision: words(['done', 'again']), how: words(['typed', '--assume-done', '--repeat', 'record']) },
+  /** The run waits for something outside of any task. */
+  waiting: { message: text() },
+  /** What the platform has logged about its services since the run began. Each such event replaces the previous one. */
+  'service-log': {
+    of: own('The name of the platform.'),
+    modules: list(own(), 'The modules that commit changes to it.'),
+    entries: list(objectFor<ServiceEvent>({ atMs: moment('The time'), host: text(), service: text(), action: text() })),
+    whyUnread: optional(text('Set if the log could not be read.')),
+  },
   warning: { message: text() },
   'run-ended': {
     outcome: runResult,

@@ -8,6 +8,7 @@ import {
   integer,
   list,
   mark,
+  ms,
   object,
   optional,
   own,
@@ -69,6 +70,12 @@ const risks = {
     reboots: mark('For a restart: the whole host boots again.'),
     changesSettings: mark('For a restart: the same change gives etcd other settings.'),
     roleOptions,
+    mayRestart: optional(
+      object(
+        { by: text('The name of the platform.'), hosts: texts(), withinMs: ms('The longest delay') },
+        'For a stop: the platform may then restart etcd on these other hosts together. No verdict depends on that.',
+      ),
+    ),
     together: Type.Boolean({ description: 'True if the members stop at the same moment.' }),
     access,
   },

@@ -9,6 +9,15 @@ export interface KeptFile {
   readonly what: string;
 }
 
+/** An entry of the platform's log about one of its services. */
+export interface ServiceEvent {
+  readonly atMs: number;
+  readonly host: string;
+  readonly service: string;
+  /** What has happened to the service: `started`, `restarted`, `stopped` or `died`. */
+  readonly action: string;
+}
+
 /** A reason why a host would not come back from a reboot with its member. */
 export interface BootObstacle {
   readonly why: string;

@@ -11,6 +11,7 @@ import { applyAssumedChanges } from './assumed.ts';
 import { etcdctlHosts, otherHost } from './client.ts';
 import { canLookAgain, hasSameMembers, lookAgain } from './look-again.ts';
 import { listMembers } from './reads.ts';
+import { outlastRestart } from './restart/outlast.ts';
 import { findCluster } from './survey/find-cluster.ts';
 import { type ClusterView, observeCluster, withAgreedLeader } from './survey/observe.ts';
 import { placeMembers } from './survey/placement.ts';
@@ -24,7 +25,8 @@ export type { ClusterView };
 /**
  * Reads the user's cluster as it is now; in check mode, as it would be after the changes that were assumed.
  * `findCluster` decides which cluster that is. A member that can't be reached counts as down. A host that did not
- * answer the last read is asked again, but not waited for as long.
+ * answer the last read is asked again, but not waited for as long. If the platform may be restarting the voters
+ * because of the run, the reading waits for them.
  *
  * Throws `Unreachable` if no host can be reached, Failure `no-quorum` if no member lists the others, `wrong-cluster` if
  * the evidence does not decide between several clusters, and `task-failed` if etcdctl can't be used anywhere.
@@ -34,7 +36,7 @@ export async function readCluster(asker: Probe, access: ClusterAccess): Promise<
   // Finding out that there is no quorum takes seconds, so tasks share that answer too.
   const look = () => readNow(probe, access).catch(keepNoQuorum);
   const key = `cluster ${JSON.stringify(access)}`;
-  const view = await sharedRead(probe, { key, topic: 'members' }, look);
+  const view = await outlastRestart(probe, access, () => sharedRead(probe, { key, topic: 'members' }, look));
   if (view instanceof Failure) throw view;
   return {
     client: { ...view.client, probe: otherHost(probe, view.client.probe.name) },

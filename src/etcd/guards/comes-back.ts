@@ -27,17 +27,40 @@ export async function comeBackRefusals(
   { cluster, step, assessment }: AssessedChange,
   context: GuardContext,
 ): Promise<readonly Refusal[]> {
-  const { probe, hasSkippedChanges, leavingHosts } = context;
   if (risk.keepsProcess || (step.kind !== 'stop' && step.kind !== 'restart')) return [];
   // A stop that loses the quorum already has its own refusal. A restore makes such a stop in order to replace the
   // members.
   if (step.kind === 'stop' && assessment.after.spareVoters < 0) return [];
+  return await refusalsOfVoters(step.ids, risk, cluster, context);
+}
+
+/** Warns of the healthy voters that would not come back from a restart that is only possible. */
+export async function comeBackWarnings(
+  { mayRestart, access }: ServiceRisk,
+  cluster: Cluster,
+  context: GuardContext,
+): Promise<readonly string[]> {
+  if (!mayRestart || context.probe.frozen) return [];
+  const { by, hosts } = mayRestart;
+  const ids = cluster.members.filter(member => hosts.includes(nodeOf(context.probe, member) ?? '')).map(({ id }) => id);
+  const restart: ServiceRisk = { kind: 'service', effect: 'restart', hosts, together: true, access };
+  const refusals = await refusalsOfVoters(ids, restart, cluster, context);
+  return refusals.map(({ reason, next }) => `${by} may restart the remaining voters, and ${reason}; ${next}`);
+}
+
+async function refusalsOfVoters(
+  ids: readonly string[],
+  risk: ServiceRisk,
+  cluster: Cluster,
+  context: GuardContext,
+): Promise<readonly Refusal[]> {
+  const { probe, hasSkippedChanges, leavingHosts } = context;
   const healthy = votersOf(cluster.members).filter(({ health }) => health === 'healthy');
-  const affected = healthy.filter(({ id }) => step.ids.includes(id));
+  const affected = healthy.filter(({ id }) => ids.includes(id));
   const refusals = affected.map(async member => {
     const host = nodeOf(probe, member);
     if (host === undefined) return [];
-    if (step.kind === 'stop' && leavingHosts?.has(host)) return [];
+    if (risk.effect === 'stop' && leavingHosts?.has(host)) return [];
     const peers = healthy.flatMap(peer => (peer === member ? [] : (nodeOf(probe, peer) ?? [])));
     const [found, cutOff] = await Promise.all([
       attempt(async () => {

@@ -22,7 +22,7 @@ import { watchMembers } from '../client/watch/watch.ts';
 import { type Cluster, fingerprint } from '../model/cluster.ts';
 import { assessChange } from '../model/quorum-impact.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
-import { comeBackRefusals } from './comes-back.ts';
+import { comeBackRefusals, comeBackWarnings } from './comes-back.ts';
 import { drift } from './drift.ts';
 import { filesOfEtcd } from './etcd-files.ts';
 import { examine } from './examine.ts';
@@ -117,6 +117,8 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
   const { probe } = context;
   const current = await connectedLongEnough(risk, context, await readCluster(probe, risk.access));
   const verdict = await verdictOn(risk, context, current);
+  if (probe.check && risk.kind === 'service' && risk.mayRestart)
+    return { verdict, warnings: await comeBackWarnings(risk, current.cluster, context) };
   // Skip the check for changes by others if changes are only assumed, because this view is then not the live cluster.
   if (probe.check || probe.assumed.length > 0) return { verdict };
   const seen = viewOf(current.cluster);

@@ -119,7 +119,7 @@ const table = [
 type TraitsOf<Question> = Question extends OpenQuestion ? keyof Question['answers'] : never;
 
 /** The trait of a site at which BCM does not give the usual answer. */
-export type Answer = TraitsOf<(typeof table)[number]>;
+export type AnswerTrait = TraitsOf<(typeof table)[number]>;
 
 export const openQuestions: readonly OpenQuestion[] = table;
 
@@ -127,9 +127,9 @@ export const openQuestions: readonly OpenQuestion[] = table;
 export const questionOf = (trait: string): OpenQuestion | undefined =>
   openQuestions.find(({ answers }) => Object.hasOwn(answers, trait));
 
-export const isAnswer = (word: string): word is Answer => questionOf(word) !== undefined;
+export const isAnswer = (word: string): word is AnswerTrait => questionOf(word) !== undefined;
 
-export const allAnswers: readonly Answer[] = openQuestions
+export const allAnswers: readonly AnswerTrait[] = openQuestions
   .flatMap(({ answers }) => Object.keys(answers))
   .filter(isAnswer);
 

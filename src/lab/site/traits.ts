@@ -3,7 +3,7 @@ import { digest } from '../../core/digest.ts';
 import { type HostName, headNode, isHeadNode } from '../names.ts';
 import { LabProblem } from '../problem.ts';
 import type { Release } from '../releases.ts';
-import { type Answer, allAnswers, isAnswer, whyImpossible } from './open-questions.ts';
+import { type AnswerTrait, allAnswers, isAnswer, whyImpossible } from './open-questions.ts';
 
 export const traits = {
   'head-member': 'the head node is the first member, in place of the first node',
@@ -32,7 +32,7 @@ export const traits = {
   'other-ports': 'etcd listens on the ports 5001 and 5002',
 } as const;
 
-export type Trait = keyof typeof traits | Answer;
+export type Trait = keyof typeof traits | AnswerTrait;
 
 /** The traits of a site. The site in the vendor's article has none. */
 export type SiteTraits = readonly Trait[];

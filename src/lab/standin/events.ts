@@ -24,8 +24,11 @@ export function lastSequence(state: State): number {
  * was restarted`.
  */
 export function formatEvent(event: EventRecord): string {
-  const time = new Date(event.timeMs);
+  return `${formatTime(event.timeMs)} [${event.level}] ${event.host}: ${event.text}`;
+}
+
+export function formatTime(timeMs: number): string {
+  const time = new Date(timeMs);
   const clock = [time.getHours(), time.getMinutes(), time.getSeconds()].map(n => String(n).padStart(2, '0')).join(':');
-  const date = `${DAYS[time.getDay()]} ${MONTHS[time.getMonth()]} ${time.getDate()} ${clock} ${time.getFullYear()}`;
-  return `${date} [${event.level}] ${event.host}: ${event.text}`;
+  return `${DAYS[time.getDay()]} ${MONTHS[time.getMonth()]} ${time.getDate()} ${clock} ${time.getFullYear()}`;
 }

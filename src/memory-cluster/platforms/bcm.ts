@@ -3,10 +3,12 @@
 import type { InventoryHost } from '../../core/inventory.ts';
 import { nodeNames } from '../../lab/names.ts';
 import { releases } from '../../lab/releases.ts';
-import { controlPlaneOf } from '../../lab/site/traits.ts';
+import { controlPlaneOf, etcdAddressOf } from '../../lab/site/traits.ts';
 import { desiredUnits } from '../../lab/standin/cmdaemon/etcd-unit.ts';
+import { formatTime } from '../../lab/standin/events.ts';
 import { bcmClusters } from '../../platforms/bcm/cluster.ts';
-import type { MemoryPlatform } from '../model.ts';
+import { LOCAL_TIME } from '../../platforms/bcm/commits/service-log.ts';
+import type { MemoryPlatform, Program } from '../model.ts';
 import { findControlPlaneCommand, startControlPlane } from './bcm-control-plane.ts';
 import { startCmDaemon } from './cmdaemon.ts';
 import { type ClusterOptions, HEAD_NODE, NODE_HOSTS } from './platform.ts';
@@ -14,13 +16,17 @@ import { type ClusterOptions, HEAD_NODE, NODE_HOSTS } from './platform.ts';
 const OVERLAY = 'kube-default-etcd';
 const LEARNERS = `${OVERLAY}-learners`;
 
+const localTime: Program = (_words, { cluster }) => `${formatTime(cluster.clock.now())}\n`;
+
 export function bcmPlatform({ bcm: release = '9', site = [] }: ClusterOptions): MemoryPlatform {
-  if (!releases[release].staticPods) return bcm9;
+  // A simulated machine has one address, which is the one that etcd uses.
+  const nodes = NODE_HOSTS.map(host => ({ ...host, address: etcdAddressOf(site, host.address) }));
+  if (!releases[release].staticPods) return { ...bcm9, hosts: [HEAD_NODE, ...nodes] };
   return {
     ...bcm9,
-    hosts: [{ ...HEAD_NODE, runsPods: true }, ...NODE_HOSTS.map(host => ({ ...host, runsPods: true }))],
+    hosts: [{ ...HEAD_NODE, runsPods: true }, ...nodes.map(host => ({ ...host, runsPods: true }))],
     apiHost: controlPlaneOf(site, nodeNames(NODE_HOSTS.length))[0],
-    findCommand: findControlPlaneCommand,
+    findCommand: (argv, machine) => bcm9.findCommand?.(argv, machine) ?? findControlPlaneCommand(argv),
     install: cluster => startCmDaemon(cluster.bcm, cluster.machines, cluster.clock, startControlPlane(cluster)),
   };
 }
@@ -34,6 +40,8 @@ const bcm9: MemoryPlatform = {
   apiHost: HEAD_NODE.name,
   install: ({ bcm, machines, clock }) => startCmDaemon(bcm, machines, clock),
 
+  findCommand: argv => (argv.join() === LOCAL_TIME.join() ? localTime : undefined),
+
   dataDirectory: () => '/var/lib/etcd',
 
   configured({ bcm }) {
@@ -44,8 +52,10 @@ const bcm9: MemoryPlatform = {
     return { members: nodesIn(OVERLAY), learners: nodesIn(LEARNERS) };
   },
 
-  inventory({ machines, bcm }) {
-    const hosts = machines.map(({ name, address }): InventoryHost => ({ name, address, connection: 'ssh', vars: {} }));
+  inventory({ bcm }) {
+    const hosts = bcm9.hosts.map(
+      ({ name, address }): InventoryHost => ({ name, address, connection: 'ssh', vars: {} }),
+    );
     const groups = {
       all: hosts.map(({ name }) => name),
       headnode: ['headnode'],

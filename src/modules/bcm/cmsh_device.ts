@@ -1,4 +1,4 @@
-import { Failure } from '../../core/failure.ts';
+import { EffectFailed, Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
@@ -39,6 +39,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     'forever without it), and waits until the node is up after a new boot and BCM has cleared the mode. **This wipes the disk of the node.**',
     'quorate must be able to tell whether a node has already been provisioned. So set `gone`, files that exist only before, or',
     '`other_than_boot`, the `boot_id` before. An interrupted provisioning continues from the current state of the node.',
+    'The status `INSTALLER_FAILED` ends the wait at once.',
     '',
     'The guards treat a FULL provisioning as wiping the member on that node, and any other as restarting it. Only setting a mode is no risk in',
     'itself: it takes effect at the next boot.',
@@ -200,10 +201,22 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
 
 async function read(probe: Probe, given: Params): Promise<Provisioning> {
   const device = await readProvisioning(probe, given.cmsh, given.node);
+  const awaitsBoot = given.provision !== undefined || (given.status === 'up' && !probe.check);
+  if (awaitsBoot && device?.status === 'INSTALLER_FAILED') throw installerFailed(given.node);
   if (device !== undefined) return device;
   throw new Failure('bcm-refused', `BCM on ${probe.name} has no node ${given.node}`, {
     hint: 'to list the nodes: cmsh -c "device; list"',
   });
+}
+
+function installerFailed(node: string): Failure {
+  return new EffectFailed(
+    'task-failed',
+    `BCM reports that the installation of ${node} has failed: its status is INSTALLER_FAILED`,
+    {
+      hint: `its console and /var/log/node-installer on the head node show why. When that is fixed, boot it again: cmsh -c "device; power -n ${node} reset"; then continue the run`,
+    },
+  );
 }
 
 /** Waits for the requested status. In check mode, returns the device as it is. */

@@ -24,7 +24,14 @@ import {
   isFulfilledByAbsence,
   isReadOnly,
 } from './desired.ts';
-import { type Effects, effectRisks, effectsOf, type KnownOverlays, type NodeRoles } from './effects.ts';
+import {
+  type Effects,
+  effectRisks,
+  effectsOf,
+  type KnownOverlays,
+  type NodeRoles,
+  possibleRestartOf,
+} from './effects.ts';
 
 const params = Type.Object(
   {
@@ -101,6 +108,9 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
     '- When a node gains the etcd role, BCM restarts etcd on **all other nodes with the role, at the same moment** (6.3).',
     '- When a node loses the role, BCM stops its etcd (5.1).',
     '- When the role of a node comes from another overlay or has other options, BCM restarts only its etcd (6.5).',
+    '',
+    'No source says whether the other members keep running when a node loses the role. The plan announces that they may restart, later tasks',
+    'wait for them if they do, and the run does not end within 40 s of that commit. No verdict depends on it.',
     '',
     'A missing overlay is created by cloning another one. The clone keeps the priority and roles, but has no nodes, categories or head nodes, so it',
     'applies only where you say. The task fails for nodes that BCM does not know, and for nodes whose role would still come from a source with a',
@@ -205,7 +215,8 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
     ...assigned.flatMap(node => unassignCommands(node, role)),
   ];
   const changed = steps.filter(step => differences(step).length > 0).map(step => [step.name, step.after] as const);
-  const risks = [...effectRisks(effects, new Map(changed), accessOf(steps, role)), ...unassignments];
+  const mayRestart = await possibleRestartOf(probe, effects);
+  const risks = [...effectRisks(effects, new Map(changed), accessOf(steps, role), mayRestart), ...unassignments];
   const foreseen = { ...resultOf(steps.map(step => [step.name, step.after])), ...done(commands, effects) };
   return { kind: 'differs', state: { commands, risks, effects, devices: seen.devices }, changes, foreseen } as const;
 }
@@ -278,7 +289,7 @@ function refuseUnknownNodes(steps: readonly OverlayStep[], { devices }: NodeRole
   }
 }
 
-const NO_EFFECTS: Effects = { start: [], stop: [], restart: [], shadowed: [], roleOptions: {} };
+const NO_EFFECTS: Effects = { start: [], stop: [], restart: [], mayRestart: [], shadowed: [], roleOptions: {} };
 
 function knownOf(found: KnownOverlays): Map<string, Overlay> {
   return new Map([...found].flatMap(([name, overlay]) => (overlay === undefined ? [] : [[name, overlay] as const])));

@@ -1,8 +1,12 @@
 // Predicts what a change of overlays does to etcd, according to the vendor's transcripts (article, 5.1, 6.3, 6.5). When
 // a node gains the role, BCM restarts etcd on all other nodes at once. When a node loses it, BCM stops etcd there. When
 // the role of a node comes from another source or has other options, BCM restarts etcd only there.
+//
+// No source says whether the other nodes keep running when one loses the role, so their restart counts as possible.
 
-import type { ClusterAccess, Risk } from '../../core/guard.ts';
+import type { ClusterAccess, Risk, ServiceRisk } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { readReactionMs } from '../../platforms/bcm/commits/pace.ts';
 import type { Device, EffectiveRole } from '../../platforms/bcm/devices.ts';
 import { winningRole } from '../../platforms/bcm/devices.ts';
 import { type Overlay, sameName, summarizeOverlay } from '../../platforms/bcm/overlay.ts';
@@ -62,6 +66,8 @@ export interface Effects {
   readonly start: readonly string[];
   readonly stop: readonly string[];
   readonly restart: readonly string[];
+  /** The nodes that keep the role while another one loses it, unless their restart is certain. */
+  readonly mayRestart: readonly string[];
   readonly shadowed: readonly Shadowed[];
   /**
    * The role's options for each node that gains the role or whose options change. BCM rewrites the units of these
@@ -113,18 +119,36 @@ export function effectsOf(
   const roleOptions = Object.fromEntries(
     rewritten.map(({ device, is }) => [device.name, is?.options.match(/.+/g) ?? []]),
   );
-  return { start, stop, restart, shadowed, roleOptions };
+  const mayRestart = stop.length > 0 ? remaining.filter(name => !restart.includes(name)) : [];
+  return { start, stop, restart, mayRestart, shadowed, roleOptions };
+}
+
+/** Describes the restart that may follow a stop. It leaves out the nodes that the inventory has in another etcd cluster. */
+export async function possibleRestartOf(
+  head: Probe,
+  { stop, mayRestart }: Effects,
+): Promise<ServiceRisk['mayRestart']> {
+  const clusterOf = (node: string) =>
+    head.clusters.findLast(({ group }) => head.group(group).includes(node)) ?? head.cluster;
+  const hosts = mayRestart.filter(node => stop.some(stopped => clusterOf(stopped).name === clusterOf(node).name));
+  return hosts.length > 0 ? { by: 'BCM', hosts, withinMs: await readReactionMs(head) } : undefined;
 }
 
 /**
  * Converts the effects of an overlay change to risks for the guard. Their `becomes` field is the overlay after the
  * change.
  */
-export function effectRisks(effects: Effects, after: KnownOverlays, access: ClusterAccess): readonly Risk[] {
+export function effectRisks(
+  effects: Effects,
+  after: KnownOverlays,
+  access: ClusterAccess,
+  mayRestart: ServiceRisk['mayRestart'],
+): readonly Risk[] {
   const { start, restart, stop, roleOptions } = effects;
   const service = (effect: 'stop' | 'restart', hosts: readonly string[]): Risk[] => {
     if (hosts.length === 0) return [];
     const risk = { kind: 'service', effect, hosts, together: hosts.length > 1, access } as const;
+    if (effect === 'stop' && mayRestart) return [{ ...risk, mayRestart }];
     return [hosts.some(host => host in roleOptions) ? { ...risk, roleOptions } : risk];
   };
   const configuration = [...after].map(

@@ -5,6 +5,7 @@ import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
 import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
 import { AGAIN, AgainIn, poll } from '../../host/retry.ts';
 
@@ -44,6 +45,13 @@ export const serviceParams = Type.Object(
         description: 'The ID of the old main process; waits until the unit has another one, so until it was restarted.',
       }),
     ),
+    restart_within: Type.Optional(
+      Type.Number({
+        minimum: 0,
+        description:
+          'For etcd, with `other_than_pid`: the seconds after which the old process is accepted, if a restart would give it no other settings.',
+      }),
+    ),
   },
   { additionalProperties: false },
 );
@@ -72,6 +80,7 @@ export async function waitForService(
   const startedMs = probe.clock.now();
   let since = startedMs;
   let before: Unit | undefined;
+  let oldPid = given.other_than_pid;
   const arrival = new Arrival();
   const checkProspects = watchProspects(probe, 'timed-out');
   const awaitsEtcd = given.unit === 'etcd' && given.state === 'active';
@@ -82,7 +91,9 @@ export async function waitForService(
     if (before === undefined || !sameRun(before, unit)) since = nowMs - (counts ? await service.readAgeMs(probe) : 0);
     before = unit;
     const waitedMs = nowMs - startedMs;
-    const missing = whyNotReady(unit, given);
+    const isRestartOverdue = unit.main_pid === oldPid && waitedMs >= (given.restart_within ?? Infinity) * 1000;
+    if (isRestartOverdue && (await runsAsConfigured(probe, given.unit))) oldPid = undefined;
+    const missing = whyNotReady(unit, given, oldPid);
     const stableMs = missing === undefined ? nowMs - since : 0;
     if (missing === undefined && stableMs >= given.stable_for * 1000) return { ...unit, waited: waitedMs / 1000 };
     const { data_dir, db_size = 0 } = given;
@@ -101,7 +112,12 @@ export async function waitForService(
 
 export function waitByHand(
   { commands }: Service,
-  { state, stable_for, other_than_pid }: Pick<Params, 'state' | 'stable_for' | 'other_than_pid'>,
+  {
+    state,
+    stable_for,
+    other_than_pid,
+    restart_within,
+  }: Pick<Params, 'state' | 'stable_for' | 'other_than_pid' | 'restart_within'>,
   { host, unknown }: ManualStepContext,
 ): readonly ManualStep[] {
   const command = commands.status;
@@ -110,7 +126,8 @@ export function waitByHand(
     return [{ host, command: `${command}; ${stopped}`, until: 'it is stopped' }];
   }
   const restarted = other_than_pid !== undefined || unknown.includes('other_than_pid');
-  const pid = restarted ? ', with another Main PID than before' : '';
+  const orOld = restart_within === undefined ? '' : ` or still the same after ${restart_within} s`;
+  const pid = restarted ? `, with another Main PID than before${orOld}` : '';
   const steady = stable_for > 0 ? `, and stays so for ${stable_for} s` : '';
   return [{ host, command, until: `it is active (running)${pid}${steady}; BCM may need minutes` }];
 }
@@ -125,16 +142,26 @@ function mayRecover(unit: Unit, given: Params): boolean {
   return given.state === 'active' && unit.state === 'failed';
 }
 
+/** True if etcd has the settings of its next start. The options `--initial-cluster*` count only for a member without data. */
+async function runsAsConfigured(probe: Probe, unit: string): Promise<boolean> {
+  const { running, afterReload } = await readSettings(probe, unit);
+  if (!running || !afterReload) return false;
+  return [...running.values.keys(), ...afterReload.values.keys()].every(
+    name =>
+      name.startsWith('initial-cluster') || running.values.get(name)?.value === afterReload.values.get(name)?.value,
+  );
+}
+
 function sameRun(a: Unit, b: Unit): boolean {
   return a.state === b.state && a.main_pid === b.main_pid && a.restarts === b.restarts;
 }
 
 /** Says what keeps the unit from the requested state, if anything, in words that follow "the unit". */
-function whyNotReady(unit: Unit, given: Params): string | undefined {
+function whyNotReady(unit: Unit, given: Params, oldPid: number | undefined): string | undefined {
   const stopped = isStopped(unit.state);
   const shown = `is ${unit.state}${unit.sub_state === '' ? '' : ` (${unit.sub_state})`}`;
   if (given.state === 'inactive' ? !stopped : unit.state !== 'active') return unit.exists ? shown : 'does not exist';
-  if (given.other_than_pid !== undefined && given.other_than_pid === unit.main_pid) {
+  if (oldPid === unit.main_pid) {
     return `has not been restarted yet (process ${unit.main_pid})`;
   }
   if (given.enabled !== undefined && given.enabled !== unit.enabled) {
@@ -171,5 +198,7 @@ function progressOf(unit: Unit, given: Params, missing: string | undefined, stab
   if (mayRecover(unit, given) && given.db_size !== undefined)
     return { text: `${given.unit} is not up yet; BCM needs several attempts to start a new member` };
   if (mayRecover(unit, given)) return { text: `${given.unit} has failed; waiting until BCM starts it again` };
+  if (given.restart_within !== undefined && unit.main_pid === given.other_than_pid)
+    return { text: `waiting up to ${given.restart_within} s for the restart of ${given.unit}` };
   return { text: `the unit ${given.unit} ${missing}` };
 }

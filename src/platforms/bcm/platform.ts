@@ -2,6 +2,7 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
 import { etcdAsUnit } from '../systemd/unit.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
+import { readServiceLog } from './commits/service-log.ts';
 import { describeOverlays } from './describe.ts';
 import { devicesByAddress } from './etcd-network.ts';
 import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
@@ -45,6 +46,7 @@ export const bcm: Platform = {
     deletion: 'a reboot or `imageupdate -w`',
     whyMayDelete: whyBcmMayDelete,
     findBootObstacles,
+    serviceLog: { owner: 'BCM', modules: ['cmsh_overlay', 'cmsh_etcd_cluster'], read: readServiceLog },
     etcdctl: PACKAGED_ETCDCTL,
   },
   reissuesCertificates: true,

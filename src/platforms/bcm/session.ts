@@ -90,7 +90,7 @@ function complaint(host: string, problem: ReturnType<typeof problemIn> & object)
  * Resolves the bare name `cmsh` to the path at which BCM installs it, if it exists there. Any other value is returned
  * unchanged.
  */
-function pathOf(probe: Probe, cmsh: string): Promise<string> {
+export function pathOf(probe: Probe, cmsh: string): Promise<string> {
   if (cmsh !== 'cmsh') return Promise.resolve(cmsh);
   return probe.memo('path of cmsh', async () => {
     const installed: CmshOutput = await probe.read(readCommand(['test', '-x', CMSH_PATH]));

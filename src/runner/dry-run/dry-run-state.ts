@@ -33,6 +33,7 @@ export class DryRunState implements DryRun {
   readonly tasks = new Map<string, Task>();
   readonly expectedOverlays = new ExpectedOverlays();
   readonly proofForecast = new ProofForecast();
+  readonly guardWarnings = new Set<string>();
   readonly #keptFiles = new KeptFiles();
   /** Only in a simulation: the changes that BCM will make by itself before the next change. */
   readonly #pendingEffects: Risk[] = [];
@@ -61,7 +62,7 @@ export class DryRunState implements DryRun {
 
   /** The warnings that belong to the plan as a whole. */
   get warnings(): readonly string[] {
-    return [...this.#keptFiles.warnings, ...this.proofForecast.warnings];
+    return [...this.guardWarnings, ...this.#keptFiles.warnings, ...this.proofForecast.warnings];
   }
 
   get allowed(): readonly string[] {

@@ -2,6 +2,7 @@
 // they get none of its state. test/runner/interpreter/alone.test.ts implements each in a few lines.
 
 import type { ErrorReport, RunEvent, Status, UndoableBlock, Where } from '../../core/event.ts';
+import type { Failure } from '../../core/failure.ts';
 import type { Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Out, Probe } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
@@ -86,6 +87,8 @@ export interface Safety {
   beforeTask(upcoming: UpcomingTask): Promise<readonly string[]>;
   /** Takes charge of a change with the risks that its module declares. */
   beforeChange(risks: readonly Risk[], attempt: Attempt): Promise<GuardedChange>;
+  /** Returns true if a module has failed during a disturbance that is over now, so that it should run once more. */
+  afterFailure(failure: Failure, attempt: Attempt): Promise<boolean>;
   /** Learns from the result of a task that has succeeded, in this process or an earlier one. */
   afterTask(task: Task, result: Value): void;
 }

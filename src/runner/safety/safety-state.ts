@@ -8,12 +8,14 @@ import { Locks } from './locks.ts';
 import { clusterToProve, hostOfViewMember } from './membership.ts';
 import { CommandWatch } from './proof/command-watch.ts';
 import { Examinations, type Examining } from './proof/examinations.ts';
+import { PossibleRestarts } from './proof/possible-restarts.ts';
 
 /** The state of the run's safety in one pass. */
 export interface SafetyState extends Examining {
   readonly dryRun: DryRunState;
   readonly locks: Locks;
   readonly commandWatch: CommandWatch;
+  readonly possibleRestarts: PossibleRestarts;
   /** Each change that could harm a cluster is checked, made and settled before the next one is checked. */
   readonly changeTurns: Semaphore;
   /** The IDs of the tasks that restart members on several hosts one after the other. */
@@ -40,8 +42,11 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
   });
   for (const event of earlier?.history ?? []) history.add(event);
   const context = { ...run, history, consent };
+  const possibleRestarts = new PossibleRestarts(context);
+  for (const event of earlier?.history ?? []) possibleRestarts.add(event, event.atMs);
   return {
     ...context,
+    possibleRestarts,
     dryRun,
     locks: new Locks(deps, connections),
     examinations: new Examinations(),

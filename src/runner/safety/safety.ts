@@ -1,5 +1,6 @@
 // The calls that the interpreter makes around each task and each change.
 
+import { Refused } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { faultOf } from '../interpreter/fault.ts';
 import type { GuardedChange, Safety } from '../interpreter/parts.ts';
@@ -36,6 +37,8 @@ export function safetyOf(safety: SafetyState): Safety {
       return guardedChange(await locateRisks(declared, guarded), guarded);
     },
 
+    afterFailure: (failure, { where }) => safety.possibleRestarts.waitIfCauseOf(failure, where),
+
     afterTask({ module }, result) {
       for (const host of module.leavingHosts?.(result) ?? []) safety.leavingHosts.add(host);
       const id = module.restoredCluster?.(result);
@@ -71,7 +74,14 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt): Guarded
     async permit(byHand) {
       // The dry run may not have foreseen this change.
       if (risks.some(changesMembers)) await recordApiServers(attempt.where.on, safety);
-      await permitChange(risks, attempt);
+      try {
+        await permitChange(risks, attempt);
+      } catch (error) {
+        // A refusal halts the run, so it cannot be left to `afterFailure`.
+        if (!(error instanceof Refused && (await safety.possibleRestarts.waitIfCauseOf(error, attempt.where))))
+          throw error;
+        await permitChange(risks, attempt);
+      }
       return { ...recordedCommands(risks, byHand, attempt), ...unjudgedEffects(risks, attempt) };
     },
 

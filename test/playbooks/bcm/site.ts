@@ -13,6 +13,17 @@ export function exclude(cluster: MemoryCluster, pattern: string): Promise<void> 
   return cluster.cmsh(`category; use default; ${appends.join('; ')}; commit`);
 }
 
+/** Adds nodes that exist only in cmsh. quorate asks a site with more than 16 devices in other ways. */
+export async function addIdleNodes(cluster: MemoryCluster, count: number): Promise<void> {
+  await cluster.bcm.update(({ objects }) => {
+    for (let n = 1; n <= count; n += 1) {
+      const values = { type: 'PhysicalNode', ip: `10.141.1.${n}`, category: 'default', status: 'DOWN' };
+      objects.device.push({ name: `gpu${n}`, values, roles: [] });
+    }
+    return true;
+  });
+}
+
 export const warningsOf = ({ events }: Pick<MemoryRun, 'events'>): string =>
   events.flatMap(event => (event.type === 'warning' ? [event.message] : [])).join('\n');
 

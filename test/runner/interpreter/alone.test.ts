@@ -36,6 +36,7 @@ const IDLE_PARTS: LaterParts = {
       watch: async () => ({ beforeWrite: nothing, end: nothing }),
       conclude: nothing,
     }),
+    afterFailure: async () => false,
     afterTask: nothing,
   },
   resume: {

@@ -53,7 +53,7 @@ test('what was written is read back, in order', async () => {
   journal.event(event(2));
   // Before it is closed: each line is in the file when `event` returns.
   expect(await readJournal(state, 'r1')).toEqual({
-    header: { journal: 7, run: 'r1', about },
+    header: { journal: 8, run: 'r1', about },
     events: [event(1), event(2)],
     torn: false,
   });

@@ -123,6 +123,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
       case 'seen':
       case 'watching':
       case 'examined':
+      case 'service-log':
       case 'api-servers':
         break;
       case 'undo':
@@ -135,6 +136,9 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
       }
       case 'ended':
         tree.end(event.where, endOf(event, verbose));
+        break;
+      case 'waiting':
+        screen.say(`  ${paint('dim', oneLine(event.message))}\n`);
         break;
       case 'warning':
         if (event.message === IDENTITY_ANNOUNCEMENT) break;

@@ -14,7 +14,7 @@ import {
 } from '../result.ts';
 import { startTimeout, type Timeout } from '../timeout.ts';
 import { allHold, jsonOf, numberIfKnown, valueIfKnown, withoutOmitted, withRegister } from '../variables/values.ts';
-import { attemptContext, describeResult, type Retry } from './attempt-context.ts';
+import { type AttemptContext, attemptContext, describeResult, type Retry } from './attempt-context.ts';
 import { environmentOf } from './environment.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
@@ -25,6 +25,7 @@ import { isOutOfSight, modeOf } from './mode.ts';
 /** Records whether an action that must run only once has started. */
 export interface OnceOnly {
   begin(retry: Retry): void;
+  hasBegun(): boolean;
   /** True if the action has started and must not be repeated. */
   isFinal(): boolean;
   /** True if this attempt is the last one. */
@@ -62,7 +63,7 @@ export async function runAttempt(
       timeout.signal,
       once.begin,
     );
-    outcome = await applyModule(attempt);
+    outcome = await applyDespiteDisturbance(attempt, once);
   } catch (error) {
     outcome = acceptedFailure(execution, timeout.explain(error));
     isAccepted = true;
@@ -74,6 +75,18 @@ export async function runAttempt(
   if (pass.dryRun.isBlind && ['act', 'converge'].includes(task.module.kind)) return unseenOutcome(execution);
   const done = { ...outcome, result: { ...outcome.result, ...attemptCount } };
   return evaluateConditions(execution, done, once, isAccepted);
+}
+
+/** Runs the module, and once more if that is safe and the run's safety knows of a passing cause of its failure. */
+async function applyDespiteDisturbance(attempt: AttemptContext, once: OnceOnly): Promise<ModuleOutcome> {
+  try {
+    return await applyModule(attempt);
+  } catch (error) {
+    const fault = faultOf(error);
+    const isRepeatable = isCatchable(fault) && !once.hasBegun() && attempt.task.module.kind !== 'control';
+    if (!isRepeatable || !(await attempt.pass.safety.afterFailure(fault.failure, attempt))) throw error;
+    return await applyModule(attempt);
+  }
 }
 
 /**

@@ -28,6 +28,7 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
     begin: repeat => {
       started = repeat;
     },
+    hasBegun: () => started !== undefined,
     isFinal: () => started === 'never',
     isLast: () => started === 'never' || current === attempts,
   };

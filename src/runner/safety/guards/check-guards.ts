@@ -163,7 +163,12 @@ async function judgeAndRecord(
   safety: SafetyState,
 ): Promise<Verdict> {
   const { deps, history } = safety;
-  const { verdict, seen } = await deps.guard.judge(risk, { ...context, known: now => history.known(risk.access, now) });
+  const {
+    verdict,
+    seen,
+    warnings = [],
+  } = await deps.guard.judge(risk, { ...context, known: now => history.known(risk.access, now) });
+  for (const warning of warnings) safety.dryRun.guardWarnings.add(warning);
   if (seen) reportMembers(safety, risk.access, { before: history.known(risk.access, seen)?.view, view: seen });
   else if (verdict.kind === 'refused' && !verdict.before) reportView(safety, risk.access, undefined);
   return verdict;

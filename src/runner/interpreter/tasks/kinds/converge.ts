@@ -1,4 +1,4 @@
-import { AnswerLost, Failure, MemberConflict } from '../../../../core/failure.ts';
+import { AnswerLost, EffectFailed, Failure, MemberConflict } from '../../../../core/failure.ts';
 import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ConvergeModule, Differs, Same } from '../../../../core/module.ts';
 import { Unknown } from '../../../../core/value.ts';
@@ -161,6 +161,7 @@ async function checkSettled(
     return { still: `still to do: ${observation.changes.map(({ what }) => what).join(', ')}` };
   } catch (error) {
     rethrowUnlessFailure(error);
+    if (error instanceof EffectFailed) throw error;
     return { still: error.message, cause: error };
   }
 }

@@ -1,0 +1,42 @@
+import { clusterKey } from '../../../core/cluster.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { ClusterAccess } from '../../../core/guard.ts';
+import type { Probe } from '../../../core/host.ts';
+import { possibleRestarts } from '../../../core/survey/possible-restart.ts';
+import { AGAIN, poll } from '../../../host/retry.ts';
+import type { ClusterView } from '../survey/observe.ts';
+
+/** A voter that is still down this long after the last moment for its restart counts as failed. */
+const RETURN_MS = 60_000;
+const POLL_MS = 1_000;
+
+/** The members, or the failure `no-quorum`. */
+type Reading = ClusterView | Failure;
+
+/** Repeats a reading of the members while it lacks voters that their platform may be restarting. */
+export async function outlastRestart(
+  probe: Probe,
+  access: ClusterAccess,
+  read: () => Promise<Reading>,
+): Promise<Reading> {
+  const restarts = probe.clusterCache.of(possibleRestarts);
+  const restart = restarts.get(clusterKey(access));
+  if (!restart) return await read();
+  return await poll(probe, POLL_MS, async () => {
+    const overdueMs = probe.clock.now() - restart.dueByMs;
+    const reading = await read();
+    const down = restart.voters().filter(({ id }) => isDown(id, reading));
+    if (down.length > 0 && overdueMs < RETURN_MS) {
+      const hosts = down.map(({ host }) => host).toSorted();
+      probe.progress({ text: `waiting for etcd on ${hosts.join(', ')}, which ${restart.by} may be restarting` });
+      return AGAIN;
+    }
+    if (overdueMs >= 0 && restarts.get(clusterKey(access)) === restart) restarts.delete(clusterKey(access));
+    return reading;
+  });
+}
+
+function isDown(id: string | undefined, reading: Reading): boolean {
+  if (reading instanceof Failure || !reading.cluster.linearizable) return true;
+  return reading.cluster.members.some(member => member.id === id && member.health !== 'healthy');
+}
