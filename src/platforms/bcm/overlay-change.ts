@@ -1,6 +1,6 @@
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { type Overlay, type OverlayRole, sameMembers, sameName } from './overlay.ts';
-import { command } from './script.ts';
+import { command, isValue } from './script.ts';
 
 /** A change to an overlay, formatted for display. */
 export interface OverlayDifference {
@@ -119,15 +119,25 @@ function roleCommands(before: Overlay, after: Overlay): string[] {
   if (changed.length === 0) return [];
   const commands = changed.flatMap(role => {
     const was = findRole(before, role.name);
-    const options = was?.options ?? [];
     return [
       command([was === undefined ? 'assign' : 'use', role.name.toLowerCase()]),
-      ...options.filter(o => !role.options.includes(o)).map(o => command(['removefrom', 'options'], [o])),
-      ...role.options.filter(o => !options.includes(o)).map(o => command(['append', 'options'], [o])),
+      ...optionCommands(was?.options ?? [], role.options),
       '..',
     ];
   });
   return ['roles', ...commands, '..'];
+}
+
+/** No source shows `removefrom` on options, so it is used only if one that stays cannot be typed again. */
+function optionCommands(before: readonly string[], after: readonly string[]): string[] {
+  const removed = before.filter(option => !after.includes(option));
+  const added = after.filter(option => !before.includes(option));
+  if (removed.length > 0 && after.every(isValue))
+    return [after.length === 0 ? 'clear options' : command(['set', 'options'], after)];
+  return [
+    ...removed.map(option => command(['removefrom', 'options'], [option])),
+    ...added.map(option => command(['append', 'options'], [option])),
+  ];
 }
 
 function findRole(overlay: Overlay | undefined, name: string): OverlayRole | undefined {

@@ -54,7 +54,7 @@ describe('an overlay that is there', () => {
       'exactly these options',
       { roles: [{ name: 'etcd::host', options: ['--b=2 3'] }] },
       ['Etcd::Host options'],
-      ['roles', 'use etcd::host', 'removefrom options "--a=1"', 'append options "--b=2 3"', '..', '..'],
+      ['roles', 'use etcd::host', 'set options "--b=2 3"', '..', '..'],
     ],
     ['an option that is there', { roles: [{ name: 'etcd::host', options_present: ['--a=1'] }] }, [], []],
     [

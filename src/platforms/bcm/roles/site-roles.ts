@@ -4,6 +4,7 @@ import { type EffectiveRole, effectiveRolesQuestion, type Question } from '../de
 import { overlayNamesQuestion } from '../etcd-role.ts';
 import { type CmshOutput, cleanLines, problemIn } from '../output.ts';
 import { isName } from '../script.ts';
+import { hasDeviceRole } from './device-role.ts';
 
 export type RolesByDevice = ReadonlyMap<string, readonly EffectiveRole[]>;
 
@@ -11,7 +12,7 @@ export type RolesByDevice = ReadonlyMap<string, readonly EffectiveRole[]>;
 export type RunCmsh = (commands: readonly string[]) => Promise<CmshOutput>;
 
 /** Up to this size, one process that asks every device is quicker than first asking which of them matter. */
-const SMALL_SITE = 16;
+export const SMALL_SITE = 16;
 
 /** cmsh's answer for a kind of device that has no submode `roles`. */
 const NO_SUBMODE = /Command not found: roles/;
@@ -30,7 +31,10 @@ export async function readSiteRoles(run: RunCmsh, devices: readonly string[]): P
   if (members.length === 0) return await rolesOfEach(run, devices);
   const chosen = new Set([...members, ...(await devicesWithApiServer(run))]);
   const roles = await answerTo(run, effectiveRolesQuestion(devices.filter(name => chosen.has(name))));
-  return typeof roles === 'string' ? roles : new Map(devices.map(name => [name, roles.get(name) ?? []]));
+  if (typeof roles === 'string') return roles;
+  // Nor is a list of devices that all have the role themselves, because cmsh may not select by inherited roles.
+  if (members.every(name => hasDeviceRole(roles, name, 'Etcd::Host'))) return await rolesOfEach(run, devices);
+  return new Map(devices.map(name => [name, roles.get(name) ?? []]));
 }
 
 /** Asks every device. cmsh stops at the first one that has no submode `roles`, so the list is halved until that is alone. */
