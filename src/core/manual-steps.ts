@@ -28,6 +28,8 @@ export function shellQuote(word: string, newline = '\n'): string {
 /** Joins words to a shell command line. */
 export const shellCommand = (words: readonly string[]): string => words.map(word => shellQuote(word)).join(' ');
 
+export const loadModuleCommand = (module: string): string => shellCommand(['module', 'load', module]);
+
 /**
  * Returns the command that runs a shell line on a node. ssh passes its arguments through a second shell, so a line with
  * special characters is quoted twice.

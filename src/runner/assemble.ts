@@ -14,7 +14,7 @@ import { Resumption } from './recovery/resume/resumption.ts';
 import { undoOf } from './recovery/undo/undo.ts';
 import { UndoLog } from './recovery/undo/undo-log.ts';
 import type { RunDeps } from './run-deps.ts';
-import { manualStepContext } from './safety/manual-steps.ts';
+import { manualStepsOf } from './safety/manual-steps.ts';
 import { safetyOf } from './safety/safety.ts';
 import { newSafetyState } from './safety/safety-state.ts';
 
@@ -41,7 +41,7 @@ export function assemble(deps: RunDeps, options: PassOptions): Assembly {
     clock: deps.clock,
     consent,
     recorder,
-    manualStepContext: where => manualStepContext(where, safety),
+    manualStepsOf: (byHand, where) => manualStepsOf(byHand, where, safety),
   });
   const safety = newSafetyState(run, consent, dryRun);
   const undo: UndoLog = new UndoLog(run);

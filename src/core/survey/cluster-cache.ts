@@ -46,6 +46,8 @@ export class ClusterCache {
   readonly addresses = new Map<string, string>();
   /** The hosts on which API servers may run, by the name of their etcd cluster, as its platform last reported them. */
   readonly apiHosts = new Map<string, readonly string[]>();
+  /** By host: the command that sets for etcdctl what its missing environment module would have set. */
+  readonly moduleSubstitutes = new Map<string, string>();
   /** When the run last changed the member on each host, its files or its process. */
   readonly changedAtMs = new Map<string, number>();
   /** Grows whenever a command or a write of the run begins or ends on a host. */

@@ -1,8 +1,10 @@
+import { posix } from 'node:path';
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host, Out, Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { shellQuote } from '../../core/manual-steps.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
@@ -48,8 +50,18 @@ export async function openClient(probe: Probe, access: ClusterAccess): Promise<C
     if (error.code !== 'task-failed' || !isHostOfCluster(probe, access)) throw error;
     const own = await orNothing(() => readHostAccess(probe));
     if (!own?.endpoints.some(url => url !== DEFAULT_CLIENT_URL)) throw error;
-    return { ...clientWith(probe, { ...own, ...access }), isWithoutModule: true };
+    const client = clientWith(probe, { ...own, ...access });
+    probe.clusterCache.moduleSubstitutes.set(probe.name, exportCommand(client));
+    return { ...client, isWithoutModule: true };
   }
+}
+
+/** Returns the shell command after which a plain `etcdctl` acts like this client. */
+function exportCommand({ etcdctl, endpoints, tls }: Client): string {
+  const settings = Object.entries(withoutUndefined({ api: '3', endpoints: endpoints.join(','), ...tls }));
+  const variables = settings.map(([name, value]) => `ETCDCTL_${name.toUpperCase()}=${shellQuote(value)}`);
+  const path = posix.isAbsolute(etcdctl) ? [`PATH=${shellQuote(posix.dirname(etcdctl))}:"$PATH"`] : [];
+  return ['export', ...path, ...variables].join(' ');
 }
 
 /** An etcd that has only this URL was started by a package, and is no member of the site's cluster. */

@@ -1,5 +1,5 @@
 import type { ClusterAccess } from '../../core/guard.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
+import { loadModuleCommand, shellCommand } from '../../core/manual-steps.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { type Client, tlsFlags } from './client.ts';
 
@@ -15,7 +15,7 @@ export const etcdctlLine = (access: ClusterAccess, words: string): string =>
 
 /** Prefixes a command line with `module load` if the cluster is reached through an environment module. */
 export function withModule({ module }: ClusterAccess, line: string): string {
-  return module === undefined ? line : `module load ${shellCommand([module])}; ${line}`;
+  return module === undefined ? line : `${loadModuleCommand(module)}; ${line}`;
 }
 
 /**

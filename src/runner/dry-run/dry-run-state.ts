@@ -1,7 +1,7 @@
 import { executionKey, type ManualTask, type Status, type Where } from '../../core/event.ts';
 import type { PlannedChange, Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Clock, Probe } from '../../core/host.ts';
-import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
+import type { ManualStep } from '../../core/manual-steps.ts';
 import type { Task } from '../../core/plan.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
 import { isFinal } from '../../core/recorded-run.ts';
@@ -18,8 +18,8 @@ export interface DryRunSurroundings {
   readonly clock: Clock;
   readonly consent: Consent;
   readonly recorder?: DryRunRecorder | undefined;
-  /** Returns the hosts and the cluster that the manual steps of a task should name. */
-  manualStepContext(where: Where): ManualStepContext;
+  /** Returns the manual steps of a task, for the hosts and the cluster as the run knows them. */
+  manualStepsOf(byHand: ByHand, where: Where): readonly ManualStep[] | undefined;
 }
 
 /** The changes that a pass has skipped and planned. A real pass takes over from its dry run what it needs later. */
@@ -121,7 +121,7 @@ export class DryRunState implements DryRun {
   }
 
   noteManualSteps(where: Where, byHand: ByHand): void {
-    const steps = byHand(this.#surroundings.manualStepContext(where)) ?? [];
+    const steps = this.#surroundings.manualStepsOf(byHand, where) ?? [];
     if (steps.length > 0) this.#manualTasks.set(executionKey(where), { where, steps });
   }
 

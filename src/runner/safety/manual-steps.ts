@@ -1,9 +1,24 @@
 import type { Where } from '../../core/event.ts';
 import type { Risk } from '../../core/guard.ts';
-import type { ManualStepContext } from '../../core/manual-steps.ts';
+import { loadModuleCommand, type ManualStep, type ManualStepContext } from '../../core/manual-steps.ts';
 import type { ByHand, Changing } from '../interpreter/parts.ts';
 import { ownCluster } from './membership.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
+
+/** Returns the commands that do a task by hand. They load no environment module that their host was found to lack. */
+export function manualStepsOf(byHand: ByHand, where: Where, safety: SafetyState): readonly ManualStep[] | undefined {
+  const context = manualStepContext(where, safety);
+  const { module } = context.cluster.access;
+  const { moduleSubstitutes } = safety.connections.clusterCache;
+  return byHand(context)?.map(step => {
+    // A node that has no member yet will get the same files as the others.
+    const isNew = !ownCluster(safety).hosts.includes(step.host);
+    const like = isNew ? context.etcdHosts.find(host => moduleSubstitutes.has(host)) : undefined;
+    const substitute = moduleSubstitutes.get(like ?? step.host);
+    if (module === undefined || substitute === undefined) return step;
+    return { ...step, command: step.command.replace(`${loadModuleCommand(module)};`, () => `${substitute};`) };
+  });
+}
 
 /** The context in which a module describes its work as commands. */
 export function manualStepContext(where: Where, safety: SafetyState): ManualStepContext {
@@ -33,7 +48,7 @@ export function recordedCommands(
   const isGuarded = 'guarded' in module && module.guarded;
   const takesSnapshot = module.kind === 'act' && module.proves !== undefined;
   const maintains = risks.some(({ kind }) => kind === 'leadership' || kind === 'compaction');
-  const commands = isGuarded || takesSnapshot || maintains ? byHand(manualStepContext(where, safety)) : undefined;
+  const commands = isGuarded || takesSnapshot || maintains ? manualStepsOf(byHand, where, safety) : undefined;
   return commands ? { commands } : {};
 }
 
