@@ -152,9 +152,9 @@ export interface Probe {
   hostAt(nameOrAddress: string): string | undefined;
   /**
    * Fetches the hosts' additional addresses from the platform, even for hosts that are powered off, so that `hostAt`
-   * can resolve them.
+   * can resolve them. With `hosts`, the others may be left out.
    */
-  learnAddresses?(): Promise<void>;
+  learnAddresses?(hosts?: readonly string[]): Promise<void>;
   /** Returns the directories in which a member on `host` would keep its data, or undefined if they are unknown. */
   dataPathsOn?(host: string): Promise<DataPaths | undefined>;
   progress(progress: Progress): void;

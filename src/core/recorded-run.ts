@@ -1,4 +1,11 @@
-import { type ErrorReport, executionKey, type StampedEvent, type Status, type UndoableBlock, type Where } from './event.ts';
+import {
+  type ErrorReport,
+  executionKey,
+  type StampedEvent,
+  type Status,
+  type UndoableBlock,
+  type Where,
+} from './event.ts';
 import type { Change } from './events/change.ts';
 import type { SnapshotEvidence } from './survey/evidence.ts';
 import type { JobRecord } from './transport.ts';

@@ -45,8 +45,8 @@ export async function confirmPlatform(probe: Probe, cluster: EtcdCluster): Promi
 }
 
 /** Fetches the inventory hosts' addresses from the cluster's platform and caches them. */
-export async function learnAddresses(probe: Probe): Promise<void> {
-  const addresses = (await platformOf(probe.cluster).addresses?.(probe)) ?? [];
+export async function learnAddresses(probe: Probe, hosts?: readonly string[]): Promise<void> {
+  const addresses = (await platformOf(probe.cluster).addresses?.(probe, hosts)) ?? [];
   for (const [address, host] of addresses)
     if (probe.hostAt(address) === undefined && probe.hostAt(host) === host)
       probe.clusterCache.addresses.set(address, host);

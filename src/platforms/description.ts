@@ -129,6 +129,8 @@ export interface Overrides {
   readonly data_dir?: string;
   readonly certificate_dir?: string;
   readonly api_hosts?: readonly string[];
+  /** The nodes without a member whose URLs are needed. Those of others may be left out if they are costly to read. */
+  readonly urls_of?: readonly string[] | 'all';
   readonly cmsh?: string;
 }
 

@@ -30,10 +30,10 @@ export interface Platform extends MemberPlatform {
    */
   describe(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout>;
   /**
-   * Returns a map from every address that the platform knows to its host. It is empty if the platform cannot be
-   * queried.
+   * Maps the addresses that the platform knows to their hosts: at least those of `hosts`, and by default all. The map
+   * is empty if the platform cannot be queried.
    */
-  addresses?(probe: Probe): Promise<ReadonlyMap<string, string>>;
+  addresses?(probe: Probe, hosts?: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /** Reads the platform's own records of the nodes, without contacting them. Unavailable information is left out. */
   readNodes(probe: Probe, inventory: Inventory, loaded: LoadedWithInventory): Promise<PlatformNodes>;
   /** Reads the roles that the platform gives a node besides etcd. Returns undefined if they cannot be read. */

@@ -67,7 +67,7 @@ export interface RunDeps {
    */
   readonly detectPlatform?: ((probe: Probe) => Promise<Pick<RunDeps, 'clusters' | 'platform'>>) | undefined;
   /** The implementation of `Probe.learnAddresses`. */
-  readonly learnAddresses?: (probe: Probe) => Promise<void>;
+  readonly learnAddresses?: (probe: Probe, hosts?: readonly string[]) => Promise<void>;
   /** Reads etcd's data paths on a host, for `Probe.dataPathsOn`. */
   readonly readDataPaths?: (probe: Probe, host: string) => Promise<DataPaths | undefined>;
   /** The record of the run's cluster on this machine. */

@@ -23,6 +23,12 @@ const params = Type.Object(
       default: [],
       description: 'The hosts with an API server of Kubernetes, or `none`. Default: those that BCM names.',
     }),
+    urls_of: Type.Optional(
+      Type.Array(Type.String(), {
+        description:
+          "The nodes whose URLs and member names are needed besides the members'. If it names none, all are read. If etcd uses a second network, a large BCM site is then not asked for the interfaces of the others.",
+      }),
+    ),
     cmsh: Type.String({ default: 'cmsh', pattern: '(^|/)cmsh$', description: 'The path of cmsh.' }),
   },
   { additionalProperties: false },
@@ -47,5 +53,6 @@ export const etcdSite = observe<typeof params, typeof clusterDescription>({
       yaml: ['- etcd_site:', '  register: site', '- debug:', '    var: site.data_dir'].join('\n'),
     },
   ],
-  observe: describeCluster,
+  observe: (probe, given) =>
+    describeCluster(probe, { ...given, urls_of: given.urls_of?.length ? given.urls_of : 'all' }),
 });

@@ -38,6 +38,7 @@ const NO_OVERRIDES = {
   data_dir: '',
   certificate_dir: '',
   api_hosts: [],
+  urls_of: [],
   cmsh: 'cmsh',
 };
 
@@ -85,6 +86,7 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
       given.cmsh,
       devices,
       members.map(({ device }) => device),
+      given.urls_of,
     ),
     apiHosts(probe, given, roles, nodes),
     readEtcdClusterObject(probe, given.cmsh, given.etcd_cluster),

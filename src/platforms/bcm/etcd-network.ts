@@ -5,23 +5,32 @@ import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import type { Device, NodeInterface } from './devices.ts';
+import { SMALL_SITE } from './roles/site-roles.ts';
 import { readDevices, readInterfaces, Unreadable } from './session.ts';
 
-/** Returns the devices, each with its address on the network that the existing etcd `members` use. */
+/**
+ * Returns the devices, each with its address on the network that the existing etcd `members` use. If that is not the
+ * main network, each device takes a query, so a large site returns only the members and the nodes in `wanted`.
+ */
 export async function withEtcdAddresses(
   probe: Probe,
   cmsh: string,
   devices: readonly Device[],
   members: readonly Device[],
+  wanted: readonly string[] | 'all',
 ): Promise<readonly Device[]> {
   const network = await otherNetworkOf(probe, cmsh, members);
   if (network === undefined) return devices;
+  // A member whose node lacks the role was placed when the members were read.
+  const placed = [...probe.clusterCache.members.values()].flatMap(({ hosts }) => hosts);
+  const asked =
+    wanted === 'all' ? devices : worthAsking(devices, [...wanted, ...placed, ...members.map(({ name }) => name)]);
   const interfaces = await readInterfaces(
     probe,
     cmsh,
-    devices.map(({ name }) => name),
+    asked.map(({ name }) => name),
   );
-  const addressed = devices.map(device => ({
+  const addressed = asked.map(device => ({
     ...device,
     ip: interfaces.get(device.name)?.find(one => one.network === network)?.ip ?? device.ip,
   }));
@@ -30,13 +39,17 @@ export async function withEtcdAddresses(
   return addressed;
 }
 
-/** Maps the address of every interface to its device's name. Empty if the active head node cannot be queried. */
-export async function devicesByAddress(probe: Probe): Promise<ReadonlyMap<string, string>> {
+const worthAsking = (devices: readonly Device[], names: readonly string[]): readonly Device[] =>
+  devices.length <= SMALL_SITE ? devices : devices.filter(({ name }) => names.includes(name));
+
+/** Maps the addresses of `hosts`, or of all devices, to their names. Empty if the active head node cannot be queried. */
+export async function devicesByAddress(probe: Probe, hosts?: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const [active] = probe.group('headnode');
   if (active === undefined) return new Map();
   const head = otherHost(probe, active);
   try {
-    const names = (await readDevices(head, 'cmsh')).map(({ name }) => name);
+    const devices = await readDevices(head, 'cmsh');
+    const names = (hosts ? worthAsking(devices, hosts) : devices).map(({ name }) => name);
     const interfaces = await readInterfaces(head, 'cmsh', names);
     return new Map([...interfaces].flatMap(([name, own]) => own.map(({ ip }) => [ip, name])));
   } catch (error) {

@@ -56,6 +56,9 @@ export async function placeMembers(
 ): Promise<readonly string[]> {
   const unplaced = (): readonly Member[] => members.filter(member => !isPlaced(via, member));
   if (unplaced().length === 0) return [];
+  const likely = [...hosts, ...members.map(({ name }) => name)];
+  await via.memo('likely addresses known to the platform', async () => await via.learnAddresses?.(likely));
+  if (unplaced().length === 0) return [];
   await via.memo('addresses known to the platform', async () => await via.learnAddresses?.());
   if (unplaced().length === 0) return [];
   await Promise.all(hosts.map(host => via.memo(`addresses of ${host}`, () => resolveName(via, host))));

@@ -105,7 +105,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     peer: (peer, options) => probeOf(peer, forPeers(connectionOptions, options)),
     group: group => connections.inventory.groups.get(group) ?? [],
     hostAt: nameOrAddress => connections.hostAt(nameOrAddress),
-    learnAddresses: async () => await connections.learnAddresses?.(probeOf(name, connectionOptions)),
+    learnAddresses: async hosts => await connections.learnAddresses?.(probeOf(name, connectionOptions), hosts),
     dataPathsOn: async host => await connections.readDataPaths?.(probeOf(name, connectionOptions), host),
     progress: progress => connectionOptions.progress(progress),
     ...(connectionOptions.holdsSecret ? { holdsSecret: connectionOptions.holdsSecret } : {}),
