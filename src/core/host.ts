@@ -135,8 +135,10 @@ export interface Probe {
   readonly frozen?: true;
   /** Decides which earlier answers the probe takes. The default is `anew`. */
   readonly readPolicy?: ReadPolicy;
-  /** Set if `read` and `readFile` may return earlier answers: the same probe, but one that asks the host. */
-  readonly direct?: Probe;
+  /** @deprecated Use `readPolicy`. Set if a reading of the cluster that has only just ended will do. */
+  readonly takesRecentReadings?: true;
+  /** Set if `read` and `readFile` may return earlier answers. `direct` is the same probe, but asks the host. */
+  readonly reuse?: { readonly direct: Probe; readonly takesDryRun: boolean };
   /** In check mode: the risks of all earlier changes that a real run would have made, in order. Empty in a real run. */
   readonly assumed: readonly Risk[];
   /** The facts that earlier tasks of the run have proved. */
@@ -163,7 +165,7 @@ export interface Probe {
    * masked.
    */
   holdsSecret?(text: string): boolean;
-  /** Caches, for each host, a value that cannot change during the run (the environment of a module, a version). */
+  /** Caches, for each host, a value that cannot change during the run. Built-in code uses `lastingRead` instead. */
   memo<T>(key: string, compute: () => Promise<T>): Promise<T>;
   /** The etcd cluster that the current command targets. */
   readonly cluster: EtcdCluster;

@@ -108,7 +108,7 @@ export function reusingReads(direct: Probe, { takesDryRun }: { readonly takesDry
   const reusing: Probe = {
     ...direct,
     readPolicy: atLeast(direct.readPolicy ?? 'anew', takesDryRun ? 'planned-setup' : 'setup'),
-    direct,
+    reuse: { direct, takesDryRun },
     read: command => ask(command, () => direct.read(command)),
     readFile: path => ask(path, () => direct.readFile(path)),
     peer: (host, options) => reusingReads(direct.peer(host, options), { takesDryRun }),
@@ -118,7 +118,7 @@ export function reusingReads(direct: Probe, { takesDryRun }: { readonly takesDry
 
 /** Returns a probe for questions whose answers change by themselves. */
 export const withoutReuse = (probe: Probe): Probe =>
-  probe.direct ? { ...probe.direct, assumed: probe.assumed } : probe;
+  probe.reuse ? { ...probe.reuse.direct, assumed: probe.assumed } : probe;
 
 /** Drops the answers that a command on `host` may outdate. Call this when the command begins, and when it ends. */
 export function noteChange(cache: ClusterCache, host: string, reach: Reach): void {

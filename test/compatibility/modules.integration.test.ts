@@ -45,6 +45,16 @@ describe('a custom module', () => {
     expect(await quorate('run', 'bad.yml')).toEqual(ends(3, 'pair'));
   });
 
+  test('can use `reuse` and `takesRecentReadings` of its probe', async () => {
+    const observes = `kind: 'observe', foresees: false, checksSetup: () => true,
+      observe: async probe => ({ by: [probe.reuse.direct.name, probe.takesRecentReadings].join(' and ') }),`;
+    here = await site({
+      'modules/look.ts': moduleText('look', observes),
+      'site.yml': play('{ look: {}, register: r }', 'debug: { var: r.by }'),
+    });
+    expect(await quorate('run', 'site.yml')).toEqual(ends(0, 'localhost and true'));
+  });
+
   test('can have `weighed` and `onlyLooks`', async () => {
     here = await site({
       'modules/look.ts': moduleText('look', `${ACTS} weighed: false, onlyLooks: () => true,`),

@@ -12,6 +12,11 @@ test('what runs in check mode gets a probe, which cannot write', () => {
   expectTypeOf<Probe>().not.toHaveProperty('run');
 });
 
+test('a probe keeps the fields that releases had', () => {
+  expectTypeOf<Probe['takesRecentReadings']>().toEqualTypeOf<true | undefined>();
+  expectTypeOf<NonNullable<Probe['reuse']>>().toExtend<{ direct: Probe; takesDryRun: boolean }>();
+});
+
 test('a probe runs only what `readCommand` has accepted', () => {
   expectTypeOf<Probe['read']>().parameter(0).toEqualTypeOf<ReadCommand>();
   expectTypeOf(readCommand).returns.toEqualTypeOf<ReadCommand>();

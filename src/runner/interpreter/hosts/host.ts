@@ -87,6 +87,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     readPolicy: readPolicyOf(connectionOptions),
     ...withoutUndefined({
       frozen: connections.frozen || undefined,
+      takesRecentReadings: connectionOptions.takesRecentReadings,
       diff: connectionOptions.diff,
       paramsForm: connectionOptions.paramsForm,
     }),
