@@ -104,6 +104,12 @@ export interface Judgement {
   readonly warnings?: readonly string[];
 }
 
+/** The members that a quick round has confirmed, and the checks that have passed in it. */
+export interface QuickRound {
+  readonly view: MembershipView;
+  readonly checks: readonly Measurement[];
+}
+
 /** Assesses a change against the live cluster just before it is made; in check mode, against the assumed state. */
 export interface Guard {
   judge(risk: Risk, context: GuardContext): Promise<Judgement>;
@@ -122,6 +128,11 @@ export interface Guard {
   locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>;
   /** Measures a cluster without changing a key. Returns undefined if it has no quorum or cannot be read. */
   examine(host: Host, access: ClusterAccess, scope: ExaminationScope): Promise<readonly Measurement[] | undefined>;
+  /**
+   * Confirms at little cost that a cluster is as it was last read, and that the member on the host `on` passes its
+   * checks. Returns undefined after any other answer, which does not mean harm.
+   */
+  quickRound?(host: Host, access: ClusterAccess, on: string): Promise<QuickRound | undefined>;
   /** Lists the files and folders that a host's etcd reads. Returns undefined if they cannot be determined. */
   filesOfEtcd(probe: Probe): Promise<readonly string[] | undefined>;
   /** Describes any other etcd clusters that are serving on the hosts of the cluster that `access` reaches. */

@@ -32,6 +32,7 @@ import { locate } from './locate.ts';
 import { memberChangeOf } from './member-change.ts';
 import { dataRefusals } from './only-copy.ts';
 import { clustersFoundedSince, rivalClusters, strangerRefusals, touchesOnlyEmptyStrays } from './other-clusters.ts';
+import { quickRound } from './quick-round.ts';
 import { findRefusals, quorumElsewhere, restoredClusterRefusal } from './refusals.ts';
 import { startRefusals } from './start.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
@@ -50,6 +51,7 @@ export function membershipGuard(): Guard {
     drift,
     locate,
     examine,
+    quickRound,
     filesOfEtcd,
     rivalClusters,
     clustersFoundedSince,

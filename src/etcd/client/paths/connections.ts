@@ -27,6 +27,20 @@ interface Hosted {
 /** The settings of each host when its connections to peers were last tested; undefined if they could not be read. */
 export const testedSettings: Store<Map<string, HostSettings | undefined>> = () => new Map();
 
+/** Reads the settings that name a member's certificates. */
+export async function readLaunch(from: Probe): Promise<HostSettings | undefined> {
+  const question = { key: `launch on ${from.name}`, topic: 'launch', host: from.name } as const;
+  const settings = await orNothing(() => sharedRead(from, question, () => readSettings(from)));
+  from.clusterCache.of(testedSettings).set(from.name, settings);
+  return settings;
+}
+
+/** The two steps in which the connections of one host are tested. */
+export interface Tester {
+  readonly settingsOf: typeof readLaunch;
+  readonly follow: typeof followRoutes;
+}
+
 /**
  * Opens a new connection from each healthy member's host to each healthy peer, with that member's own certificate, and
  * one as a client to each healthy voter from another member's host. With `linksOf`, the connections of peers are
@@ -37,7 +51,7 @@ export async function tryConnections(
   { cluster, client }: ClusterView,
   access: ClusterAccess,
   linksOf?: readonly string[],
-  follow: typeof followRoutes = followRoutes,
+  tester: Tester = { settingsOf: readLaunch, follow: followRoutes },
 ): Promise<readonly Connection[]> {
   const healthy = cluster.members.flatMap((member): Hosted[] => {
     const host = nodeOf(probe, member);
@@ -53,8 +67,11 @@ export async function tryConnections(
     const peers = healthy.some(({ host }) => host === name) ? healthy.filter(({ host }) => host !== name) : [];
     const served = healthy.filter(({ member }, i) => member.role === 'voter' && clientHostOf(i) === name);
     const isWanted = ({ host }: Hosted): boolean => !linksOf || linksOf.includes(name) || linksOf.includes(host);
-    const routes = await Promise.all([peerRoutes(from, peers.filter(isWanted)), clientRoutes(from, served, access)]);
-    return await follow(from, routes.flat());
+    const routes = await Promise.all([
+      peerRoutes(from, peers.filter(isWanted), tester),
+      clientRoutes(from, served, access),
+    ]);
+    return await tester.follow(from, routes.flat());
   });
   const paths = (await Promise.all(fromEachHost)).flat();
   return healthy.flatMap(({ member, host }) => {
@@ -64,12 +81,9 @@ export async function tryConnections(
   });
 }
 
-async function peerRoutes(from: Probe, peers: readonly Hosted[]): Promise<readonly Route[]> {
+async function peerRoutes(from: Probe, peers: readonly Hosted[], { settingsOf }: Tester): Promise<readonly Route[]> {
   if (peers.length === 0) return [];
-  const question = { key: `launch on ${from.name}`, topic: 'launch', host: from.name } as const;
-  const settings = await orNothing(() => sharedRead(from, question, () => readSettings(from)));
-  from.clusterCache.of(testedSettings).set(from.name, settings);
-  const files = certificateForPeers(settings?.running);
+  const files = certificateForPeers((await settingsOf(from))?.running);
   return peers.flatMap(({ member }) =>
     member.peerUrls.map((url): Route => ({ user: 'peer', url, memberId: member.id, files })),
   );

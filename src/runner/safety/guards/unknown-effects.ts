@@ -12,6 +12,7 @@ import type { Changing } from '../../interpreter/parts.ts';
 import { clusterOn, memberOn, readMembership, reportView } from '../membership.ts';
 import { healthyVoters } from '../proof/command-watch.ts';
 import { awaitStarts } from '../proof/pending-effects.ts';
+import { proveQuickly } from '../proof/prove-quickly.ts';
 import {
   proveBeforeMembershipChange,
   proveEarlierMembers,
@@ -32,7 +33,8 @@ export async function turnIfRisky(risks: readonly Risk[], attempt: GuardedAttemp
   if (!isRisky(risks, attempt)) return undefined;
   const turn = await safety.changeTurns.acquire();
   try {
-    await safety.commandWatch.compare(needsGuard(risks) ? undefined : where.on);
+    if (needsGuard(risks)) await safety.commandWatch.compare();
+    else await safety.commandWatch.compare(where.on, cluster => proveQuickly(cluster, where.on, safety));
     const halted = safety.halted(cleaning);
     if (halted) throw new Cancelled(`not started, because the run is being stopped: ${halted.failure.message}`);
     await awaitEarlierMembers(risks, attempt);

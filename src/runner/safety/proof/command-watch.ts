@@ -24,6 +24,9 @@ interface Series {
   readonly startMs: number;
 }
 
+/** A cheaper way to learn a cluster's present members. If it returns undefined, they are read as usual. */
+type Shortcut = (cluster: ClusterHosts) => Promise<MembershipView | undefined>;
+
 /**
  * Detects how commands of unknown effect have changed the members. A watched voter that is found down is harmed.
  * Reading the members takes much longer than a typical command, so consecutive commands share one comparison. Code that
@@ -74,12 +77,12 @@ export class CommandWatch {
    * Warns if the commands so far have changed the membership, and records the voters that they stopped. If they all ran
    * on the host `continuesOn`, the check is deferred instead.
    */
-  async compare(continuesOn?: string): Promise<void> {
+  async compare(continuesOn?: string, shortcut?: Shortcut): Promise<void> {
     const turn = await this.#turns.acquire();
     try {
       await this.#readInherited();
       const series = this.#series;
-      if (series?.hosts.values().some(host => host !== continuesOn)) await this.#compareSeries(series);
+      if (series?.hosts.values().some(host => host !== continuesOn)) await this.#compareSeries(series, shortcut);
       if (this.#runningCommands === 0 && !this.#series) this.#watch(this.#safety.history.harmedVoters);
     } finally {
       turn.release();
@@ -122,11 +125,11 @@ export class CommandWatch {
       if (!history.lastReading(cluster.access)) await watchMembership(this.#safety, cluster);
   }
 
-  async #compareSeries(series: Series): Promise<void> {
+  async #compareSeries(series: Series, shortcut?: Shortcut): Promise<void> {
     this.#series = undefined;
     for (const cluster of this.#clustersOf(series.hosts)) {
       const before = await this.#baseline(cluster);
-      const after = before && (await readMembership(this.#safety, undefined, cluster));
+      const after = before && ((await shortcut?.(cluster)) ?? (await readMembership(this.#safety, undefined, cluster)));
       if (before) this.#report(series, cluster, before, after);
       const commands = { name: anyOf(series.names), hosts: [...series.hosts], sinceMs: this.#firstCommandMs ?? 0 };
       await haltIfClusterFounded(this.#safety, cluster, commands, { before, after });

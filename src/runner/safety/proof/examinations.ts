@@ -18,6 +18,10 @@ export class Examinations {
   readonly connectedHosts = new Map<string, ReadonlySet<string>>();
   /** The kinds of checks of which the run has said that they cannot be made. */
   readonly untestedKinds = new Set<string>();
+  /** The hosts whose members nothing but commands has touched since their last proof. */
+  readonly onlyCommanded = new Set<string>();
+  /** The number of quick rounds in a row that have proven nothing. */
+  vainRounds = 0;
 }
 
 export interface Examining extends ClusterContext {

@@ -3,6 +3,7 @@
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import type { FileRisk, MembershipRisk, Risk } from '../../../core/guard.ts';
 import { isFresh } from '../../../host/freshness.ts';
+import { lastingRead } from '../../../host/shared-reads.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import { hasQuorum, touchedHosts } from '../life-cycle/cluster-record.ts';
 import { clusterOn, clusterToProve, memberOn } from '../membership.ts';
@@ -17,6 +18,8 @@ export interface Touch {
   readonly hosts: readonly string[];
   /** What is expected of the members afterwards. A defragmentation leaves the process and its files as they are. */
   readonly expects: 'proof' | 'stop' | 'nothing';
+  /** Set for a command of unknown effect. */
+  readonly isCommand?: true;
 }
 
 /** Returns the touches of a change. `endangered` is the cluster of its host, if the change has an unknown effect. */
@@ -34,7 +37,7 @@ export function touchesOf(
     if (risk.keepsProcess) return [{ cluster, hosts, expects: 'nothing' }];
     return [{ cluster, hosts, expects: risk.effect === 'restart' ? 'proof' : 'stop' }];
   });
-  return endangered ? [{ cluster: endangered, hosts: [where.on], expects: 'proof' }, ...known] : known;
+  return endangered ? [{ cluster: endangered, hosts: [where.on], expects: 'proof', isCommand: true }, ...known] : known;
 }
 
 /**
@@ -90,8 +93,20 @@ export async function recordTouch(touch: Touch, { safety, where }: GuardedAttemp
   const returned = healthyAmong(touchedExcept(hosts, cluster, safety), cluster, safety);
   if (healthy.length > 0) await proveMembers(access, returned, safety, 'guard');
   if (mustWorkLater(touch, safety)) await examineUntouched(access, healthy, safety);
+  noteKindOfTouch(touch, healthy, safety);
   if (expects === 'proof') recordExamination(access, { touched: { hosts: healthy, task: where.name } }, safety);
   safety.examinations.latest.delete(clusterKey(access));
+}
+
+function noteKindOfTouch(
+  { hosts, isCommand }: Touch,
+  healthy: readonly string[],
+  { examinations, history }: SafetyState,
+): void {
+  for (const host of hosts) {
+    if (!isCommand || !healthy.includes(host)) examinations.onlyCommanded.delete(host);
+    else if (!history.isTouched(host)) examinations.onlyCommanded.add(host);
+  }
 }
 
 /** Returns the hosts that have a healthy member, as far as the run knows. Without a quorum there is none to keep. */
@@ -120,7 +135,9 @@ export async function concernsEtcd(
   const probe = probeOf(host, withoutTaskOptions(connectionOptions));
   // A restart can give etcd other files.
   const restarts = safety.history.changes.filter(({ risks, starts }) => risks.length + starts.length > 0).length;
-  const files = await probe.memo(`files of etcd ${restarts}`, () => safety.deps.guard.filesOfEtcd(probe));
+  const files = await lastingRead(probe, 'layout', `files of etcd ${restarts}`, () =>
+    safety.deps.guard.filesOfEtcd(probe),
+  );
   return files === undefined || files.some(file => paths.some(path => isWithin(path, file) || isWithin(file, path)));
 }
 

@@ -1,0 +1,73 @@
+// Most commands leave etcd as it was. The quick round shows that with few processes, because the new connections that a
+// proof must open anyway also carry its questions. It can only confirm: the full examination decides on harm.
+import { isDeepStrictEqual } from 'node:util';
+import type { ClusterAccess, QuickRound } from '../../core/guard.ts';
+import type { Host, Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
+import { within } from '../../core/limits/within.ts';
+import { writeThrough } from '../client/change.ts';
+import { otherHost } from '../client/client.ts';
+import { nodeOf } from '../client/find-member.ts';
+import { readLaunch, type Tester, testedSettings, tryConnections } from '../client/paths/connections.ts';
+import { isHttp, type Path, type Route, requestPages } from '../client/paths/follow.ts';
+import { arePagesGood, type Page } from '../client/paths/pages.ts';
+import { lastLookAt } from '../client/read-cluster.ts';
+import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
+import { checkOf } from './examine.ts';
+import { viewOf } from './view.ts';
+
+/** A member that a command has stopped delays the full examination by no more than this. */
+const LIMIT_MS = 3_000;
+
+/** Confirms that the cluster is as it was last read, and that the member on `on` works. Returns undefined if in doubt. */
+export async function quickRound(host: Host, access: ClusterAccess, on: string): Promise<QuickRound | undefined> {
+  const last = lastLookAt(host, access);
+  if (!last?.cluster.members.every(member => canAnswer(host, member)) || last.cluster.alarms.length > 0)
+    return undefined;
+  const { cluster, client } = last;
+  const touched = cluster.members.find(member => nodeOf(host, member) === on);
+  const settingsBefore = host.clusterCache.of(testedSettings).get(on);
+  if (!touched || !settingsBefore) return undefined;
+
+  const tester: Tester = {
+    settingsOf: async from => (from.name === on ? settingsBefore : await readLaunch(from)),
+    follow: (from, routes) => askAlong(from, routes, cluster, touched),
+  };
+  const round = Promise.all([
+    tryConnections(host, last, access, [on], tester),
+    orNothing(() => writeThrough(host, client, touched)),
+    readLaunch(otherHost(host, on)),
+  ]);
+  const [connections, written, settings] = (await within(host, LIMIT_MS, round)) ?? [];
+  if (!connections?.every(({ result }) => result === 'passed') || written?.kind !== 'done') return undefined;
+  // The settings include the ID of the process, so they also show a restart.
+  if (!isDeepStrictEqual(settings, settingsBefore)) return undefined;
+  const checks = [checkOf('serves', on, undefined), ...connections, checkOf('write', on, undefined)];
+  return { view: viewOf(cluster), checks };
+}
+
+function canAnswer(probe: Probe, member: ObservedMember): boolean {
+  const { role, health, peerUrls, clientUrls } = member;
+  const hasPages = [...peerUrls, ...clientUrls].every(isHttp);
+  return role === 'voter' && health === 'healthy' && hasPages && nodeOf(probe, member) !== undefined;
+}
+
+/** Follows the routes of one host. A path counts as open only if the member at its end gives the expected answers. */
+async function askAlong(
+  from: Probe,
+  routes: readonly Route[],
+  cluster: Cluster,
+  touched: Member,
+): Promise<readonly Path[]> {
+  const requests = routes.map(route => ({ ...route, pages: pagesFor(route, touched) }));
+  const answers = await requestPages(from, requests);
+  return requests.map(({ pages, ...route }, i) => {
+    const isGood = arePagesGood(pages, answers[i] ?? '', { cluster, memberId: route.memberId });
+    return { ...route, from: from.name, end: isGood ? 'open' : 'unknown', message: '' };
+  });
+}
+
+function pagesFor({ user, memberId }: Route, touched: Member): readonly Page[] {
+  if (user === 'peer') return ['members'];
+  return memberId === touched.id ? ['health', 'debug/vars', 'metrics'] : ['health', 'debug/vars'];
+}

@@ -1,0 +1,30 @@
+import type { ClusterHosts } from '../../../core/cluster.ts';
+import type { MembershipView } from '../../../core/guard.ts';
+import { touchedHosts } from '../life-cycle/cluster-record.ts';
+import { hostForRun, memberOn } from '../membership.ts';
+import { type Examining, recordExamination } from './examinations.ts';
+
+/** On some sites the round can never succeed, as without curl. A run gives it up after so many failures in a row. */
+const MOST_VAIN_ROUNDS = 3;
+
+/**
+ * Tries to prove the one member that commands have touched, before the member on `nextHost` is touched. Returns
+ * the cluster's members if the quick round has done so. Otherwise the member still awaits its full proof.
+ */
+export async function proveQuickly(
+  { access, hosts: [first] }: ClusterHosts,
+  nextHost: string,
+  safety: Examining,
+): Promise<MembershipView | undefined> {
+  const { examinations, history, deps } = safety;
+  const record = history.at(access);
+  const [host, ...others] = touchedHosts(record).keys();
+  if (host === undefined || others.length > 0 || !examinations.onlyCommanded.has(host)) return undefined;
+  const movesOn = nextHost !== host && record?.latest && memberOn(nextHost, record.latest, safety);
+  if (!movesOn || examinations.vainRounds >= MOST_VAIN_ROUNDS) return undefined;
+
+  const round = await deps.guard.quickRound?.(hostForRun(first ?? host, safety), access, host);
+  examinations.vainRounds = round ? 0 : examinations.vainRounds + 1;
+  if (round) recordExamination(access, { checks: round.checks, proven: [host] }, safety);
+  return round?.view;
+}
