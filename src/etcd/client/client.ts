@@ -7,6 +7,7 @@ import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts
 import { shellQuote } from '../../core/manual-steps.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
+import { lastingRead } from '../../host/shared-reads.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
 import { loginVariables, readHostAccess } from './host-access.ts';
 
@@ -33,8 +34,8 @@ export interface Client {
 }
 
 /**
- * Creates an etcdctl client for the probe's host. The environment module is loaded once per host and run, in a login
- * shell, which takes about 110 ms. Throws Failure `task-failed` if neither the module nor the host's own etcd shows how
+ * Creates an etcdctl client for the probe's host. The environment module is remembered, because loading it in a login
+ * shell takes about 110 ms. Throws Failure `task-failed` if neither the module nor the host's own etcd shows how
  * to reach a member, and passes on errors from `read`.
  */
 export async function openClient(probe: Probe, access: ClusterAccess): Promise<Client> {
@@ -43,7 +44,7 @@ export async function openClient(probe: Probe, access: ClusterAccess): Promise<C
   const { module } = access;
   if (module === undefined) throw undecidedCluster(probe);
   try {
-    const environment = await probe.memo(`environment ${module}`, () => loadModule(probe, module));
+    const environment = await lastingRead(probe, 'layout', `environment ${module}`, () => loadModule(probe, module));
     return fromEnvironment(probe, access, module, environment);
   } catch (error) {
     rethrowUnlessFailure(error);
@@ -86,7 +87,7 @@ function clientWith(probe: Probe, access: ClusterAccess): Client {
 async function clientBySettings(probe: Probe, access: ClusterAccess): Promise<Client> {
   const own = clientWith(probe, { ...(await readHostAccess(probe)), ...access });
   if (own.endpoints.length > 0 || !probe.platform.mayHaveModules) return own;
-  const environment = await probe.memo('any environment', () =>
+  const environment = await lastingRead(probe, 'layout', 'any environment', () =>
     loadModule(probe, 'etcd').catch(error => void describeFailure(error)),
   );
   return environment ? fromEnvironment(probe, access, 'etcd', environment) : own;

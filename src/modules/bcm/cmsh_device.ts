@@ -7,6 +7,7 @@ import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, pause, poll } from '../../host/retry.ts';
+import { lastingRead } from '../../host/shared-reads.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
 import { command } from '../../platforms/bcm/script.ts';
@@ -151,7 +152,7 @@ async function isOnlyForNodes(probe: Probe, given: Params): Promise<boolean> {
   const hasOthers = (given.install_mode ?? given.next_install_mode ?? given.provision ?? given.status) !== undefined;
   if (given.data_node === undefined || hasOthers) return false;
   // The list can be cached, because no node becomes a head node during a run.
-  const devices = await probe.memo(`devices of ${given.cmsh}`, () => readDevices(probe, given.cmsh));
+  const devices = await lastingRead(probe, 'layout', `devices of ${given.cmsh}`, () => readDevices(probe, given.cmsh));
   return devices.some(({ name, kind }) => name === given.node && kind === 'head');
 }
 

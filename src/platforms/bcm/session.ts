@@ -4,7 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Host, Probe, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { sharedOutput } from '../../host/shared-reads.ts';
+import { lastingRead, sharedOutput } from '../../host/shared-reads.ts';
 import { CMSH_PATH } from './cluster.ts';
 import { nodesWithApiServer } from './control-plane.ts';
 import {
@@ -92,7 +92,7 @@ function complaint(host: string, problem: ReturnType<typeof problemIn> & object)
  */
 export function pathOf(probe: Probe, cmsh: string): Promise<string> {
   if (cmsh !== 'cmsh') return Promise.resolve(cmsh);
-  return probe.memo('path of cmsh', async () => {
+  return lastingRead(probe, 'layout', 'path of cmsh', async () => {
     const installed: CmshOutput = await probe.read(readCommand(['test', '-x', CMSH_PATH]));
     return installed.code === 0 ? CMSH_PATH : cmsh;
   });

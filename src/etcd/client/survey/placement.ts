@@ -1,9 +1,11 @@
 // Finds the hosts of members whose addresses the inventory does not have. `hostOfMember` returns the results.
+
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { addressesIn, hostsAt } from '../../../core/survey/placement.ts';
 import { readCommand } from '../../../host/read-command.ts';
+import { lastingRead } from '../../../host/shared-reads.ts';
 import { valueIfRead } from '../../model/answer.ts';
 import { hasPeerUrl, type Member } from '../../model/cluster.ts';
 import { effectiveSettings } from '../../model/settings.ts';
@@ -57,15 +59,22 @@ export async function placeMembers(
   const unplaced = (): readonly Member[] => members.filter(member => !isPlaced(via, member));
   if (unplaced().length === 0) return [];
   const likely = [...hosts, ...members.map(({ name }) => name)];
-  await via.memo('likely addresses known to the platform', async () => await via.learnAddresses?.(likely));
+  await lastingRead(
+    via,
+    'layout',
+    'likely addresses known to the platform',
+    async () => await via.learnAddresses?.(likely),
+  );
   if (unplaced().length === 0) return [];
-  await via.memo('addresses known to the platform', async () => await via.learnAddresses?.());
+  await lastingRead(via, 'layout', 'addresses known to the platform', async () => await via.learnAddresses?.());
   if (unplaced().length === 0) return [];
-  await Promise.all(hosts.map(host => via.memo(`addresses of ${host}`, () => resolveName(via, host))));
+  await Promise.all(
+    hosts.map(host => lastingRead(via, 'layout', `addresses of ${host}`, () => resolveName(via, host))),
+  );
   if (unplaced().length === 0) return [];
 
   const reading = (host: string) =>
-    via.memo(`installation on ${host}`, () => attempt(() => readInstallation(otherHost(via, host))));
+    lastingRead(via, 'layout', `installation on ${host}`, () => attempt(() => readInstallation(otherHost(via, host))));
   const answers = await valuesWithin(via, PLACEMENT_MS, new Map(hosts.map(host => [host, reading(host)])));
   const silent = hosts.filter(host => !('value' in (answers.get(host) ?? {})));
   for (const [host, answer] of answers) if ('value' in answer) noteAddresses(via, host, answer.value);
