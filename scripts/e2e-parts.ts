@@ -23,6 +23,7 @@ const IN_MEMORY = [
   'test/playbooks/proof/drawn-playbooks.slow.test.ts',
   'test/playbooks/proof/property.slow.test.ts',
   'test/playbooks/bcm/{open-questions,restarts}.slow.test.ts',
+  'test/compatibility/playbooks.slow.test.ts',
   'test/docs/article.slow.test.ts',
 ];
 

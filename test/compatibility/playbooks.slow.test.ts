@@ -7,6 +7,7 @@ import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/clus
 import { healthyAtEnd, titleOf } from '../playbooks/scenario.ts';
 import { usualScenarios } from '../playbooks/scenarios.ts';
 import { clusterFor, runsOn, staged } from '../playbooks/staged.ts';
+import { shareOf } from '../support/full.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixturePath, releases } from './releases.ts';
 
@@ -28,7 +29,8 @@ describe.each(releases)('the playbooks of %s', release => {
     expect([...new Set(tried.map(({ playbook }) => playbook))].sort()).toEqual(names.sort());
   });
 
-  test.each(tried.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_title, scenario) => {
+  const share = shareOf(tried, { every: 4, turn: releases.indexOf(release) });
+  test.each(share.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_title, scenario) => {
     const isRestore = scenario.playbook === 'restore-member';
     const { cluster, inputs = {} } = isRestore
       ? { ...scenario, cluster: await clusterFor(scenario) }
@@ -64,29 +66,33 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['e306d91a', 'systemd'],
 ];
 
-describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', (commit, platform) => {
-  const release = `../later-releases/${commit}`;
-  const firstOfEach = usualScenarios.filter(
-    one => one.variant === undefined && one.members !== 2 && runsOn(one, platform),
-  );
-  // That release could schedule snapshots only under BCM.
-  const wasRefused = (playbook: string) =>
-    playbook === 'schedule-snapshots' && platform !== 'bcm' && commit === '4a95258d';
-  const released = firstOfEach.filter(
-    ({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)) && !wasRefused(playbook),
-  );
+describe.each(COPIES.map((copy, turn) => [...copy, turn] as const))(
+  'copies of the playbooks of %s, with their steps, on %s',
+  (commit, platform, turn) => {
+    const release = `../later-releases/${commit}`;
+    const firstOfEach = usualScenarios.filter(
+      one => one.variant === undefined && one.members !== 2 && runsOn(one, platform),
+    );
+    // That release could schedule snapshots only under BCM.
+    const wasRefused = (playbook: string) =>
+      playbook === 'schedule-snapshots' && platform !== 'bcm' && commit === '4a95258d';
+    const released = firstOfEach.filter(
+      ({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)) && !wasRefused(playbook),
+    );
 
-  test.each(['schedule-snapshots'].filter(wasRefused))('%s is still refused before any change', async playbook => {
-    const cluster = await memoryCluster({ voters: 3, platform });
-    const { error } = await runOn(cluster, copyOfPlaybook(release, playbook));
-    expect(error).toMatchObject({ code: 'condition-not-met', message: expect.stringContaining('needs a head node') });
-  });
+    test.each(['schedule-snapshots'].filter(wasRefused))('%s is still refused before any change', async playbook => {
+      const cluster = await memoryCluster({ voters: 3, platform });
+      const { error } = await runOn(cluster, copyOfPlaybook(release, playbook));
+      expect(error).toMatchObject({ code: 'condition-not-met', message: expect.stringContaining('needs a head node') });
+    });
 
-  test.each(released.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
-    const { cluster, inputs } = await staged(scenario, platform);
-    const copy = copyOfPlaybook(release, scenario.playbook);
-    const { outcome, error } = await runOn(cluster, copy, inputs, { allow: scenario.allow ?? [] });
-    expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
-    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(healthyAtEnd(scenario));
-  });
-});
+    const share = shareOf(released, { every: 5, turn });
+    test.each(share.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
+      const { cluster, inputs } = await staged(scenario, platform);
+      const copy = copyOfPlaybook(release, scenario.playbook);
+      const { outcome, error } = await runOn(cluster, copy, inputs, { allow: scenario.allow ?? [] });
+      expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
+      expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(healthyAtEnd(scenario));
+    });
+  },
+);

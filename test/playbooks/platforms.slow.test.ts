@@ -1,11 +1,11 @@
-// The scenarios on every platform of the in-memory cluster, apart from those of each-playbook.test.ts. `npm run e2e:full` has the
-// other sizes instead, each on one platform, and all ways to write the settings.
+// The scenarios on every platform of the in-memory cluster, apart from those of each-playbook.test.ts. CI runs each on
+// half of its platforms. `npm run e2e:full` has the rest, the other sizes on one platform each, and all ways to write the settings.
 
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES, type PlatformName } from '../../src/core/cluster.ts';
 import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
-import { full, sweepSize } from '../support/full.ts';
+import { full, shareOf, sweepSize } from '../support/full.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { play, type Scenario, titleOf } from './scenario.ts';
 import { allScenarios, usualScenarios } from './scenarios.ts';
@@ -18,10 +18,16 @@ function hasTurn(platform: PlatformName, scenario: Scenario, row: number): boole
   return possible[row % possible.length] === platform;
 }
 
+function platformsFor(scenario: Scenario, row: number): readonly PlatformName[] {
+  const others = PLATFORM_NAMES.filter(one => runsOn(scenario, one) && one !== onceEach.get(scenario));
+  return shareOf(others, { every: Math.min(2, others.length), turn: row });
+}
+
 describe.each(PLATFORM_NAMES)('on %s', platform => {
+  const usual = usualScenarios.filter((scenario, row) => platformsFor(scenario, row).includes(platform));
   const scenarios = sweepSize({
-    ci: usualScenarios.filter(scenario => onceEach.get(scenario) !== platform),
-    full: otherSizes.filter((scenario, row) => hasTurn(platform, scenario, row)),
+    ci: usual,
+    full: [...usual, ...otherSizes.filter((scenario, row) => hasTurn(platform, scenario, row))],
     exhaustive: allScenarios,
   });
   for (const scenario of scenarios.filter(one => fitsInMemory(one) && runsOn(one, platform)))

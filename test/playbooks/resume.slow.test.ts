@@ -1,11 +1,12 @@
 // Every shipped playbook that changes something is interrupted anywhere on the in-memory cluster, and resumed with --yes. If the world
 // has changed in between, the resume costs no acknowledged write and no healthy voter but those that the command named; if not, it ends
-// as an uninterrupted run does. Each platform gets one seed in CI, and another in `npm run e2e:full`; with QUORATE_SEEDS it gets all.
+// as an uninterrupted run does. Each platform gets two seeds, or all of QUORATE_SEEDS. CI runs the first seed on one platform of
+// each scenario, and `npm run e2e:full` the rest.
 //
 //   QUORATE_SEEDS=0-599 npm run unit -- test/playbooks/resume -t 'restore-cluster.*systemd'
 import { beforeAll, describe, test } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
-import { exhaustive, full } from '../support/full.ts';
+import { exhaustive, full, shareOf } from '../support/full.ts';
 import { type Scenario, titleOf } from './scenario.ts';
 import { usualScenarios } from './scenarios.ts';
 import { runsOn } from './staged.ts';
@@ -29,16 +30,24 @@ function seedsIn(text: string): readonly number[] {
 
 for (const [row, scenario] of usualScenarios.filter(({ end }) => end === undefined).entries()) {
   const platforms = PLATFORM_NAMES.filter(platform => runsOn(scenario, platform));
-  for (const [turn, platform] of platforms.entries())
+  // The platform changes after six rows, so that each one meets every disturbance.
+  const withFirstSeed = shareOf(platforms, { every: platforms.length, turn: Math.floor(row / TURNS) });
+  for (const [turn, platform] of platforms.entries()) {
+    const firstTurn = (row + turn) % TURNS;
+    const secondTurn = (firstTurn + platforms.length) % TURNS;
+    const isDue = (seed: number): boolean =>
+      (withFirstSeed.includes(platform) && seed % TURNS === firstTurn) || (full && seed % TURNS === secondTurn);
+    const seeds = seedsIn(given ?? defaultSeeds(scenario)).filter(
+      seed => exhaustive || given !== undefined || isDue(seed),
+    );
+    if (seeds.length === 0) continue;
+
     describe(`${titleOf(scenario)} on ${platform}`, () => {
       let reference: Uninterrupted;
       beforeAll(async () => {
         reference = await uninterrupted(scenario, platform);
       });
-
-      const all = seedsIn(given ?? defaultSeeds(scenario));
-      const ownTurn = (row + turn + (full ? platforms.length : 0)) % TURNS;
-      const seeds = exhaustive || given !== undefined ? all : all.filter(seed => seed % TURNS === ownTurn);
       test.each(seeds)('seed %i', seed => trial(scenario, reference, seed));
     });
+  }
 }

@@ -9,3 +9,15 @@ export function sweepSize<T>(sizes: { readonly ci: T; readonly full: T; readonly
   if (exhaustive) return sizes.exhaustive;
   return full ? sizes.full : sizes.ci;
 }
+
+/**
+ * Divides a sweep: `.ci/run` takes one case in `every`, and `npm run e2e:full` the others. Sweeps over the same cases take
+ * different ones if they have consecutive values of `turn`. The file needs a row in scripts/e2e-parts.ts.
+ */
+export function shareOf<T>(
+  cases: readonly T[],
+  { every, turn }: { readonly every: number; readonly turn: number },
+): readonly T[] {
+  const sample = cases.filter((_, at) => (at + turn) % every === 0);
+  return sweepSize({ ci: sample, full: cases.filter(one => !sample.includes(one)), exhaustive: cases });
+}
