@@ -2,6 +2,8 @@
 // The floor is one ssh session per member that runs the same scripts. All programs run in the network of the head node.
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { execa } from 'execa';
+import { condaPrefix } from '../scripts/conda.ts';
 import { nodesUpTo } from '../src/stage/stage.ts';
 import { accessLab, inventoryLine } from '../test/support/lab-access.ts';
 import {
@@ -33,8 +35,27 @@ const FILES = {
   'reading.yml': playbook({ ofTask: 'changed_when: false' }),
 };
 
-export async function compareOnMembers(scratch: string, alone: boolean, rounds: number): Promise<void> {
+/** Gives the members the curl of RHEL 8, which cannot make requests in parallel. */
+async function useOldCurl(practice: Practice): Promise<void> {
+  const unpack = ['sh', '-c', 'mkdir /opt/curl && tar -xC /opt/curl && ln -sf /opt/curl/bin/curl /usr/bin/curl'];
+  for (const member of MEMBERS) {
+    const [program = '', ...args] = practice.command('exec', member, '--', ...unpack);
+    await execa('tar', ['-cC', condaPrefix('curl'), '--exclude=*.a', 'bin/curl', 'lib'], { buffer: false }).pipe(
+      program,
+      args,
+    );
+  }
+}
+
+export async function compareOnMembers(
+  scratch: string,
+  alone: boolean,
+  rounds: number,
+  curl: 'usual' | 'old',
+): Promise<void> {
   await using practice = await Practice.up(LAB, '--platform', 'systemd', '--nodes', '5', '--members', '5');
+  if (curl === 'old') await useOldCurl(practice);
+  const [, curlVersion] = (await practice.on('node001', 'curl', '--version')).split(' ');
   for (const member of MEMBERS)
     await practice.on(member, 'sh', '-c', 'echo "#!/bin/sh" > "$0" && chmod +x "$0"', SCRIPT);
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(scratch, name), text);
@@ -60,15 +81,19 @@ export async function compareOnMembers(scratch: string, alone: boolean, rounds: 
       'ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3',
       ...['ansible-playbook', 'usual.yml', '-i', 'hosts'],
     );
-  const contenders = new Map<string, Command>([
-    ['quorate', quorate('usual.yml')],
-    ['quorate with `serial: 1`', quorate('serial.yml')],
-    ['quorate with `changed_when: false`', quorate('reading.yml')],
-  ]);
+  const contenders = new Map<string, Command>([['quorate', quorate('usual.yml')]]);
+  if (curl === 'usual') {
+    contenders.set('quorate with `serial: 1`', quorate('serial.yml'));
+    contenders.set('quorate with `changed_when: false`', quorate('reading.yml'));
+  }
   for (const program of baselines) contenders.set(program, quorate('usual.yml', program));
   if (!alone && (await isInstalled('ansible-playbook'))) contenders.set('ansible-playbook', ansible);
 
   const [floorMs, ...times] = await medianTimes([floor, ...contenders.values()], rounds);
   printHead('load', 'floor', ...contenders.keys());
-  printRow(`${TASKS} scripts × ${MEMBERS.length} members`, seconds(floorMs), ...times.map(ms => ratio(ms, floorMs)));
+  printRow(
+    `${TASKS} scripts × ${MEMBERS.length} members, curl ${curlVersion}`,
+    seconds(floorMs),
+    ...times.map(ms => ratio(ms, floorMs)),
+  );
 }
