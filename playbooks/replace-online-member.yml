@@ -60,6 +60,7 @@
       block:
         - name: Reinstall {{ node }}
           cmsh_device: { node: "{{ node }}", provision: FULL, other_than_boot: "{{ boot }}", timeout: "{{ provision_timeout }}" }
+          register: installation
         - import_tasks: steps/read-site.yml
         - name: Read the members
           etcd_status:
@@ -72,7 +73,7 @@
           when: way == 'rsync'
         # Either the copy is stale, or an earlier run used way=rsync and this one does not.
         - include_tasks: steps/remove-member.yml
-          vars: { steps: [hand-over, stop, remove-entry, set-data-aside] }
+          vars: { steps: [hand-over, stop, remove-entry, set-data-aside], is_wiped: "{{ installation is changed }}" }
           when: check_mode or way == 'learner' or put_back.stale | default('') != ''
 
     - name: Add {{ node }}

@@ -12,4 +12,4 @@
 - name: Stop the etcd that was started by hand on {{ node }}
   systemd_service: { name: etcd, state: stopped }
   delegate_to: "{{ node }}"
-  when: node in plan.running_nodes | default([]) and node not in site.nodes
+  when: node in plan.running_nodes | default([]) and node not in site.nodes and not is_wiped | default(false)

@@ -84,16 +84,20 @@ describe('taking the role from a node', () => {
   });
 });
 
+function restartVoters({ etcd, clock, nodes }: MemoryCluster): void {
+  etcd.delayStart = finish => clock.after(6000, finish);
+  const voters = nodes.slice(0, 2);
+  for (const voter of voters) voter.stop();
+  for (const voter of voters) voter.start();
+}
+
 /** Restarts the remaining voters at a given command after the first commit, as no delay of the stand-in could. */
 function restartAt(number: number, cluster: MemoryCluster): AtMoment {
   let left = number;
-  cluster.etcd.delayStart = finish => cluster.clock.after(6000, finish);
   return moment => {
     if (!('job' in moment) || cluster.bcm.state.commits === 0) return undefined;
     left -= 1;
-    const voters = left === 0 ? cluster.nodes.slice(0, 2) : [];
-    for (const voter of voters) voter.stop();
-    for (const voter of voters) voter.start();
+    if (left === 0) restartVoters(cluster);
     return undefined;
   };
 }
@@ -101,7 +105,30 @@ function restartAt(number: number, cluster: MemoryCluster): AtMoment {
 const upTo = (last: number, step: number): number[] => Array.from({ length: last / step }, (_, at) => 1 + at * step);
 
 describe('a restart of the remaining voters', () => {
-  test.each(sweepSize({ ci: [40], full: upTo(70, 1), exhaustive: upTo(70, 1) }))(
+  test('makes the copy of a reinstalled member stale, so that it joins as a new one', async () => {
+    const cluster = await siteWith('removal-restarts');
+    const inputs = { node: 'node003', way: 'rsync', boot: cluster.machine('node003').bootId };
+    const { error, commands } = await runOn(cluster, 'replace-online-member', inputs, { allow: ['voters-down'] });
+    expect(error, error?.message).toBeUndefined();
+    expect(commands.join()).toContain('member promote');
+    expect(cluster.healthyVoters).toHaveLength(3);
+  });
+
+  test('between the guard and the removal makes that task run once more', async () => {
+    const cluster = await siteWith();
+    let hasRestarted = false;
+    const at: AtMoment = moment => {
+      const isDue = 'event' in moment && moment.event.type === 'changing' && moment.event.where.module === 'etcdctl_member';
+      if (isDue && !hasRestarted) restartVoters(cluster);
+      hasRestarted ||= isDue;
+      return undefined;
+    };
+    const { error, events } = await remove(cluster, { at });
+    expect(error, error?.message).toBeUndefined();
+    expect(events.filter(event => event.type === 'retry')).toMatchObject([{ because: expect.stringContaining('BCM has restarted etcd meanwhile') }]);
+  });
+
+  test.each(sweepSize({ ci: [], full: upTo(70, 1), exhaustive: upTo(70, 1) }))(
     'at command %i after the commit does not stop a removal',
     async number => {
       const cluster = await siteWith();

@@ -2,7 +2,7 @@
 // task that meets the restart is repeated, and the run does not end before the restart would have come.
 import { clusterKey } from '../../../core/cluster.ts';
 import { executionKey, type RunEvent, type Where } from '../../../core/event.ts';
-import type { Failure } from '../../../core/failure.ts';
+import { EffectFailed, type Failure } from '../../../core/failure.ts';
 import type { ClusterAccess, ServiceRisk } from '../../../core/guard.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { type PossibleRestart, possibleRestarts } from '../../../core/survey/possible-restart.ts';
@@ -45,6 +45,7 @@ export class PossibleRestarts {
 
   /** If such a restart may have caused the failure of a task, waits until it is over and returns true. */
   async waitIfCauseOf(failure: Failure, where: Where): Promise<boolean> {
+    if (failure instanceof EffectFailed) return false;
     const safety = this.#safety;
     for (const restart of this.#dueAfter(safety.deps.clock.now() - DISTURBANCE_MS)) {
       if (safety.halted(false) || !(await this.#hasJustBegun(restart))) continue;
