@@ -114,18 +114,25 @@ describe('a restart of the remaining voters', () => {
     expect(cluster.healthyVoters).toHaveLength(3);
   });
 
-  test('between the guard and the removal makes that task run once more', async () => {
+  test("makes a task of a user's playbook that fails for it run once more", async () => {
+    const playbook = `
+- hosts: headnode
+  lowers_fault_tolerance: true
+  tasks:
+    - cmsh_overlay: { overlays: [{ name: kube-default-etcd, nodes_absent: [node003] }] }
+    - { name: Check, systemd_check: { unit: etcd, timeout: 0 }, delegate_to: node001 }
+`;
     const cluster = await siteWith();
-    let hasRestarted = false;
     const at: AtMoment = moment => {
-      const isDue = 'event' in moment && moment.event.type === 'changing' && moment.event.where.module === 'etcdctl_member';
-      if (isDue && !hasRestarted) restartVoters(cluster);
-      hasRestarted ||= isDue;
+      if ('event' in moment && moment.event.type === 'task-started' && moment.event.name === 'Check')
+        restartVoters(cluster);
       return undefined;
     };
-    const { error, events } = await remove(cluster, { at });
+    const { error, events } = await runOn(cluster, playbook, {}, { at });
     expect(error, error?.message).toBeUndefined();
-    expect(events.filter(event => event.type === 'retry')).toMatchObject([{ because: expect.stringContaining('BCM has restarted etcd meanwhile') }]);
+    expect(events.filter(event => event.type === 'retry')).toMatchObject([
+      { because: expect.stringContaining('BCM has restarted etcd meanwhile') },
+    ]);
   });
 
   test.each(sweepSize({ ci: [], full: upTo(70, 1), exhaustive: upTo(70, 1) }))(

@@ -138,6 +138,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         tree.end(event.where, endOf(event, verbose));
         break;
       case 'waiting':
+        tree.closePhase();
         screen.say(`  ${paint('dim', oneLine(event.message))}\n`);
         break;
       case 'warning':
