@@ -114,7 +114,7 @@ export const cases: readonly ModuleCase[] = [
         { what: 'node003: nextinstallmode', before: 'none', after: 'FULL' },
         { ...FULL, before: 'UP' },
       ],
-      risks: [{ kind: 'service', effect: 'wipe', hosts: ['node003'], together: false, access }],
+      risks: [{ kind: 'service', effect: 'wipe', hosts: ['node003'], together: false, access, reinstalls: true }],
       runs: [`headnode: ${SET}`, `headnode: ${REBOOT}`, `headnode: ${CONFIRM}`],
       progress: [/node003 is DOWN; waiting to confirm its FULL install/, /node003 is INSTALLING/],
       // The file that tells the boot does not change here.
