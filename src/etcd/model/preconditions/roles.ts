@@ -23,7 +23,7 @@ export function* needsRemovableRole(node: string, situation: StartingState): Ref
 
 const describeOrigin = ({ from, name }: RoleOrigin): string => (from === 'node' ? 'its device' : `the ${from} ${name}`);
 
-/** A category that gives nodes the etcd role, although no member that has ever started depends on it. */
+/** A category that gives nodes the etcd role, although no member has joined on them. */
 export interface StrayCategory {
   readonly nodes: readonly string[];
   readonly text: string;
@@ -31,16 +31,24 @@ export interface StrayCategory {
 }
 
 export function strayCategoryOf(node: string, situation: StartingState): StrayCategory | undefined {
-  const { other_roles, bound_nodes } = situation.site;
+  const { other_roles, bound_nodes, overlay } = situation.site;
   const categoryOf = (one: string) => other_roles?.[one]?.find(({ from }) => from === 'category')?.name;
   const category = categoryOf(node);
   if (category === undefined || !bound_nodes.includes(node)) return undefined;
-  const nodes = bound_nodes.filter(one => categoryOf(one) === category).toSorted();
-  const members = nodes.flatMap(one => memberOn(one, situation) ?? []);
-  if (members.some(isStarted) || !situation.members.some(isStarted)) return undefined;
+  const inCategory = bound_nodes.filter(one => categoryOf(one) === category).toSorted();
+  const started = situation.members.filter(isStarted);
+  const joined = inCategory.filter(one => started.some(member => member === memberOn(one, situation)));
+  const nodes = inCategory.filter(one => !joined.includes(one));
+  if (started.length === 0) return undefined;
+  const text = `the category ${category} has the etcd role, so BCM starts etcd on ${listOf(nodes)}, where no member has joined`;
+  const unassign = `category; use ${category}; roles; unassign etcd::host; commit`;
+  if (joined.length === 0) return { nodes, text, command: shellCommand(['cmsh', '-c', unassign]) };
+  // A site may keep exactly its members in a category.
+  if (overlay === '' || nodes.every(one => memberOn(one, situation))) return undefined;
+  const keep = `configurationoverlay; use ${overlay}; append nodes ${joined.join(',')}; commit`;
   return {
     nodes,
-    text: `the category ${category} has the etcd role, so BCM starts etcd on ${listOf(nodes)}, where no member has joined`,
-    command: shellCommand(['cmsh', '-c', `category; use ${category}; roles; unassign etcd::host; commit`]),
+    text: `${text}. ${listOf(joined)} must get the role from ${overlay} instead, so first make sure that it has the same settings there`,
+    command: shellCommand(['cmsh', '-c', `${keep}; ${unassign}`]),
   };
 }
