@@ -41,8 +41,15 @@
         - name: Find the nodes that do not answer
           etcd_preconditions: { of: restore-cluster, nodes: ["{{ node }}"], site: "{{ site }}" }
           register: others
+        - name: Say that the cluster has a quorum
+          when: held.revision != 1 and others.has_quorum
+          debug:
+            msg: >-
+              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. The cluster has a quorum. To see whether it
+              needs a restore
+            next: status
         - name: Show how to restore the cluster from it
-          when: held.revision != 1
+          when: held.revision != 1 and not others.has_quorum
           vars:
             left: "{{ [node] + site.nodes | difference(others.silent + [node]) }}"
             first: "Make sure that these nodes are off, and stay off: {{ others.silent | join(', ') }}. Then, to"

@@ -29,5 +29,8 @@
         that: compared.newer_node == ''
         fail_msg: >-
           nothing was restored, and the old cluster runs again, because it accepted writes before it was stopped: {{ compared.conflict }}.
-          To discard them: --allow newer-data
-        again_with: --allow newer-data
+          A restore would discard them, which takes --allow newer-data; restore-keys brings single keys back without that.
+          To see whether the cluster needs anything
+        # Neither a resume nor the same command would get further.
+        again_with: ""
+        next: status

@@ -148,7 +148,7 @@ describeOnLab('etcd under BCM', () => {
       const newer = await run(...asking, '--allow', 'quorum-lost');
       expect(newer.exitCode).toBe(4);
       expect(said(newer)).toMatch(
-        /holds newer data than the snapshot: revision \d+, written .*quorate run snapshot-without-quorum -e node=node00/,
+        /holds newer data than the snapshot: revision \d+, written .*Its cluster has a quorum.*quorate status/,
       );
 
       const insisting = [...asking, '--allow', 'newer-data'];

@@ -187,6 +187,8 @@ describe.each(['bcm', 'systemd'] as const)('a restore on %s', platform => {
     expect(await save()).toContain('holds no keys');
     cluster.write();
     await cluster.pass(60);
+    expect(await save()).toContain('The cluster has a quorum');
+    await cluster.platform.stop(cluster, cluster.machine('node001'));
     expect(await save()).toContain('To restore the cluster from it');
   });
 

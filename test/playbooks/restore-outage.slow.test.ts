@@ -66,12 +66,12 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     );
   });
 
-  test('a write that arrives meanwhile brings the old cluster back, and the printed command discards it', async () => {
+  test('a write that arrives meanwhile brings the old cluster back, and no next command discards it', async () => {
     const { cluster, inputs, nodes } = await prepared();
     const oldIds = clusterIdsOf(cluster);
     const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: writeAfterBuild(cluster) });
     expect(endOf(run)).toMatch(/^nothing was restored, and the old cluster runs again.*newer data than the snapshot/);
-    expect(run.events.findLast(event => event.type === 'run-ended')?.next).toContain('quorate run --allow newer-data');
+    expect(run.events.findLast(event => event.type === 'run-ended')?.next).toEqual(['quorate status']);
     expect(clusterIdsOf(cluster)).toEqual(oldIds);
     expect(servingClusters(cluster)).toMatchObject([{ nodes, missing: [] }]);
     expect(builtData(cluster)).toEqual([]);

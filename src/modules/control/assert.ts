@@ -40,7 +40,7 @@ export const assert = control({
       again_with: Type.Optional(
         Type.String({
           description:
-            'Options that get past this check, such as `-e force=true`. The run then suggests its own command with these instead of a resume, and with the command alone if they are empty.',
+            'Options that get past this check, such as `-e force=true`. The run then suggests its own command with these instead of a resume, and with the command alone if they are empty. If they are empty and `next` is given, it suggests only that.',
         }),
       ),
       next: Type.Optional(nextParam),

@@ -86,6 +86,7 @@ function nextCommands({ kind, failure }: TaskFault, { deps, progress }: Pass): r
   if (kind === 'interrupted') return hasStarted ? [run] : [];
   if (failure instanceof Refused && failure.next)
     return failure.next.map(next => (typeof next === 'string' ? next : formatCommand(next, caller)));
+  if (failure.next && failure.againWith === '') return failure.next.map(next => moduleCommand(next, caller));
   // A resume would fail in the same way, because it keeps the results that the check rests on.
   if (failure.againWith !== undefined) return [status, `${again} ${failure.againWith}`.trimEnd()];
   if (failure.next && !hasStarted) return failure.next.map(next => moduleCommand(next, caller));
