@@ -61,6 +61,20 @@
           until: check_mode or waited.healthy or 'new-cluster' not in allowed_risks
           retries: 10
           delay: 1
+        - name: Find out whether {{ item }} answers
+          ping:
+          delegate_to: "{{ item }}"
+          loop: "{{ [] if check_mode else waited.results[0].stopped }}"
+          loop_control: { parallel: true }
+          ignore_unreachable: true
+          register: answers
+        - name: Check that the nodes that are missing for a quorum answer
+          vars: { silent: "{{ answers.results | select('unreachable') | map(attribute='item') | list }}" }
+          assert:
+            that: silent == []
+            fail_msg: etcd runs on {{ node | join(', ') }}, but waits for a quorum, and there is no answer from {{ silent | join(', ') }}. To see what to do
+            next: status
+          when: answers is not skipped
         - name: Check that there is a quorum
           assert:
             that: waited.results[0].healthy

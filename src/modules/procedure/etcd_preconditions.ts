@@ -12,7 +12,6 @@ import {
   type Procedure,
   procedureNames,
   readsMembers,
-  refusalOf,
   takesAnyData,
 } from '../../etcd/model/preconditions/procedures.ts';
 import { NO_INPUTS, type StartingState } from '../../etcd/model/preconditions/situation.ts';
@@ -21,6 +20,7 @@ import { clusterDescription } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
+import { findRefusal } from './find-refusal.ts';
 import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
 import { requireNoOlderData } from './older-data.ts';
 import { withNodesRead } from './read-nodes.ts';
@@ -163,7 +163,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       startableNodes: given.startable ? [given.node] : [],
       ...storedData(given),
     };
-    const refusal = refusalOf(given.of, given, situation);
+    const refusal = await findRefusal(probe, given, situation, site);
     if (refusal) throw failureOf(probe, refusal, site);
     return {
       ...status,

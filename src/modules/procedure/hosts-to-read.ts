@@ -66,7 +66,7 @@ export async function findHostsToRead(
   return (await byProcedure[of]?.(given, probe, site)) ?? {};
 }
 
-async function readBootIds(probe: Probe, nodes: readonly string[]): Promise<BootIds> {
+export async function readBootIds(probe: Probe, nodes: readonly string[]): Promise<BootIds> {
   const read = async (node: string): Promise<string> => {
     try {
       const host = node === probe.name ? probe : probe.peer(node);

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { commandFor } from '../../core/commands/next-command.ts';
+import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -206,10 +206,11 @@ function transfersOf({ marker }: Params, paths: Pick<State, 'src' | 'dest' | 'wa
 }
 
 function staleCopy(probe: Probe, src: string, why: string): Failure {
-  const replace = { playbook: 'replace-failed-member', inputs: { node: probe.name } };
+  const replace = { playbook: 'replace-failed-member', inputs: { node: probe.name, despite_data: true } };
   return new Failure('task-failed', `the copy ${src} must not be restored on ${probe.name}: ${why}`, {
-    hint: `replace the member, so that it gets its data from the others: ${commandFor(probe, replace)}`,
-    next: [replace],
+    hint: `unless the member can start with the data that it has, replace it, so that it gets its data from the others: ${commandFor(probe, replace)}`,
+    // Whether it can, and whether the others have a quorum, takes a look at the whole cluster.
+    next: [STATUS],
     result: { stale: why },
   });
 }

@@ -6,7 +6,7 @@ import { siteOf } from '../../support/site-result.ts';
 const hosts = {
   headnode: {},
   node001: { answers: answersOn('node001', { members: [NODE1, NODE2, NODE3], leader: 'node002' }) },
-  ...{ node002: {}, node003: {}, node004: {} },
+  ...{ node002: {}, node003: {}, node004: { files: { '/proc/sys/kernel/random/boot_id': 'a-boot\n' } } },
 };
 const groups = { etcd: ['node001'] };
 const site = {

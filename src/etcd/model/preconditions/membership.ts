@@ -190,10 +190,7 @@ export function* replaceFailedMember(
 
 export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situation: StartingState): Refusals {
   if (from === to)
-    yield refusal(
-      `\`from\` and \`to\` are both ${from}`,
-      run('To reinstall that node', 'replace-online-member', { node: from }),
-    );
+    yield refusal(`\`from\` and \`to\` are both ${from}; name the node that is to take its place as \`to\``);
   yield* needsFreeNodes([to], situation);
   yield* needsRemovableRole(from, situation);
   yield* needsQuorum(situation);
