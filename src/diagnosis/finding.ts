@@ -67,6 +67,7 @@ export const KINDS = {
   'new-cluster-forced': error('remove --force-new-cluster on NODES', { effect: 'stops' }),
   'reload-pending': error('have systemd on NODES read the unit', { effect: 'stops' }),
   'restart-pending': error('restart etcd on NODES', { effect: 'stops', costsQuorum }),
+  'member-impersonated': error('give the member on NODES its own name and URLs back'),
   'authentication-on': error('give the API server access to etcd'),
   'api-server-starting': error('wait for the API server'),
   'api-server-hangs': error('restart the API server', { isSymptom }),

@@ -81,6 +81,14 @@ export const isLoopback = (url: string): boolean => /\/\/(localhost|127\.0\.0\.1
 const knows = ({ members, removedIds }: Log, server: Server): boolean =>
   members.some(({ id }) => id === idOf(server)) || removedIds.includes(idOf(server));
 
+/** Returns the members with the names and client URLs that these processes publish when they start. */
+function publishedBy(servers: readonly Server[], members: Log['members']): Log['members'] {
+  return members.map(member => {
+    const { name, clientUrls } = servers.findLast(server => idOf(server) === member.id)?.settings ?? member;
+    return { ...member, name, clientUrls };
+  });
+}
+
 export class Etcd {
   /** The running etcd processes, by host name. */
   readonly servers = new Map<string, Server>();
@@ -268,6 +276,14 @@ export class Etcd {
     const match = leader?.matches.get(memberId) ?? 0;
     const isRemoved = removedIds.includes(memberId);
     if (!isRemoved && match <= index) return true;
+    // A copy of a running member's data gets its name and URLs through to the leader before it exits.
+    if (leader && !isRemoved && this.peersOf(server).some(peer => peer !== server && idOf(peer) === memberId)) {
+      const { log, database } = leader.server.data;
+      leader.server.data = {
+        database,
+        log: { ...log, index: log.index + 1, members: publishedBy([server], log.members) },
+      };
+    }
     this.servers.delete(server.host.name);
     server.host.exited(
       isRemoved
@@ -292,10 +308,8 @@ export class Etcd {
   #replicate(leader: Leader, { log, database }: Data): void {
     const group = this.peersOf(leader.server).filter(server => knows(log, server));
     const before = leader.server.data.database;
-    const members = log.members.map(member => {
-      const { name, clientUrls } = group.find(server => idOf(server) === member.id)?.settings ?? member;
-      return { ...member, name, clientUrls };
-    });
+    const starting = group.filter(server => !server.isReady || server.data.log.history !== log.history);
+    const members = publishedBy(starting, log.members);
     // Each starting member publishes its name and URLs in a log entry of its own.
     const index = log.index + group.filter(server => !server.isReady).length;
     const inUse = bytesInUse(database);

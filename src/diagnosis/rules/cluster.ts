@@ -9,6 +9,7 @@ import { wrongClocks } from '../checks/clocks.ts';
 import * as compare from '../checks/compare.ts';
 import { differingData } from '../checks/data.ts';
 import { resetCluster } from '../checks/identity.ts';
+import { impersonatedMember } from '../checks/member/impersonated.ts';
 import { leftOverNodes, tooFewVoters } from '../checks/membership.ts';
 import { olderDataOutside } from '../checks/older-data.ts';
 import { isHalfRestored, separateClusters, undecidedCluster } from '../checks/other-clusters.ts';
@@ -71,6 +72,21 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
       anywhere: true,
     },
     find: allAddressesChanged,
+  },
+  {
+    id: 'membership/impersonated',
+    check: 'membership',
+    kinds: ['member-impersonated'],
+    when: "A copy of a member's data was started on another host, and has published that host's name and client URLs for the member.",
+    needs: [],
+    // The findings about the next start stay, because the remedy is a restart.
+    explains: {
+      rules: ['member/silent', 'links', 'clients'],
+      kinds: ['peer-url-wrong', 'errors-logged'],
+      anywhere: true,
+    },
+    applies: withQuorum,
+    find: impersonatedMember,
   },
   {
     id: 'data/hashes',

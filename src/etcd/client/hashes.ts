@@ -1,4 +1,5 @@
 import { Failure } from '../../core/failure.ts';
+import { hostsAt } from '../../core/survey/placement.ts';
 import { type ValueOrReason, valueIfRead } from '../model/answer.ts';
 import type { Cluster, Member, MemberHash, MemberStatus, ObservedMember } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
@@ -110,10 +111,23 @@ async function findLackingWrites(client: Client, voters: readonly Voter[]): Prom
 }
 
 /**
+ * Finds a voter whose client URL leads to another host, and not to that voter. This happens once a copy of its data has run
+ * there. A request for the hash would then wait for as long as a large database may need.
+ */
+async function findMisdirected(client: Client, voters: readonly Voter[]): Promise<Voter | undefined> {
+  const suspects = voters.filter(
+    ({ peerUrls, clientUrls }) => hostsAt(client.probe, [...peerUrls, ...clientUrls]).length > 1,
+  );
+  return (await withCurrentStatus(client, suspects)).find(({ id, status }) => status?.memberId !== id);
+}
+
+/**
  * Hashes the data at the newest revision that all voters have. A voter that has skipped committed writes must not lower
  * that revision, or its loss would be hidden. It is hashed at its own revision instead, so that its hash differs.
  */
 async function compare(client: Client, voters: readonly Voter[]): Promise<Looked> {
+  const misdirected = await findMisdirected(client, voters);
+  if (misdirected) return { why: `the member at ${misdirected.peerUrls[0]} does not answer at its client URL` };
   const lacking = await findLackingWrites(client, voters);
   if ('why' in lacking) return lacking;
   const revision = Math.min(...voters.filter(voter => !lacking.value.includes(voter)).map(revisionOf));

@@ -111,11 +111,15 @@ async function copyOut({ stage }: OnStage, node: string, mistakes: readonly stri
 }
 
 const OTHER_COPY = 'take the copy of node001';
+/** The node keeps its own certificate, so the other members accept its connections. */
+const OTHER_DATA = 'take the data of node001';
 
 async function copyBack({ stage }: OnStage, node: string, mistakes: readonly string[]): Promise<void> {
-  const owner = mistakes.includes(OTHER_COPY) ? 'node001' : node;
-  if (owner !== node) await copyOut({ stage }, owner, []);
-  for (const paths of copiesOf(stage, owner)) await rsync(stage, node, paths.toReversed(), mistakes);
+  const certificateOwner = mistakes.includes(OTHER_COPY) ? 'node001' : node;
+  const dataOwner = mistakes.includes(OTHER_DATA) ? 'node001' : certificateOwner;
+  if (dataOwner !== node) await copyOut({ stage }, dataOwner, []);
+  for (const paths of [copiesOf(stage, dataOwner)[0], copiesOf(stage, certificateOwner)[1]])
+    await rsync(stage, node, paths.toReversed(), mistakes);
 }
 
 const command = <On>(title: string, node: string, type: Command<On>['type'], ...possible: string[]): Command<On> => ({
@@ -150,7 +154,13 @@ const backupAndRestore = (node: string): readonly Command<OnStage>[] => [
   command('5.1', node, leaveOverlay),
   command('7.1', node, copyOut, 'forget the slash'),
   command('the reinstallation', node, reinstall),
-  command('the copy of 7.2', node, copyBack, 'forget the slash', ...(node === 'node001' ? [] : [OTHER_COPY])),
+  command(
+    'the copy of 7.2',
+    node,
+    copyBack,
+    'forget the slash',
+    ...(node === 'node001' ? [] : [OTHER_COPY, OTHER_DATA]),
+  ),
   command('the commit of 7.2', node, ({ stage }, back) => inOverlays(stage, `use ${MEMBERS}; append nodes ${back}`)),
 ];
 

@@ -24,6 +24,7 @@ const TITLES = {
   'wrong-node': inSection6('name node001 in 6.3 for node002'),
   'stopped-halfway': 'bcm, extend 1: stop after 6.2 for node002',
   'swapped-commands': 'bcm, extend 1: swap 6.2 for node002 with the next, and stop after 6.2 for node002',
+  'rsync-of-another-node': 'bcm, back up one of 3: take the data of node001 in the copy of 7.2 for node003',
   'rsync-without-slash': 'bcm, back up one of 1: forget the slash in 7.1 for node001',
 };
 

@@ -79,14 +79,17 @@ export async function placeMembers(
   const silent = hosts.filter(host => !('value' in (answers.get(host) ?? {})));
   for (const [host, answer] of answers) if ('value' in answer) noteAddresses(via, host, answer.value);
   for (const member of unplaced()) {
-    const host = hostWithData(member, answers) ?? silentNamesake(via, member, members, silent);
+    const host = hostWithData(via, member, answers) ?? silentNamesake(via, member, members, silent);
     if (host !== undefined) via.clusterCache.memberHosts.set(member.id, host);
   }
   return silent;
 }
 
+/** If the URLs lead to several hosts, data on any but that of the peer URL may be a mere copy, so the hosts are compared. */
 function isPlaced(via: Probe, { id, peerUrls, clientUrls }: Member): boolean {
-  return hostsAt(via, [...peerUrls, ...clientUrls]).length === 1 || via.clusterCache.memberHosts.has(id);
+  const hosts = hostsAt(via, [...peerUrls, ...clientUrls]);
+  const withData = via.clusterCache.memberHosts.get(id);
+  return hosts.length > 1 ? withData === hosts[0] : hosts.length === 1 || withData !== undefined;
 }
 
 /** Resolves a host's name and records its addresses, which works even if the host is off. */
@@ -104,8 +107,12 @@ async function resolveName(via: Probe, host: string): Promise<void> {
 
 type Installations = ReadonlyMap<string, SurveyedHost['installation']>;
 
-function hostWithData({ id }: Member, installations: Installations): string | undefined {
-  return [...installations].find(([, answer]) => valueIfRead(answer)?.data?.memberId === id)?.[0];
+function hostWithData(via: Probe, { id, peerUrls }: Member, installations: Installations): string | undefined {
+  const hosts = [...hostsAt(via, peerUrls), ...installations.keys()];
+  return hosts.find(host => {
+    const answer = installations.get(host);
+    return answer !== undefined && valueIfRead(answer)?.data?.memberId === id;
+  });
 }
 
 /**
