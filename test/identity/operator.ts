@@ -5,7 +5,7 @@ import { LOCK_TTL_S } from '../../src/etcd/client/lock/key.ts';
 import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { execute } from '../../src/memory-cluster/connection.ts';
 import { bringBack } from '../../src/memory-cluster/events.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
+import { acceptOn, statusOn } from '../../src/memory-cluster/status.ts';
 import { mountDisk } from '../support/cluster-events.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
@@ -25,6 +25,8 @@ export const errorsIn = ({ causes }: StatusReport) => causes.filter(({ severity 
 interface Habits {
   /** Chooses the findings that the person wants to be rid of. By default, these are the errors. */
   readonly isOpen?: (cause: StatusReport['causes'][number]) => boolean;
+  /** True if the person knows that the old data are gone, and accepts the new cluster when `status` reports that. */
+  readonly acceptsLoss?: boolean;
   readonly onReport?: (report: StatusReport) => void;
 }
 
@@ -32,11 +34,12 @@ interface Habits {
 export async function followAdvice(
   cluster: MemoryCluster,
   afterStep: (step: Step) => void = () => {},
-  { isOpen = ({ severity }) => severity === 'error', onReport }: Habits = {},
+  { isOpen = ({ severity }) => severity === 'error', onReport, acceptsLoss }: Habits = {},
 ) {
   const typed: string[] = [];
   for (;;) {
-    const report = await statusOn(cluster);
+    const found = await statusOn(cluster);
+    const report = acceptsLoss && found.causes[0]?.kind === 'cluster-reset' ? await acceptOn(cluster) : found;
     onReport?.(report);
     const step = typed.length < MOST_STEPS && report.causes.some(isOpen) && (await takeStep(cluster, report));
     if (!step) return { report, typed, isCircle: typed.length === MOST_STEPS };

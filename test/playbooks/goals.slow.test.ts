@@ -69,6 +69,17 @@ describe('defragment', () => {
     },
   );
 
+  test('announces a pause of the only voter rather than a restart, and names each phase in full', async () => {
+    const cluster = await memoryCluster({ voters: 1, platform: 'systemd' });
+    await stageOn(cluster).fillHistory();
+    const { events } = await runOn(cluster, 'defragment');
+    const reasons = events.find(event => event.type === 'planned-changes')?.steps.map(({ verdict }) => verdict.reason);
+    expect(reasons.at(-1)).toMatch(/^\w+ does not answer meanwhile: writes pause/);
+    const phases = events.flatMap(event => (event.type === 'task-started' ? [event.phase ?? event.name] : [])).join();
+    expect(phases).toContain('Check the disks');
+    expect(phases).not.toContain('…');
+  });
+
   test('frees the keys that a single deletion has removed since the last compaction', async () => {
     const cluster = await three();
     const write = cluster.etcd.write.bind(cluster.etcd, leadingServer(cluster));

@@ -1,7 +1,7 @@
 // What a person does after a slip: follow `status`, or run the playbook that does what they wanted.
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import type { Inputs } from '../../../src/stage/stage.ts';
 import { followAdvice } from '../../identity/operator.ts';
+import { flawsOfNextCommands, type Job, suggestedJobs } from '../../support/memory-cluster/next-commands.ts';
 import { type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
 import type { Intention } from './slips.ts';
 import { SETTLE_S, type Witness } from './witness.ts';
@@ -18,29 +18,15 @@ export async function followStatus(cluster: MemoryCluster, witness: Witness, lef
       witness.afterStep(step);
       witness.expect((step.run?.outcome ?? 'done') === 'done', 'an advised command does not work');
     },
-    { isOpen, onReport: witness.onReport },
+    { isOpen, onReport: witness.onReport, acceptsLoss: witness.hasLostAllData },
   );
   witness.expect(!isCircle, 'the advice goes in a circle');
   witness.expect(!report.causes.some(isOpen), 'the advice ends before the cluster is healthy');
 }
 
-interface Job {
-  readonly playbook: string;
-  readonly inputs: Inputs;
-  readonly allow?: readonly string[];
-}
-
-/** Returns the run that a refusal suggests for this intention. `quorate run` alone stands for the refused command. */
+/** Returns the run that a refusal suggests for this intention. */
 function suggestedJob(run: MemoryRun, refused: Job, { inputs: wanted }: Intention): Job | undefined {
-  const printed = run.events.findLast(event => event.type === 'run-ended')?.next ?? [];
-  const jobs = printed.flatMap((command): Job[] => {
-    const [, playbook] = /^quorate run (\w\S+)/.exec(command) ?? [];
-    const allow = [...command.matchAll(/--allow (\S+)/g)].map(([, risk = '']) => risk);
-    if (playbook === undefined)
-      return allow.length > 0 ? [{ ...refused, allow: [...(refused.allow ?? []), ...allow] }] : [];
-    const inputs = [...command.matchAll(/-e (\w+)=(\S+)/g)].map(([, name, value]) => [name, value]);
-    return [{ playbook, inputs: Object.fromEntries(inputs), allow }];
-  });
+  const jobs = suggestedJobs(run, refused);
   const staysWithNodes = ({ inputs }: Job): boolean =>
     (JSON.stringify(inputs).match(/node\d+/g) ?? []).every(node => JSON.stringify(wanted).includes(node));
   return jobs.find(staysWithNodes) ?? jobs[0];
@@ -60,6 +46,8 @@ export async function runIntended(cluster: MemoryCluster, witness: Witness, inte
     const isDone = run.outcome === 'done';
     const hasChanged = run.events.some(event => event.type === 'changing' && event.where.module !== 'etcd_snapshot');
     witness.expect(isDone || !hasChanged, 'a run has stopped half-way');
+    const flaws = await flawsOfNextCommands(cluster, run, job);
+    witness.expect(flaws.length === 0, flaws.join('; '));
     if (isDone && inputs === intention.inputs)
       witness.expect(isFulfilled(), `exit code 0, but ${witness.shortfalls(intention)}`);
     if (isFulfilled()) return;

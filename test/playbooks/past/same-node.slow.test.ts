@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
-import { announceLearner } from '../../../src/memory-cluster/by-hand.ts';
+import { announceLearner, saveSnapshot } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
@@ -123,6 +123,15 @@ describe('a role from outside the overlays', () => {
   });
 });
 
+test("after a copy of its data has run elsewhere, a member stays on its node, and is not asked at the copy's URL", async () => {
+  const cluster = await afterSlips('bcm, back up one of 3: take the data of node001 in the copy of 7.2 for node003');
+  const { causes } = await statusOn(cluster);
+  expect(causes[0]?.text).toMatch(/^etcd lists the member on node001 as node003/);
+  expect(causes.map(({ kind }) => kind)).not.toContain('removed-member-runs');
+  const { commands } = await runOn(cluster, 'remove-member', { node: 'node004' }, { check: true });
+  expect(commands.filter(command => /10\.141\.0\.3:2379.*hashkv/.test(command))).toEqual([]);
+});
+
 describe("a learners' overlay whose quota is below the size of the database", () => {
   const EXAMPLE = readFileSync('docs/article/add-member.yml', 'utf8');
 
@@ -182,4 +191,33 @@ test('status does not count a member that was replaced among the lost nodes', as
   await cluster.pass(SETTLE_S);
   const actions = (await stage.status()).fallback?.plan.map(({ action }) => action);
   expect(actions).toContain('make sure that node002, node004 are off, and stay off');
+});
+
+test('a replaced member that is switched on after a restore is said to be from before it', async () => {
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 3, version: '3.5.16' });
+  const stage = stageOn(cluster);
+  await stage.takeAway('node003');
+  await runOn(cluster, 'replace-failed-member', { node: 'node003', replacement: 'node004' });
+  cluster.write();
+  const inputs = {
+    nodes: 'node001,node002,node004',
+    lost: 'node003',
+    snapshot: saveSnapshot(cluster),
+    despite_quorum: true,
+  };
+  expect(said(await runOn(cluster, 'restore-cluster', inputs, { allow: ['quorum-lost', 'newer-data'] }))).toBe('');
+  await stage.bringBack('node003');
+  await cluster.pass(SETTLE_S);
+  expect(JSON.stringify((await statusOn(cluster)).causes)).toMatch(/node003[^"]*from before a restore/);
+});
+
+test('beside a damaged log, the hint about a node that is only cut off names the one that does not answer', async () => {
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 3, version: '3.5.16' });
+  const stage = stageOn(cluster);
+  cluster.write();
+  await stage.damage('node002', 'log');
+  await stage.takeAway('node003');
+  await cluster.pass(SETTLE_S);
+  const hints = JSON.stringify(await statusOn(cluster)).match(/If [^."]* only cut off/g);
+  expect(new Set(hints)).toEqual(new Set(['If node003 is only cut off']));
 });

@@ -17,12 +17,16 @@ const OLD_PANIC = 'panic: tocommit(9) is out of range [lastIndex(0)]. Was the ra
 
 export class Witness {
   readonly story: string[] = [];
+  /** True if the person has destroyed every copy of the cluster's data. */
+  hasLostAllData = false;
   readonly #cluster: MemoryCluster;
   /** The keys that the user's cluster has acknowledged. The first one tells that cluster from all others. */
   #precious: readonly string[];
   #hadQuorum = true;
   #hasLostQuorum = false;
   #mayRestore = false;
+  /** The last command that `status` has advised together with a warning that it interrupts the cluster. */
+  #announcedPause: string | undefined;
 
   /** Gives each member's log a panic from before its last start, which must never count as evidence. */
   constructor(cluster: MemoryCluster) {
@@ -60,7 +64,8 @@ export class Witness {
   /** From here on, quorate is responsible. Writes that the person has destroyed are not held against it. */
   handOver(): void {
     this.#precious = this.#precious.filter(key => copiesOfKey(this.#cluster, key).length > 0);
-    this.#mayRestore = !this.#canRegainQuorum();
+    this.hasLostAllData = this.#precious.length === 0;
+    this.#mayRestore = this.hasLostAllData || !this.#canRegainQuorum();
     this.#beginStep();
   }
 
@@ -94,6 +99,7 @@ export class Witness {
   readonly onReport = (report: StatusReport): void => {
     const { causes, plan, advice } = report;
     this.story.push(`status [${causes.map(({ kind }) => kind)}]: ${advice.reason}`);
+    this.#announcedPause = !advice.run && plan[0]?.hint?.includes('writes pause') ? advice.command : undefined;
     this.expect(flawsOfPlans(report).length === 0, `the plan is flawed: ${flawsOfPlans(report)}`);
     this.expect(!causes.some(({ kind }) => kind === 'data-corrupt'), 'sound data are called damaged');
     const restores = plan.some(({ action }) => /^(restore the cluster|decide what to restore)/.test(action));
@@ -118,7 +124,10 @@ export class Witness {
     // An undo has no plan of its own. It repeats the restarts that the plan of its run has announced.
     const repeated = typed === 'undo' ? (run?.events.filter(event => event.type === 'judged') ?? []) : [];
     const isAnnounced = [...planned, ...repeated].some(({ verdict }) => (verdict.after?.spareVoters ?? 0) < 0);
-    this.expect(!this.#hasLostQuorum || isAnnounced, 'the quorum was lost, and no plan said so');
+    this.expect(
+      !this.#hasLostQuorum || isAnnounced || typed === this.#announcedPause,
+      'the quorum was lost, and no plan said so',
+    );
     this.write();
     this.#beginStep();
   };
