@@ -57,7 +57,16 @@ const clientsEndIn =
     return { ...situation, clientCertificates: [{ ...ofServer, certificate: { ...ofServer.certificate, ...times } }] };
   };
 
+const listingOnlyTheFirst =
+  (podPid: number | undefined): Edit =>
+  ({ apiServers, ...situation }) => {
+    const options = new Map([['etcd-servers', 'https://10.141.0.1:2379']]);
+    return { ...situation, apiServers: apiServers.map(server => ({ ...server, podPid, options })) };
+  };
+
 export const causeCases: readonly CauseCase[] = [
+  { cause: 'api-server-outdated', edit: listingOnlyTheFirst(4711), command: 'quorate run update-api-servers' },
+  { cause: 'api-server-outdated', edit: listingOnlyTheFirst(undefined), command: null },
   {
     cause: 'run-active',
     edit: facts({ lock: { run: 'r1', who: 'root on headnode', sinceMs: NOW_MS, process: 'p' } }),
