@@ -45,7 +45,14 @@ export async function compareApiServers(safety: SafetyState): Promise<void> {
   const { apiServers } = deps.guard;
   if (!apiServers) return;
   const members = history.at(ownCluster(safety).access)?.members ?? [];
-  const due = (history.readyApiServers ?? []).filter(host => {
+  const recorded = history.readyApiServers ?? [];
+  const formerHead = recorded.find(host => hasFailedOver(host, safety));
+  if (formerHead !== undefined) {
+    const message = `${formerHead} is no longer the active head node, so its API server was not checked again`;
+    safety.emit({ type: 'warning', message });
+  }
+  const due = recorded.filter(host => {
+    if (host === formerHead) return false;
     const hasLostMember = members.filter(row => row.host === host).every(isOutOfService);
     return !apiServers.isStoppedOnPurpose(probeForRun(host, safety), history.changes, hasLostMember);
   });
@@ -76,6 +83,11 @@ export async function compareApiServers(safety: SafetyState): Promise<void> {
       ? apiServers.howToRebuild(probe.cluster, gone.host)
       : 'to see the cause and the next command: quorate status',
   });
+}
+
+/** True for the head node on which the run began, if it was resumed on the other one. The run has not caused that loss. */
+function hasFailedOver(host: string, { history, deps }: SafetyState): boolean {
+  return deps.recordedRun?.otherHeads?.includes(host) === true && history.changes.some(({ on }) => on === host);
 }
 
 const describe = ({ host, state }: ApiServerReading): string =>
