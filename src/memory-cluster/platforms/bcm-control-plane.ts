@@ -83,10 +83,19 @@ const getConfiguration: Program = (_, { cluster, machine }) =>
     ? JSON.stringify({ data: { ClusterConfiguration: configurations.get(cluster) } })
     : failed(7, 'curl: (7) Failed to connect');
 
+/** Imitates `sed --in-place 's|PATTERN|REPLACEMENT|' FILE` for the list of members, whose pattern JavaScript reads alike. */
+const editEtcdServers: Program = ([, edit = '', path = ''], { machine: { disk } }) => {
+  const [, pattern = '', replacement = ''] = edit.split('|');
+  const { mode, owner } = disk.get(path);
+  disk.writeText(path, (disk.text(path) ?? '').replace(new RegExp(pattern), replacement), mode, owner);
+  return '';
+};
+
 /** Returns the imitation of a command that concerns the API servers, or undefined for any other. */
 export function findControlPlaneCommand([path, ...words]: readonly string[]): Program | undefined {
   if (path === KUBEADM_MANAGE) return kubeadmManage;
   if (path === 'sh' && nameOfScript(words[1] ?? '') === 'find-api-server') return findApiServer;
+  if (path === 'sed' && words.join(' ').startsWith('--in-place s|--etcd-servers=')) return editEtcdServers;
   if (path === 'curl' && words.at(-1)?.endsWith('/readyz')) return askApiServer;
   if (path === 'curl' && words.at(-1)?.endsWith('/kubeadm-config')) return getConfiguration;
   return undefined;
