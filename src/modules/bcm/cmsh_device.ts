@@ -215,7 +215,7 @@ function installerFailed(node: string): Failure {
     'task-failed',
     `BCM reports that the installation of ${node} has failed: its status is INSTALLER_FAILED`,
     {
-      hint: `its console and /var/log/node-installer on the head node show why. When that is fixed, boot it again: cmsh -c "device; power -n ${node} reset"; then continue the run`,
+      hint: `its console and /var/log/node-installer on the head node show why. When that is fixed, boot it again: cmsh -c "device; power -n ${node} reset". If its installer asks: cmsh -c "device; ${confirmation(node)}". Continue the run when ${node} is up`,
     },
   );
 }

@@ -37,7 +37,8 @@ const MATRIX: readonly Cell[] = allAnswers.flatMap(answer =>
 );
 
 const SAMPLE: readonly Cell[] = [
-  { answer: 'removal-restarts-at-once', bcm: '9', command: 'replace-failed-member' },
+  { answer: 'removal-restarts-at-once', bcm: '9', command: 'remove-member' },
+  { answer: 'installer-fails', bcm: '9', command: 'replace-online-member' },
   { answer: 'removal-restarts-late', bcm: '10', command: 'cancel-add' },
   { answer: 'move-restarts-none', bcm: '11', command: 'migrate-member' },
   { answer: 'nodes-without-roles', bcm: '11', command: 'status' },
@@ -78,8 +79,10 @@ async function expectJobDone({ answer, bcm, command }: Cell): Promise<void> {
   if (answer === 'installer-fails' && command === 'replace-online-member') {
     expect(run.said).toContain('INSTALLER_FAILED');
     expect(run.events.at(-1).durationMs).toBeLessThan(120_000);
-    await cluster.cmsh(/cmsh -c "([^"]*reset[^"]*)"/.exec(run.said)[1]);
-    await cluster.pass(5);
+    for (const [, advice] of run.said.matchAll(/cmsh -c "([^"]*)"/g)) {
+      await cluster.cmsh(advice);
+      await stage.settle();
+    }
     run = await stage.run(command, inputs, scenario.allow);
   }
   expect(run.said, run.said).toBe('');
