@@ -45,8 +45,8 @@
           when: held.revision != 1 and others.has_quorum
           debug:
             msg: >-
-              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. The cluster has a quorum. To see whether it
-              needs a restore
+              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. The cluster has a quorum, so a restore from
+              it takes restore-cluster with -e despite_quorum=true. To see whether it needs one
             next: status
         - name: Show how to restore the cluster from it
           when: held.revision != 1 and not others.has_quorum
