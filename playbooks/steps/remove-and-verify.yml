@@ -12,7 +12,7 @@
     - name: Remove the member {{ id }}
       etcdctl_member: { peer_url: "{{ plan.unplaced_url }}", state: absent }
     - name: Report that its host is unknown
-      debug: { msg: "the host of {{ plan.unplaced_url }} is not in the inventory: if etcd runs there, stop it yourself, and move its data aside" }
+      debug: { msg: "the member at {{ plan.unplaced_url }} had no node of its own in the inventory: if an etcd listens for peers at exactly that URL, stop it yourself, and move its data aside" }
 
 # The API servers' configuration is stored in etcd, which rejects writes during an alarm. They still work if they list a removed member.
 - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml

@@ -4,7 +4,7 @@ import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { hostOfMember } from '../../core/survey/placement.ts';
 import { noteLeaderless } from '../../etcd/client/ask-hosts.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
-import { nodeOf } from '../../etcd/client/find-member.ts';
+import { nodeOf, ownNodeOf } from '../../etcd/client/find-member.ts';
 import { type ClusterView, readCluster } from '../../etcd/client/read-cluster.ts';
 import { listMembers, readStatus } from '../../etcd/client/reads.ts';
 import { observeCluster } from '../../etcd/client/survey/observe.ts';
@@ -96,7 +96,7 @@ export async function readAgreedMembers(
 
 export const placed = (cluster: Cluster, probe: Probe): PlacedCluster => ({
   ...cluster,
-  members: cluster.members.map(member => ({ ...member, node: nodeOf(probe, member) })),
+  members: cluster.members.map(member => ({ ...member, node: ownNodeOf(probe, member, cluster.members) })),
 });
 
 /**

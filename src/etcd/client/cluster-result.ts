@@ -4,7 +4,7 @@ import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { isStarted, learnersOf, votersOf } from '../model/cluster.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
 import { knownFaults, versionsOf } from '../model/version.ts';
-import { nodeOf } from './find-member.ts';
+import { ownNodeOf } from './find-member.ts';
 import type { ClusterView } from './read-cluster.ts';
 import { readEtcdctlVersion } from './reads.ts';
 import type { listedMemberSchema, memberSchema } from './schemas.ts';
@@ -17,7 +17,8 @@ export async function toClusterResult({ cluster, client }: ClusterView): Promise
   const etcdctl = await readEtcdctlVersion(client);
   const voters = votersOf(cluster.members);
   const learners = learnersOf(cluster.members);
-  const nodesOf = (members: readonly Member[]): string[] => members.flatMap(m => nodeOf(client.probe, m) ?? []);
+  const nodesOf = (members: readonly Member[]): string[] =>
+    members.flatMap(m => ownNodeOf(client.probe, m, cluster.members) ?? []);
   const versions = [...versionsOf(cluster)];
   return {
     cluster_id: cluster.id,
@@ -37,7 +38,7 @@ export async function toClusterResult({ cluster, client }: ClusterView): Promise
     warnings: versions.flatMap(version => knownFaults(version, 'server')),
     etcdctl_version: etcdctl,
     etcdctl_warnings: [...knownFaults(etcdctl, 'etcdctl')],
-    members: cluster.members.map(m => shownMember(m, cluster, nodeOf(client.probe, m))),
+    members: cluster.members.map(m => shownMember(m, cluster, ownNodeOf(client.probe, m, cluster.members))),
   };
 }
 

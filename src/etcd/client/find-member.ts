@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
 import type { Member } from '../model/cluster.ts';
-import { hasPeerUrl } from '../model/cluster.ts';
+import { hasPeerUrl, isStarted } from '../model/cluster.ts';
 
 /** Matches a member's name, or its peer URL, which is needed if two members share a name. */
 export const MEMBER_PATTERN = '^([A-Za-z0-9._-]+|https?://[^\\s"\'`$;|&<>]+)$';
@@ -56,6 +56,16 @@ export function findMemberByName<M extends Member>(
 /** The host of the inventory on which a member runs. */
 export function nodeOf(locator: HostLocator, { id, peerUrls, clientUrls }: Member): string | undefined {
   return hostOfMember(locator, id, [...peerUrls, ...clientUrls]);
+}
+
+/**
+ * Like `nodeOf`, but an entry that never started has no node if its URL leads to the host of a started member. It is a
+ * slip in `member add`, and its removal must leave that host alone.
+ */
+export function ownNodeOf(locator: HostLocator, member: Member, members: readonly Member[]): string | undefined {
+  const node = nodeOf(locator, member);
+  const isTaken = !isStarted(member) && members.some(other => isStarted(other) && nodeOf(locator, other) === node);
+  return isTaken ? undefined : node;
 }
 
 /**

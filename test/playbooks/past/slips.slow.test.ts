@@ -18,6 +18,7 @@ const FOUND = [
   'bcm, extend 1: forget existing in 6.3 for node002',
   'bcm, add to 2: forget the clearing in 6.3 for node003',
   'bcm, replace a failed one of 3: stop after 6.2 for node003',
+  'bcm, replace a failed one of 3: give the client port in 6.2 for node003, and name node001 in 6.2 for node003',
   'bcm, migrate one of 1: skip 6.3 for node002',
   'bcm, migrate one of 1: name node005 in 6.3 for node002',
   'bcm, migrate one of 1: name node001 in 6.1 for node002 (after a status)',
