@@ -128,6 +128,16 @@ describe("status and an API server's list of members", () => {
     },
   );
 
+  test('is not reported while a voter lacks its role, from which BCM takes the list', async () => {
+    const cluster = await memoryCluster({ voters: 3 });
+    await cluster.platform.retire(cluster, cluster.machine('node003'));
+    await cluster.pass(60);
+    cluster.machine('node003').start();
+    await cluster.pass(60);
+    expect([cluster.healthyVoters.length, etcdServersOn(cluster.apiHost)]).toEqual([3, urlsOf(1, 2)]);
+    expect(await findingsOf(cluster)).toEqual([]);
+  });
+
   test('under systemd, a former member is reported, but a list of only some voters is not', async () => {
     const cluster = await memoryCluster({ voters: 3, platform: 'systemd', apiServer: true });
     installApiServer(cluster.apiHost, urlsOf(1));

@@ -15,6 +15,7 @@ export function outdatedLists(evidence: ClusterEvidence): readonly Finding[] {
   const { traits, starter } = platformOf(site.cluster);
   const isSettled = cluster.members.every(({ role, health }) => role === 'voter' && health === 'healthy');
   if (!isSettled || cluster.alarms.length > 0 || lock || unfinishedRun || traits.local_api_servers) return [];
+  if (traits.updates_api_servers && !rolesMatchMembers(evidence)) return [];
   const cutOff = cutOffApiServers(evidence);
   const outdated = apiServers
     .filter(({ host, isRunning }) => isRunning && !cutOff.includes(host))
@@ -33,6 +34,14 @@ export function outdatedLists(evidence: ClusterEvidence): readonly Finding[] {
     return [{ ...finding, command: { playbook: 'update-api-servers' } }];
   const hint = `${starter} writes this list into the unit, and restarts it within a minute of a change. If this lasts, on one host at a time: systemctl restart ${UNIT}`;
   return [{ ...finding, hint }];
+}
+
+/** The platform takes the list from its roles, so these must be put right first. */
+function rolesMatchMembers({ nodes, cluster }: ClusterEvidence): boolean {
+  return nodes.every(({ name, role }) => {
+    const isMember = cluster.members.some(({ node }) => node === name);
+    return role === undefined || isMember === (role !== null && !role.isForLearners);
+  });
 }
 
 function faultsOfList({ host, options, podPid }: ApiServerReport, evidence: ClusterEvidence): readonly string[] {
