@@ -6,7 +6,7 @@ import type { Io } from '../io/io.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster, NODES } from '../memory-cluster/cluster.ts';
 import type { AtMoment } from '../memory-cluster/process.ts';
 import type { Assumption } from '../playbook-tests/assumptions.ts';
-import { faultsOf, releaseOf, isShipped, type TestCase } from '../playbook-tests/cases.ts';
+import { faultsOf, isShipped, releaseOf, type TestCase } from '../playbook-tests/cases.ts';
 import { emptyPlays } from '../playbook-tests/empty-plays.ts';
 import { Answers, missingAnswers, withHintOnEffects } from '../playbook-tests/memory/answers.ts';
 import { furnishHosts, type ProjectFile } from '../playbook-tests/memory/host-files.ts';
