@@ -114,6 +114,12 @@ const table = [
     usual: 'yes',
     answers: { 'no-removefrom-options': 'no, it is refused' },
   },
+  {
+    question: 'Does `events N` show the events from before that cmsh was started?',
+    releases: ALL,
+    usual: 'yes',
+    answers: { 'no-past-events': 'no, only those of its own session' },
+  },
 ] as const satisfies readonly OpenQuestion[];
 
 type TraitsOf<Question> = Question extends OpenQuestion ? keyof Question['answers'] : never;

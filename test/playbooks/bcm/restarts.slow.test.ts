@@ -68,6 +68,14 @@ describe('taking the role from a node', () => {
     expect((cluster.clock.now() - commitOf(run)) / 1000).toBeCloseTo(120, -1);
   });
 
+  test('is reported with unknown effects if cmsh shows no past events', async () => {
+    const { events, outcome } = await remove(await siteWith('removal-restarts', 'no-past-events'));
+    expect(outcome).toBe('done');
+    expect(commitsOf(events, changesOf(events))?.rows).toMatchObject([
+      { logged: [expect.stringMatching(/^unknown: /)] },
+    ]);
+  });
+
   test('is reported with what BCM did, beside what the plan expected', async () => {
     const { events } = await remove(await siteWith('removal-restarts'));
     expect(commitsOf(events, changesOf(events))?.rows).toMatchObject([

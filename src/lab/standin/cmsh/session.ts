@@ -21,6 +21,8 @@ export interface Session {
   readonly passiveHost?: string | undefined;
   /** The sequence number of the last event that was printed. */
   eventsSeen: number;
+  /** The sequence number of the last event before the session began. */
+  readonly eventsBefore: number;
   /** True once `quit` has ended the session. */
   ended: boolean;
 }
@@ -37,7 +39,16 @@ export function openSession(
   options: { interactive: boolean; connected: boolean; passiveHost?: string | undefined },
 ): Session {
   const eventsSeen = lastSequence(state);
-  return { store, drafts: new Drafts(), state, location: {}, eventsSeen, ended: false, ...options };
+  return {
+    store,
+    drafts: new Drafts(),
+    state,
+    location: {},
+    eventsSeen,
+    eventsBefore: eventsSeen,
+    ended: false,
+    ...options,
+  };
 }
 
 export function answer(text = ''): CommandOutput {

@@ -98,7 +98,9 @@ export const otherCommands: readonly CommandDescription[] = [
     run: (session, words) => {
       const wanted = words[0]?.text ?? '10';
       if (!/^\d+$/.test(wanted)) return failure(`Illegal number of events: ${wanted}`);
-      const { events } = session.state;
+      const { state, eventsBefore } = session;
+      const showsPast = !state.site.includes('no-past-events');
+      const events = state.events.filter(({ sequence }) => showsPast || sequence > eventsBefore);
       return answer(
         events
           .slice(Math.max(events.length - Number(wanted), 0))
