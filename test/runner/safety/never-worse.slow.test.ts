@@ -142,7 +142,10 @@ const REASONS: readonly (readonly [RegExp, (facts: Facts) => boolean])[] = [
     ({ named, members, withData }) => members.includes(named) && !withData.includes(named),
   ],
   [/ blocks the addition/, ({ named, members, voters }) => members.includes(named) && !voters.includes(named)],
-  [/ would still be members/, ({ named, members, given }) => members.includes(named) && !given.includes(named)],
+  [
+    / would still be (a member|members)/,
+    ({ named, members, given }) => members.includes(named) && !given.includes(named),
+  ],
   [/^`from` and `to` are both/, ({ given: [from, to] }) => from === to],
   [/ has rebooted since boot/, ({ given: [node, booted] }) => node !== booted],
   [/name an odd number/, ({ given }) => given.length % 2 === 0],

@@ -32,6 +32,7 @@ import {
   run,
   SEE_STATUS,
   type StartingState,
+  type SuggestedAction,
   spareNodes,
 } from './situation.ts';
 
@@ -66,17 +67,34 @@ export function* addMember({ node, even }: Pick<Inputs, 'node' | 'even'>, situat
   yield* needsRoomFor([node], situation);
 }
 
+function* needsNoOtherMembers(nodes: readonly string[], situation: StartingState): Refusals {
+  const others = situation.members.filter(member => member.name !== '' && !nodes.includes(labelOf(member, situation)));
+  const [first] = others;
+  if (!first) return;
+  const labels = others.map(member => labelOf(member, situation));
+  const all = [...new Set([...labels, ...nodes])].toSorted();
+  const canKeep = all.length % 2 === 1 && labels.every(label => Object.hasOwn(situation.site.peer_urls, label));
+  const [noun, pronoun] = others.length === 1 ? ['a member', 'it'] : ['members', 'them'];
+  yield refusal(
+    `${listOf(labels)} would still be ${noun}, in addition to ${listOf(nodes)}; add ${pronoun} to \`nodes\`, or remove ${pronoun} first`,
+    canKeep ? run(`To keep ${pronoun}`, 'extend-to-three', { nodes: all }) : undefined,
+    nodes.length % 2 === 1 ? wayOut(first, nodes, situation) : undefined,
+  );
+}
+
+/** Suggests how a member can leave. If one of the `wanted` nodes can take its place, the cluster loses no voter. */
+function wayOut(member: PlacedMember, wanted: readonly string[], situation: StartingState): SuggestedAction {
+  const node = nodeOfMember(member, situation);
+  const to = wanted.find(one => !isVoter(one, situation));
+  if (member.role === 'voter' && node !== undefined && to !== undefined)
+    return run(`To move the member on ${node} to ${to}`, 'migrate-member', { from: node, to });
+  const playbook = member.role === 'voter' ? 'remove-member' : 'cancel-add';
+  return run(`To remove ${labelOf(member, situation)}`, playbook, node === undefined ? { id: member.id } : { node });
+}
+
 export function* extendCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: StartingState): Refusals {
   yield* needsSoundCluster(nodes, situation);
-  const started = situation.members.filter(({ name }) => name !== '');
-  const others = started.map(member => labelOf(member, situation)).filter(label => !nodes.includes(label));
-  const all = [...new Set([...others, ...nodes])].toSorted();
-  const withOthers = all.length % 2 === 1 && others.every(label => Object.hasOwn(situation.site.peer_urls, label));
-  if (others.length > 0)
-    yield refusal(
-      `${listOf(others)} would still be members, in addition to ${listOf(nodes)}; add them to \`nodes\`, or remove them first`,
-      withOthers ? run('To keep them', 'extend-to-three', { nodes: all }) : undefined,
-    );
+  yield* needsNoOtherMembers(nodes, situation);
   yield* needsOddNumber(nodes);
   yield* needsRoomFor(nodes, situation);
 }
