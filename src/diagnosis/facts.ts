@@ -51,6 +51,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   apiServersAside: 'the stopped API servers',
   apiServersMissing: 'the hosts without their API server',
   apiServers: 'the API servers',
+  lacksUpdater: 'the program that updates the API servers',
   firstSeen: 'the times of earlier findings',
   bcmVersion: 'the version of BCM',
   otherClusters: 'the other clusters of the site',

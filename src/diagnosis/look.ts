@@ -9,12 +9,14 @@ import { disputeAfter } from './checks/data.ts';
 import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
 import { diagnose } from './diagnose.ts';
+import { isUpdaterMissing } from './evidence/clients.ts';
 import { lookCloser } from './evidence/closer-look.ts';
-import type { Memory } from './evidence/memory.ts';
+import type { EmptyStart, Memory } from './evidence/memory.ts';
 import { samplesToKeep } from './evidence/metrics.ts';
 import { type Gathered, readSituation, type Surroundings } from './evidence/read-situation.ts';
 import { isUnchanged, withSurroundings } from './evidence/survey-surroundings.ts';
 import { isMalfunction } from './finding.ts';
+import { updatesApiServers } from './plan/updater.ts';
 import type { Recording } from './recording/recording.ts';
 import { reportOf, type StatusReport } from './report.ts';
 import type { HealthyState, NodeState, PlacedCluster, Situation } from './situation.ts';
@@ -36,17 +38,21 @@ export async function lookAt(
   isThorough = false,
 ): Promise<Look> {
   const askedMs = probe.clock.now();
-  const { situation: gathered, readings, failure } = await readSituation(probe, surroundings);
+  const { situation: gathered, readings, failure, apiServers } = await readSituation(probe, surroundings);
   const atMs = probe.clock.now();
   const first = diagnose(gathered, site, atMs);
   const isHealthy = !first.findings.some(isMalfunction);
   const isBrief = isHealthy && !isThorough && isUnchanged(gathered, askedMs);
-  const [nodes, closerLooks] = await Promise.all([
+  const needsUpdater = [...first.steps, ...(first.fallback?.steps ?? [])].some(({ run }) =>
+    updatesApiServers(run, gathered),
+  );
+  const [nodes, closerLooks, lacksUpdater] = await Promise.all([
     isBrief ? gathered.nodes : withSurroundings(probe, gathered.nodes),
     isHealthy ? undefined : lookCloser(probe, gathered),
+    needsUpdater ? isUpdaterMissing(probe, apiServers) : undefined,
   ]);
-  const situation = { ...gathered, nodes, ...(closerLooks && { closerLooks }) };
-  const diagnosis = isBrief ? first : diagnose(situation, site, atMs);
+  const situation = { ...gathered, nodes, lacksUpdater, ...(closerLooks && { closerLooks }) };
+  const diagnosis = isBrief && !lacksUpdater ? first : diagnose(situation, site, atMs);
   const why = failure && (failure instanceof Unreachable ? 'unreachable' : 'failed');
   const recording: Recording = { situation, site, atMs, failure: why };
   const looked = { recording, report: reportOf(diagnosis, situation, site), failure };
@@ -58,16 +64,23 @@ export async function lookAt(
     firstSeen: diagnosis.findings.map(({ kind, node, sinceMs = askedMs }) => ({ kind, node, atMs: sinceMs })),
     onset: isHealthy ? undefined : (memory.onset ?? present),
   };
+  const unsettled = { ...course, emptyStart: emptyStartIn(situation) ?? memory.emptyStart };
   // After a data loss, keep the record of the original data, however often the damaged cluster is checked.
-  if (diagnosis.loss) return { ...looked, memory: { ...memory, ...course, loss: diagnosis.loss }, isSettled: true };
+  if (diagnosis.loss) return { ...looked, memory: { ...memory, ...unsettled, loss: diagnosis.loss }, isSettled: true };
   const isDoubted = diagnosis.findings.some(({ kind }) => DOUBTS.includes(kind));
   if (!cluster?.linearizable || isDoubted)
-    return { ...looked, memory: { ...withoutNewCluster(memory, situation), ...course }, isSettled: false };
+    return { ...looked, memory: { ...withoutNewCluster(memory, situation), ...unsettled }, isSettled: false };
   const samples = readings.flatMap(reading => samplesToKeep(reading, memory.samples, isHealthy));
   const isWhole = situation.nodes.every(({ unread = [] }) => unread.length === 0);
   const lastHealthy = isHealthy && isWhole ? renewed(memory.lastHealthy, present, isBrief) : memory.lastHealthy;
   const sound = soundMemory(memory, { ...situation, cluster }, askedMs);
   return { ...looked, memory: { ...sound, ...course, samples, lastHealthy }, isSettled: true };
+}
+
+function emptyStartIn({ cluster, olderData }: Situation): EmptyStart | undefined {
+  const [newest] = olderData?.found ?? [];
+  if (!cluster || !olderData || !newest) return undefined;
+  return { clusterId: cluster.id, foundedMs: olderData.foundedMs, olderRevision: newest.revision };
 }
 
 /**

@@ -45,7 +45,7 @@ export interface NodeState {
   readonly status?: MemberStatus;
   /** The revision of the node's data, or -1 if it is unknown. It is read only if there is no quorum. */
   readonly revision?: number;
-  /** The node's data that the newest snapshot lacks. They are compared only if there is no quorum. */
+  /** The node's data that the newest snapshot lacks. They are compared only if the plan may need a restore. */
   readonly surplus?: Surplus | undefined;
   /** The members and the revision in the node's database. It is read only if a node with data does not serve. */
   readonly database?: (DatabaseSummary & Partial<Pick<Database, 'members'>>) | undefined;
@@ -330,6 +330,8 @@ export interface Situation {
   readonly apiServersAside?: readonly string[];
   /** The hosts that should run an API server according to the platform, and have none. */
   readonly apiServersMissing?: readonly string[];
+  /** True if the platform lacks its program for updating the API servers. It is read only if the plan needs that. */
+  readonly lacksUpdater?: boolean | undefined;
   /** The API servers that use this cluster. */
   readonly apiServers?: readonly ApiServerReport[];
 }

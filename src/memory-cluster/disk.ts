@@ -53,6 +53,8 @@ export class Disk {
   squashesRoot = false;
   /** The free space that `df` reports. */
   freeMb = 40_000;
+  /** Returns the file that a process has open under a path in /proc. */
+  findOpenFile: (path: string) => Entry | undefined = () => undefined;
   readonly #own = new Map<string, Entry>();
   readonly #shared: SharedStorage;
   readonly #mounts = new Map<string, Mount>();
@@ -74,7 +76,7 @@ export class Disk {
 
   find(path: string): Entry | undefined {
     const name = plain(path);
-    return this.#entriesFor(name).get(name);
+    return this.#entriesFor(name).get(name) ?? this.findOpenFile(name);
   }
 
   /** Returns the entry at a path. Like all methods that need an existing path, it throws `NoSuchFile` otherwise. */

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ScriptName } from '../host/scripts/named-script.ts';
 import type { ClusterClock } from './clock.ts';
 import type { Data } from './database.ts';
-import type { Disk } from './disk.ts';
+import type { Disk, Entry } from './disk.ts';
 import type { Etcd, EtcdHost, Server } from './etcd.ts';
 import { whyEtcdExits } from './etcd-start.ts';
 import { readPodAsUnit } from './kubeadm/pods.ts';
@@ -126,6 +126,7 @@ export class Machine implements EtcdHost {
     this.#runsPods = host.runsPods ?? false;
     this.#etcd = etcd;
     this.#clock = clock;
+    disk.findOpenFile = path => this.#findOpenFile(path);
   }
 
   get isReachable(): boolean {
@@ -194,6 +195,17 @@ export class Machine implements EtcdHost {
   /** The data that etcd would load from disk at its next start. */
   get data(): Data | undefined {
     return readData(this.disk, this.dataPaths);
+  }
+
+  /** The path under which the database of the running etcd can be read, even after it was deleted. */
+  get openDatabase(): string {
+    return `/proc/${this.pids.get(this.etcdUnit)}/fd/9`;
+  }
+
+  #findOpenFile(path: string): Entry | undefined {
+    if (!path.startsWith('/proc/') || path !== this.openDatabase || !this.server) return undefined;
+    const times = { createdAtMs: this.etcdStartedAtMs, modifiedAtMs: this.#clock.now() };
+    return { kind: 'database', database: this.server.data.database, mode: 0o600, owner: 'root', ...times };
   }
 
   /** False if the login lacks the permission for the path or for one of its directories. */

@@ -56,15 +56,21 @@ export interface Platform extends MemberPlatform {
    */
   checkInstallation?(host: Probe, program: string | undefined): Promise<void>;
 
-  /**
-   * Throws Failure `task-failed` if the platform is responsible for adding new members to the API servers' static pods
-   * but cannot do so. `otherwise` is appended to the hint.
-   */
-  checkApiServersUpdatable?(probe: Probe, otherwise?: string): Promise<void>;
+  /** Present if the platform is responsible for adding new members to the API servers' static pods. */
+  readonly apiServerUpdater?: ApiServerUpdater;
 
   /** Returns the platform's manual repair steps. `overlay` names its configuration for the members, if known. */
   manualSteps(overlay?: string): ManualSteps;
   readonly advice: PlatformAdvice;
+}
+
+/** The program on the controlling host that updates the API servers' list of members. */
+export interface ApiServerUpdater {
+  readonly path: string;
+  readonly howToInstall: string;
+  isInstalled(probe: Probe): Promise<boolean>;
+  /** Throws Failure `task-failed` if the host lacks it. `otherwise` is appended to the hint. */
+  check(probe: Probe, otherwise?: string): Promise<void>;
 }
 
 /** The service that would run etcd on a host. */

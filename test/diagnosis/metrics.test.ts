@@ -69,7 +69,7 @@ test('the samples of an earlier process do not count', () => {
   expect(overWindow(readingAt(60, 900, 100), earlier).latencies.fsync).toEqual({ count: 1000, slow: 100 });
 });
 
-test.each(['{', '[]', 'null', '{"format":10,"acceptedMs":5}'])('a memory that cannot be used is empty: %s', text => {
+test.each(['{', '[]', 'null', '{"format":11,"acceptedMs":5}'])('a memory that cannot be used is empty: %s', text => {
   expect(parseMemory(text)).toEqual(parseMemory(''));
 });
 

@@ -4,7 +4,8 @@ import { posix } from 'node:path';
 import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
-import { type Client, openClient, readEtcdctl } from '../../etcd/client/client.ts';
+import { within } from '../../core/limits/within.ts';
+import { type Client, openClient, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
 import { mapIn, parseEtcdJson } from '../../etcd/client/json.ts';
 import { followRoutes, type Path, type Route } from '../../etcd/client/paths/follow.ts';
 import { certificateFault, readCertificate } from '../../facts/certificate.ts';
@@ -19,6 +20,7 @@ import {
   readApiServerError,
 } from '../../platforms/kubernetes/api-server.ts';
 import { usesOtherCluster } from '../../platforms/pki/holders.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import type { ApiServerReport, ClientCertificate, NodeState } from '../situation.ts';
 import type { Nodes } from './nodes.ts';
 
@@ -171,4 +173,22 @@ export function whyCannotAsk(
 export function isOfMember({ node, certificate: { file } }: ClientCertificate, nodes: readonly NodeState[]): boolean {
   const report = nodes.find(({ name }) => name === node)?.report;
   return [report?.certificate, report?.peerCertificate].some(one => one && one.file === file);
+}
+
+const UPDATER_MS = 3000;
+
+/** True if API servers run as static pods, and the platform lacks its program for updating their list of members. */
+export async function isUpdaterMissing(
+  probe: Probe,
+  servers: Promise<readonly PlacedApiServer[]>,
+): Promise<boolean | undefined> {
+  const platform = platformOf(probe.cluster);
+  const updater = platform.apiServerUpdater;
+  const [head] = platform.controlHosts(probe);
+  if (!updater || head === undefined) return undefined;
+  const reading = orNothing(async () => {
+    const hasPods = (await servers).some(({ server }) => server.runsAs === 'static pod');
+    return hasPods && !(await updater.isInstalled(otherHost(probe, head)));
+  });
+  return await within(probe, UPDATER_MS, reading);
 }

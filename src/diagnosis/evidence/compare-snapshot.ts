@@ -15,14 +15,18 @@ import { inBackground } from './in-background.ts';
 /** The comparison reads some dozens of pages. A disk that needs longer for them hangs. */
 const LIMIT_MS = 5000;
 
-const revisionOf = ({ revision, database }: NodeState): number => revision ?? database?.revision ?? 0;
+const hasDeletedFiles = ({ nextStart }: NodeState): boolean =>
+  nextStart?.obstacles.some(({ kind }) => kind === 'data') ?? false;
 
-/** Without a quorum, adds the `surplus` of each node whose revision is known. */
+/** Adds the `surplus` of each node whose revision is known, if there is no quorum or the only member has lost its files. */
 export async function withSurplus(probe: Probe, { cluster, nodes, backups }: Situation): Promise<readonly NodeState[]> {
   const snapshot = backups?.newest ?? backups?.former;
+  const only = cluster?.members.length === 1 && nodes.some(hasDeletedFiles) ? cluster.members[0] : undefined;
+  const revisionOf = ({ name, revision, database }: NodeState): number =>
+    (name === only?.node ? only.status?.revision : undefined) ?? revision ?? database?.revision ?? 0;
   const holders = nodes.filter(isExamined).filter(node => revisionOf(node) > 0);
   const [first] = holders;
-  if (cluster?.linearizable || !snapshot || !first) return nodes;
+  if ((cluster?.linearizable && !only) || !snapshot || !first) return nodes;
   const { path } = snapshot;
   const hosts = snapshotHosts(probe).filter(host => !probe.clusterCache.unresponsive.has(host));
   const finding = snapshotHolder(otherHost(probe, first.name), path, hosts);

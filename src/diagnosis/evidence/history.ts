@@ -2,7 +2,7 @@
 
 import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
-import { sameUrl } from '../../etcd/model/cluster.ts';
+import { revisionOf, sameUrl } from '../../etcd/model/cluster.ts';
 import {
   type Backups,
   chooseBackups,
@@ -86,13 +86,9 @@ export async function readHistory(
     sinceMs,
   };
   const backups = snapshots && (await chooseBackups(snapshots, lineage));
-  // A run may have seen a cluster that had started empty, and that was given up for the recorded one with more data.
-  const { seen } = memory;
-  const isGivenUp = ({ atMs, view: { clusterId, revision = seen.revision } }: RecordedView): boolean =>
-    seen.clusterId === cluster?.id && clusterId !== seen.clusterId && atMs < seen.atMs && revision < seen.revision;
   const ofRuns = views
     .filter(({ view }) => view.members.some(({ peerUrl }) => urls.some(url => sameUrl(url, peerUrl))))
-    .filter(recorded => !isGivenUp(recorded));
+    .filter(recorded => !isGivenUp(recorded, memory, cluster));
   const newest = backups?.newest && backups.newest.writtenMs < askedMs ? [backups.newest] : [];
   const sightings: readonly Sighting[] = [
     ...(remembered ? [{ source: 'quorate status', ...memory.seen }] : []),
@@ -110,4 +106,18 @@ export async function readHistory(
     loss: (memory.loss?.atMs ?? 0) >= sinceMs ? memory.loss : undefined,
     backups,
   };
+}
+
+/** True if a run has seen a cluster that had started empty, and that was given up for the present one with more data. */
+function isGivenUp(
+  { atMs, view }: RecordedView,
+  { seen, emptyStart }: Memory,
+  present: PlacedCluster | undefined,
+): boolean {
+  const { clusterId, revision } = view;
+  if (!present || clusterId === present.id || revision === undefined) return false;
+  if (seen.clusterId === present.id && atMs < seen.atMs && revision < seen.revision) return true;
+  // The first check after the return has not recorded the present cluster yet.
+  if (emptyStart?.clusterId !== clusterId || atMs < emptyStart.foundedMs) return false;
+  return revision < emptyStart.olderRevision && emptyStart.olderRevision <= revisionOf(present);
 }

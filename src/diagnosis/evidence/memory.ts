@@ -12,16 +12,26 @@ import type { Sample } from './metrics.ts';
  * The version of the record's format. Version 1 lacks `dispute`; version 2 lacks `verifiedMs`, `identity`,
  * `restore` and `loss`; version 3 lacks `lastHealthy`; version 4 lacks the `pastTroubles` of the samples;
  * version 5 lacks the `surroundings` of the hosts and the `delays` of the samples; version 6 lacks their `pastKeys`;
- * version 7 lacks `inventory`, `onset` and `firstSeen`, and has labels instead of the keys of properties; and version 8
- * lacks `listedMs`.
+ * version 7 lacks `inventory`, `onset` and `firstSeen`, and has labels instead of the keys of properties; version 8
+ * lacks `listedMs`; and version 9 lacks `emptyStart`.
  */
-const FORMAT = 9;
-const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, 8, FORMAT];
+const FORMAT = 10;
+const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, FORMAT];
+
+/** A cluster that `status` has found to have begun empty while older data lay outside it. */
+export interface EmptyStart {
+  readonly clusterId: string;
+  readonly foundedMs: number;
+  /** The revision of the older data. */
+  readonly olderRevision: number;
+}
 
 export interface Memory extends KnownCluster {
   readonly samples: readonly Sample[];
   /** A data mismatch between voters. It is kept until all voters hold the same data again. */
   readonly dispute?: Dispute | undefined;
+  /** It is kept until a cluster with the right data is recorded. */
+  readonly emptyStart?: EmptyStart | undefined;
   readonly lastHealthy?: HealthyState | undefined;
   readonly onset?: HealthyState | undefined;
   readonly firstSeen?: readonly FirstSeen[] | undefined;
@@ -60,6 +70,7 @@ export function parseMemory(text: string): Memory {
     identity: identityIn(fields.identity),
     restore: restoreIn(fields.restore),
     loss: lossIn(fields.loss),
+    emptyStart: emptyStartIn(fields.emptyStart),
     lastHealthy: healthyStateIn(fields.lastHealthy),
     onset: healthyStateIn(fields.onset),
     firstSeen: fields.firstSeen === undefined ? undefined : listIn(fields.firstSeen).map(firstSeenIn),
@@ -80,6 +91,12 @@ function identityIn(stored: Json | undefined): Memory['identity'] {
 function restoreIn(stored: Json | undefined): Memory['restore'] {
   const { clusterId, atMs } = mapIn(stored);
   return clusterId === undefined ? undefined : { clusterId: textIn(clusterId), atMs: numberIn(atMs) };
+}
+
+function emptyStartIn(stored: Json | undefined): EmptyStart | undefined {
+  const { clusterId, foundedMs, olderRevision } = mapIn(stored);
+  if (clusterId === undefined) return undefined;
+  return { clusterId: textIn(clusterId), foundedMs: numberIn(foundedMs), olderRevision: numberIn(olderRevision) };
 }
 
 function lossIn(stored: Json | undefined): Memory['loss'] {

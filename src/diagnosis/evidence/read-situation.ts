@@ -35,6 +35,7 @@ import {
   isMovedAside,
   isOfMember,
   missingApiServers,
+  type PlacedApiServer,
   readAuthentication,
   whyCannotAsk,
 } from './clients.ts';
@@ -80,6 +81,8 @@ export interface Surroundings extends LoadedWithInventory {
 export interface Gathered {
   readonly situation: Situation;
   readonly readings: readonly Reading[];
+  /** The search for API servers. Without a quorum, nothing has waited for its end yet. */
+  readonly apiServers: Promise<readonly PlacedApiServer[]>;
   /** Why the members could not be listed. */
   readonly failure?: Failure | undefined;
 }
@@ -104,8 +107,8 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
   const apiServers = inBackground(allApiServers.then(all => all.filter(one => !isMovedAside(one))));
   const apiStates = inBackground(apiServers.then(examineApiServers));
   await nodes.wait(site, NODES_MS);
-  const askPlatform = (limitMs = DESCRIPTION_MS) =>
-    platformProblem ? undefined : inBackground(describe(otherHost(probe, head ?? probe.name), limitMs));
+  const askPlatform = (limitMs = DESCRIPTION_MS, urlsOf: readonly string[] = []) =>
+    platformProblem ? undefined : inBackground(describe(otherHost(probe, head ?? probe.name), limitMs, urlsOf));
   const describing = nodes.states(site).every(({ report }) => report) ? undefined : askPlatform();
   const seen = await readRealMembers(probe, nodes, site, early);
   const view = 'failure' in seen ? undefined : seen;
@@ -259,9 +262,14 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
     readSurvivorSnapshots(probe, situation),
     withSurplus(probe, situation),
     readOlderData(probe, situation, site),
-    checkSpares(probe, situation),
+    checkSpares(probe, situation, wanted => askPlatform(DESCRIPTION_MS, wanted)),
   ]);
-  return { situation: { ...situation, ...spares, nodes: withData, survivorSnapshots, olderData }, readings, failure };
+  return {
+    situation: { ...situation, ...spares, nodes: withData, survivorSnapshots, olderData },
+    readings,
+    apiServers: allApiServers,
+    failure,
+  };
 }
 
 /**
@@ -316,7 +324,11 @@ function needsNoPlaybook(cluster: PlacedCluster | undefined): boolean {
  * Asks the platform to describe the cluster. There is a time limit, because the platform may wait a long time for a
  * host that is off.
  */
-async function describe(head: Probe, limitMs: number): Promise<ClusterDescription | undefined> {
-  const described = orNothing(() => describeCluster(head));
+async function describe(
+  head: Probe,
+  limitMs: number,
+  urls_of: readonly string[],
+): Promise<ClusterDescription | undefined> {
+  const described = orNothing(() => describeCluster(head, { urls_of }));
   return await within(head, limitMs, described);
 }

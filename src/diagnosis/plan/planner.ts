@@ -9,11 +9,13 @@ import { actionFor, canWaitForQuorum, effectOf, type Finding, inOrder, merged, s
 import { sentence } from '../words.ts';
 import { isLastOpenCopy, MEMBERSHIP_CHANGES } from './membership.ts';
 import { whyRefused } from './needs.ts';
+import { rescueOpenDatabase } from './open-database.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { REPAIRS } from './repairs.ts';
 import { RESTORES } from './restore.ts';
 import { withRepairedNodes } from './simulated-nodes.ts';
 import { isLost, memberOf, type PlanState, settled, without } from './state.ts';
+import { installationBefore } from './updater.ts';
 
 export interface RepairStep {
   readonly action: string;
@@ -29,7 +31,7 @@ export interface RepairStep {
   readonly isLast?: true | undefined;
 }
 
-const REMEDIES: readonly Remedy[] = [...REPAIRS, ...MEMBERSHIP_CHANGES, ...RESTORES];
+const REMEDIES: readonly Remedy[] = [...REPAIRS, rescueOpenDatabase, ...MEMBERSHIP_CHANGES, ...RESTORES];
 
 /** Returns the repair steps in order. The list ends with a manual step for each finding that no remedy can fix. */
 export function plan(start: PlanState, evidence: ClusterEvidence): readonly RepairStep[] {
@@ -67,7 +69,7 @@ function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Findi
   const urgent = state.open.filter(finding => isLastOpenCopy(finding, state, evidence));
   for (const finding of [...urgent, ...inOrder(state.open).toSorted((a, b) => waits(a) - waits(b))]) {
     const proposal = proposalsFor(finding, state, evidence).find(one => whyRefused(one, state, evidence) === undefined);
-    if (proposal) return { finding, proposal };
+    if (proposal) return { finding, proposal: installationBefore(proposal, state, evidence) ?? proposal };
   }
   return undefined;
 }

@@ -60,7 +60,7 @@ function nodesFor(
   };
 }
 
-function save(node: string, state: PlanState, evidence: ClusterEvidence): Proposal {
+export function save(node: string, state: PlanState, evidence: ClusterEvidence): Proposal {
   return {
     action: `save the data of ${node}, which are the newest`,
     hint: `${node} has the newest data. Save them, then restore the cluster from them`,
@@ -96,7 +96,7 @@ function offer(snapshot: string, state: PlanState, evidence: ClusterEvidence, gi
  * Proposes a restore. `snapshot` is undefined if an earlier step of the plan has yet to take it. `givenUp`
  * describes the data that the snapshot lacks, if the restore needs `--allow newer-data` for them.
  */
-function restore(
+export function restore(
   snapshot: Snapshot | undefined,
   state: PlanState,
   evidence: ClusterEvidence,

@@ -25,6 +25,10 @@ export interface PlanState {
   readonly areCertificatesAside?: true;
   /** True if an earlier step has taken the nodes without data out of the overlay. */
   readonly areEmptyNodesOut?: true;
+  /** True if an earlier step has installed the program that updates the API servers. */
+  readonly isUpdaterInstalled?: true;
+  /** True if an earlier step has stopped the API servers. */
+  readonly areApiServersStopped?: true;
 }
 
 /** Returns the open findings that prevent a member from serving. */

@@ -157,7 +157,9 @@ export const inspectStart: Program = ([, , , , , , ...words], { machine }) => {
   const database = `${dataPaths(flagsOf(etcdLaunch, disk)).snap}/db`;
   return lines([
     server?.settings.version === installedVersion ? '' : 'program=other',
-    server?.isReady && !disk.find(database) ? `deleted=${database}` : '',
+    ...(server?.isReady && !disk.find(database)
+      ? [`deleted=${database}`, `open-database=${machine.openDatabase}`]
+      : []),
     ...ofFiles,
     'end=yes',
   ]);

@@ -105,7 +105,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
         hint: 'there is neither a systemd unit kube-apiserver nor a static pod of that name. Name the hosts that have one: -e api_hosts=HOST,… If Kubernetes does not use this etcd: -e api_hosts=none',
       });
     if (updatable && [...found.values()].some(({ runsAs }) => runsAs === 'static pod'))
-      await platformOf(await confirmPlatform(probe, probe.cluster)).checkApiServersUpdatable?.(probe);
+      await platformOf(await confirmPlatform(probe, probe.cluster)).apiServerUpdater?.check(probe);
     const deadlineMs = probe.clock.now() + (probe.check ? 0 : timeout * 1000);
     const servers = await Promise.all(
       [...found.keys()].map(async host => await untilReady(probe.peer(host), deadlineMs, readiness)),

@@ -3,6 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { accessOf, undecidedCluster } from '../../etcd/client/access.ts';
+import { otherHost } from '../../etcd/client/client.ts';
 import { comparableHashes, readHashes } from '../../etcd/client/hashes.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import type { MemberHash } from '../../etcd/model/cluster.ts';
@@ -14,12 +15,13 @@ import {
   readsMembers,
   takesAnyData,
 } from '../../etcd/model/preconditions/procedures.ts';
-import { NO_INPUTS, type StartingState } from '../../etcd/model/preconditions/situation.ts';
+import { isHealthyVoter, NO_INPUTS, type StartingState } from '../../etcd/model/preconditions/situation.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
+import { requireFilesInPlace } from './deleted-files.ts';
 import { findRefusal } from './find-refusal.ts';
 import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
 import { requireNoOlderData } from './older-data.ts';
@@ -165,6 +167,9 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     };
     const refusal = await findRefusal(probe, given, situation, site);
     if (refusal) throw failureOf(probe, refusal, site);
+    // A member that serves counts as restored, so its copy is not put back.
+    if (given.of === 'restore-member' && probe.assumed.length === 0 && isHealthyVoter(given.node, situation))
+      await requireFilesInPlace(otherHost(probe, given.node));
     return {
       ...status,
       ...findingsOf(probe, status, site),

@@ -6,7 +6,7 @@ import { readServiceLog } from './commits/service-log.ts';
 import { describeOverlays } from './describe.ts';
 import { devicesByAddress } from './etcd-network.ts';
 import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
-import { requireKubeadmManage } from './kubeadm-manage.ts';
+import { kubeadmManage } from './kubeadm-manage.ts';
 import { bcmSteps } from './manual-steps.ts';
 import { findBootObstacles, whyBcmMayDelete } from './provisioning.ts';
 import { readOtherRoles } from './roles/other-roles.ts';
@@ -58,7 +58,7 @@ export const bcm: Platform = {
   // A node without a member has the package, but not the environment module.
   spareEtcdctl: PACKAGED_ETCDCTL,
   checkInstallation: requireEtcdPackage,
-  checkApiServersUpdatable: requireKubeadmManage,
+  apiServerUpdater: kubeadmManage,
   manualSteps: bcmSteps,
   advice: {
     install: nodes =>

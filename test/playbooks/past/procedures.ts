@@ -120,6 +120,9 @@ async function copyBack({ stage }: OnStage, node: string, mistakes: readonly str
   if (dataOwner !== node) await copyOut({ stage }, dataOwner, []);
   for (const paths of [copiesOf(stage, dataOwner)[0], copiesOf(stage, certificateOwner)[1]])
     await rsync(stage, node, paths.toReversed(), mistakes);
+  // With an empty copy, rsync deletes the directory of a running etcd, which then exits as it does in `deleteData`.
+  const isEmptied = !(await must(stage, node, 'ls', stage.dataDirectory(node))).includes('member');
+  if (isEmptied && (await serves(stage, node))) await stage.loseData(node);
 }
 
 const command = <On>(title: string, node: string, type: Command<On>['type'], ...possible: string[]): Command<On> => ({

@@ -2,13 +2,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
+import { MANIFEST } from '../../../src/host/scripts/find-api-server.ts';
 import { announceLearner, saveSnapshot } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { KUBEADM_MANAGE } from '../../../src/platforms/bcm/kubeadm-manage.ts';
 import { announce, misplace } from '../../../src/stage/by-hand.ts';
 import { addVoter } from '../../support/changes-by-hand.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
+import { addIdleNodes } from '../bcm/site.ts';
 import { said } from '../maintenance/watch.ts';
 import { stageSlips, trialCalled } from './trials.ts';
 import { SETTLE_S } from './witness.ts';
@@ -64,6 +67,45 @@ describe('the plan of status', () => {
     expect(said(await runOn(cluster, 'extend-to-three', { nodes: THREE }))).toContain('cm-etcd');
     await followPlan(cluster);
     expect(votersOf(cluster)).toEqual(['node001', 'node003', 'node004']);
+  });
+
+  test('passes over such a node on a large site with a second network', async () => {
+    const cluster = await memoryCluster({ voters: 1, site: ['second-network'] });
+    await addIdleNodes(cluster, 20);
+    cluster.machine('node002').disk.remove('/cm/local/apps/etcd');
+    await followPlan(cluster);
+    expect(votersOf(cluster)).toEqual(['node001', 'node003', 'node004']);
+  });
+
+  test.each<[playbook: string, voters: number, strike: (cluster: MemoryCluster) => unknown]>([
+    [
+      'update-api-servers',
+      3,
+      ({ apiHost: { disk } }) => disk.writeText(MANIFEST, disk.text(MANIFEST).replace(',https://10.141.0.3:2379', '')),
+    ],
+    ['extend-to-three', 1, () => {}],
+    ['replace-failed-member', 3, cluster => stageOn(cluster).loseData('node003')],
+  ])('has a missing cm-kubeadm-manage installed before %s', async (playbook, voters, strike) => {
+    const cluster = await memoryCluster({ voters, bcm: '11', site: ['no-kubeadm-manage'] });
+    saveSnapshot(cluster);
+    await strike(cluster);
+    await cluster.pass(SETTLE_S);
+    const [first, ...rest] = (await statusOn(cluster)).plan;
+    expect(first).toEqual({ action: `install ${KUBEADM_MANAGE}`, hint: expect.stringContaining('download') });
+    expect(rest).toMatchObject([{ run: { playbook } }]);
+    expect(said(await runOn(cluster, playbook, rest[0].run.inputs))).toContain(`has no ${KUBEADM_MANAGE}`);
+    cluster.machine('headnode').disk.writeText(KUBEADM_MANAGE, 'a program', 0o755);
+    expect((await statusOn(cluster)).plan).toEqual(rest);
+  });
+
+  test('has a missing cm-kubeadm-manage installed before a restore on fewer nodes', async () => {
+    const cluster = await memoryCluster({ voters: 3, bcm: '11', site: ['no-kubeadm-manage'] });
+    cluster.write();
+    saveSnapshot(cluster);
+    for (const node of ['node002', 'node003']) await stageOn(cluster).takeAway(node);
+    const { plan } = (await statusOn(cluster)).fallback;
+    const at = plan.findIndex(({ run }) => run?.playbook === 'restore-cluster');
+    expect(plan[at - 1].action).toBe(`install ${KUBEADM_MANAGE}`);
   });
 
   test('names the settings that a single member on localhost lacks, as the playbook does', async () => {

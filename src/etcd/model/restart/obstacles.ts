@@ -78,7 +78,7 @@ function harmfulHook({ harmfulHook: why }: StartConditions): readonly StartObsta
   return [{ kind: 'limit', why, fix: 'take that command out of the unit, and run `systemctl daemon-reload`' }];
 }
 
-function deletedData({ deleted }: StartFacts): readonly StartObstacle[] {
+export function deletedData({ deleted }: StartFacts): readonly StartObstacle[] {
   const [path] = deleted;
   if (path === undefined) return [];
   const what = path.endsWith('.wal') ? 'write-ahead log' : 'database';

@@ -216,7 +216,7 @@ async function checkApiServers(probe: Probe, given: Params): Promise<void> {
   const { nodes, api_servers } = given;
   const isSameNodes = areSameNodes(overlayBefore(given).old_nodes, nodes);
   if (isSameNodes || !api_servers.some(({ runs_as }) => runs_as === 'static pod')) return;
-  await platformOf(given.site).checkApiServersUpdatable?.(probe, '; or restore the cluster on the same nodes');
+  await platformOf(given.site).apiServerUpdater?.check(probe, '; or restore the cluster on the same nodes');
 }
 
 /**
