@@ -20,7 +20,7 @@ const unexamined = (situation, fields) => ({
 /** Gives each member's process these flags. */
 const runningWith = (situation, flags) => {
   const values = new Map(Object.entries(flags).map(([name, value]) => [name, { value }]));
-  const running = { values, dataDir: '/var/lib/etcd', walDir: '/var/lib/etcd/member/wal' };
+  const running = { values, peerUrls: [], dataDir: '/var/lib/etcd', walDir: '/var/lib/etcd/member/wal' };
   const withFlags = node => ({ ...node, report: { ...node.report, host: { ...node.report.host, running } } });
   return { ...situation, nodes: situation.nodes.map(withFlags) };
 };
