@@ -102,6 +102,17 @@ export async function examineNode(probe: Probe, ...needs: readonly ReportFact[])
   return examined instanceof Failure || needs.some(fact => examined.unread.includes(fact)) ? undefined : examined;
 }
 
+/** Examines one node for a task that cannot do without a fact. Throws a Failure with this code and the cause. */
+export async function examineOrFail(probe: Probe, needed: ReportFact, code: Failure['code']): Promise<Examined> {
+  const examined = await tryToExamine(probe);
+  const problem = `${probe.name} does not report how etcd is started`;
+  if (examined instanceof Failure) throw new Failure(code, `${problem}: ${examined.message}`, { hint: examined.hint });
+  if (!examined.unread.includes(needed)) return examined;
+  throw new Failure(code, `${problem}: it did not deliver its ${needed} in time`, {
+    hint: `check the load and the disks of ${probe.name}, and try again`,
+  });
+}
+
 async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
   try {
     const settings = await readSettings(probe);

@@ -6,7 +6,7 @@ import { compareTexts } from '../../core/value.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { type Certificate, certificateFault, expiresWithin } from '../../facts/certificate.ts';
-import { type Examined, examineNode } from '../../facts/host/examine.ts';
+import { type Examined, examineOrFail } from '../../facts/host/examine.ts';
 import { hostsOf } from '../../facts/host/node-report.ts';
 import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -75,8 +75,7 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, given) {
-    const examined = await examineNode(probe, 'certificates');
-    if (!examined) throw new Failure('task-failed', `${probe.name} does not report how etcd is started`);
+    const examined = await examineOrFail(probe, 'certificates', 'task-failed');
     const { certificate, peerCertificate } = examined.report;
     const { nextStart } = await readSettings(probe);
     const outdated = nextStart ? [...(await findOutdatedAuthorities(probe, nextStart)).keys()] : [];

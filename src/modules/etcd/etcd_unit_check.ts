@@ -3,7 +3,7 @@ import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { whatHidesData } from '../../diagnosis/checks/member/hidden-data.ts';
 import { manualSteps } from '../../diagnosis/commands.ts';
-import { examineNode } from '../../facts/host/examine.ts';
+import { examineOrFail } from '../../facts/host/examine.ts';
 
 const params = Type.Object(
   {
@@ -55,8 +55,7 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
   ],
   answer: () => true,
   async observe(probe, { cluster_id, unit_required }) {
-    const examined = await examineNode(probe, 'log');
-    if (!examined) throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`);
+    const examined = await examineOrFail(probe, 'log', 'unknown-state');
     const { report } = examined;
     const { unit, data } = report;
     const wanted = cluster_id === '' ? {} : { clusterId: cluster_id };

@@ -25,7 +25,21 @@ const refused = (
   expect: { failure: { code: 'task-failed', message, hint } },
 });
 
+/** The answers of a node whose time is up before it has read etcd's log. */
+const answersOfBusyNode = Object.fromEntries(
+  Object.entries(nodeExamined({})).map(([command, output]) => [
+    command,
+    output.replace(/^.*delivered-log[\s\S]*/m, ''),
+  ]),
+);
+
 export const cases: readonly ModuleCase[] = [
+  {
+    name: 'a node that is too busy to deliver its log is named as that',
+    params: {},
+    hosts: { node003: { answers: answersOfBusyNode } },
+    expect: { failure: { code: 'unknown-state', message: /did not deliver its log in time/, hint: /load/ } },
+  },
   {
     name: 'a member that was stopped',
     params: { cluster_id: 'eef6e88516650e5b' },
