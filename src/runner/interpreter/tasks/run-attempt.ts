@@ -63,7 +63,7 @@ export async function runAttempt(
       timeout.signal,
       once.begin,
     );
-    outcome = await applyDespiteDisturbance(attempt, once);
+    outcome = await applyModule(attempt).catch(error => repeatIfDisturbed(error, attempt, once));
   } catch (error) {
     outcome = acceptedFailure(execution, timeout.explain(error));
     isAccepted = true;
@@ -77,16 +77,12 @@ export async function runAttempt(
   return evaluateConditions(execution, done, once, isAccepted);
 }
 
-/** Runs the module, and once more if that is safe and the run's safety knows of a passing cause of its failure. */
-async function applyDespiteDisturbance(attempt: AttemptContext, once: OnceOnly): Promise<ModuleOutcome> {
-  try {
-    return await applyModule(attempt);
-  } catch (error) {
-    const fault = faultOf(error);
-    const isRepeatable = isCatchable(fault) && !once.hasBegun() && attempt.task.module.kind !== 'control';
-    if (!isRepeatable || !(await attempt.pass.safety.afterFailure(fault.failure, attempt))) throw error;
-    return await applyModule(attempt);
-  }
+/** Runs the module once more if that is safe, and if its failure had a cause that has passed. Rethrows otherwise. */
+async function repeatIfDisturbed(error: unknown, attempt: AttemptContext, once: OnceOnly): Promise<ModuleOutcome> {
+  const fault = faultOf(error);
+  const isRepeatable = isCatchable(fault) && !once.hasBegun() && attempt.task.module.kind !== 'control';
+  if (!isRepeatable || !(await attempt.pass.safety.afterFailure(fault.failure, attempt))) throw error;
+  return await applyModule(attempt);
 }
 
 /**
