@@ -140,10 +140,11 @@ test('start-member does not start a unit that lacks an option of the members', a
   expect([...quotas]).toEqual([undefined, 2 ** 32]);
 });
 
-test('a stale copy is refused with the command that replaces the member', async () => {
+test('a stale copy is refused, and status then has the command that replaces the member', async () => {
   const cluster = await afterSlip('bcm, back up one of 3: stop after the reinstallation for node003');
   const { events } = await runOn(cluster, 'restore-member', { node: 'node003' }, { allow: ['voters-down'] });
-  expect(events.at(-1)).toMatchObject({ next: ['quorate run replace-failed-member -e node=node003'] });
+  expect(events.at(-1)).toMatchObject({ next: ['quorate status'] });
+  expect((await statusOn(cluster)).advice.command).toBe('quorate run replace-failed-member -e node=node003');
 });
 
 describe('a node that dies in the trial overlay', () => {

@@ -196,8 +196,8 @@ test('none, not one, of another format: each says so', async () => {
   await expect(readJournal(state, 'r9')).rejects.toMatchObject({ code: 'file-not-found' });
   await openJournal(state, 'r1', about).close?.();
   const whole = await readFile(pathOf('r1'), 'utf8');
-  await writeFile(pathOf('r1'), whole.replace('"journal":7', '"journal":8'));
-  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 8');
+  await writeFile(pathOf('r1'), whole.replace('"journal":8', '"journal":9'));
+  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 9');
   await writeFile(pathOf('r1'), '{"a":1}\n');
   await expect(readJournal(state, 'r1')).rejects.toThrow('is not a journal');
 });
