@@ -37,6 +37,7 @@ describe.skipIf(missing)('in Chromium', () => {
       'Membership',
       'Overrides and refusals',
       'Timeline',
+      'What BCM did after each commit',
       'Changes',
       'Snapshots',
     ]);
