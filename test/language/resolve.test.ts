@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { type Plan, type Step, tasksOf } from '../../src/core/plan.ts';
 import { analyzePlaybook } from '../../src/language/analysis/analyze-playbook.ts';
-import { noInputs, type ResolveOptions, resolve } from '../../src/language/plan/resolve.ts';
+import { type ResolveOptions, resolve } from '../../src/language/plan/resolve.ts';
 import { filesOf, inventory, modules, validators } from '../support/playbook-world.ts';
+import { noInputs } from './no-inputs.ts';
 
 const none = { inventory, inputs: noInputs, limit: [], selection: { tags: [], skip: [] } };
 

@@ -3,10 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { analyzePlaybook } from '../../src/language/analysis/analyze-playbook.ts';
 import { readInventory } from '../../src/language/inventory/inventory.ts';
-import { noInputs, resolve } from '../../src/language/plan/resolve.ts';
+import { resolve } from '../../src/language/plan/resolve.ts';
 import type { Node } from '../../src/language/syntax/document.ts';
 import { parseYaml } from '../../src/language/syntax/yaml.ts';
 import { filesOf, inventory, modules, validators } from '../support/playbook-world.ts';
+import { noInputs } from './no-inputs.ts';
 
 const sound = `- name: "Play {{ count }}"
   hosts: etcd:!node001

@@ -13,7 +13,7 @@ import {
   tasksOf,
 } from '../../core/plan.ts';
 import type { Scope, Template } from '../../core/template.ts';
-import { type Json, OMIT, type Unknown, unknownIn, type Value } from '../../core/value.ts';
+import { OMIT, type Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { isSecretName } from '../analysis/analysis.ts';
 import type { Playbook } from '../analysis/analyze-playbook.ts';
@@ -425,6 +425,3 @@ export function nothingToRun(selection: Selection, limit: readonly string[]): Di
     message: `nothing is left to run after ${asked.filter(Boolean).join(' and ')}`,
   };
 }
-
-/** The inputs of a run without `-e`. */
-export const noInputs: Inputs = { source: { name: '-e', text: '' }, values: {} satisfies Record<string, Json> };
