@@ -1,4 +1,4 @@
-// What can happen to the hosts of the in-memory cluster. No event advances the clock, so several can happen at once.
+// Events on the hosts of the in-memory cluster. No event advances the clock, so several can happen at once.
 
 import { certificateOfHost, DAY_MS } from './certificates.ts';
 import { BEGIN_MS } from './clock.ts';
