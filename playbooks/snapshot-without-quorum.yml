@@ -42,14 +42,15 @@
           etcd_preconditions: { of: restore-cluster, nodes: ["{{ node }}"], site: "{{ site }}" }
           register: others
         - name: Say that the cluster has a quorum
-          when: held.revision != 1 and others.has_quorum
+          when: held.revision != 1 and others.has_quorum and not (saved.may_lack_writes and node in others.healthy_voter_nodes)
           debug:
             msg: >-
               {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. The cluster has a quorum, so a restore from
               it takes restore-cluster with -e despite_quorum=true. To see whether it needs one
             next: status
+        # A member that serves has its database copied as a file only if that was deleted. It would not start again.
         - name: Show how to restore the cluster from it
-          when: held.revision != 1 and not others.has_quorum
+          when: held.revision != 1 and (not others.has_quorum or saved.may_lack_writes and node in others.healthy_voter_nodes)
           vars:
             left: "{{ [node] + site.nodes | difference(others.silent + [node]) }}"
             first: "Make sure that these nodes are off, and stay off: {{ others.silent | join(', ') }}. Then, to"
@@ -63,5 +64,6 @@
                 nodes: "{{ nodes or (left if left | length is odd else left[:-1]) | sort }}"
                 lost: "{{ others.silent }}"
                 snapshot: "{{ saved.path }}"
+                despite_quorum: "{{ true if others.has_quorum else omit }}"
               # The restore stops what is left of the old cluster, which may be unable to list its members.
               allow: [quorum-lost, unseen]

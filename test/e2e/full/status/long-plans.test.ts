@@ -28,7 +28,7 @@ describeOnLab('plans that take several steps', () => {
     const [save] = /quorate run snapshot-without-quorum -e node=\w+/.exec((await stage.status()).advice.reason);
     const saved = await stage.sh('headnode', `${save} --yes`);
     const [restore] = /quorate run restore-cluster.*/.exec(saved);
-    expect(await stage.type(`${restore} -e despite_quorum=true --allow quorum-lost`)).toEqual({
+    expect(await stage.type(restore)).toEqual({
       exitCode: 0,
       said: '',
     });
