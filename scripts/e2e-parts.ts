@@ -23,7 +23,7 @@ const IN_MEMORY = [
   'test/playbooks/proof/drawn-playbooks.slow.test.ts',
   'test/playbooks/proof/property.slow.test.ts',
   'test/playbooks/bcm/{open-questions,restarts}.slow.test.ts',
-  'test/playbooks/past/{histories,slips}.slow.test.ts',
+  'test/playbooks/past/{histories,next-commands,slips}.slow.test.ts',
   'test/cli/status/handing-over.slow.test.ts',
   'test/compatibility/playbooks.slow.test.ts',
   'test/docs/article.slow.test.ts',
