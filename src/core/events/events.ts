@@ -204,7 +204,7 @@ export const events = {
   decided: { where, decision: words(['done', 'again']), how: words(['typed', '--assume-done', '--repeat', 'record']) },
   /** The run waits for something outside of any task. */
   waiting: { message: text() },
-  /** What the platform has logged about its services since the run began. Each such event replaces the previous one. */
+  /** The platform's log of its services since the run began. Each such event replaces the previous one. */
   'service-log': {
     of: own('The name of the platform.'),
     modules: list(own(), 'The modules that commit changes to it.'),

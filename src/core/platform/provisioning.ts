@@ -14,7 +14,7 @@ export interface ServiceEvent {
   readonly atMs: number;
   readonly host: string;
   readonly service: string;
-  /** What has happened to the service: `started`, `restarted`, `stopped` or `died`. */
+  /** The kind of event: `started`, `restarted`, `stopped` or `died`. */
   readonly action: string;
 }
 
