@@ -1,4 +1,5 @@
 import type { EtcdCluster } from './cluster.ts';
+import type { Store } from './survey/cluster-cache.ts';
 
 /** A command to run by hand, in a login shell of root on `host`. */
 export interface ManualStep {
@@ -41,3 +42,6 @@ export function onNode(
   if (isLocal) return line;
   return /^[\w ./=,-]+$/.test(line) ? `${shellCommand(['ssh', name])} ${line}` : shellCommand(['ssh', name, line]);
 }
+
+/** By host: the command that sets for etcdctl what its missing environment module would have set. */
+export const moduleSubstitutes: Store<Map<string, string>> = () => new Map();

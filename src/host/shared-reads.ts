@@ -2,7 +2,7 @@
 // decides how long they stand.
 import { Cancelled } from '../core/failure.ts';
 import type { Out, Probe, ReadCommand } from '../core/host.ts';
-import type { ClusterCache, Store } from '../core/survey/cluster-cache.ts';
+import { type ClusterCache, discardStore, type Store, storeIn } from '../core/survey/cluster-cache.ts';
 import {
   atLeast,
   isConstant,
@@ -37,7 +37,7 @@ export async function sharedRead<T>(probe: Probe, { key, topic, host }: Question
   const { clock, readPolicy = 'anew' } = probe;
   if (typeof key === 'string' && isConstant({ topic, host }, readPolicy))
     return await lastingRead(probe, 'constant', key, read);
-  const reads = probe.clusterCache.of(answers);
+  const reads = storeIn(probe.clusterCache, answers);
   const last = reads.get(key);
   if (last && mayTake(last, readPolicy, clock.now())) return await join(last, probe, read);
 
@@ -73,7 +73,7 @@ export async function lastingRead<T>(
   const { name, clock, clusterCache, readPolicy = 'anew' } = probe;
   const slot = await probe.memo<Slot<T>>(JSON.stringify([topic, key]), async () => ({}));
   const writes = clusterCache.writeCounts.get(name) ?? 0;
-  const now = { atMs: clock.now(), prompts: clusterCache.of(prompts).count, writes };
+  const now = { atMs: clock.now(), prompts: storeIn(clusterCache, prompts).count, writes };
   if (slot.last && stillStands(topic, slot.last.asked, now, readPolicy)) return await join(slot.last, probe, read);
 
   const own = { answer: read(), asked: now };
@@ -88,7 +88,7 @@ export async function lastingRead<T>(
 
 /** Runs `read` once for all callers with the same `key` until it has finished. Do not use this for what a guard judges. */
 export function joinedRead<T>(probe: Probe, key: Key, read: () => Promise<T>): Promise<T> {
-  const last = probe.clusterCache.of(answers).get(key);
+  const last = storeIn(probe.clusterCache, answers).get(key);
   const isRunning = last !== undefined && last.endedMs === undefined;
   return isRunning ? join(last, probe, read) : sharedRead(probe, { key, topic: 'data' }, read);
 }
@@ -128,13 +128,13 @@ export function noteChange(cache: ClusterCache, host: string, reach: Reach): voi
 
 /** Drops all answers but the constant ones, because the user may have changed anything during a prompt. */
 export function notePrompt(cache: ClusterCache): void {
-  cache.of(prompts).count += 1;
+  storeIn(cache, prompts).count += 1;
   forgetSharedReads(cache);
 }
 
 /** Drops all answers but the lasting ones. Call this after a wait. */
 export function forgetSharedReads(cache: ClusterCache): void {
-  cache.discard(answers);
+  discardStore(cache, answers);
 }
 
 /** Drops only the readings of the members. */
@@ -143,7 +143,7 @@ export function forgetLiveReads(cache: ClusterCache): void {
 }
 
 function forgetWhere(cache: ClusterCache, isOutdated: (read: Read) => boolean): void {
-  const reads = cache.of(answers);
+  const reads = storeIn(cache, answers);
   for (const [key, read] of reads) if (isOutdated(read)) reads.delete(key);
 }
 

@@ -1,6 +1,7 @@
 import { CONTROL_PLANE_GROUP, ETCD_GROUP, type EtcdCluster } from '../core/cluster.ts';
 import type { DataPaths, Probe } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
+import { type Store, storeIn } from '../core/survey/cluster-cache.ts';
 import { undecidedCluster } from '../etcd/client/access.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { attempt } from '../etcd/client/reads.ts';
@@ -11,6 +12,9 @@ import { clusterNamed } from './clusters.ts';
 import type { ClusterDescription, Overrides } from './description.ts';
 import { platformOf } from './registry.ts';
 
+/** The hosts on which API servers may run, by the name of their etcd cluster, as its platform last reported them. */
+const apiHosts: Store<Map<string, readonly string[]>> = () => new Map();
+
 /** Reads how the platform runs a cluster, which is the one named in `overrides` or else the probe's. */
 export async function describeCluster(probe: Probe, overrides: Overrides = {}): Promise<ClusterDescription> {
   const named = clusterNamed(probe, overrides.etcd_cluster);
@@ -18,13 +22,13 @@ export async function describeCluster(probe: Probe, overrides: Overrides = {}): 
   const cluster = await confirmPlatform(probe, named);
   const layout = await platformOf(cluster).describe(probe, cluster, overrides);
   const { steps, traits } = platformOf(layout);
-  if (!overrides.api_hosts?.length) probe.clusterCache.apiHosts.set(named.name, layout.api_hosts);
+  if (!overrides.api_hosts?.length) storeIn(probe.clusterCache, apiHosts).set(named.name, layout.api_hosts);
   return { ...layout, steps, traits };
 }
 
 /** Returns the hosts on which the cluster's API servers may run. The platform is asked only if no task has asked it. */
 export async function findApiHosts(probe: Probe): Promise<readonly string[]> {
-  const known = probe.clusterCache.apiHosts.get(probe.cluster.name);
+  const known = storeIn(probe.clusterCache, apiHosts).get(probe.cluster.name);
   if (known) return known;
   const platform = platformOf(probe.cluster);
   const listed = probe.group(CONTROL_PLANE_GROUP);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Cancelled } from '../../src/core/failure.ts';
-import { ClusterCache } from '../../src/core/survey/cluster-cache.ts';
+import { computeOnce, newClusterCache } from '../../src/core/survey/cluster-cache.ts';
 import { pause } from '../../src/host/retry.ts';
 import {
   forgetSharedReads,
@@ -17,7 +17,7 @@ const MAX_AGE_MS = 1000;
 /** The probes of a dry run and of a real run, and a question whose answer counts how often it was asked. */
 function run() {
   const clock = { ms: 0, now: () => clock.ms };
-  const real = { clock, clusterCache: new ClusterCache(), signal: new AbortController().signal };
+  const real = { clock, clusterCache: newClusterCache(), signal: new AbortController().signal };
   let count = 0;
   const ask = (probe, read = async () => ++count) => sharedRead(probe, { key: 'question', topic: 'members' }, read);
   return { clock, real, dry: { ...real, readPolicy: 'dry-run' }, ask };
@@ -127,7 +127,7 @@ test("a member's data are read anew even by a check of the set-up, because the a
 
 test('a simulation reads the cluster once, however long it waits', async () => {
   const { clock, real, ask } = run();
-  const frozen = { ...real, readPolicy: 'frozen', memo: (key, read) => real.clusterCache.constant(key, read) };
+  const frozen = { ...real, readPolicy: 'frozen', memo: (key, read) => computeOnce(real.clusterCache, key, read) };
   await ask(frozen);
   clock.ms += 60_000;
   forgetSharedReads(real.clusterCache);
@@ -144,7 +144,7 @@ test('an answer about several hosts is read again after a change of files on any
 
 function hostWithMemo() {
   const { clock, real } = runWithHosts();
-  return { clock, probe: { ...real, memo: (key, read) => real.clusterCache.constant(key, read) } };
+  return { clock, probe: { ...real, memo: (key, read) => computeOnce(real.clusterCache, key, read) } };
 }
 
 test.each([

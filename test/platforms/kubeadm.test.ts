@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { ClusterCache } from '../../src/core/survey/cluster-cache.ts';
+import { newClusterCache } from '../../src/core/survey/cluster-cache.ts';
 import { FIND_IMAGE_PROGRAM, READ_STATIC_POD, STOPPED_ETCD_MANIFEST } from '../../src/host/scripts/static-pod.ts';
 import { extraArgsOf, withExtraArgs } from '../../src/platforms/kubeadm/extra-args.ts';
 import { withFlags } from '../../src/platforms/kubeadm/manifest.ts';
@@ -79,7 +79,7 @@ function stoppedNode({ check = false } = {}) {
     name: 'node001',
     readPolicy: check ? 'dry-run' : 'recent',
     clock: { now: () => 0 },
-    clusterCache: new ClusterCache(),
+    clusterCache: newClusterCache(),
     memo: (key, compute) => memos.get(key) ?? memos.set(key, compute()).get(key),
     read: async ({ argv }) => answer(argv),
   };

@@ -1,5 +1,5 @@
 import type { Host, RunOptions } from '../../src/core/host.ts';
-import { ClusterCache } from '../../src/core/survey/cluster-cache.ts';
+import { newClusterCache } from '../../src/core/survey/cluster-cache.ts';
 import type { Connection } from '../../src/core/transport.ts';
 import { openLocal } from '../../src/host/transports/local.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
@@ -34,7 +34,7 @@ export async function localHost(run: string): Promise<{ host: Host; connection: 
     cluster: bcmCluster('kube-default'),
     clusters: [bcmCluster('kube-default')],
     platform: platformOf(bcmCluster('kube-default')),
-    clusterCache: new ClusterCache(),
+    clusterCache: newClusterCache(),
     progress: () => undefined,
     memo: (_key, compute) => compute(),
   };

@@ -4,6 +4,7 @@ import type { Host, Probe, ReadCommand } from '../../src/core/host.ts';
 import type { ConvergeModule, ObserveModule } from '../../src/core/module.ts';
 import { type Static, Type } from '../../src/core/schema.ts';
 import { readCommand } from '../../src/host/read-command.ts';
+import { releasedCache } from '../compatibility/released-cache.ts';
 
 test('what runs in check mode gets a probe, which cannot write', () => {
   expectTypeOf<ObserveModule['observe']>().parameter(0).toEqualTypeOf<Probe>();
@@ -15,6 +16,7 @@ test('what runs in check mode gets a probe, which cannot write', () => {
 test('a probe keeps the fields that releases had', () => {
   expectTypeOf<Probe['takesRecentReadings']>().toEqualTypeOf<true | undefined>();
   expectTypeOf<NonNullable<Probe['reuse']>>().toExtend<{ direct: Probe; takesDryRun: boolean }>();
+  expectTypeOf(releasedCache()).toExtend<Probe['clusterCache']>();
 });
 
 test('a probe runs only what `readCommand` has accepted', () => {

@@ -23,63 +23,75 @@ export interface SeenMembers {
 /** Declares something that one file remembers for each run. It creates the empty value, and is also its key. */
 export type Store<T> = () => T;
 
-/** The owner of everything that a run remembers of its hosts and clusters. All of its probes share one. */
-export class ClusterCache {
+/**
+ * The owner of everything that a run remembers of its hosts and clusters. All of its probes share one. A program may build
+ * one for a probe of its own, so anything new must be a `Store`, and not a required field.
+ */
+export interface ClusterCache {
   /** The members last seen for each `ClusterAccess`. */
-  readonly members = new Map<string, SeenMembers>();
+  readonly members: Map<string, SeenMembers>;
   /** The hosts on which another cluster was seen to serve, by `ClusterAccess`. */
-  readonly rivalHosts = new Map<string, ReadonlySet<string>>();
+  readonly rivalHosts: Map<string, ReadonlySet<string>>;
   /** The hosts on which members or their data were found, by member ID. */
-  readonly memberHosts = new Map<string, string>();
+  readonly memberHosts: Map<string, string>;
   /** The record of the target cluster, which persists between commands. */
   readonly memory: ClusterMemory | undefined;
   /** Endpoints that did not answer last time. They are tried again, with a shorter timeout. */
-  readonly unresponsive = new Set<string>();
+  readonly unresponsive: Set<string>;
   /** The host through which a cluster was last read, by `ClusterAccess`. It is tried first, alone. */
-  readonly lastClient = new Map<string, string>();
+  readonly lastClient: Map<string, string>;
   /**
    * The ID of the cluster that was last read through each `ClusterAccess`. Different access settings may lead to the
    * same cluster.
    */
-  readonly clusterIds = new Map<string, string>();
+  readonly clusterIds: Map<string, string>;
   /** Maps the addresses that etcd advertises to hosts. The inventory may list different addresses. */
-  readonly addresses = new Map<string, string>();
-  /** The hosts on which API servers may run, by the name of their etcd cluster, as its platform last reported them. */
-  readonly apiHosts = new Map<string, readonly string[]>();
-  /** By host: the command that sets for etcdctl what its missing environment module would have set. */
-  readonly moduleSubstitutes = new Map<string, string>();
+  readonly addresses: Map<string, string>;
   /** When the run last changed the member on each host, its files or its process. */
-  readonly changedAtMs = new Map<string, number>();
+  readonly changedAtMs: Map<string, number>;
   /** Grows whenever a command or a write of the run begins or ends on a host. */
-  readonly writeCounts = new Map<string, number>();
-  readonly #stores = new Map<Store<unknown> | string, unknown>();
+  readonly writeCounts: Map<string, number>;
+  /** The values of all stores that the run has used. */
+  stores?: Map<Store<unknown>, unknown>;
+}
 
-  constructor(memory?: ClusterMemory) {
-    this.memory = memory;
-  }
+export function newClusterCache(memory?: ClusterMemory): ClusterCache {
+  return {
+    members: new Map(),
+    rivalHosts: new Map(),
+    memberHosts: new Map(),
+    memory,
+    unresponsive: new Set(),
+    lastClient: new Map(),
+    clusterIds: new Map(),
+    addresses: new Map(),
+    changedAtMs: new Map(),
+    writeCounts: new Map(),
+  };
+}
 
-  /** Returns this run's value of a store. */
-  of<T>(store: Store<T>): T {
-    return this.#entry(store, store);
-  }
+/** Returns this run's value of a store. */
+export function storeIn<T>(cache: ClusterCache, store: Store<T>): T {
+  cache.stores ??= new Map();
+  if (!cache.stores.has(store)) cache.stores.set(store, store());
+  // The store itself has created the value.
+  return cache.stores.get(store) as T;
+}
 
-  /** Empties a store. A read that is still running cannot put its outdated answer into the new one. */
-  discard(store: Store<unknown>): void {
-    this.#stores.delete(store);
-  }
+/** Empties a store. A read that is still running cannot put its outdated answer into the new one. */
+export function discardStore(cache: ClusterCache, store: Store<unknown>): void {
+  cache.stores?.delete(store);
+}
 
-  /** Computes a value that cannot change during the run only once. A failure is not kept. */
-  constant<T>(key: string, compute: () => Promise<T>): Promise<T> {
-    return this.#entry(key, () => {
-      const value = compute();
-      value.catch(() => this.#stores.delete(key));
-      return value;
-    });
-  }
+const constants: Store<Map<string, Promise<unknown>>> = () => new Map();
 
-  #entry<T>(key: Store<T> | string, create: () => T): T {
-    if (!this.#stores.has(key)) this.#stores.set(key, create());
-    // Each key is always used with the same type.
-    return this.#stores.get(key) as T;
-  }
+/** Computes a value that cannot change during the run only once. A failure is not kept. */
+export function computeOnce<T>(cache: ClusterCache, key: string, compute: () => Promise<T>): Promise<T> {
+  const known = storeIn(cache, constants);
+  // Each key is always used with the same type.
+  if (known.has(key)) return known.get(key) as Promise<T>;
+  const value = compute();
+  known.set(key, value);
+  value.catch(() => known.delete(key));
+  return value;
 }

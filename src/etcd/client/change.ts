@@ -1,7 +1,7 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
-import type { Store } from '../../core/survey/cluster-cache.ts';
+import { type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { WITHOUT_PROXY } from '../../host/read-command.ts';
 import { AGAIN, pause, poll, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
@@ -45,7 +45,7 @@ export async function addLearner(
     otherPeerUrls = [],
   }: { readonly name: string; readonly peerUrl: string; readonly otherPeerUrls?: readonly string[] },
 ): Promise<void> {
-  const waitMs = host.clusterCache.of(lastRemoval).atMs + AFTER_REMOVE_MS - host.clock.now();
+  const waitMs = storeIn(host.clusterCache, lastRemoval).atMs + AFTER_REMOVE_MS - host.clock.now();
   if (waitMs > 0) await pause(host, waitMs);
   let retries = 0;
   await poll(host, UNHEALTHY_PAUSE_MS, async () => {
@@ -94,7 +94,7 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
     throw new Failure('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
       hint: 'to see the state of the cluster: quorate status',
     });
-  if (target.role === 'learner' || !isStarted(target)) host.clusterCache.of(lastRemoval).atMs = host.clock.now();
+  if (target.role === 'learner' || !isStarted(target)) storeIn(host.clusterCache, lastRemoval).atMs = host.clock.now();
 }
 
 /** Makes a member the leader, unless it already is. Throws the same errors as `moveLeader`. */

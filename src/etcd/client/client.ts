@@ -4,7 +4,8 @@ import { Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host, Out, Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
-import { shellQuote } from '../../core/manual-steps.ts';
+import { moduleSubstitutes, shellQuote } from '../../core/manual-steps.ts';
+import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
 import { lastingRead } from '../../host/shared-reads.ts';
@@ -52,7 +53,7 @@ export async function openClient(probe: Probe, access: ClusterAccess): Promise<C
     const own = await orNothing(() => readHostAccess(probe));
     if (!own?.endpoints.some(url => url !== DEFAULT_CLIENT_URL)) throw error;
     const client = clientWith(probe, { ...own, ...access });
-    probe.clusterCache.moduleSubstitutes.set(probe.name, exportCommand(client));
+    storeIn(probe.clusterCache, moduleSubstitutes).set(probe.name, exportCommand(client));
     return { ...client, isWithoutModule: true };
   }
 }

@@ -4,7 +4,7 @@
 import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import type { Store } from '../../core/survey/cluster-cache.ts';
+import { type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { joinedRead } from '../../host/shared-reads.ts';
 import { certificateForClients, type EtcdSettings, effectiveSettings } from '../model/settings.ts';
@@ -33,7 +33,7 @@ const writeCountOf = ({ clusterCache, name }: Probe): number => clusterCache.wri
  * settings, and passes on errors from `read`.
  */
 export async function readHostAccess(probe: Probe): Promise<HostAccess> {
-  const cache = probe.clusterCache.of(known);
+  const cache = storeIn(probe.clusterCache, known);
   const cached = cache.get(probe.name);
   if (cached && (cached.writeCount === undefined || cached.writeCount === writeCountOf(probe))) return cached.access;
   return await joinedRead(probe, `access of ${probe.name}`, () => readAnew(probe, cache));

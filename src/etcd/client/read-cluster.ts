@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
-import type { Store } from '../../core/survey/cluster-cache.ts';
+import { discardStore, type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { sharedRead, withoutReuse } from '../../host/shared-reads.ts';
 import type { Cluster, ObservedMember } from '../model/cluster.ts';
 import { agreedList } from '../model/member-list.ts';
@@ -54,7 +54,7 @@ const lastLooks: Store<Map<string, ClusterView>> = () => new Map();
 
 /** Returns the last reading of a cluster, however old, unless it is known to be outdated. */
 export function lastLookAt(probe: Probe, access: ClusterAccess): ClusterView | undefined {
-  return probe.clusterCache.of(lastLooks).get(JSON.stringify(access));
+  return storeIn(probe.clusterCache, lastLooks).get(JSON.stringify(access));
 }
 
 /**
@@ -62,12 +62,12 @@ export function lastLookAt(probe: Probe, access: ClusterAccess): ClusterView | u
  * wait for that member in vain.
  */
 export function forgetLastLooks({ clusterCache }: Probe): void {
-  clusterCache.discard(lastLooks);
+  discardStore(clusterCache, lastLooks);
 }
 
 /** Reads the current cluster, and records the result for the stability of its members. */
 async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
-  const looks = probe.clusterCache.of(lastLooks);
+  const looks = storeIn(probe.clusterCache, lastLooks);
   const key = JSON.stringify(access);
   const outdated = (): void => void looks.delete(key);
   const last = probe.readPolicy === 'frozen' ? undefined : looks.get(key);

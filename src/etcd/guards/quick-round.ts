@@ -5,6 +5,7 @@ import type { ClusterAccess, QuickRound } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { within } from '../../core/limits/within.ts';
+import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { writeThrough } from '../client/change.ts';
 import { otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
@@ -26,7 +27,7 @@ export async function quickRound(host: Host, access: ClusterAccess, on: string):
     return undefined;
   const { cluster, client } = last;
   const touched = cluster.members.find(member => nodeOf(host, member) === on);
-  const settingsBefore = host.clusterCache.of(testedSettings).get(on);
+  const settingsBefore = storeIn(host.clusterCache, testedSettings).get(on);
   if (!touched || !settingsBefore) return undefined;
 
   const tester: Tester = {

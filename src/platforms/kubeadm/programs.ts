@@ -2,7 +2,7 @@
 // one cannot be had from there, it uses the one on the node's PATH. It installs nothing.
 import { Failure } from '../../core/failure.ts';
 import type { MemberPlatform, Probe } from '../../core/host.ts';
-import type { Store } from '../../core/survey/cluster-cache.ts';
+import { type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { endsWithProcess } from '../../etcd/client/host-access.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { FIND_IMAGE_PROGRAM } from '../../host/scripts/static-pod.ts';
@@ -48,7 +48,7 @@ async function findImageProgram(host: Probe, name: string): Promise<string | und
   if (name === 'etcd') return await searchImage(host, name, state);
 
   // Each read of the cluster needs etcdctl. Searching the image of a stopped member means mounting it, if that works at all.
-  const paths = host.clusterCache.of(foundPaths);
+  const paths = storeIn(host.clusterCache, foundPaths);
   const key = JSON.stringify([host.name, state.pod?.image, name]);
   const known = state.running ? undefined : paths.get(key);
   // The kubelet may have deleted the unused image since.

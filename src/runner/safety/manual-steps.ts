@@ -1,6 +1,12 @@
 import type { Where } from '../../core/event.ts';
 import type { Risk } from '../../core/guard.ts';
-import { loadModuleCommand, type ManualStep, type ManualStepContext } from '../../core/manual-steps.ts';
+import {
+  loadModuleCommand,
+  type ManualStep,
+  type ManualStepContext,
+  moduleSubstitutes,
+} from '../../core/manual-steps.ts';
+import { storeIn } from '../../core/survey/cluster-cache.ts';
 import type { ByHand, Changing } from '../interpreter/parts.ts';
 import { ownCluster } from './membership.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
@@ -9,12 +15,12 @@ import type { GuardedAttempt, SafetyState } from './safety-state.ts';
 export function manualStepsOf(byHand: ByHand, where: Where, safety: SafetyState): readonly ManualStep[] | undefined {
   const context = manualStepContext(where, safety);
   const { module } = context.cluster.access;
-  const { moduleSubstitutes } = safety.connections.clusterCache;
+  const substitutes = storeIn(safety.connections.clusterCache, moduleSubstitutes);
   return byHand(context)?.map(step => {
     // A node that has no member yet will get the same files as the others.
     const isNew = !ownCluster(safety).hosts.includes(step.host);
-    const like = isNew ? context.etcdHosts.find(host => moduleSubstitutes.has(host)) : undefined;
-    const substitute = moduleSubstitutes.get(like ?? step.host);
+    const like = isNew ? context.etcdHosts.find(host => substitutes.has(host)) : undefined;
+    const substitute = substitutes.get(like ?? step.host);
     if (module === undefined || substitute === undefined) return step;
     return { ...step, command: step.command.replace(`${loadModuleCommand(module)};`, () => `${substitute};`) };
   });

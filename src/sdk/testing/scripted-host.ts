@@ -1,7 +1,7 @@
 import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
 import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE } from '../../core/host.ts';
-import { ClusterCache } from '../../core/survey/cluster-cache.ts';
+import { computeOnce, newClusterCache } from '../../core/survey/cluster-cache.ts';
 import type { TestedProbe } from '../../etcd/client/tested-probe.ts';
 import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
 import { withoutScriptNames } from '../../host/scripts/named-script.ts';
@@ -27,7 +27,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
   const asked = new Map<string, number>();
   const check = scene.check ?? scene.assumed !== undefined;
   const cluster = bcmCluster(USUAL_NAME);
-  const clusterCache = new ClusterCache();
+  const clusterCache = newClusterCache();
   const signal = new AbortController().signal;
   const startMs = scene.nowMs ?? Date.UTC(2026, 0, 1);
   const clock: Clock = {
@@ -103,7 +103,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     progress: ({ text }) => {
       recording.progress.push(text);
     },
-    memo: (key, compute) => clusterCache.constant(`${name}\0${key}`, compute),
+    memo: (key, compute) => computeOnce(clusterCache, `${name}\0${key}`, compute),
   });
   return { host: make(Object.keys(hosts)[0] ?? 'headnode'), recording };
 }

@@ -4,7 +4,7 @@ import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import type { Measurement } from '../../../core/survey/checks.ts';
-import type { Store } from '../../../core/survey/cluster-cache.ts';
+import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
 import { sharedRead } from '../../../host/shared-reads.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import { certificateForPeers, type HostSettings } from '../../model/settings.ts';
@@ -31,7 +31,7 @@ export const testedSettings: Store<Map<string, HostSettings | undefined>> = () =
 export async function readLaunch(from: Probe): Promise<HostSettings | undefined> {
   const question = { key: `launch on ${from.name}`, topic: 'launch', host: from.name } as const;
   const settings = await orNothing(() => sharedRead(from, question, () => readSettings(from)));
-  from.clusterCache.of(testedSettings).set(from.name, settings);
+  storeIn(from.clusterCache, testedSettings).set(from.name, settings);
   return settings;
 }
 

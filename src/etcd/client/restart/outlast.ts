@@ -2,6 +2,7 @@ import { clusterKey } from '../../../core/cluster.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
+import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import { possibleRestarts } from '../../../core/survey/possible-restart.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import type { ClusterView } from '../survey/observe.ts';
@@ -19,7 +20,7 @@ export async function outlastRestart(
   access: ClusterAccess,
   read: () => Promise<Reading>,
 ): Promise<Reading> {
-  const restarts = probe.clusterCache.of(possibleRestarts);
+  const restarts = storeIn(probe.clusterCache, possibleRestarts);
   const restart = restarts.get(clusterKey(access));
   if (!restart) return await read();
   return await poll(probe, POLL_MS, async () => {

@@ -1,7 +1,7 @@
 // Confirms that a member is still down, without waiting again for one that is known to hang.
 
 import { valuesWithin } from '../../../core/limits/within.ts';
-import type { Store } from '../../../core/survey/cluster-cache.ts';
+import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import type { Client } from '../client.ts';
 import { readStatus } from '../reads.ts';
@@ -26,7 +26,7 @@ export async function isStillDown(
   outdated: () => void,
 ): Promise<boolean> {
   const { probe } = client;
-  const asked = probe.clusterCache.of(unanswered);
+  const asked = storeIn(probe.clusterCache, unanswered);
   // A member that had recovered would have answered the request that is still open.
   if (!member.isClosed && asked.has(member.id)) return true;
 

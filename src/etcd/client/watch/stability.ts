@@ -4,7 +4,7 @@
 
 import type { Probe } from '../../../core/host.ts';
 import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
-import type { Store } from '../../../core/survey/cluster-cache.ts';
+import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
 import { type Cluster, type Member, termOf, votersOf } from '../../model/cluster.ts';
 import { loginTo } from '../ask-hosts.ts';
 import { otherHost } from '../client.ts';
@@ -30,7 +30,7 @@ const seriesOfClusters: Store<Map<string, Series>> = () => new Map();
 
 /** Records a reading of the live cluster that has just ended. */
 export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void {
-  const known = clusterCache.of(seriesOfClusters);
+  const known = storeIn(clusterCache, seriesOfClusters);
   const before = known.get(cluster.id);
   const lastSeenMs = clock.now();
   const term = termOf(cluster);
@@ -49,7 +49,7 @@ export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void
 
 /** Records that a reading has failed, so that no time before it counts. */
 export function noteFailedLook({ clusterCache }: Probe): void {
-  const known = clusterCache.of(seriesOfClusters);
+  const known = storeIn(clusterCache, seriesOfClusters);
   for (const [id, series] of known) known.set(id, { ...series, members: new Map() });
 }
 
@@ -59,7 +59,7 @@ export function noteFailedLook({ clusterCache }: Probe): void {
  */
 export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof Since): Promise<number> {
   const { clusterCache } = probe;
-  const series = clusterCache.of(seriesOfClusters).get(cluster.id);
+  const series = storeIn(clusterCache, seriesOfClusters).get(cluster.id);
   if (!series) return 0;
   const { lastSeenMs, members } = series;
   const voters = votersOf(cluster.members);

@@ -2,7 +2,7 @@
 // makes a quick reading over the connection that they used. Each reading is an ordinary short job, so nothing stays
 // behind on a host, however the run ends.
 import type { Probe } from '../../../core/host.ts';
-import type { Store } from '../../../core/survey/cluster-cache.ts';
+import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
 import { NOT_NEEDED } from '../../../core/timer.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { otherHost } from '../client.ts';
@@ -26,12 +26,12 @@ const watchOfRun: Store<Watch> = () => ({});
 
 /** Watches whichever cluster the run reads from now on, until the probe's signal fires. */
 export function watchMembers(probe: Probe): void {
-  probe.clusterCache.of(watchOfRun).probe = probe;
+  storeIn(probe.clusterCache, watchOfRun).probe = probe;
 }
 
 /** Call this before a task reads the cluster, because the watch would only ask the same. */
 export function pauseWatch({ clusterCache }: Probe): void {
-  clusterCache.of(watchOfRun).interlude?.abort(NOT_NEEDED);
+  storeIn(clusterCache, watchOfRun).interlude?.abort(NOT_NEEDED);
 }
 
 /**
@@ -39,7 +39,7 @@ export function pauseWatch({ clusterCache }: Probe): void {
  * so that it never adds to the load of a cluster in trouble.
  */
 export function continueWatch(view: ClusterView, outdated: () => void): void {
-  const watch = view.client.probe.clusterCache.of(watchOfRun);
+  const watch = storeIn(view.client.probe.clusterCache, watchOfRun);
   if (!watch.probe) return;
   pauseWatch(watch.probe);
   watch.interlude = new AbortController();

@@ -1,7 +1,7 @@
 import type { Clusters } from '../../../core/cluster.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Inventory, InventoryHost, Login } from '../../../core/inventory.ts';
-import { ClusterCache } from '../../../core/survey/cluster-cache.ts';
+import { type ClusterCache, newClusterCache } from '../../../core/survey/cluster-cache.ts';
 import type { Connection } from '../../../core/transport.ts';
 import type { RunDeps } from '../../run-deps.ts';
 import { SilentHosts } from './silent-hosts.ts';
@@ -55,7 +55,7 @@ export class Connections {
     this.learnAddresses = site.learnAddresses;
     this.caller = site.caller;
     this.readDataPaths = site.readDataPaths;
-    this.clusterCache = new ClusterCache(site.memory);
+    this.clusterCache = newClusterCache(site.memory);
     this.#connect = connect;
     this.#usesGateways = site.inventory.hosts.values().some(({ via }) => via !== undefined);
   }

@@ -14,7 +14,7 @@ import {
   type TaskHost,
 } from '../../../core/host.ts';
 import type { Login } from '../../../core/inventory.ts';
-import type { ReadPolicy } from '../../../core/survey/cluster-cache.ts';
+import { computeOnce, type ReadPolicy } from '../../../core/survey/cluster-cache.ts';
 import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
@@ -111,7 +111,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     progress: progress => connectionOptions.progress(progress),
     ...(connectionOptions.holdsSecret ? { holdsSecret: connectionOptions.holdsSecret } : {}),
     memo: async (key, compute) =>
-      await connections.clusterCache.constant(`${name}\0${key}${nearKey(connectionOptions)}`, compute),
+      await computeOnce(connections.clusterCache, `${name}\0${key}${nearKey(connectionOptions)}`, compute),
     cluster: connections.clusters[0],
     clusters: connections.clusters,
     platform: connections.platform,

@@ -5,6 +5,7 @@ import { executionKey, type RunEvent, type Where } from '../../../core/event.ts'
 import { EffectFailed, type Failure } from '../../../core/failure.ts';
 import type { ClusterAccess, ServiceRisk } from '../../../core/guard.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
+import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import { type PossibleRestart, possibleRestarts } from '../../../core/survey/possible-restart.ts';
 import { pause } from '../../../host/retry.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
@@ -83,7 +84,7 @@ export class PossibleRestarts {
     const voters = () => this.#votersOn(hosts, access);
     const restart = { by, access, committedAtMs, dueByMs: committedAtMs + withinMs, voters };
     this.#restarts.set(clusterKey(access), restart);
-    this.#safety.connections.clusterCache.of(possibleRestarts).set(clusterKey(access), restart);
+    storeIn(this.#safety.connections.clusterCache, possibleRestarts).set(clusterKey(access), restart);
   }
 
   #votersOn(hosts: readonly string[], access: ClusterAccess): readonly MemberRow[] {
