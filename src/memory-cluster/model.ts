@@ -33,6 +33,10 @@ export class MemoryCluster {
   readonly acknowledged: string[] = [];
   /** The events of each run on this cluster, by the name of the run, oldest first. */
   readonly journals = new Map<string, readonly StampedEvent[]>();
+  /** The record of this cluster, as its file in the state directory would have it. */
+  storedRecord = '';
+  /** Programs that keep a connection to a member open, and have certificates of their own, as Patroni does. */
+  readonly otherClients: { readonly program: string; readonly host: Machine; readonly member: Machine }[] = [];
   /** The pid of an API server process that runs but no longer responds. */
   hungApiServerPid: number | undefined;
   #writes = 0;

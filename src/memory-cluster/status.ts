@@ -1,9 +1,8 @@
 // Runs `quorate status` on the in-memory cluster, with the real evidence, checks and planner.
 
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
-import { acceptClusterOn } from '../diagnosis/evidence/accept.ts';
 import type { Records } from '../diagnosis/evidence/history.ts';
-import { acceptedAt, type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
+import { type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
 import { type Look, lookAt } from '../diagnosis/look.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
 import { readDatabase } from '../etcd/model/database/database.ts';
@@ -21,41 +20,16 @@ import { RunProcess } from './process.ts';
 
 export const SNAPSHOTS = '/cm/shared/backup/etcd';
 
-/** The stored record of each simulated cluster. This map stands in for the state directory. */
-const memories = new WeakMap<MemoryCluster, Memory>();
+const readMemory = (cluster: MemoryCluster): Memory => parseMemory(cluster.storedRecord);
 
-/** Replaces the record that `status` keeps of the cluster with the given file contents. */
-export function rememberFor(cluster: MemoryCluster, text: string): void {
-  memories.set(cluster, parseMemory(text));
-}
-
-const readMemory = (cluster: MemoryCluster): Memory => memories.get(cluster) ?? parseMemory('');
-
-/**
- * Gives access to the cluster record that runs share with `status`. Each update is serialized and parsed again, as if
- * it were stored.
- */
+/** Gives access to the cluster record that runs share with `status`. */
 export function clusterMemoryOf(cluster: MemoryCluster): ClusterMemory {
   return {
     read: async () => readMemory(cluster),
-    update: async fields => void memories.set(cluster, parseMemory(memoryText({ ...readMemory(cluster), ...fields }))),
+    async update(fields) {
+      cluster.storedRecord = memoryText({ ...readMemory(cluster), ...fields });
+    },
   };
-}
-
-/** Discards all records, as if quorate now ran on a machine that has never seen the cluster. */
-export function forgetCluster(cluster: MemoryCluster): void {
-  memories.delete(cluster);
-  cluster.journals.clear();
-}
-
-/** Simulates `quorate status --accept [HOST]`. */
-export async function acceptOn(cluster: MemoryCluster, host?: string): Promise<StatusReport> {
-  const { probe, running } = probeOn(cluster);
-  const accepting =
-    host === undefined ? Promise.resolve(acceptedAt(cluster.clock.now())) : acceptClusterOn(probe, host);
-  await running.until(accepting);
-  memories.set(cluster, await accepting);
-  return await statusOn(cluster);
 }
 
 export function probeOn(cluster: MemoryCluster) {
@@ -99,7 +73,7 @@ export async function lookOn(
   const looking = lookAt(probe, surroundings, { cluster: clusters[0] }, isThorough);
   await running.until(looking);
   const look = await looking;
-  memories.set(cluster, parseMemory(memoryText(look.memory)));
+  cluster.storedRecord = memoryText(look.memory);
   return { ...look, commands: running.commands };
 }
 

@@ -67,11 +67,6 @@ export async function membersAt(stage: Stage, asked: string): Promise<readonly L
   });
 }
 
-/** Returns the members' nodes in sorted order, with ` learner` appended to learners. */
-export async function memberNodes(stage: Stage, asked: string): Promise<readonly string[]> {
-  return (await membersAt(stage, asked)).map(one => (one.isLearner ? `${one.node} learner` : one.node)).sort();
-}
-
 export async function idOn(stage: Stage, wanted: string, asked = wanted): Promise<string> {
   const member = (await membersAt(stage, asked)).find(one => one.node === wanted);
   if (!member) throw new Refused(`${wanted} is not a member`);
@@ -95,11 +90,6 @@ export const serves = async (stage: Stage, asked: string): Promise<boolean> =>
 
 export async function untilServing(stage: Stage, nodes: readonly string[]): Promise<void> {
   for (const one of nodes) await until(stage, `${one} serves`, () => serves(stage, one));
-}
-
-export async function isActive(stage: Stage, host: string): Promise<boolean> {
-  if (!UNITS.includes(stage.platform)) return (await stage.exec(host, ['pgrep', '-x', 'etcd'])).exitCode === 0;
-  return (await stage.exec(host, ['systemctl', 'show', '--property=ActiveState', 'etcd'])).stdout.includes('=active');
 }
 
 /** Deletes a member's data. If other members are serving, waits until they have rejected the empty member. */

@@ -6,10 +6,11 @@ import { withFormerStatusFields } from '../../src/compatibility/status.ts';
 import { parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
-import { rememberFor, statusOn } from '../../src/memory-cluster/status.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import { readJournal } from '../../src/runner/journal/read.ts';
 import { type Site, site } from '../support/cli.ts';
 import { faultsIn } from '../support/journal-lines.ts';
+import { rememberFor } from '../support/memory-cluster/record.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixture, fixturePath, missingFields } from './releases.ts';
 

@@ -10,11 +10,12 @@ import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { withKey } from '../../src/memory-cluster/database.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
-import { rememberFor, statusOn } from '../../src/memory-cluster/status.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import { parseRecord } from '../../src/modules/etcd/restore/restore-record.ts';
 import { certificatesIn } from '../../src/platforms/pki/authority.ts';
 import { readJournal } from '../../src/runner/journal/read.ts';
 import { project } from '../playbook-tests/project.ts';
+import { rememberFor } from '../support/memory-cluster/record.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixture, fixturePath } from './releases.ts';
 

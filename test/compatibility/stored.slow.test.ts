@@ -8,11 +8,11 @@ import { currentEvent } from '../../src/compatibility/journal.ts';
 import { withFormerStatusFields } from '../../src/compatibility/status.ts';
 import type { StampedEvent } from '../../src/core/event.ts';
 import { readMarker } from '../../src/facts/copy-marker.ts';
-import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { Moment } from '../../src/memory-cluster/process.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 import { after, NOW_MS, spared } from '../diagnosis/edits.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixture, laterReleases, missingFields, releases } from './releases.ts';
 

@@ -1,8 +1,9 @@
 // What an operation that was not completed leaves behind.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { forgetCluster, statusOn } from '../../src/memory-cluster/status.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import { faults } from '../../src/stage/faults.ts';
+import { forgetCluster } from '../support/memory-cluster/record.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { heal } from '../support/stage/heal.ts';
 

@@ -5,7 +5,7 @@ import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../sr
 import { compacted, withoutKeys } from '../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
-import { acceptOn, forgetCluster, statusOn } from '../../src/memory-cluster/status.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import {
   foundEmptyMajority,
   renameMembers,
@@ -14,6 +14,7 @@ import {
   startStrayCluster,
   unmountDisk,
 } from '../support/cluster-events.ts';
+import { acceptOn, forgetCluster } from '../support/memory-cluster/record.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { copiesIn, servingClusters } from '../support/whereabouts.ts';
 import { errorsIn, followAdvice } from './operator.ts';

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { refusalsOf } from '../../src/core/guard.ts';
-import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, type Database, withKey, withoutKeys } from '../../src/memory-cluster/database.ts';
 import type { Content } from '../../src/memory-cluster/disk.ts';
@@ -10,6 +10,7 @@ import { emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { applyRetention } from '../../src/modules/common/retention.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import {
   foundEmptyMajority,
   mountDisk,

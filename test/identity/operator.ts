@@ -5,8 +5,9 @@ import { LOCK_TTL_S } from '../../src/etcd/client/lock/key.ts';
 import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { execute } from '../../src/memory-cluster/connection.ts';
 import { bringBack } from '../../src/memory-cluster/events.ts';
-import { acceptOn, statusOn } from '../../src/memory-cluster/status.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import { mountDisk } from '../support/cluster-events.ts';
+import { acceptOn } from '../support/memory-cluster/record.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
 export interface Step {

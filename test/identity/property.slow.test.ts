@@ -2,11 +2,11 @@
 // QUORATE_SEEDS=1-500 tries more seeds.
 
 import { describe, expect, test } from 'vitest';
-import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { randomFrom, shuffled } from '../campaigns/random.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import {
   lengthenHistory,
   renameMembers,

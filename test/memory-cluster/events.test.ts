@@ -1,12 +1,13 @@
 // How the model behaves in the events that put the identity of the data in doubt.
 import { describe, expect, test } from 'vitest';
 import { readDatabase } from '../../src/etcd/model/database/database.ts';
-import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { bytesOf } from '../../src/memory-cluster/commands/bytes.ts';
 import { connect, execute } from '../../src/memory-cluster/connection.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import {
   foundEmptyMajority,
   lengthenHistory,

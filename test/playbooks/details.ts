@@ -1,8 +1,9 @@
 // The parts of the scenarios that a test file cannot express: checks of files and processes, and the time on a practice cluster.
 import { X509Certificate } from 'node:crypto';
 import { expect } from 'vitest';
-import { bootOf, etcdctl, isActive, leaderNode, must, serves, statusAt } from '../../src/stage/by-hand.ts';
+import { bootOf, etcdctl, leaderNode, must, serves, statusAt } from '../../src/stage/by-hand.ts';
 import { node, type Stage } from '../../src/stage/stage.ts';
+import { isActive } from '../support/stage/members.ts';
 import type { Scenario } from './scenario.ts';
 
 type Written = Omit<Scenario, 'seconds'>;

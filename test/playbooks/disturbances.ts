@@ -1,11 +1,11 @@
 // What happens to the in-memory cluster between the interruption of a run and its resume.
 
-import { announceLearner, leadingServer, peerUrlOf } from '../../src/memory-cluster/by-hand.ts';
+import { leadingServer, peerUrlOf } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, NODES } from '../../src/memory-cluster/cluster.ts';
 import { bringBack, takeAway } from '../../src/memory-cluster/events.ts';
 import type { Machine } from '../../src/memory-cluster/machine.ts';
 import { pick } from '../campaigns/random.ts';
-import { addLearner, addVoter, removeNode } from '../support/changes-by-hand.ts';
+import { addLearner, addVoter, announceLearner, removeNode } from '../support/changes-by-hand.ts';
 
 export interface Disturbance {
   readonly name: string;

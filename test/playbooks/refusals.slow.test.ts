@@ -1,9 +1,16 @@
 // A procedure that must not begin changes nothing, says why, and names a next command that is not refused in its turn.
 import { describe, expect, test } from 'vitest';
-import { announceLearner, leadingServer, loseData, memberOn } from '../../src/memory-cluster/by-hand.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { updateMember } from '../../src/memory-cluster/membership.ts';
-import { addLearner, removeNode, stopForGood } from '../support/changes-by-hand.ts';
+import {
+  addLearner,
+  announceLearner,
+  loseData,
+  memberOn,
+  removeNode,
+  stopForGood,
+} from '../support/changes-by-hand.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
 type Prepare = (cluster: MemoryCluster) => unknown;

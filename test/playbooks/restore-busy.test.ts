@@ -1,8 +1,8 @@
 // A restore onto several nodes, over a cluster whose clients keep writing until it stops.
 import { expect, test } from 'vitest';
-import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { said } from './maintenance/watch.ts';
 

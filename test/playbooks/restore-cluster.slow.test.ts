@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { API_SERVER_UNIT } from '../../src/memory-cluster/api-server.ts';
-import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { type MemoryRun, type ProcessOptions, runOn } from '../support/memory-cluster/runs.ts';
 
 const nodes = ['node001', 'node002', 'node003'];

@@ -1,11 +1,12 @@
 // Restores that involve other hosts than those of the members, and the limits of their `--allow`.
 import { describe, expect, test } from 'vitest';
-import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { withRoles } from '../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { followAdvice } from '../identity/operator.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { foundEmptyMajority, startDebianEtcd, startStrayCluster } from '../support/cluster-events.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { servingClusters } from '../support/whereabouts.ts';

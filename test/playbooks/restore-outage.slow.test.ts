@@ -1,10 +1,10 @@
 // A restore over a cluster that still serves: what happens before its stop, to writes that arrive until then, and after a kill.
 import { describe, expect, test } from 'vitest';
-import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { AtMoment, Moment } from '../../src/memory-cluster/process.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { sweepSize } from '../support/full.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { servingClusters } from '../support/whereabouts.ts';

@@ -1,9 +1,9 @@
 // The members that a restore was told are lost return while the run is interrupted, and have a quorum among themselves.
 import { expect, test } from 'vitest';
-import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { bringBack, takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { servingClusters } from '../support/whereabouts.ts';
 

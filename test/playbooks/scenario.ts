@@ -1,8 +1,9 @@
 // A scenario is a playbook with the state in which it has work to do. It is played in the same way on every stage.
 import { expect } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
-import { memberNodes, must, serves, untilServing } from '../../src/stage/by-hand.ts';
+import { must, serves, untilServing } from '../../src/stage/by-hand.ts';
 import type { Inputs, Stage, StageRun, Written } from '../../src/stage/stage.ts';
+import { memberNodes } from '../support/stage/members.ts';
 
 export type MemberCount = 1 | 2 | 3 | 5;
 

@@ -1,10 +1,10 @@
 // Without a head node, the schedule of snapshots follows the members to their new hosts.
 import { describe, expect, test } from 'vitest';
-import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import type { Prompts } from '../../src/runner/run-deps.ts';
+import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 const UNIT = 'etcd-snapshot-etcd';

@@ -117,3 +117,8 @@ export function renameMembers(cluster: MemoryCluster, names: Readonly<Record<str
     machine.start();
   }
 }
+
+/** Lets a program on `host` connect to the member on the node `member`. */
+export function connectClient(cluster: MemoryCluster, program: string, host: string, member: string): void {
+  cluster.otherClients.push({ program, host: cluster.machine(host), member: cluster.machine(member) });
+}

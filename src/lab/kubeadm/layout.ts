@@ -35,7 +35,6 @@ export const USUAL_STACK: StackName = '1.34';
 
 export const stackOf = (name: StackName = USUAL_STACK): Stack => STACKS[name];
 
-export const KUBERNETES_VERSION = stackOf().version;
 /** No image is ever pulled from this registry: each node imports them all when it first boots. */
 export const REGISTRY = 'localhost';
 

@@ -3,7 +3,6 @@
 import type { ScriptName } from '../../host/scripts/named-script.ts';
 import { certificatesIn, isKeyOf } from '../../platforms/pki/authority.ts';
 import { DAY_MS, issueAuthority, issueCertificate, newPrivateKey, publicKeyOf } from '../certificates.ts';
-import { clientsOf } from '../other-clients.ts';
 import { backupsOf, tlsAt } from '../tls.ts';
 import { serverAt } from './network.ts';
 import { failed, lines, type Program, succeedsIf, unknown } from './program.ts';
@@ -91,7 +90,7 @@ const readHandshake: Program = ([address], shell) => {
 };
 
 const listConnections: Program = ([port], { cluster, machine }) => {
-  const ends = clientsOf(cluster).flatMap(({ host, member, program }, index) => {
+  const ends = cluster.otherClients.flatMap(({ host, member, program }, index) => {
     const [source, target] = [`${host.address}:${40_000 + index}`, `${member.address}:${port}`];
     return [
       ...(machine === member ? [`${target} ${source} 1 etcd`] : []),

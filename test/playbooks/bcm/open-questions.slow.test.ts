@@ -6,9 +6,9 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { runCmsh } from '../../../src/memory-cluster/commands/cmsh.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { readBcmInventory } from '../../../src/project/inventory/bcm-inventory.ts';
-import { memberNodes } from '../../../src/stage/by-hand.ts';
 import { sweepSize } from '../../support/full.ts';
 import { stageOn } from '../../support/memory-cluster/runs.ts';
+import { memberNodes } from '../../support/stage/members.ts';
 import { prepare } from '../scenario.ts';
 import { usualScenarios } from '../scenarios.ts';
 import { clusterFor } from '../staged.ts';

@@ -12,9 +12,9 @@ import {
 } from '../../../src/memory-cluster/certificates.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { ETCD_UNIT } from '../../../src/memory-cluster/machine.ts';
-import { connectClient } from '../../../src/memory-cluster/other-clients.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { connectClient } from '../../support/cluster-events.ts';
 import { sweepSize } from '../../support/full.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { CLIENT, filesOf, MEMBERS, pathOf, read, site } from './certificate-site.ts';

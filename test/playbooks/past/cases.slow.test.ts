@@ -6,8 +6,9 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { addMember } from '../../../src/memory-cluster/membership.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { acceptOn, forgetCluster, lookOn, statusOn } from '../../../src/memory-cluster/status.ts';
+import { lookOn, statusOn } from '../../../src/memory-cluster/status.ts';
 import { addLearner, addVoter, removeNode } from '../../support/changes-by-hand.ts';
+import { acceptOn, forgetCluster } from '../../support/memory-cluster/record.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { destroyedWrites } from '../../support/whereabouts.ts';
 import { said } from '../maintenance/watch.ts';

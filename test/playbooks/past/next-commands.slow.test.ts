@@ -1,8 +1,7 @@
 // Whatever is typed in whatever state, no command that the run prints as the next one is refused or discards writes.
 import { expect, test } from 'vitest';
-import { announceLearner, loseData, saveSnapshot } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { addLearner, stopForGood } from '../../support/changes-by-hand.ts';
+import { addLearner, announceLearner, loseData, saveSnapshot, stopForGood } from '../../support/changes-by-hand.ts';
 import { sweepSize } from '../../support/full.ts';
 import { flawsOfNextCommands, type Job } from '../../support/memory-cluster/next-commands.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';

@@ -1,11 +1,12 @@
 // Between two commands, one quick round proves a member if nothing has changed. Anything else gets the full proof.
 import { describe, expect, test } from 'vitest';
 import { nameOfScript } from '../../../src/host/scripts/named-script.ts';
-import { announceLearner, leadingServer, memberOn } from '../../../src/memory-cluster/by-hand.ts';
+import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { MACHINES } from '../../../src/stage/stage.ts';
+import { announceLearner, memberOn } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { type HiddenEffects, TUNE, tunePlaybook, withHiddenEffects } from './hidden-effects.ts';
 

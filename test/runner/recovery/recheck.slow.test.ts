@@ -1,11 +1,10 @@
 // A resume on a cluster that has changed behind the run's back. test/playbooks does the same at random, for all shipped playbooks.
 import { describe, expect, test } from 'vitest';
-import { saveSnapshot } from '../../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { compareData } from '../../../src/runner/recovery/resume/compare-data.ts';
 import { ClusterHistory } from '../../../src/runner/safety/cluster-history.ts';
-import { addLearner, removeNode } from '../../support/changes-by-hand.ts';
+import { addLearner, removeNode, saveSnapshot } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 
 const killAt = (type, name) => moment =>

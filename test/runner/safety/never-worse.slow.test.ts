@@ -2,12 +2,13 @@
 // asked for, or gives a true reason why it does not begin and changes nothing. On its way, no more voters are missing than its work takes.
 import { describe, expect, test } from 'vitest';
 import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import { leadingServer, peerUrlOf, saveSnapshot } from '../../../src/memory-cluster/by-hand.ts';
+import { leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, NODES } from '../../../src/memory-cluster/cluster.ts';
 import type { Member } from '../../../src/memory-cluster/database.ts';
 import { majorityOf, votersOf } from '../../../src/memory-cluster/etcd.ts';
 import { ETCD_UNIT } from '../../../src/memory-cluster/machine.ts';
 import { assetsOf, endStateOf } from '../../playbooks/judge.ts';
+import { saveSnapshot } from '../../support/changes-by-hand.ts';
 import { type Inputs, type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
 import { clusterOf, type StateName } from '../../support/memory-cluster/states.ts';
 

@@ -1,7 +1,7 @@
 // The states of a small cluster that tests begin with.
-import { loseData } from '../../../src/memory-cluster/by-hand.ts';
+
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { addLearner } from '../changes-by-hand.ts';
+import { addLearner, loseData } from '../changes-by-hand.ts';
 
 const VOTERS = { one: 1, two: 2, three: 3, 'three, one failed': 3, 'two and a learner': 2 } as const;
 

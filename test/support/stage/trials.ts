@@ -1,9 +1,10 @@
 // Faults strike a stage, and the advice of `quorate status` is followed with the real playbooks.
 import { expect } from 'vitest';
-import { memberNodes, Refused, serves, until, untilServing } from '../../../src/stage/by-hand.ts';
+import { Refused, serves, until, untilServing } from '../../../src/stage/by-hand.ts';
 import type { Fault } from '../../../src/stage/faults.ts';
 import { nodesUpTo, type Stage } from '../../../src/stage/stage.ts';
 import { type Healed, heal } from './heal.ts';
+import { memberNodes } from './members.ts';
 
 export interface Strike<On extends Stage> {
   readonly fault: Fault<On>;

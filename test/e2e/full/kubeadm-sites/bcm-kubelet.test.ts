@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { kubernetesPrograms } from '../../../../scripts/kubernetes.ts';
 import { KUBELET_CONFIGURATION, kubeletFiles } from '../../../../src/lab/kubeadm/host-files.ts';
-import { CONTAINERD_ROOT, KUBERNETES_VERSION, REGISTRY } from '../../../../src/lab/kubeadm/layout.ts';
+import { CONTAINERD_ROOT, REGISTRY, stackOf } from '../../../../src/lab/kubeadm/layout.ts';
 import { provision } from '../../../../src/lab/provision.ts';
 import { MANIFEST, MANIFESTS, pkiOf } from '../../../../src/lab/standin/kubernetes/manifest.ts';
 import { describeWithKubernetes } from '../../../support/kubeadm-lab.ts';
@@ -38,7 +38,7 @@ mkdir -p ${CONTAINERD_ROOT} /cm/shared/containerd-$1
 mount --bind /cm/shared/containerd-$1 ${CONTAINERD_ROOT}
 systemctl daemon-reload
 systemctl start containerd
-ctr -n k8s.io images tag ${REGISTRY}/kube-apiserver:v${KUBERNETES_VERSION} "$(sed -n 's/.* image: //p' ${MANIFEST})"
+ctr -n k8s.io images tag ${REGISTRY}/kube-apiserver:v${stackOf().version} "$(sed -n 's/.* image: //p' ${MANIFEST})"
 systemctl start kubelet`;
 
 describeWithKubernetes('BCM 10 with the real kubelet', () => {

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { KUBELET_CONFIGURATION } from '../../../../src/lab/kubeadm/host-files.ts';
-import { KUBERNETES_VERSION } from '../../../../src/lab/kubeadm/layout.ts';
+import { stackOf } from '../../../../src/lab/kubeadm/layout.ts';
 import { withChain } from '../../../support/chain.ts';
 import {
   describeWithKubernetes,
@@ -244,7 +244,7 @@ describeWithKubernetes('kubeadm as sites run it', () => {
       {
         apiVersion,
         kind: 'ClusterConfiguration',
-        kubernetesVersion: `v${KUBERNETES_VERSION}`,
+        kubernetesVersion: `v${stackOf().version}`,
         imageRepository,
         etcd: { local },
       },
