@@ -21,11 +21,13 @@ export async function rememberCluster(probe: Probe, access: ClusterAccess, clust
     atMs: probe.clock.now(),
   };
   clusterIds.set(JSON.stringify(access), cluster.id);
-  // A task may name a host in `via` in order to find out whether it belongs to another cluster.
-  const isUnchecked = access.via?.length === 1;
-  if (!isUnchecked || !before || before.clusterId === cluster.id) members.set(cacheKey(access), now);
-
   const memory = memoryOf(probe, access);
+  // A task may name a host in `via` in order to find out whether it belongs to another cluster. Such a cluster
+  // takes the place of the known one only if a restore has created it.
+  const isUnchecked = access.via?.length === 1;
+  const mayBeForeign = isUnchecked && before !== undefined && before.clusterId !== cluster.id;
+  if (!mayBeForeign || (await memory?.read())?.restore?.clusterId === cluster.id) members.set(cacheKey(access), now);
+
   if (!memory || probe.check || !cluster.linearizable) return;
   const known = await memory.read();
   const hosts = now.hosts.map(name => ({ name, address: probe.peer(name).setting('ansible_host') ?? name }));
