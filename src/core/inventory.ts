@@ -9,6 +9,9 @@ export interface Become {
   readonly flags: readonly string[];
 }
 
+/** The effect of a plain `become: true`. */
+export const AS_ROOT: Become = { user: 'root', flags: ['-H'] };
+
 /**
  * The tools that can carry the connections to many hosts. ClusterShell does so through the gateways of its topology.
  */

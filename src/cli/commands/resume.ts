@@ -24,6 +24,7 @@ import { withConventionsOf } from '../../project/read-conventions.ts';
 import { confirmChangedFiles } from '../../project/run/changed-files.ts';
 import { inventoryReader, runDeps } from '../../project/run/run-deps.ts';
 import type { LoadedPlan } from '../../project/run/run-origin.ts';
+import { runTidily } from '../../project/run/run-tidily.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { withRecordedOrder } from '../../project/semantics.ts';
 import { exitCode } from '../../runner/exit-code.ts';
@@ -34,7 +35,6 @@ import type { JournalContents } from '../../runner/journal/read.ts';
 import { type HeadNodes, recordedRunOf } from '../../runner/journal/recorded-run.ts';
 import { wasUndoneOnRequest } from '../../runner/journal/undo-state.ts';
 import { continueJournal } from '../../runner/journal/write.ts';
-import { run } from '../../runner/run.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { oneLine } from '../output/text/format.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
@@ -137,7 +137,7 @@ export async function continueRun(
     });
     const there = asBegunIn(io, about);
     const asThere = { machine: machineOf(there), readInventory: inventoryReader(there, plan, about.options) };
-    const { outcome } = await run(plan, { ...deps, ...asThere }).finally(() => eventSink.close());
+    const { outcome } = await runTidily(io, plan, { ...deps, ...asThere }).finally(() => eventSink.close());
     return exitCode(outcome);
   } finally {
     await locks.release();

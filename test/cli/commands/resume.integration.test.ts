@@ -1,6 +1,6 @@
 // Real processes on this machine that are killed, stopped and resumed, as a user sees them.
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -452,4 +452,40 @@ test('a run whose lock is taken away under it says so, and comes to its end', as
     /^quorate: the lock \S+\/lock can no longer be renewed, so another run might take it: ENOENT[^\n]+$/,
   );
   expect(exitCode).toBe(0);
+});
+
+describe('a host that only the killed process has used', () => {
+  async function killedAfterFirstHost(): Promise<string> {
+    await appendFile(join(folder, 'hosts.yml'), '    first: { connection: local }\n');
+    await playbook(`
+- hosts: first
+  tasks:
+    - command: echo done
+- hosts: here
+  tasks:
+    - name: Announce the wait
+      ping:
+    - wait_for: { path: ${folder}/go }
+`);
+    await disturbed(/Announce the wait/, kill, 'run', 'site.yml', '-i', 'hosts.yml');
+    await writeFile(join(folder, 'go'), '');
+    const { run } = await journal();
+    expect(await readdir(join(RECORDS, run))).toContain('first');
+    return run;
+  }
+
+  test('has no records once the run is complete', async () => {
+    const run = await killedAfterFirstHost();
+    expect(await resume()).toMatchObject({ exitCode: 0 });
+    expect(existsSync(join(RECORDS, run))).toBe(false);
+    expect(await readdir(join(folder, 'state', 'runs', run))).toEqual(['holder', 'journal.jsonl']);
+  });
+
+  test('does not fail the resume if it refuses the connection', async () => {
+    const run = await killedAfterFirstHost();
+    await rm(join(RECORDS, run, 'first'), { recursive: true, maxRetries: 5 });
+    await writeFile(join(RECORDS, run, 'first'), 'a file in the place of the records');
+    expect(await resume()).toMatchObject({ exitCode: 0, stderr: '' });
+    await loseRecords();
+  });
 });

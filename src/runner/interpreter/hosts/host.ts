@@ -13,7 +13,7 @@ import {
   type RunOptions,
   type TaskHost,
 } from '../../../core/host.ts';
-import type { Login } from '../../../core/inventory.ts';
+import { AS_ROOT, type Login } from '../../../core/inventory.ts';
 import { computeOnce, type ReadPolicy } from '../../../core/survey/cluster-cache.ts';
 import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
@@ -178,7 +178,7 @@ export async function connectionTo(
 ): Promise<Connection> {
   // A task's login includes `ansible_become` only for its own host, so apply it here for others.
   const asRoot = (isPeer || !ofTask) && connections.inventoryHost(name).becomesRoot;
-  const login = asRoot ? { become: { user: 'root', flags: ['-H'] }, ...given } : given;
+  const login = asRoot ? { become: AS_ROOT, ...given } : given;
   let stop = (): void => {};
   const stopped = new Promise<never>((_, reject) => {
     stop = () => reject(new Cancelled(`cancelled while connecting to ${name}`));

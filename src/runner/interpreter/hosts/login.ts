@@ -1,7 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { connectionVarNames, readConnectionVar, switchOf } from '../../../core/ansible/connection-vars.ts';
 import { Failure } from '../../../core/failure.ts';
-import type { Become, ConnectionVars, Inventory, InventoryHost, Login } from '../../../core/inventory.ts';
+import {
+  AS_ROOT,
+  type Become,
+  type ConnectionVars,
+  type Inventory,
+  type InventoryHost,
+  type Login,
+} from '../../../core/inventory.ts';
 import type { LoginTemplates, Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
@@ -174,7 +181,7 @@ export function loginOfRun(tasks: Iterable<Task>): Login | undefined {
     if (!become?.literal || (becomeUser && !becomeUser.literal)) continue;
     const nothing = { get: () => undefined };
     const user = becomeUser?.render(nothing) ?? ROOT;
-    if (become.render(nothing) === true && user === ROOT) return { become: { user: ROOT, flags: ['-H'] } };
+    if (become.render(nothing) === true && user === ROOT) return { become: AS_ROOT };
   }
   return undefined;
 }
