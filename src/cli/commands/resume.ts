@@ -22,9 +22,9 @@ import { machineOf } from '../../project/machine.ts';
 import { planFrom } from '../../project/plan.ts';
 import { withConventionsOf } from '../../project/read-conventions.ts';
 import { confirmChangedFiles } from '../../project/run/changed-files.ts';
+import { notingConnections, removeLeftRecords } from '../../project/run/left-records.ts';
 import { inventoryReader, runDeps } from '../../project/run/run-deps.ts';
 import type { LoadedPlan } from '../../project/run/run-origin.ts';
-import { runTidily } from '../../project/run/run-tidily.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { withRecordedOrder } from '../../project/semantics.ts';
 import { exitCode } from '../../runner/exit-code.ts';
@@ -35,6 +35,7 @@ import type { JournalContents } from '../../runner/journal/read.ts';
 import { type HeadNodes, recordedRunOf } from '../../runner/journal/recorded-run.ts';
 import { wasUndoneOnRequest } from '../../runner/journal/undo-state.ts';
 import { continueJournal } from '../../runner/journal/write.ts';
+import { run } from '../../runner/run.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { oneLine } from '../output/text/format.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
@@ -137,7 +138,8 @@ export async function continueRun(
     });
     const there = asBegunIn(io, about);
     const asThere = { machine: machineOf(there), readInventory: inventoryReader(there, plan, about.options) };
-    const { outcome } = await runTidily(io, plan, { ...deps, ...asThere }).finally(() => eventSink.close());
+    const { outcome } = await run(plan, notingConnections({ ...deps, ...asThere })).finally(() => eventSink.close());
+    if (outcome === 'done') await removeLeftRecords(io, deps, events);
     return exitCode(outcome);
   } finally {
     await locks.release();

@@ -10,14 +10,15 @@ import { isShippedFile } from '../../io/playbook-paths.ts';
 import { checkProcedure } from '../../project/check-procedure.ts';
 import { planOf } from '../../project/plan.ts';
 import { prepareRun } from '../../project/read-conventions.ts';
+import { notingConnections } from '../../project/run/left-records.ts';
 import { runDeps } from '../../project/run/run-deps.ts';
 import { aboutRun, maskOf } from '../../project/run/run-origin.ts';
-import { runTidily } from '../../project/run/run-tidily.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import { createEventSink } from '../../runner/journal/event-sink.ts';
 import { openJournal } from '../../runner/journal/write.ts';
 import { isRepeated } from '../../runner/recovery/earlier-runs/repeated-run.ts';
+import { run } from '../../runner/run.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
 import { chooseView } from '../views.ts';
@@ -62,7 +63,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       resume: journal && commandLine(io, ['resume', id]),
       undoCommand: journal && commandLine(io, ['undo', id]),
     });
-    const { outcome } = await runTidily(io, plan, deps).finally(() => eventSink.close());
+    const { outcome } = await run(plan, notingConnections(deps)).finally(() => eventSink.close());
     return exitCode(outcome);
   } finally {
     await locks.release();

@@ -189,6 +189,12 @@ export const events = {
     cutInJournal: mark('No task registers its long output, so the journal keeps only both ends of that.'),
     halfWay: mark('The task failed after it had started to change something, so its effect is unknown.'),
     notified: optional(texts('The handlers that the task notified.')),
+    connected: optional(
+      list(
+        object({ host: text(), asRoot: Type.Boolean() }),
+        "The connections that were opened with the inventory's login since the previous task ended.",
+      ),
+    ),
   },
   /** An earlier process of the run has completed the task, so it is not run again. */
   recalled: {
