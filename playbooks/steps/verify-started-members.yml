@@ -36,11 +36,14 @@
           To start it there
         next: { playbook: start-member, inputs: { node: "{{ waited.results[0].stopped }}" } }
       when: not check_mode
-    # A member that founds a cluster of its own is healthy too, and can keep the ID of the old one.
+    # A member that founds a cluster of its own is healthy too, and can keep the ID of the old one. A learner cannot
+    # list the members, but has not founded a cluster either, or it would be a voter.
     - name: Check that {{ item }} is in the same cluster as before
       etcd_status: { via: ["{{ item }}"] }
       loop: "{{ node }}"
-      when: not check_mode and plan.members != [] and 'new-cluster' not in allowed_risks
+      when:
+        - not check_mode and plan.members != [] and 'new-cluster' not in allowed_risks
+        - waited.results[node.index(item)].role != 'learner'
       register: after
     - name: Check that {{ item.item }} knows the other members
       assert:

@@ -1,7 +1,8 @@
-// `start-member` on clusters where the named member is not the only one that is down.
+// `start-member` for a learner, and on clusters where the named member is not the only one that is down.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { MANAGED } from '../../../src/stage/stage.ts';
+import { addLearner, memberOn, stopForGood } from '../../support/changes-by-hand.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { said } from '../maintenance/watch.ts';
 import { SETTLE_S } from './witness.ts';
@@ -47,4 +48,14 @@ test.each(MANAGED)('on %s, spare hosts are not named as missing for a quorum', a
   await stageOn(cluster).stop('node001', 'node002', 'node003');
   const run = await runOn(cluster, 'start-member', { node: 'node001' });
   expect(said(run)).toContain('because it is stopped on node002, node003.');
+});
+
+test.each(MANAGED)('under %s, start-member starts a learner and leaves it a learner', async platform => {
+  const cluster = await memoryCluster({ platform, voters: 3 });
+  await addLearner(cluster, 'node004');
+  await stopForGood(cluster, 'node004');
+  const run = await runOn(cluster, 'start-member', { node: 'node004' });
+  expect(run.error?.message ?? run.outcome).toBe('done');
+  expect(cluster.machine('node004').server?.leader).toBeDefined();
+  expect(memberOn(cluster, 'node004').isLearner).toBe(true);
 });
