@@ -23,6 +23,7 @@ const FOUND = [
   'bcm, migrate one of 1: name node005 in 6.3 for node002',
   'bcm, migrate one of 1: name node001 in 6.1 for node002 (after a status)',
   'bcm, migrate one of 1: assign the role to the category in 6.3 for node002',
+  'bcm, migrate one of 1: name node005 in 6.4 for node002, and name node001 in 6.1 for node002 (after a status)',
   'bcm, migrate one of 2: name node001 in 6.1 for node003',
   'bcm, back up one of 1: stop after the reinstallation for node001',
   'bcm, back up one of 1: skip the copy of 7.2 for node001',

@@ -3,12 +3,14 @@ import type { Probe } from '../../../core/host.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
 import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
+import { votersOf } from '../../model/cluster.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { Installation } from '../../model/survey/host.ts';
 import { initialNames } from '../../model/survey/next-start.ts';
 import {
   findRefounding,
   type HostData,
+  isOfRefounding,
   type Past,
   type Refounding,
   withComparisons,
@@ -52,8 +54,10 @@ export async function readLostData(
     readKnownCluster(probe, access),
     valuesWithin(probe, SURVEY_MS, reads, reachableHosts(probe, hosts)),
   ]);
-  const voters = probe.clusterCache.members.get(cacheKey(access))?.memberIds.length;
   const installations = new Map([...answers].flatMap(([name, one]) => ('value' in one ? [[name, one.value]] : [])));
+  const voters =
+    (await countFoundersVoters(probe, installations, known)) ??
+    probe.clusterCache.members.get(cacheKey(access))?.memberIds.length;
   const comparison = { access, installations, settledMs: pastOf(known).settledMs };
   const lacking = new Map<string, readonly string[]>();
   const uncompared = new Map<string, string>();
@@ -64,6 +68,25 @@ export async function readLostData(
   }
   const all = new Map(hosts.map(name => [name, answers.get(name) ?? { why: 'it does not answer' }]));
   return { refounding: withComparisons(await refoundingByAge(probe, all, { known, voters }), lacking), uncompared };
+}
+
+/**
+ * Counts the voters of the new cluster, if `status` has recorded one. Like `status`, it reads the databases, because the
+ * founders' settings also list the learners that were added since.
+ */
+async function countFoundersVoters(
+  probe: Probe,
+  installations: ReadonlyMap<string, Installation>,
+  { loss }: KnownCluster,
+): Promise<number | undefined> {
+  const founders = [...installations].filter(([, { data }]) => isOfRefounding(data, loss?.foundedMs));
+  const counts = await Promise.all(
+    founders.map(async ([host, { dataDir }]) => {
+      const database = valueIfRead(await readDatabaseOn(otherHost(probe, host), databaseIn(dataDir)));
+      return votersOf(database?.members ?? []).length;
+    }),
+  );
+  return Math.max(0, ...counts) || undefined;
 }
 
 async function refoundingByAge(
@@ -95,7 +118,7 @@ interface HostInstallation {
 
 interface Circumstances {
   readonly known: KnownCluster;
-  /** The size of the cluster, if this process has read its members. */
+  /** The size of the cluster, if it is known from its members or its data. */
   readonly voters: number | undefined;
   /** The hosts whose data are proven to hold no keys. */
   readonly emptyHosts: readonly string[];
