@@ -50,12 +50,14 @@ export function presumedCluster(
     const mayBeNew = !wasReinstalled && isStoredAsNew(peerId, storedCluster);
     const isNew = role === null || isJoining(node) || mayBeNew;
     const neverStarted = isNew && report !== undefined && !owner && !isVanished;
+    // If no list names the member, only the learners' overlay suggests its role.
+    const seemsLearner = neverStarted && peerId === undefined && isJoining(node);
     return [
       {
         id: owner?.memberId ?? peerId ?? name,
         name: neverStarted ? '' : name,
         node: name,
-        role: status?.role ?? storedRole(peerId),
+        role: status?.role ?? (seemsLearner ? 'learner' : storedRole(peerId)),
         // The other members use the stored URLs, whatever this one advertises.
         peerUrls:
           storedCluster?.members.find(({ id }) => id === (owner?.memberId ?? peerId))?.peerUrls ??

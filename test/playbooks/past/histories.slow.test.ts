@@ -13,6 +13,7 @@ const FOUND: readonly History[] = [
       { what: 'a node dies', choice: 0 },
     ],
   },
+  { voters: 1, events: [{ playbook: 'add-member', end: 'a node dies', step: 6, sequel: 'nothing', choice: 0 }] },
 ];
 
 test.each(FOUND)('the history %j ends well', judgeHistory);

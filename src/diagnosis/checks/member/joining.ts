@@ -77,7 +77,9 @@ function neverStarted(
         text: `${text}, and it can't join, because ${isolated.node.name} is registered on loopback; only a quorum could correct that`,
       },
     ];
-  if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
+  const runs = (other: PlacedMember): boolean =>
+    nodeOfMember(evidence, other)?.report?.unit.hasProcess ?? other.status !== undefined;
+  if (!started.every(runs))
     return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
   if (!node || !isJoining(node) || needsCleanUp(node, evidence) || misspeltOption(node, evidence))
     return [
@@ -158,5 +160,28 @@ export function failedJoin(
   // BCM starts a new member a few times before it has issued its certificate.
   const mayPass = isJoining(node) && report.recentFailures <= MANY_FAILURES;
   if (report.lastFailure === undefined || mayPass || isRepairedSince(report)) return [];
+  if (foundVotersDown(node, evidence)) {
+    const text = `etcd on ${node.name} could not join while the voters were down, and has not tried again since`;
+    return [
+      {
+        kind: 'cannot-start',
+        ...about(member),
+        text,
+        command: { playbook: 'start-member', inputs: { node: node.name } },
+      },
+    ];
+  }
   return [{ ...crashes(node, evidence), kind: 'cannot-start', ...about(member) }];
+}
+
+/** True if the new member failed because no peer answered, and all serving voters have started since. */
+function foundVotersDown({ report }: ExaminedNode, evidence: ClusterEvidence): boolean {
+  const { lastFailure = '', lastFailureMs, clockMs } = report;
+  if (lastFailureMs === undefined || !lastFailure.includes('cannot fetch cluster info')) return false;
+  const serving = votersOf(evidence.cluster.members).filter(({ health }) => health === 'healthy');
+  return serving.every(voter => {
+    const peer = nodeOfMember(evidence, voter)?.report;
+    // Ages are compared, because each host has its own clock.
+    return peer !== undefined && peer.clockMs - peer.unit.sinceMs < clockMs - lastFailureMs;
+  });
 }
