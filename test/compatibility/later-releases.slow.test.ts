@@ -22,6 +22,7 @@ const RELEASES = [
   { commit: '89a3474f', killedIn: 'Start node002' },
   { commit: '784cf994', killedIn: 'Start node002' },
   { commit: 'e306d91a', killedIn: 'Start node002' },
+  { commit: 'acffd98d', killedIn: 'Start node002' },
 ];
 
 const nodes = ['node001', 'node002', 'node003'];

@@ -64,6 +64,8 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['784cf994', 'systemd'],
   ['e306d91a', 'bcm'],
   ['e306d91a', 'systemd'],
+  ['acffd98d', 'bcm'],
+  ['acffd98d', 'systemd'],
 ];
 
 describe.each(COPIES.map((copy, turn) => [...copy, turn] as const))(

@@ -12,6 +12,9 @@ export const laterReleases: readonly string[] = readdirSync(`${folder}/../later-
   .sort()
   .map(commit => `../later-releases/${commit}`);
 
+/** The release from which the test of an upgrade with real programs starts. */
+export const NEWEST_RELEASE = 'acffd98d';
+
 export const fixturePath = (release: string, path: string): string => `${folder}/${release}/${path}`;
 
 export const fixture = (release: string, path: string): string => readFileSync(fixturePath(release, path), 'utf8');

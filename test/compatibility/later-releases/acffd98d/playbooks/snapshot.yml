@@ -1,0 +1,21 @@
+# Takes and verifies a snapshot of each healthy voter, all at the same time, on storage that is not tied to a node. Reports the voters that are
+# left out because they are not healthy. Fails without quorum, because a snapshot may then miss the last writes.
+#
+#   quorate run snapshot -e keep=7
+- name: Take a snapshot of each healthy voter
+  hosts: headnode
+  expect_hosts: 1
+  common_params: [keep, etcd_cluster, backup_dir]
+  tasks:
+    - name: Check the cluster
+      etcd_preconditions: { of: snapshot }
+
+    - name: Take the snapshots
+      block:
+        # Section 4 of the vendor's article, which does not verify the files.
+        - name: Take and verify a snapshot of each healthy voter
+          etcd_snapshots: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+          register: saved
+        - name: Report the voters that are not healthy
+          debug: { msg: "no snapshot of {{ saved.left_out | join(', ') }}: not healthy" }
+          when: saved.left_out != []

@@ -1,0 +1,29 @@
+# Checks that the other hosts are ready before a membership change begins. `plan` is the result of etcd_preconditions.
+- name: Check that no other cluster with keys is stopped
+  assert:
+    that: "'other-cluster' in allowed_risks"
+    fail_msg: >-
+      etcd on {{ plan.with_other_keys | join(', ') }} runs as another cluster, which has keys of its own. Check the name of the node. If it is
+      right, that etcd is stopped and its data are kept, but its keys do not get into this cluster
+    again_with: --allow other-cluster
+  when: plan.with_other_keys != []
+
+- name: Check that etcd is stopped on {{ item }}
+  wait_for_etcd: { state: inactive, timeout: 0 }
+  delegate_to: "{{ item }}"
+  loop: "{{ plan.unlisted }}"
+  loop_control: { parallel: true }
+
+- include_tasks: platforms/{{ site.steps }}/check-new-nodes.yml
+  vars: { new_nodes: "{{ plan.to_fill }}" }
+  when: not site.traits.writes_settings
+
+- name: Check the installation, disk and certificate of {{ item }}
+  etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ plan.db_size }}" }
+  delegate_to: "{{ item }}"
+  loop: "{{ plan.to_fill }}"
+  loop_control: { parallel: true }
+
+- name: Check that the API servers can be updated
+  api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", updatable: true, readiness: false }
+  when: site.traits.updates_api_servers and api_manifests == 'regenerate'

@@ -1,0 +1,41 @@
+# Proves that a snapshot can be restored: restores the newest, or the one that you name, into a scratch etcd, reads it, and removes it again.
+# Changes nothing of the cluster, which need not be running.
+#
+#   quorate run test-restore
+- name: Test whether a snapshot can be restored
+  hosts: headnode
+  expect_hosts: 1
+  params:
+    snapshot:
+      description: The path of the snapshot, its name in `backup_dir`, or an off-site copy; by default the newest of the cluster's data
+      type: string
+      default: ""
+    node:
+      description: The host for the test, with the programs of etcd; by default a host of the cluster that has the file
+      type: string
+      default: ""
+  common_params: [etcd_cluster, backup_dir, offsite_key, scratch_dir]
+  tasks:
+    - name: Test a restore
+      block:
+        - name: Restore the snapshot into a scratch etcd
+          etcd_test_restore:
+            snapshot: "{{ snapshot }}"
+            directory: "{{ backup_dir }}"
+            offsite_key: "{{ offsite_key }}"
+            node: "{{ node }}"
+            scratch_dir: "{{ scratch_dir }}"
+          register: tested
+        - name: Report what it holds
+          debug:
+            msg: |-
+              {{ tested.path }} can be restored
+              revision {{ tested.revision }}, {{ tested.key_count }} keys; restored, started and read in {{ tested.seconds }} s on {{ tested.host }}
+              {% for resource in tested.resources %}{{ resource.name }} {{ resource.key_count }}{{ '' if loop.last else ', ' }}{% else %}no resources of Kubernetes{% endfor %}
+          when: not check_mode
+        - name: Report when it was taken
+          debug: { msg: "{{ tested.about }}" }
+          when: not check_mode
+        - name: Report which key its Secrets need
+          debug: { msg: "{{ tested.encryption }}" }
+          when: not check_mode and tested.encryption != '' and tested.missing_keys == []
