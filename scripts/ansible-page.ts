@@ -5,7 +5,7 @@ import {
   runSettings,
   type SettingPlaces,
   settingsWithoutEffect,
-} from '../src/modules/ansible/settings.ts';
+} from '../src/core/ansible/settings.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');

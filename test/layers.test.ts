@@ -73,11 +73,11 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   stage: ['core', 'host', 'platforms', 'diagnosis', 'runner', 'lab', 'memory-cluster'],
   'playbook-tests': ['core', 'generated', 'host', 'language', 'etcd', 'platforms', 'lab', 'memory-cluster', 'stage'],
   doctor: ['core', 'host', 'etcd', 'platforms', 'facts', 'diagnosis'],
-  io: ['core', 'language', 'modules', 'lint'],
+  io: ['core', 'language', 'lint'],
   history: ['core', 'etcd', 'platforms', 'facts', 'diagnosis', 'modules', 'runner', 'io'],
   project: [
     ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms', 'diagnosis'],
-    ...['modules', 'lint', 'runner', 'sdk', 'playbook-tests', 'io', 'history'],
+    ...['modules', 'lint', 'runner', 'sdk', 'io', 'history'],
   ],
   snapshots: ['core', 'host', 'etcd', 'facts', 'runner', 'io', 'history', 'project'],
   reference: [

@@ -1,7 +1,7 @@
 // The types of the parts that are added to `Io` while a command loads its files.
 import type { Semantics } from '../core/ansible/semantics.ts';
+import type { RunSettings } from '../core/ansible/settings.ts';
 import type { ReadOptions } from '../language/analysis/analyze-playbook.ts';
-import type { RunSettings } from '../modules/ansible/settings.ts';
 
 /** The settings for running a playbook, gathered from options, the environment, quorate.yml and ansible.cfg. */
 export interface Conventions {

@@ -129,7 +129,7 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
       : {}),
     checkTests: source => {
       if (!hasTestName(source.name) || !looksLikeTests(source.text)) return undefined;
-      return import('../project/read-tests.ts').then(({ lintTestFile }) => lintTestFile(io, source, reading));
+      return import('./read-tests.ts').then(({ lintTestFile }) => lintTestFile(io, source, reading));
     },
     passOver: file => {
       if (!there.unnamed.has(file.path) || isPlaybookFile(file, reading.modules.keys())) return false;

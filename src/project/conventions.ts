@@ -1,9 +1,9 @@
 import { readConnectionVar, switchOf } from '../core/ansible/connection-vars.ts';
+import { type HonouredSetting, runSettings } from '../core/ansible/settings.ts';
 import type { Carrier, ConnectionVars, Inventory, InventoryHost } from '../core/inventory.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import type { Io } from '../io/io.ts';
 import { withHostDefaults } from '../language/inventory/connection-defaults.ts';
-import { type HonouredSetting, runSettings } from '../modules/ansible/settings.ts';
 
 /** Returns each setting that has a value, as a pair of its definition and that value. */
 function givenSettings({ conventions }: Io): readonly (readonly [HonouredSetting, string])[] {

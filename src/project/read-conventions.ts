@@ -1,18 +1,18 @@
 import { resolve } from 'node:path';
 import { readConnectionVar, switchOf } from '../core/ansible/connection-vars.ts';
-import { type Diagnostic, hasErrors } from '../core/diagnostic.ts';
-import type { LoginOptions, RunCommandOptions } from '../core/run-options.ts';
-import { withoutUndefined } from '../core/without-undefined.ts';
-import type { Io } from '../io/io.ts';
-import { printDiagnostics } from '../io/print-diagnostics.ts';
-import { surelyMeant } from '../language/hints/did-you-mean.ts';
 import {
   type HonouredSetting,
   type RunSettings,
   readingSettings,
   refusedSettings,
   runSettings,
-} from '../modules/ansible/settings.ts';
+} from '../core/ansible/settings.ts';
+import { type Diagnostic, hasErrors } from '../core/diagnostic.ts';
+import type { LoginOptions, RunCommandOptions } from '../core/run-options.ts';
+import { withoutUndefined } from '../core/without-undefined.ts';
+import type { Io } from '../io/io.ts';
+import { printDiagnostics } from '../io/print-diagnostics.ts';
+import { surelyMeant } from '../language/hints/did-you-mean.ts';
 import type { About } from '../runner/journal/format.ts';
 import { type AnsibleConfig, ansibleConfig, distrustedConfig, type GivenSetting } from './ansible/config.ts';
 import { withConventions } from './inputs/sudo-password.ts';

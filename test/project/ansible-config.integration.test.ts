@@ -7,7 +7,7 @@ import {
   refusedSettings,
   runSettings,
   settingsWithoutEffect,
-} from '../../src/modules/ansible/settings.ts';
+} from '../../src/core/ansible/settings.ts';
 import { siteWithFakeSsh } from '../support/ansible-site.ts';
 import type { Site } from '../support/cli.ts';
 

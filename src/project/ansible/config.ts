@@ -1,10 +1,10 @@
 import { posix, resolve } from 'node:path';
+import { type HonouredSetting, readingSettings, type SettingPlaces } from '../../core/ansible/settings.ts';
 import type { Span } from '../../core/source.ts';
 import type { Io } from '../../io/io.ts';
 import { readText } from '../../io/text-file.ts';
 import { whyDistrusted } from '../../io/trust.ts';
 import { type ConfigEntry, parseConfigFile } from '../../modules/ansible/config-file.ts';
-import { type HonouredSetting, readingSettings, type SettingPlaces } from '../../modules/ansible/settings.ts';
 
 /** The raw value of a setting, and where it came from. */
 export interface GivenSetting {

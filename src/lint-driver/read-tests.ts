@@ -10,7 +10,7 @@ import { parseYaml } from '../language/syntax/yaml.ts';
 import { playbookOf } from '../playbook-tests/cases.ts';
 import { readTests } from '../playbook-tests/read.ts';
 import type { PlaybookTest } from '../playbook-tests/schema.ts';
-import { kindOfLocal } from './local-file.ts';
+import { kindOfLocal } from '../project/local-file.ts';
 
 export async function readTestFile(
   io: Io,
