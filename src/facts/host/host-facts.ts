@@ -46,8 +46,12 @@ export interface PartialReport {
   readonly unread: readonly ReportFact[];
 }
 
+/** The fields of a report that no fact has. `factsOf` would drop them, so it accepts no report while there is one. */
+type MissingInFields = Exclude<keyof NodeReport, (typeof FIELDS)[ReportFact][number]>;
+type ListedReport = NodeReport & Readonly<Record<MissingInFields, 'add this field to FIELDS'>>;
+
 /** Splits a report into its facts. `whyUnread` returns the reason for each fact that the host has not delivered. */
-export function factsOf(report: NodeReport, whyUnread: (fact: ReportFact) => string | undefined): HostFacts {
+export function factsOf(report: ListedReport, whyUnread: (fact: ReportFact) => string | undefined): HostFacts {
   const answer = <Fact extends ReportFact>(fact: Fact): ValueOrReason<ValueOf<Fact>> => {
     const why = whyUnread(fact);
     return why === undefined ? { value: pick(report, FIELDS[fact]) } : { why };
