@@ -1,5 +1,5 @@
 // Each shipped playbook once on the in-memory cluster, where that one run is judged by its result, its number of
-// commands and the check of its goal. platforms.slow.test.ts has the other platforms and the variants.
+// commands, the check of its goal and its trace. platforms.slow.test.ts has the other platforms and the variants.
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
@@ -10,6 +10,7 @@ import { CHANGE_NOTHING, expectGoalChecked } from './goals.ts';
 import { play, type Scenario, titleOf } from './scenario.ts';
 import { NEED_KUBERNETES } from './scenarios.ts';
 import { clusterFor, onceEach } from './staged.ts';
+import { traceOf } from './trace.ts';
 
 test('every shipped playbook has a scenario', () => {
   const files = readdirSync(new URL('../../playbooks', import.meta.url));
@@ -37,4 +38,5 @@ for (const [scenario, platform] of onceEach)
     expect(outcome).toBe('done');
     expect(commands.length, 'the budget of commands in budgets.ts').toBeLessThanOrEqual(BUDGETS[playbook] ?? 0);
     if (!CHANGE_NOTHING.includes(playbook)) expectGoalChecked(playbook, events);
+    await expect(traceOf(`${titleOf(scenario)}, on ${platform}`, events)).toMatchFileSnapshot(`traces/${playbook}.txt`);
   });
