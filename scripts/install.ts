@@ -10,7 +10,7 @@ import { installFromConda } from './conda.ts';
 import { isInstalled } from './find-program.ts';
 import { installKubernetes } from './kubernetes.ts';
 import { NEEDS, type Step } from './programs.ts';
-import { installPromtool } from './promtool.ts';
+import { PROMTOOL, SSHD, unpack } from './unpacked.ts';
 
 const machine = thisMachine({
   packageRoot: fileURLToPath(new URL('..', import.meta.url)),
@@ -36,8 +36,9 @@ function lackingPackages(steps: readonly Step[]): Missing[] {
 
 /** Fetches the programs that are not installed as Debian packages, and so are on no PATH here. */
 async function installFromOtherSources(steps: readonly Step[]): Promise<readonly Missing[]> {
+  if (steps.some(step => step !== 'main-job')) await unpack(machine, 'openssh-server', SSHD);
   if (steps.includes('full')) {
-    await installPromtool(machine);
+    await unpack(machine, 'prometheus', PROMTOOL);
     return [
       ...(await installKubernetes(machine, STACK_NAMES)),
       ...(await installFromConda(machine, [

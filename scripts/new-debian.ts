@@ -1,5 +1,6 @@
 // `npm run test:new-debian`: runs the README's two commands in a clone of the present commit, in a new Debian that has only git,
 // and this machine's Node and npm. It finds the undeclared needs that a PATH cannot, such as Python's modules and absolute paths.
+import { globSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -59,6 +60,12 @@ async function runInside(root: string, command: string): Promise<boolean> {
   return !failed;
 }
 
+/** Returns the services and sockets that a boot of this Debian would start because a package has enabled them. */
+function enabledServers(root: string): ReadonlySet<string> {
+  const links = '{multi-user,sockets}.target.wants/*.{service,socket}';
+  return new Set(globSync(links, { cwd: join(root, 'etc/systemd/system') }));
+}
+
 const { npm_node_execpath: node, npm_execpath: npm } = process.env;
 if (process.getuid?.() !== 0 || node === undefined || npm === undefined) {
   console.error('the new Debian needs root, and takes Node and npm from its caller: as root, npm run test:new-debian');
@@ -76,9 +83,13 @@ for (const command of COMMANDS) {
   await copyNpmSettings(root, { node, npm });
   await mkdir(join(root, CLONE));
   await execa('git', ['clone', '--quiet', '--no-hardlinks', '.', join(root, CLONE)]);
-  if (await runInside(root, command)) await rm(folder, { recursive: true });
-  else failed.push(`${command}; its machine is kept in ${root}`);
+  const before = enabledServers(root);
+  const hasWorked = await runInside(root, command);
+  const enabled = [...enabledServers(root).difference(before)];
+  if (!hasWorked) failed.push(`${command}; its machine is kept in ${root}`);
+  else if (enabled.length > 0) failed.push(`${command} has enabled ${enabled.join(', ')} in ${root}`);
+  else await rm(folder, { recursive: true });
 }
 for (const failure of failed) console.log(`\n✗ ${failure}`);
-if (failed.length === 0) console.log(`\n✓ ${COMMANDS.join(' and ')} work in a new Debian`);
+if (failed.length === 0) console.log(`\n✓ ${COMMANDS.join(' and ')} work in a new Debian, and enable no server`);
 process.exitCode = failed.length > 0 ? 1 : 0;

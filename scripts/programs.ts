@@ -1,5 +1,6 @@
 // The one list of the programs that tests may start. The set-up installs from it (install.ts), and the tests of a step run with
 // a PATH that has only these programs and Debian's essential ones (test/support/declared-path.ts). Unit tests start none.
+import { machine } from 'node:os';
 import { tools } from '../src/lab/requirements.ts';
 
 /** The steps whose tests start programs. `full` stands for `npm run e2e:full` and `npm run record`. */
@@ -23,7 +24,18 @@ const pythonModule = (debianPackage: string, folder: string): Need => ({
   path: `${PYTHON_MODULES}/${folder}`,
 });
 
-const ssh = [from('openssh-client', 'ssh', 'scp', 'ssh-keygen'), from('openssh-server', 'sshd')];
+const library = (debianPackage: string, file: string): Need => ({
+  debianPackage,
+  programs: [],
+  path: `/usr/lib/${machine()}-linux-gnu/${file}`,
+});
+
+// sshd is only unpacked (unpacked.ts). It links to libwrap, and gets the user that it needs from nss_wrapper.
+const ssh = [
+  from('openssh-client', 'ssh', 'scp', 'ssh-keygen'),
+  library('libwrap0', 'libwrap.so.0'),
+  library('libnss-wrapper', 'libnss_wrapper.so'),
+];
 
 const practiceCluster = [
   ...tools.map(({ debianPackage, command }) => from(debianPackage, command)),

@@ -35,7 +35,7 @@ describe('local', () => {
   });
 });
 
-if (sshdMissing && process.env.CI === 'true') throw new Error('sshd is missing: apt-get install openssh-server');
+if (sshdMissing && process.env.CI === 'true') throw new Error('sshd is missing: as root, `npm test smoke` unpacks it');
 
 describe.skipIf(sshdMissing)('ssh', () => {
   let sshd: Sshd;

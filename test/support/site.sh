@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# The head node of a simulated site (site.ts), as the first process of new namespaces: `site.sh FOLDER`. It starts the hosts of FOLDER/hosts
+# The head node of a simulated site (site.ts), as the first process of new namespaces: `site.sh FOLDER SSHD`. It starts the hosts of FOLDER/hosts
 # and routes between them. Everything ends with its input.
 set -eu
-site=$1
+site=$1 sshd=$2
 hostname head
 for file in hosts passwd; do mount --bind "$site/$file" "/etc/$file"; done
 mount -t tmpfs tmpfs /run
@@ -27,7 +27,7 @@ END
     hostname "$2"
     mkdir -p "$1/run/$2/sshd"
     mount --bind "$1/run/$2" /run
-    /usr/sbin/sshd -f "$1/sshd_config"' sh "$site" "$name" << END
+    "$3" -f "$1/sshd_config"' sh "$site" "$name" "$sshd" << END
 link set eth0 addrgenmode none
 link set eth0 up
 address add $address/32 dev eth0

@@ -5,9 +5,11 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { SSHD } from '../../scripts/unpacked.ts';
+import { usersWithSshd } from './sshd.ts';
 
 /** True where no site can be started. */
-export const siteMissing = process.getuid?.() !== 0 || !['/usr/sbin/sshd', '/usr/bin/clush'].every(existsSync);
+export const siteMissing = process.getuid?.() !== 0 || ![SSHD, '/usr/bin/clush'].every(existsSync);
 
 export interface Site extends AsyncDisposable {
   /** The working directory on the head node, with `inventory` and `topology.conf`. */
@@ -31,7 +33,7 @@ export async function startSite(size: { readonly nodes: number; readonly gateway
   await writeConfiguration({ folder, nodes, gateways });
   const namespaces = ['--net', '--mount', '--uts', '--pid'];
   const script = join(import.meta.dirname, 'site.sh');
-  const head = execa('unshare', [...namespaces, '--kill-child', '--mount-proc', 'sh', script, folder]);
+  const head = execa('unshare', [...namespaces, '--kill-child', '--mount-proc', 'sh', script, folder, SSHD]);
   await Promise.race([once(head.stdout, 'data'), head]);
   const own = `/proc/${head.pid}/ns`;
   const onHead: Site['onHead'] = argv => [
@@ -60,7 +62,7 @@ async function writeConfiguration({ folder, nodes, gateways }: Pick<Site, 'folde
   await mkdir(join(folder, '.ssh'));
   await execa('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
   const publicKey = await readFile(`${key}.pub`, 'utf8');
-  const users = await readFile('/etc/passwd', 'utf8');
+  const users = usersWithSshd();
   const hosts = [...gateways, ...nodes];
   const addressOf = (name: string) =>
     `10.200.${Math.floor(hosts.indexOf(name) / 250)}.${(hosts.indexOf(name) % 250) + 1}`;

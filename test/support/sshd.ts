@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { type AddressInfo, createServer } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import { SSHD } from '../../scripts/unpacked.ts';
 import type { InventoryHost } from '../../src/core/inventory.ts';
 
-const SSHD = '/usr/sbin/sshd';
 const GREETING = 'echo Welcome; printf "\\033[1mto node001"; printf warning >&2';
 /** Also true for a user who cannot log in, as the user of a container often is. */
 export const sshdMissing = !existsSync(SSHD) || !hasLoginShell();
@@ -16,6 +16,19 @@ function hasLoginShell(): boolean {
   } catch {
     return false;
   }
+}
+
+/** The users of this machine, and the one to which sshd drops its privileges, which only its installation creates. */
+export function usersWithSshd(): string {
+  const users = readFileSync('/etc/passwd', 'utf8');
+  return /^sshd:/m.test(users) ? users : `${users}sshd:*:65533:65534::/run/sshd:/usr/sbin/nologin\n`;
+}
+
+/** Provides what sshd needs if root runs it, and returns its environment. */
+function prepareForRoot(passwd: string): NodeJS.ProcessEnv {
+  mkdirSync('/run/sshd', { recursive: true, mode: 0o755 });
+  writeFileSync(passwd, usersWithSshd());
+  return { LD_PRELOAD: 'libnss_wrapper.so', NSS_WRAPPER_PASSWD: passwd, NSS_WRAPPER_GROUP: '/etc/group' };
 }
 
 /** An sshd on 127.0.0.1 with keys and a configuration of its own; nothing of the user's is read or written. */
@@ -89,9 +102,8 @@ export async function startSshd(): Promise<Sshd> {
     writeFileSync(file(name), lines.join('\n'));
     return ['-F', file(name)];
   };
-  // Where sshd is run by root it wants this directory, which its service would have made.
-  if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true, mode: 0o755 });
-  const server = spawn(SSHD, ['-D', '-e', '-f', file('sshd_config')], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const env = process.getuid?.() === 0 ? prepareForRoot(file('passwd')) : {};
+  const server = spawn(SSHD, ['-D', '-e', '-f', file('sshd_config')], { env, stdio: ['ignore', 'ignore', 'pipe'] });
   await new Promise<void>((resolve, reject) => {
     let said = '';
     server.stderr.on('data', (text: Buffer) => {

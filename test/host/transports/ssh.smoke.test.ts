@@ -9,7 +9,7 @@ import { realClock } from '../../support/real-clock.ts';
 import { type Sshd, sshdMissing, startSshd } from '../../support/sshd.ts';
 import { RECORDS } from './jobs-cases.ts';
 
-if (sshdMissing && process.env.CI === 'true') throw new Error('sshd is missing: apt-get install openssh-server');
+if (sshdMissing && process.env.CI === 'true') throw new Error('sshd is missing: as root, `npm test smoke` unpacks it');
 
 describe.skipIf(sshdMissing)('ssh', () => {
   const run = runName('ssh');

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-import { PROMTOOL } from '../../../../scripts/promtool.ts';
+import { PROMTOOL } from '../../../../scripts/unpacked.ts';
 import { prometheusText } from '../../../../src/cli/status/monitoring.ts';
 import { alarm, NOW_MS, statusAfter } from '../../../diagnosis/edits.ts';
 
