@@ -1,6 +1,6 @@
+import { globSync, readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { PARTS, patternsOf } from './scripts/e2e-parts.ts';
 
 // The name of a test file decides which step runs it. Each step is one project. CONTRIBUTING.md says what belongs where.
 const slow = 'test/**/*.slow.test.ts';
@@ -12,17 +12,15 @@ const mainJob = 'test/e2e/main-job/*.test.ts';
 const fixtures = 'test/compatibility/*releases/**';
 
 /** It takes too long for CI. */
-const onlyInFull = 'test/playbooks/maintenance/kills.slow.test.ts';
+const onlyInSweeps = 'test/playbooks/maintenance/kills.slow.test.ts';
 
-/** By the value of QUORATE_E2E. */
-const endToEndFiles: Readonly<Record<string, string[]>> = {
-  ci: ['test/e2e/*.test.ts'],
-  full: Object.keys(PARTS).flatMap(patternsOf),
-  record: ['test/e2e/record/*.test.ts'],
-};
+const IMPORTS_SAMPLING = /^import \{[^}]*\b(full|shareOf|sweepSize)\b[^}]*\} from '[./]+support\/full\.ts'/m;
 
-/** The chains of the three platforms take longest. */
-const LONG_FILE = /\/e2e\/(kubeadm|bcm|systemd)\.test/;
+/** These files run a sample of their cases in the step `slow`, and leave the others to `npm run sweeps`. */
+const sweeps = globSync(slow).filter(path => IMPORTS_SAMPLING.test(readFileSync(path, 'utf8')));
+
+/** The chains and the pairs of faults of the three platforms take longest. */
+const LONG_FILE = /\/(e2e|pairs)\/(kubeadm|bcm|systemd)\./;
 
 /** Starts the long files first, so that none of them ends up running alone. */
 class LongestFirst extends BaseSequencer {
@@ -35,7 +33,7 @@ class LongestFirst extends BaseSequencer {
 /** All tests that start no process, the quick and the slow ones. */
 export const inMemory = {
   include: ['test/**/*.test.ts'],
-  exclude: [smoke, integration, e2e, fixtures, onlyInFull],
+  exclude: [smoke, integration, e2e, fixtures, onlyInSweeps],
   setupFiles: ['test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
   maxWorkers: '100%',
   // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
@@ -59,9 +57,21 @@ export default defineConfig({
     // For what hangs, not for what is slow on a busy machine.
     testTimeout: 180_000,
     hookTimeout: 180_000,
+    coverage: { include: ['src/**/*.ts'], exclude: ['src/generated/**'], reporter: ['text-summary', 'html', 'json'] },
     projects: [
       { extends: true, test: { ...inMemory, name: 'unit', exclude: [...inMemory.exclude, slow] } },
       { extends: true, test: { ...inMemory, name: 'slow', include: [slow] } },
+      {
+        test: {
+          ...inMemory,
+          name: 'sweeps',
+          include: [...sweeps, onlyInSweeps],
+          exclude: [],
+          env: { QUORATE_SWEEPS: process.env.QUORATE_SWEEPS ?? 'full' },
+          testTimeout: 600_000,
+          hookTimeout: 300_000,
+        },
+      },
       {
         test: {
           name: 'type-tests',
@@ -76,7 +86,9 @@ export default defineConfig({
       { extends: true, test: { ...onThisMachine, name: 'smoke', include: [smoke] } },
       { extends: true, test: { ...onThisMachine, name: 'integration', include: [integration] } },
       { test: { ...onPracticeClusters, name: 'main-job', include: [mainJob] } },
-      { test: { ...onPracticeClusters, name: 'e2e', include: endToEndFiles[process.env.QUORATE_E2E ?? 'ci'] ?? [] } },
+      { test: { ...onPracticeClusters, name: 'e2e', include: ['test/e2e/*.test.ts'] } },
+      { test: { ...onPracticeClusters, name: 'full', include: ['test/e2e/full/*/*.test.ts'] } },
+      { test: { ...onPracticeClusters, name: 'record', include: ['test/e2e/record/*.test.ts'] } },
     ],
   },
 });

@@ -4,8 +4,8 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { installPrograms, prepareImages } from './install.ts';
 import { isStepWithPrograms } from './programs.ts';
-import { KEPT, runCheck, runSuite, type StepReport } from './run-step.ts';
-import { failuresIn, failureText, skippedLines, slowestFiles, type TestResult } from './test-report.ts';
+import { KEPT, printProblems, runCheck, runSuite, type StepReport } from './run-step.ts';
+import { countsOf, markOf, slowestFiles } from './test-report.ts';
 
 interface Step {
   readonly title: string;
@@ -59,21 +59,6 @@ async function runSteps(steps: ReadonlyMap<string, Step>): Promise<readonly Step
   return [...reports, ...(await beside)];
 }
 
-/** Prints what needs attention and the count, and returns the exit code. */
-function printSummary(reports: readonly StepReport[]): number {
-  const restarted = reports.flatMap(report => report.restarted);
-  if (restarted.length > 0) console.log(`\npractice clusters that needed a second start:\n  ${restarted.join('\n  ')}`);
-  const results = reports.flatMap(({ tests }) => tests);
-  const skipped = skippedLines(results);
-  if (skipped.length > 0)
-    console.log(`\nskipped, for example because this machine or user lacks what they need:\n${skipped.join('\n')}`);
-  for (const failure of reports.flatMap(failuresIn)) console.log(`\n✗ ${failureText(failure)}`);
-  const count = (status: TestResult['status']): number => results.filter(one => one.status === status).length;
-  console.log(`\nThe full output is in ${KEPT}.`);
-  console.log(`${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`);
-  return count('failed') > 0 || count('passed') === 0 ? 1 : 0;
-}
-
 const words = process.argv.slice(2);
 const steps = chooseSteps(words.filter(word => word !== '--append'));
 if (!words.includes('--append')) await rm(KEPT, { recursive: true, force: true });
@@ -82,4 +67,7 @@ const earlier: readonly StepReport[] = JSON.parse(await readFile(RESULTS, 'utf8'
 const reports = [...earlier, ...(await runSteps(steps))];
 await writeFile(RESULTS, JSON.stringify(reports));
 await writeFile(join(KEPT, 'slowest-files.txt'), `${slowestFiles(reports, 50).join('\n')}\n`);
-process.exitCode = printSummary(reports);
+printProblems(reports);
+const tests = reports.flatMap(report => report.tests);
+console.log(`\nThe full output is in ${KEPT}.\n${countsOf(tests)}`);
+process.exitCode = markOf(tests) === '✓' ? 0 : 1;

@@ -1,111 +1,78 @@
-// `npm run e2e:full`: runs all parts, or those that are named, and ends with the time and the result of each.
-import { globSync } from 'node:fs';
-import { mkdir, readFile, rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+// `npm run e2e:full`: runs the tests with real programs that this tree has no result for, and ends with its verdict.
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
-import { execa } from 'execa';
 import prettyMs from 'pretty-ms';
-import { hasControlPlane, PARTS, patternsOf, TWO_LABS } from './e2e-parts.ts';
+import { type Job, jobsOf, PARTS } from './e2e/parts.ts';
+import { dueJobs, resultOf, runQueue, stateOf, verdictLine } from './e2e/queue.ts';
+import { type JobResult, keepResult, RESULTS, readResults, revision, stemOf, workingTree } from './e2e/results.ts';
 import { installPrograms, prepareImages } from './install.ts';
-import { failureText, readReport, retriedStarts, skippedLines, type TestResult } from './test-report.ts';
-
-/** The output of each file is kept here until its part runs again. */
-const KEPT = 'test-results/full';
-/** A control plane keeps most of a core busy, so a third would starve the others. */
-const MOST_CONTROL_PLANES = 2;
-
-interface TestFile {
-  readonly part: string;
-  readonly path: string;
-}
-
-interface FileResult extends TestFile {
-  readonly durationMs: number;
-  readonly tests: readonly TestResult[];
-  readonly restarted: readonly string[];
-}
+import { printProblems, runVitest } from './run-step.ts';
+import { countsOf, markOf } from './test-report.ts';
 
 const list = Object.entries(PARTS)
   .map(([name, about]) => `  ${name.padEnd(15)}${about}`)
   .join('\n');
 const command = new Command('npm run e2e:full --')
-  .argument('[parts...]', 'the parts to run (default: all)')
+  .argument('[parts...]', 'the parts to run, or files such as bcm/restores (default: all)')
   .addOption(new Option('--jobs <number>', 'how many files run at a time').choices(['1', '2', '3']).default('3'))
   .addHelpText('after', `\nParts:\n${list}`)
   .parse();
-const unknown = command.args.find(name => !Object.hasOwn(PARTS, name));
-if (unknown !== undefined) command.error(`there is no part "${unknown}"; the parts are:\n${list}`, { exitCode: 2 });
-const parts = Object.keys(PARTS).filter(name => command.args.length === 0 || command.args.includes(name));
 
-function counts(tests: readonly TestResult[]): string {
-  const count = (status: TestResult['status']): number => tests.filter(one => one.status === status).length;
-  return `${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`;
+const allJobs = Object.keys(PARTS).flatMap(jobsOf);
+const isNamedBy = (word: string, { part, name }: Job): boolean =>
+  word === part || word === name || name === `test/e2e/full/${word}.test.ts`;
+const unknown = command.args.find(word => !allJobs.some(job => isNamedBy(word, job)));
+if (unknown !== undefined)
+  command.error(`there is no part or file "${unknown}"; the parts are:\n${list}`, { exitCode: 2 });
+const asked = allJobs.filter(job => command.args.length === 0 || command.args.some(word => isNamedBy(word, job)));
+
+// These variables choose other cases, whose results would say nothing about the usual ones.
+for (const name of Object.keys(process.env)) if (name.startsWith('QUORATE_')) delete process.env[name];
+
+const tree = await workingTree();
+const commit = await revision('--short', 'HEAD');
+const subject = tree === (await revision('HEAD^{tree}')) ? commit : `${commit} with uncommitted changes`;
+const stopping = new AbortController();
+
+const duration = (ms: number): string => prettyMs(ms, { secondsDecimalDigits: 0 });
+
+async function run({ name, vitestArgs }: Job): Promise<void> {
+  if (stopping.signal.aborted) return;
+  const stem = stemOf(tree, name);
+  const report = await runVitest(name, ['--reporter=verbose', ...vitestArgs], { stem, signal: stopping.signal });
+  if ((await workingTree()) !== tree) stopping.abort('files of the checkout have changed');
+  if (stopping.signal.aborted) return;
+  await keepResult({ ...report, name, tree, endedAtMs: Date.now() });
+  console.log(`${markOf(report.tests)} ${duration(report.durationMs).padStart(8)}  ${name}`);
 }
 
-const duration = (ms: number): string => prettyMs(ms, { secondsDecimalDigits: 0 }).padStart(8);
-
-async function run(file: TestFile): Promise<FileResult> {
-  const stem = join(KEPT, file.part, basename(file.path, '.test.ts'));
-  const log = `${stem}.log`;
-  const reporters = ['--reporter=verbose', '--reporter=json', `--outputFile.json=${stem}.json`];
-  const { failed, durationMs, all } = await execa('vitest', ['run', '--project', 'e2e', ...reporters, file.path], {
-    env: { QUORATE_E2E: 'full', NO_COLOR: '1' },
-    stdout: ['pipe', { file: log }],
-    stderr: ['pipe', { file: log }],
-    all: true,
-    reject: false,
-  });
-  const json = await readFile(`${stem}.json`, 'utf8').catch(() => undefined);
-  const tests = json === undefined ? [] : [...readReport(JSON.parse(json), process.cwd()).tests];
-  // vitest can also fail outside of any test.
-  if (failed && !tests.some(({ status }) => status === 'failed'))
-    tests.push({ file: file.path, test: '', status: 'failed', text: all });
-  console.log(`${failed ? '✗' : '✓'} ${duration(durationMs)}  ${file.path}${failed ? `, see ${log}` : ''}`);
-  return { ...file, durationMs, tests, restarted: retriedStarts(all) };
+function printPart(part: string, results: readonly JobResult[]): void {
+  const times = results.map(({ durationMs }) => durationMs);
+  const columns = [times.reduce((sum, ms) => sum + ms, 0), Math.max(0, ...times)].map(ms => duration(ms).padStart(11));
+  console.log(`${part.padEnd(13)}${columns.join('')}  ${countsOf(results.flatMap(({ tests }) => tests))}`);
 }
 
-/** Runs the files, each of which has at most one practice cluster at a time. */
-async function runTogether(files: readonly TestFile[], jobs: number): Promise<FileResult[]> {
-  const waiting = new Set(files);
-  const outcomes: FileResult[] = [];
-  async function work(job: number): Promise<void> {
-    for (const file of waiting) {
-      if (job >= MOST_CONTROL_PLANES && hasControlPlane(file.part)) continue;
-      waiting.delete(file);
-      outcomes.push(await run(file));
-    }
-  }
-  await Promise.all(Array.from({ length: jobs }, (_, job) => work(job)));
-  return outcomes;
+const due = dueJobs(asked, tree, readResults());
+console.log(`running ${due.length} of ${asked.length} jobs; the output of each is in ${join(RESULTS, tree)}`);
+if (due.length > 0) {
+  await installPrograms(['full']);
+  await prepareImages(['full']);
+  await mkdir(join(RESULTS, tree), { recursive: true });
 }
-
-await installPrograms(['full']);
-await prepareImages(['full']);
-for (const part of parts) {
-  await rm(join(KEPT, part), { recursive: true, force: true });
-  await mkdir(join(KEPT, part), { recursive: true });
-}
-
-const files = parts.flatMap(part => globSync([...patternsOf(part)]).map(path => ({ part, path })));
-console.log(`running ${files.length} files of ${parts.join(', ')}; their output is in ${KEPT}`);
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stopping.abort(`it got ${signal}`));
 const startedMs = performance.now();
-const { together = [], alone = [] } = Object.groupBy(files, ({ path }) => (path === TWO_LABS ? 'alone' : 'together'));
-const outcomes = [...(await runTogether(together, Number(command.opts().jobs))), ...(await runTogether(alone, 1))];
+await runQueue(due, Number(command.opts().jobs), run);
 
-const tests = outcomes.flatMap(outcome => outcome.tests);
-const failures = tests.filter(({ status }) => status === 'failed');
-for (const failure of failures) console.log(`\n✗ ${failureText(failure)}`);
-const restarted = outcomes.flatMap(outcome => outcome.restarted);
-if (restarted.length > 0) console.log(`\npractice clusters that needed a second start:\n  ${restarted.join('\n  ')}`);
-const skipped = skippedLines(tests);
-if (skipped.length > 0) console.log(`\nskipped:\n${skipped.join('\n')}`);
-
-console.log(`\n${'part'.padEnd(15)}all files   longest`);
-for (const part of parts) {
-  const own = outcomes.filter(outcome => outcome.part === part);
-  const times = own.map(({ durationMs }) => durationMs);
-  const sum = duration(times.reduce((total, ms) => total + ms, 0));
-  console.log(`${part.padEnd(15)} ${sum}  ${duration(Math.max(...times))}  ${counts(own.flatMap(one => one.tests))}`);
-}
-console.log(`\n${counts(tests)}, in ${duration(performance.now() - startedMs).trim()}`);
-process.exitCode = failures.length > 0 || !tests.some(({ status }) => status === 'passed') ? 1 : 0;
+const results = readResults();
+const resultsOf = (jobs: readonly Job[]): readonly JobResult[] =>
+  jobs.flatMap(job => resultOf(job, tree, results) ?? []);
+printProblems(resultsOf(asked));
+console.log(`\n${'part'.padEnd(15)}all files    longest`);
+for (const [part, jobs] of Map.groupBy(asked, job => job.part)) printPart(part, resultsOf(jobs));
+console.log(`\nThis call took ${duration(performance.now() - startedMs)}.`);
+if (stopping.signal.aborted)
+  console.log(`It has stopped because ${stopping.signal.reason}. The same command runs what is missing.`);
+const states = new Map(allJobs.map(job => [job, stateOf(resultOf(job, tree, results))]));
+console.log(verdictLine(subject, states));
+process.exitCode = asked.every(job => states.get(job) === 'passed') ? 0 : 1;

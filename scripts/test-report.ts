@@ -33,7 +33,7 @@ export interface VitestJson {
 }
 
 /** If a hook of a suite fails, the report has its tests as skipped, and no message. */
-const HOOK_FAILED = 'a suite could not be set up or cleaned up; the error is in the output of vitest, in test-results';
+const HOOK_FAILED = 'a suite could not be set up or cleaned up; the error is in the output of vitest';
 
 export function readReport({ testResults }: VitestJson, root: string): SuiteReport {
   return {
@@ -59,6 +59,17 @@ export function readReport({ testResults }: VitestJson, root: string): SuiteRepo
 
 export const failuresIn = ({ tests }: SuiteReport): readonly TestResult[] =>
   tests.filter(({ status }) => status === 'failed');
+
+/** The mark of a step. It gets a tick only if a test has passed, and none has failed. */
+export function markOf(tests: readonly TestResult[]): '✓' | '✗' | '–' {
+  if (tests.some(({ status }) => status === 'failed')) return '✗';
+  return tests.some(({ status }) => status === 'passed') ? '✓' : '–';
+}
+
+export function countsOf(tests: readonly TestResult[]): string {
+  const count = (status: TestResult['status']): number => tests.filter(one => one.status === status).length;
+  return `${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`;
+}
 
 /** Begins the line with which a test file says that its practice cluster did not start at the first try. */
 export const SECOND_START = 'starting a practice cluster again, after it failed to start: ';

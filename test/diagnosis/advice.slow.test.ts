@@ -1,4 +1,4 @@
-// The plans of `status` where no recording shows them. pairs.slow.test.ts follows its advice with the real playbooks.
+// The plans of `status` where no recording shows them. pairs/pairs.ts follows its advice with the real playbooks.
 
 import { describe, expect, test } from 'vitest';
 import { disputeAfter } from '../../src/diagnosis/checks/data.ts';

@@ -67,7 +67,7 @@ test("the named tasks of the manual's excerpt are those of the first example, in
 
 test.each(globSync('docs/article/*.test.yml'))('%s passes, and its playbook passes lint', async file => {
   const playbook = basename(file).replace('.test', '');
-  // Only `npm run e2e:full` kills the runs at every step.
+  // Only `npm run sweeps` kills the runs at every step.
   const tests = full ? read(file) : read(file).replaceAll('  repeat: [kill]\n', '');
   const here = await project({ [playbook]: read(file.replace('.test', '')), 'example.test.yml': tests });
   expect((await here.quorate('lint', '--strict', playbook)).said).toContain('0 errors, 0 warnings');

@@ -1,5 +1,5 @@
 // The scenarios on every platform of the in-memory cluster, apart from those of each-playbook.test.ts. CI runs each on
-// half of its platforms. `npm run e2e:full` has the rest, the other sizes on one platform each, and all ways to write the settings.
+// half of its platforms. `npm run sweeps` has the rest, the other sizes on one platform each, and all ways to write the settings.
 
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES, type PlatformName } from '../../src/core/cluster.ts';

@@ -1,7 +1,7 @@
 // Every shipped playbook that changes something is interrupted anywhere on the in-memory cluster, and resumed with --yes. If the world
 // has changed in between, the resume costs no acknowledged write and no healthy voter but those that the command named; if not, it ends
 // as an uninterrupted run does. Each platform gets two seeds, or all of QUORATE_SEEDS. CI runs the first seed on one platform of
-// each scenario, and `npm run e2e:full` the rest.
+// each scenario, and `npm run sweeps` the rest.
 //
 //   QUORATE_SEEDS=0-599 npm run unit -- test/playbooks/resume -t 'restore-cluster.*systemd'
 import { beforeAll, describe, test } from 'vitest';

@@ -32,7 +32,7 @@ export default async function makeDeclaredPath(project: TestProject): Promise<()
 }
 
 function stepOf({ name }: TestProject): Step {
-  if (name === 'e2e' && process.env.QUORATE_E2E !== undefined) return 'full';
+  if (name === 'record') return 'full';
   if (isStepWithPrograms(name)) return name;
   throw new Error(`scripts/programs.ts has no step ${name}`);
 }

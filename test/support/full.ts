@@ -1,8 +1,10 @@
+// `npm run sweeps` runs each `*.slow.test.ts` that imports `full`, `sweepSize` or `shareOf` itself.
+
 /** True for `QUORATE_SWEEPS=all`, with which a sweep leaves out no combination. */
 export const exhaustive = process.env.QUORATE_SWEEPS === 'all';
 
-/** True in `npm run e2e:full`, which runs the combinations that take too long for `npm test` and `.ci/run`. */
-export const full = exhaustive || process.env.QUORATE_E2E !== undefined;
+/** True in `npm run sweeps`, which runs the combinations that take too long for `npm test` and `.ci/run`. */
+export const full = process.env.QUORATE_SWEEPS !== undefined;
 
 /** Chooses the size of a sweep for this run. */
 export function sweepSize<T>(sizes: { readonly ci: T; readonly full: T; readonly exhaustive: T }): T {
@@ -11,8 +13,8 @@ export function sweepSize<T>(sizes: { readonly ci: T; readonly full: T; readonly
 }
 
 /**
- * Divides a sweep: `.ci/run` takes one case in `every`, and `npm run e2e:full` the others. Sweeps over the same cases take
- * different ones if they have consecutive values of `turn`. The file needs a row in scripts/e2e-parts.ts.
+ * Divides a sweep: `.ci/run` takes one case in `every`, and `npm run sweeps` the others. Sweeps over the same cases take
+ * different ones if they have consecutive values of `turn`.
  */
 export function shareOf<T>(
   cases: readonly T[],

@@ -1,4 +1,4 @@
-// In `npm run e2e:full`, each routine change is killed before and after its changes, and resumed. The platforms share those moments.
+// In `npm run sweeps`, each routine change is killed before and after its changes, and resumed. The platforms share those moments.
 import { describe, expect, test } from 'vitest';
 import type { PlatformName } from '../../../src/core/cluster.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';

@@ -1,19 +1,18 @@
 // One or two faults of the catalogue strike the in-memory cluster, and the advice of `quorate status` is followed with the real
-// playbooks. It must end in health, without a refusal or a circle, and with the newest data that survived. `npm test` runs a sample of the
-// pairs, and `npm run e2e:full` all of them. QUORATE_SEED lets them strike other members.
+// playbooks. It must end in health, without a refusal or a circle, and with the newest data that survived. `.ci/run` runs a sample of the
+// pairs, and `npm run sweeps` all of them. QUORATE_SEED lets them strike other members.
 
-import { describe, expect, test } from 'vitest';
-import type { PlatformName } from '../../src/core/cluster.ts';
-import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { faults } from '../../src/stage/faults.ts';
-import { MANAGED, nodesUpTo, type Stage } from '../../src/stage/stage.ts';
-import { randomFrom, shuffled } from '../campaigns/random.ts';
-import { strikesOn } from '../faults/strikes-on.ts';
-import { full } from '../support/full.ts';
-import { stageOn } from '../support/memory-cluster/runs.ts';
-import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../support/stage/trials.ts';
-import { copiesIn } from '../support/whereabouts.ts';
-import { flawsOfPlans } from './plan-rules.ts';
+import { expect, test } from 'vitest';
+import type { PlatformName } from '../../../src/core/cluster.ts';
+import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { faults } from '../../../src/stage/faults.ts';
+import { nodesUpTo, type Stage } from '../../../src/stage/stage.ts';
+import { randomFrom, shuffled } from '../../campaigns/random.ts';
+import { strikesOn } from '../../faults/strikes-on.ts';
+import { stageOn } from '../../support/memory-cluster/runs.ts';
+import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../../support/stage/trials.ts';
+import { copiesIn } from '../../support/whereabouts.ts';
+import { flawsOfPlans } from '../plan-rules.ts';
 
 const SAMPLE = 10;
 const seed = Number(process.env.QUORATE_SEED ?? 0);
@@ -128,7 +127,8 @@ async function leadsToHealth(platform: PlatformName, { title, voters, strikes }:
   if (voters === 5 && !title.includes('never started')) expect(story).not.toContain('restore-cluster');
 }
 
-describe.each(MANAGED)('on %s', platform => {
+/** Declares the tests of a platform. Each platform has a file of its own, so that they can run side by side. */
+export function testFaultsOn(platform: PlatformName, { allPairs }: { readonly allPairs: boolean }): void {
   for (const [name, fault] of faultsOn(platform))
     test(`a member ${name}`, async () => {
       const [, stage] = await knownCluster(platform, 3);
@@ -144,6 +144,6 @@ describe.each(MANAGED)('on %s', platform => {
   });
 
   const isTried = ({ title }: Trial, i: number): boolean =>
-    full || i < SAMPLE || ALWAYS_TRIED[platform]?.test(title) === true;
+    allPairs || i < SAMPLE || ALWAYS_TRIED[platform]?.test(title) === true;
   for (const trial of trialsOn(platform).filter(isTried)) test(trial.title, () => leadsToHealth(platform, trial));
-});
+}
