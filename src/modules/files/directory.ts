@@ -1,5 +1,5 @@
 import { Failure } from '../../core/failure.ts';
-import type { Risk } from '../../core/guard.ts';
+import { fileRisk, type Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
@@ -108,7 +108,8 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     return { kind: 'differs', state: found, changes };
   },
   risks(given, found): readonly Risk[] {
-    if (!movesContents(found, given) || !found.contents.includes('member')) return [];
+    if (found.contents.length === 0) return [];
+    if (!movesContents(found, given) || !found.contents.includes('member')) return [fileRisk(found.host, [given.path])];
     const access = givenAccess(given);
     return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
   },

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
+import { fileRisk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { type Change, converge } from '../../core/module.ts';
@@ -126,19 +127,11 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     if (changes.length === 0) return { kind: 'same', state, result };
     return { kind: 'differs', state, changes, foreseen: { src: given.src, dest: given.dest, stale: '' } };
   },
-  risks: (given, { host }) =>
-    given.marker === 'check'
-      ? [
-          {
-            kind: 'service',
-            effect: 'wipe',
-            hosts: [host],
-            replaced: true,
-            together: false,
-            access: givenAccess(given),
-          },
-        ]
-      : [],
+  risks(given, { host, dest }) {
+    if (given.marker !== 'check') return [fileRisk(host, [dest])];
+    const access = givenAccess(given);
+    return [{ kind: 'service', effect: 'wipe', hosts: [host], replaced: true, together: false, access }];
+  },
   byHand: (given, { host }, state) =>
     transfersOf(given, state).flatMap(transfer => {
       const words = shellCommand([

@@ -123,7 +123,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: `${SPOOL}: contents`, before: 'lost+found', after: 'moved below /cm/shared/aside' }],
-      risks: [],
+      risks: [{ kind: 'file', host: 'node003', paths: [SPOOL] }],
       runs: [
         'node003: mkdir -p -m 0700 -- /cm/shared/aside/20260401T083000Z',
         `node003: ${move.replace(aside, '/cm/shared/aside/20260401T083000Z')}`,

@@ -123,7 +123,7 @@ const sourceInUse = (lines: readonly string[], expected: ModuleCase['expect']) =
   }),
   expect: {
     changes: [{ what: '/backup/etc', before: '1 entries differ, 0 to delete', after: `as ${CONFIG}` }],
-    risks: [],
+    risks: [{ kind: 'file', host: 'node003', paths: ['/backup/etc'] }],
     runs: COPY_COMMANDS,
     ...expected,
   },
@@ -148,7 +148,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: '/backup/etc', before: '1 entries differ, 0 to delete', after: `as ${CONFIG}` }],
-      risks: [],
+      risks: [{ kind: 'file', host: 'node003', paths: ['/backup/etc'] }],
       runs: [...COPY_COMMANDS, `node003: ${PLAIN_COPY}`],
     },
   },
@@ -173,7 +173,7 @@ export const cases: readonly ModuleCase[] = [
         { what: COPY, before: 'absent', after: `as ${SPOOL}` },
         { what: `${COPY}.marker.json`, after: 'written' },
       ],
-      risks: [],
+      risks: [{ kind: 'file', host: 'node003', paths: [COPY] }],
       runs: [
         `node003: mkdir -p -m 0700 -- ${dirname(COPY)} ${COPY}.partial`,
         `node003: ${copying(SPOOL, `${COPY}.partial`, '--sparse ')}`,
@@ -369,7 +369,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: '/backup/etc', before: '1 entries differ, 0 to delete', after: `as ${CONFIG}` }],
-      risks: [],
+      risks: [{ kind: 'file', host: 'node003', paths: ['/backup/etc'] }],
       runs: ['node003: mkdir -p -- /backup/etc', `node003: ${copying(CONFIG, '/backup/etc').replace('--delete ', '')}`],
       result: { member_id: '', last_index: 0 },
     },
