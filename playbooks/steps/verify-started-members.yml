@@ -54,6 +54,6 @@
         next: status
       loop: "{{ after.results | reject('skipped') | list }}"
       loop_control: { label: "{{ item.item }}" }
-    - name: Check that the members are healthy
-      etcd_postconditions: { healthy: "{{ node }}", via: "{{ groups.etcd | default([]) | union(node) }}" }
+    - name: Check that the members are healthy and have the cluster's data
+      etcd_postconditions: { healthy: "{{ node }}", same_data: "{{ node }}", via: "{{ groups.etcd | default([]) | union(node) }}" }
       when: not check_mode

@@ -27,6 +27,11 @@ function compact(cluster: MemoryCluster): void {
 async function clusterWithout(lacks: readonly Lack[], options: Partial<ClusterOptions> = {}): Promise<MemoryCluster> {
   const cluster = await memoryCluster({ voters: 3, platform: 'systemd', ...options });
   for (const machine of cluster.machines) for (const lack of lacks) machine.lacks.add(lack);
+  // kubeadm adds members one by one. Only those that an earlier restore has made get the same IDs from the next.
+  if (options.platform === 'kubeadm') {
+    ['node001', ...OTHERS].forEach(snapshotOf(cluster));
+    startEtcd(cluster, 'node001', ...OTHERS);
+  }
   put(cluster, 'a', 'b', 'lease');
   await cluster.pass(60);
   return cluster;
@@ -44,6 +49,34 @@ async function foundAgain(cluster: MemoryCluster): Promise<void> {
   takeAway(cluster, ...OTHERS);
   bringBack(cluster, ...OTHERS);
   await cluster.pass(120);
+}
+
+/** Takes a snapshot, and returns the function that restores it on a node. */
+function snapshotOf(cluster: MemoryCluster, bump = 0) {
+  const saved = leadingServer(cluster).data.database;
+  const settings = new Map(cluster.healthyVoters.map(server => [server.host.name, server.settings]));
+  const initialCluster = new Map(settings.values().map(({ name, peerUrls }) => [name, peerUrls]));
+  return (node: string) => {
+    const { disk, dataPaths } = cluster.machine(node);
+    const founded = foundingLog(settings.get(node).name, initialCluster, settings.get(node).token);
+    // After a restore, etcd 3.5 lists a member without its name until it has started.
+    const log = { ...founded, members: founded.members.map(member => ({ ...member, name: '' })), isRestored: true };
+    const database = { ...saved, revision: saved.revision + bump, members: log.members };
+    emptyDisk(cluster, node);
+    writeData(disk, dataPaths, { log, database }, disk.get(dataPaths.directory).owner);
+  };
+}
+
+/** Restores a snapshot on `nodes` with their own settings, and starts all members but node001. */
+async function restoreByHand(cluster: MemoryCluster, { nodes = OTHERS, bump = 0, isChecked = false } = {}) {
+  const restore = snapshotOf(cluster, bump);
+  put(cluster, 'mistake', 'lease');
+  await cluster.pass(10);
+  if (isChecked) await statusOn(cluster);
+  await stopFirst(cluster);
+  for (const node of nodes) restore(node);
+  startEtcd(cluster, ...OTHERS);
+  await cluster.pass(60);
 }
 
 async function expectProtected(cluster: MemoryCluster): Promise<void> {
@@ -103,18 +136,7 @@ describe.each([
   test('after a restore by hand, the user decides, and can keep the restored data', async () => {
     const cluster = await clusterWithout(lacks);
     const stage = memoryStage(cluster, runOn);
-    const { database } = leadingServer(cluster).data;
-    const restored = cluster.healthyVoters.filter(({ host }) => OTHERS.includes(host.name));
-    put(cluster, 'mistake');
-    await stopFirst(cluster);
-    for (const { host, settings } of restored) {
-      const { disk, dataPaths } = cluster.machine(host.name);
-      const log = foundingLog(settings.name, settings.initialCluster, settings.token);
-      emptyDisk(cluster, host.name);
-      writeData(disk, dataPaths, { log: { ...log, isRestored: true }, database }, disk.get(dataPaths.directory).owner);
-    }
-    startEtcd(cluster, ...OTHERS);
-    await cluster.pass(60);
+    await restoreByHand(cluster);
     await expectProtected(cluster);
 
     expect(await stage.type((await stage.status()).advice.command ?? '')).toMatchObject({ exitCode: 0 });
@@ -124,6 +146,54 @@ describe.each([
     expect(await stage.type(replace), advice.reason).toMatchObject({ exitCode: 0, said: '' });
     expect(cluster.healthyVoters.map(({ data }) => data.database.keys.has('mistake'))).toEqual([false, false, false]);
   });
+});
+
+describe.each(['bcm', 'systemd', 'kubeadm', 'local'])(
+  'after a restore by hand and a compaction, under %s',
+  platform => {
+    async function restoredCluster(options) {
+      const cluster = await clusterWithout([], { platform, version: '3.5.16' });
+      await restoreByHand(cluster, options);
+      put(cluster, 'lease', 'lease', 'lease', 'lease');
+      compact(cluster);
+      return cluster;
+    }
+
+    test.each([{ bump: 0 }, { bump: 1e9, isChecked: true }])('the survivor is protected: %j', async options => {
+      await expectProtected(await restoredCluster(options));
+    });
+
+    test('a member that was restored with the others can start late', async () => {
+      const cluster = await restoredCluster({ nodes: ['node001', ...OTHERS] });
+      expect(await runOn(cluster, 'start-member', { node: 'node001' })).toMatchObject({
+        outcome: 'done',
+        error: undefined,
+      });
+    });
+  },
+);
+
+test.each([
+  ['systemd', { command: 'systemctl restart etcd' }],
+  ['systemd', { systemd_service: { name: 'etcd', state: 'restarted' } }],
+  ['systemd', { reboot: {} }],
+  ['kubeadm', { etcd_pod: { state: 'restarted' } }],
+])('under %s, %j does not start the survivor', async (platform, task) => {
+  const cluster = await clusterWithout([], { platform });
+  await restoreByHand(cluster);
+  const { error } = await runOn(cluster, `- ${JSON.stringify({ hosts: 'node001', tasks: [task] })}\n`);
+  expect([error?.message, cluster.etcd.servers.has('node001')]).toEqual([expect.stringContaining('(only-copy'), false]);
+});
+
+test('start-member fails if the member then serves other data', async () => {
+  const cluster = await clusterWithout([]);
+  const machine = cluster.machine('node001');
+  const { data } = machine.server;
+  machine.stop();
+  machine.save({ ...data, database: { ...data.database, flaw: 'a changed byte' } });
+  await cluster.pass(10);
+  const { error } = await runOn(cluster, 'start-member', { node: 'node001' });
+  expect(error?.message).toContain('node001 serves other data');
 });
 
 test.each([

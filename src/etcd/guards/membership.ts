@@ -83,7 +83,7 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
 }
 
 async function withStartRefusals({ verdict, ...rest }: Judgement, context: GuardContext): Promise<Judgement> {
-  const refusals = await startRefusals(verdict.risk, context);
+  const refusals = await startRefusals(verdict, context);
   return {
     ...rest,
     verdict: refusals.length > 0 ? withRefusals(verdict, [...refusals, ...refusalsOf(verdict)]) : verdict,

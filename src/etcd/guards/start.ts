@@ -2,7 +2,7 @@
 // copy of the data.
 
 import { posix } from 'node:path';
-import type { Refusal, Risk } from '../../core/guard.ts';
+import type { Refusal, Risk, Verdict } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { assumedData } from '../client/assumed.ts';
 import { otherHost } from '../client/client.ts';
@@ -34,7 +34,10 @@ interface Start {
 }
 
 /** Returns the refusals for all hosts on which a change starts or restarts etcd. This check works without a quorum. */
-export async function startRefusals(risk: Risk, context: StartContext): Promise<readonly Refusal[]> {
+export async function startRefusals(
+  { risk, before }: Pick<Verdict, 'risk' | 'before'>,
+  context: StartContext,
+): Promise<readonly Refusal[]> {
   const { probe, hasSkippedChanges } = context;
   const roleOptions = 'roleOptions' in risk ? risk.roleOptions : undefined;
   const isKeptRunning = risk.kind === 'service' && roleOptions !== undefined;
@@ -44,9 +47,11 @@ export async function startRefusals(risk: Risk, context: StartContext): Promise<
     roleOptions: roleOptions?.[host],
     checksData: !isKeptRunning && !hasSkippedChanges?.(host),
   });
+  // A restart starts a stopped member too.
+  const mayBeStopped = !before || before.healthy < before.voters;
   const found = await Promise.all([
     ...hosts.map(host => refusalsOn(context, startOn(host))),
-    risk.kind === 'service' ? [] : survivorStartRefusals(probe, hosts),
+    mayBeStopped ? survivorStartRefusals(probe, hosts) : [],
   ]);
   return found.flat();
 }

@@ -1,3 +1,4 @@
+import { STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -45,7 +46,7 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
   members: 'judged',
   summary: 'Checks, on the running members, that a procedure has reached its goal.',
   description: [
-    'Reads the cluster as `etcd_status` does, and fails without quorum. It does not wait, and does not compare data: `etcd_health` does.',
+    'Reads the cluster as `etcd_status` does, and fails without quorum. It does not wait: `etcd_health` does.',
     '',
     '`voters`, `gone` and `settled` also ask the platform again; `site` only says which overlays are meant. A dry run predicts these three.',
     'The other goals can only be measured, so a dry run leaves out a task that has one of them.',
@@ -77,9 +78,10 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     if (shortfall) throw failureOf(probe, shortfall, site);
     if (hasMeasuredGoals(measured)) {
       const missed = await missedGoals(measured, await readCluster(probe, accessOf(probe, { via })));
-      // A resume would take the changes for done, so only a new run can reach the goal.
+      // A resume would take the changes for done, so only a new run can reach the goal. Different data need a diagnosis.
+      const advice = measured.same_data ? { next: [STATUS] } : { againWith: '' };
       if (missed.length > 0)
-        throw new Failure('condition-not-met', `the goal is not reached: ${missed.join('; ')}`, { againWith: '' });
+        throw new Failure('condition-not-met', `the goal is not reached: ${missed.join('; ')}`, advice);
     }
     return { ...status, ...findingsOf(probe, status, site) };
   },

@@ -1,8 +1,10 @@
 // The goals of procedures that only the running members can show. A dry run cannot predict them.
+
 import type { Probe } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { lastLine, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
+import { comparableHashes } from '../../etcd/client/hashes.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
 import { displayName, hasPeerUrl, isStarted, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
@@ -14,6 +16,11 @@ const byName = (description: string) => Type.Optional(Type.Record(Type.String(),
 
 export const measuredGoals = Type.Object({
   healthy: Type.Optional(Type.Array(Type.String(), { description: 'Nodes whose members must be healthy.' })),
+  same_data: Type.Optional(
+    Type.Array(Type.String(), {
+      description: 'Nodes whose voters must have the same data as most of the healthy voters.',
+    }),
+  ),
   leader: text('The node or member that must lead.'),
   not_leader: text('The node or member that must not lead.'),
   version: text('The version of etcd that every member must run.'),
@@ -41,6 +48,17 @@ type GoalTest<Goal> = (goal: Goal, seen: ClusterView) => readonly string[] | Pro
 const CHECKS: { readonly [Name in keyof Goals]: GoalTest<Goals[Name]> } = {
   healthy: (nodes, seen) =>
     nodes.filter(node => memberCalled(node, seen)?.health !== 'healthy').map(node => `${node} has no healthy member`),
+
+  async same_data(nodes, seen) {
+    const healthy = votersOf(seen.cluster.members).filter(({ health }) => health === 'healthy');
+    if (healthy.length < 2) return [];
+    const { hashes } = await comparableHashes(seen.client, healthy);
+    return nodes.flatMap(node => {
+      const own = hashes.find(({ memberId }) => memberId === memberCalled(node, seen)?.id);
+      const differing = hashes.filter(({ hash }) => own && hash !== own.hash).map(({ name }) => name);
+      return differing.length * 2 < hashes.length ? [] : [`${node} serves other data than ${differing.join(', ')}`];
+    });
+  },
 
   leader: (name, seen) => (leads(name, seen) ? [] : [`${name} is not the leader`]),
 

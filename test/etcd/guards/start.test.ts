@@ -41,7 +41,7 @@ async function refusalsOn(
     groups: { etcd: ['node001', 'node003'] },
     expect: {},
   };
-  return await startRefusals(risk, { probe: scriptedHost(scene).host });
+  return await startRefusals({ risk }, { probe: scriptedHost(scene).host });
 }
 
 test.each<[string, Risk, ScriptedHost, string]>([
@@ -91,6 +91,6 @@ test.each([
   };
   const scene = scriptedHost({ name: '', params: {}, hosts, groups: { etcd: Object.keys(hosts) }, expect: {} });
   const dataPathsOn = async () => ({ dataDir: '/var/lib/etcd', walDir: '/var/lib/etcd/member/wal' });
-  const found = await startRefusals({ ...newRole, ...byBcm() }, { probe: { ...scene.host, dataPathsOn } });
+  const found = await startRefusals({ risk: { ...newRole, ...byBcm() } }, { probe: { ...scene.host, dataPathsOn } });
   expect(found.map(({ name }) => name)).toEqual(refusals);
 });

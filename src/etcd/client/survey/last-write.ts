@@ -11,8 +11,9 @@ import type { Installation, MemberData } from '../../model/survey/host.ts';
 import { fieldsOf } from '../../model/wal.ts';
 import { type Client, lastLine, openClient, otherHost, readEtcdctl } from '../client.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson } from '../json.ts';
-import { attempt } from '../reads.ts';
+import { attempt, listMembers } from '../reads.ts';
 import { attemptToRead, databaseIn, readDatabaseOn } from '../stored-database.ts';
+import { hasServed } from './member-data.ts';
 
 export interface Comparison {
   readonly access: ClusterAccess;
@@ -37,14 +38,12 @@ export async function readPeersWithoutData(
   comparison: Comparison,
 ): Promise<ValueOrReason<readonly string[]>> {
   const { installations, access, settledMs } = comparison;
-  const { data, settings, dataDir = '' } = installations.get(probe.name) ?? {};
-  if (!data || settings?.running) return NONE;
+  const installation = installations.get(probe.name);
+  if (!installation?.data || installation.settings.running) return NONE;
+  const { data, dataDir } = installation;
   const running = runningPeers(data, installations);
   const kinship = kinshipOf(data, running);
-  const isSettled = [data.writtenMs, ...(kinship === 'same' ? [] : running.map(peer => peer.createdMs))].some(
-    atMs => atMs !== undefined && atMs < settledMs,
-  );
-  if (running.length === 0 || kinship === 'younger' || isSettled) return NONE;
+  if (running.length === 0 || kinship === 'younger' || isSettled(data, running, kinship, settledMs)) return NONE;
 
   const opened = comparison.database
     ? { value: comparison.database }
@@ -62,9 +61,33 @@ export async function readPeersWithoutData(
   if (kinship === 'older') return { value: hosts };
 
   const [asked = ''] = hosts;
-  const lacks = await attempt(async () => await lacksWrites(await openClient(otherHost(probe, asked), access), writes));
+  const open = () => openClient(otherHost(probe, asked), access);
+  const lacks = await attempt(async () => await lacksWrites(await open(), writes));
   if ('why' in lacks) return kinship === 'same' || NO_QUORUM.test(lacks.why) ? NONE : lacks;
-  return lacks.value ? { value: hosts } : NONE;
+  if (lacks.value) return { value: hosts };
+  const isForgotten = await attempt(async () => await hasForgotten(await open(), probe, installation));
+  if ('why' in isForgotten) return isForgotten;
+  return isForgotten.value ? { value: hosts } : NONE;
+}
+
+/** True if the data with which the peers serve were accepted or verified in spite of this member's. */
+function isSettled({ writtenMs }: MemberData, peers: readonly Peer[], kinship: Kinship, settledMs: number): boolean {
+  if (peers.every(({ createdMs = 0 }) => createdMs > settledMs)) return false;
+  const timesMs = [writtenMs, ...(kinship === 'same' ? [] : peers.map(peer => peer.createdMs))];
+  return timesMs.some(atMs => atMs !== undefined && atMs < settledMs);
+}
+
+/**
+ * True if the member has served, although the cluster lists it as a voter that never started. The cluster was
+ * then restored or bootstrapped without it. Unlike a write, this evidence outlasts a compaction and a bumped revision.
+ */
+async function hasForgotten(client: Client, host: Probe, installation: Installation): Promise<ValueOrReason<boolean>> {
+  const list = await listMembers(client);
+  if ('why' in list) return list;
+  const listed = list.value.members.find(({ id }) => id === installation.data?.memberId);
+  // A member publishes its client URLs when it has joined. A learner can receive data before that.
+  const isAwaited = listed?.role === 'voter' && listed.clientUrls.length === 0;
+  return { value: isAwaited && (await hasServed(host, installation)) };
 }
 
 /** Members without a quorum overwrite nothing, and the stopped member may be the one that they need. */

@@ -5,7 +5,7 @@ import type { ValueOrReason } from '../../model/answer.ts';
 import type { EtcdSettings, HostSettings } from '../../model/settings.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
 import { foundingIds } from '../../model/survey/next-start.ts';
-import { originOf } from '../../model/survey/origin.ts';
+import { isUnusedLog, originOf } from '../../model/survey/origin.ts';
 import { ownerOfWal } from '../../model/wal.ts';
 import { readSettings } from '../read-settings.ts';
 import { attempt } from '../reads.ts';
@@ -60,6 +60,12 @@ export function readInstallationWith(
       },
     };
   });
+}
+
+/** False if the member's log shows that it was never part of a quorum, as right after a restore. */
+export async function hasServed(probe: Probe, { settings }: Installation): Promise<boolean> {
+  const fields = parseFields(await probe.platform.readMemberData(probe, dataPathsIn(startSettings(settings))));
+  return !isUnusedLog(fields.get('first-records') ?? '');
 }
 
 /** Parses `NAME=VALUE` lines. If a name appears twice, the last value wins. */

@@ -31,6 +31,12 @@ export function originOf(printed: string, memberId: string, nowMs: number): Orig
   return { isFromNothing, startedMs: timeIn(own, nowMs), historyMs: isFromNothing ? timeIn(first, nowMs) : undefined };
 }
 
+/** True if the printed records are the whole log, and none of them is a request. */
+export function isUnusedLog(printed: string): boolean {
+  const records = printed.trim().split(' ');
+  return records.includes('end') && !records.some(hex => REQUEST.test(hex));
+}
+
 /** A new leader replaces the entries that were not committed, by appending others with the same indexes. */
 function withoutOverwritten(records: readonly string[]): readonly string[] {
   const indexes = records.map(hex => numberIn(ENTRY, hex));
