@@ -1,5 +1,5 @@
 // directory and command with real files and real processes.
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -28,6 +28,21 @@ function moduleNamed<K extends Module['kind']>(name: string, kind: K): Extract<M
   if (found?.kind !== kind) throw new Error(`there is no ${name}`);
   return found as Extract<Module, { kind: K }>;
 }
+
+it('rsync_dir copies a file that differs only in its contents, and leaves the files beside `dest` alone', async () => {
+  const rsyncDir = moduleNamed('rsync_dir', 'converge');
+  const [src, dest] = [join(root, 'new'), join(root, 'old')];
+  for (const folder of [src, dest]) {
+    await mkdir(folder);
+    await writeFile(join(folder, 'file'), folder);
+    await utimes(join(folder, 'file'), 1000, 1000);
+  }
+  await writeFile(`${dest}.progress`, 'mine');
+  const given = { src, dest, marker: 'none', delete: true };
+  await rsyncDir.apply(host, given, (await rsyncDir.observe(host, given)).state);
+  expect(await readFile(join(dest, 'file'), 'utf8')).toBe(src);
+  expect(await readFile(`${dest}.progress`, 'utf8')).toBe('mine');
+});
 
 describe('directory', () => {
   const directory = moduleNamed('directory', 'converge');

@@ -1,7 +1,7 @@
 // Copies a directory for `rsync_dir`, and reports progress.
 
 import { Failure } from '../../core/failure.ts';
-import type { Host } from '../../core/host.ts';
+import type { Host, Out } from '../../core/host.ts';
 import { within } from '../../core/limits/within.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { COPY_WITH_PROGRESS } from '../../host/scripts/move-data.ts';
@@ -14,10 +14,7 @@ const POLL_MS = 1000;
 /** Matches rsync's progress lines, such as `1,234,567 45% 12.34MB/s 0:00:01 (xfr#3, to-chk=5/10)`. */
 const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%/g;
 
-/**
- * Copies the contents of `from` to `to` on this host. rsync writes its progress to a file, because the output of a
- * command is available only after it has ended. Throws Failure `command-failed` with the first error of rsync.
- */
+/** Copies the contents of `from` to `to` on this host. Throws Failure `command-failed` with the first error of rsync. */
 export async function copy(
   host: Host,
   transfer: Transfer,
@@ -25,41 +22,46 @@ export async function copy(
   flags: readonly string[] = COPY_FLAGS,
 ): Promise<void> {
   const { from, to } = transfer;
-  const progressFile = `${to}.progress`;
   const words = [
     ...flags,
     ...(o.exact ? ['--delete'] : []),
     ...(o.sparse ? ['--sparse'] : []),
     ...exceptFlags(transfer),
+    // By itself, rsync skips a file whose size and time are equal, although the comparison has found other contents.
+    '--checksum',
     '--info=progress2',
     '--no-inc-recursive',
     '--',
     `${from}/`,
     `${to}/`,
   ];
-  const startMs = host.clock.now();
-  let ended = false;
-  const copying = host.run(['sh', '-c', COPY_WITH_PROGRESS, 'sh', progressFile, ...words]).finally(() => {
-    ended = true;
-  });
-  // Errors are handled below, where the promise is awaited.
-  copying.catch(() => undefined);
-  for (;;) {
-    await within(host, POLL_MS, copying);
-    if (ended) break;
-    const out = await host.read(readCommand(['cat', '--', progressFile]));
-    const last = [...out.stdout.matchAll(PROGRESS)].at(-1);
-    if (last) {
-      const [bytes, percent] = [Number(last[1]?.replaceAll(',', '')), Number(last[2])];
-      const total = percent > 0 ? (bytes * 100) / percent : 0;
-      host.progress(transferProgress({ what: `copying ${from}`, total }, bytes, host.clock.now() - startMs));
-    }
-  }
-  const out = await copying;
+  const out = await runWithProgress(host, words, `copying ${from}`);
   if (out.code === 0) return;
   if (flags === COPY_FLAGS && lacksAttributes(out)) return await copy(host, transfer, o, PLAIN_FLAGS);
   if (!o.mayVanish || !onlyFilesVanished(out)) throw failure(host, transfer, causeOf(out));
   if (o.exact && out.code === PARTIAL_TRANSFER) await deleteExtraFiles(host, transfer);
+}
+
+/**
+ * rsync writes its progress to a temporary file, because the output of a command is available only after it has ended.
+ * If there is no place for that file, the copy is made without a display.
+ */
+async function runWithProgress(host: Host, words: readonly string[], what: string): Promise<Out> {
+  const temporary = await host.run(['mktemp', '--tmpdir', 'quorate-rsync.XXXXXXXX']);
+  if (temporary.code !== 0) return await host.run(['rsync', ...words]);
+  const progressFile = temporary.stdout.trim();
+  const startMs = host.clock.now();
+  const copying = host.run(['sh', '-c', COPY_WITH_PROGRESS, 'sh', progressFile, ...words]);
+  for (;;) {
+    const out = await within(host, POLL_MS, copying);
+    if (out) return out;
+    const { stdout } = await host.read(readCommand(['cat', '--', progressFile]));
+    const last = [...stdout.matchAll(PROGRESS)].at(-1);
+    if (!last) continue;
+    const [bytes, percent] = [Number(last[1]?.replaceAll(',', '')), Number(last[2])];
+    const total = percent > 0 ? (bytes * 100) / percent : 0;
+    host.progress(transferProgress({ what, total }, bytes, host.clock.now() - startMs));
+  }
 }
 
 /** Deletes what exists only in the target. This pass copies nothing and reads no attributes. */

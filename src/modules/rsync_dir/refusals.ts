@@ -2,7 +2,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { type Marker, readMarker } from '../../facts/copy-marker.ts';
-import { isMemberData, type Listing, realPath, whyInUse } from '../common/directory-listing.ts';
+import { isMemberData, type Listing, list, realPath, whyInUse } from '../common/directory-listing.ts';
 import { pathRefusal, plainPath } from '../common/paths.ts';
 import { digestOf } from './compare.ts';
 import type { Params } from './schema.ts';
@@ -10,14 +10,7 @@ import type { Params } from './schema.ts';
 /** Refuses a write-ahead log directory that contains unrelated files, because a restore would delete them. */
 export function refuseLogDirectory(probe: Probe, walDir: string, { entries }: Listing): void {
   const others = entries.filter(entry => !/\.(wal|tmp|broken)$|^lost\+found\//.test(entry));
-  if (others.length === 0) return;
-  throw new Failure(
-    'task-failed',
-    `${walDir} on ${probe.name} contains something else: ${others.slice(0, 3).join(', ')}`,
-    {
-      hint: 'choose another wal_dir, or move its contents away',
-    },
-  );
+  if (others.length > 0) throw holdsOtherFiles(probe, walDir, others, 'wal_dir');
 }
 
 /** Checks both paths, before and after resolving links. Returns the resolved paths. */
@@ -93,10 +86,26 @@ export async function refuseTarget(
     check: async () => held.includes('member/'),
     none: async () => source.entries.some(entry => held.includes(entry)),
   };
-  if (await isOurs[given.marker]()) return;
-  throw new Failure('task-failed', `${dest} on ${probe.name} contains something else: ${held.slice(0, 3).join(', ')}`, {
-    hint: 'choose another dest, or move its contents away',
-  });
+  if (!(await isOurs[given.marker]())) throw holdsOtherFiles(probe, dest, held);
+}
+
+/** Refuses to replace `dest.partial` or `dest.previous`, unless an earlier copy has left them. */
+export async function refuseNeighbours(probe: Probe, dest: string, source: Listing): Promise<void> {
+  for (const path of [`${dest}.partial`, `${dest}.previous`]) {
+    const held = (await list(probe, path)).entries.filter(entry => entry !== 'lost+found/');
+    if (held.length > 0 && !held.some(entry => source.entries.includes(entry)))
+      throw holdsOtherFiles(probe, path, held);
+  }
+}
+
+function holdsOtherFiles(probe: Probe, path: string, entries: readonly string[], parameter = 'dest'): Failure {
+  return new Failure(
+    'task-failed',
+    `${path} on ${probe.name} contains something else: ${entries.slice(0, 3).join(', ')}`,
+    {
+      hint: `choose another ${parameter}, or move its contents away`,
+    },
+  );
 }
 
 /** The marker of a complete copy, if it exists and matches the files. */

@@ -20,6 +20,7 @@ import { createMarker, whyStale } from './marker.ts';
 import {
   refuseInUse,
   refuseLogDirectory,
+  refuseNeighbours,
   refuseSource,
   refuseTarget,
   resolvePaths,
@@ -45,7 +46,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     "Copies a directory on a host with rsync. Copies a member's data only while etcd is stopped, and restores only copies that are not stale.",
   description: [
     'Uses rsync as in section 7 of the article, with `-aHAX` (`-a` includes `-r`), and with `--delete` unless you disable it. Both directories are on',
-    'the same host, so shared storage must be mounted there. A second rsync with checksums verifies the result. A complete copy is not made again.',
+    'the same host, so shared storage must be mounted there. Files are compared by their checksums, and a complete copy is not made again.',
     '',
     "A member's data is first copied to `dest.partial`, verified, and then renamed. The previous copy is kept as `dest.previous`. The marker",
     '`dest.marker.json` next to the copy records the member, its cluster, its last log entry and term, and a checksum of the files.',
@@ -57,7 +58,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     '',
     'The task fails if the source is empty or is not what `marker` says, if the data is in use (according to the unit `unless_active` and to the lock on',
     'the database), if one directory is inside the other, for system directories, and if `dest` contains something unexpected: with `write`, anything but a copy',
-    'or a member; with `check`, anything but a member; with `none`, nothing that `src` has too.',
+    'or a member; with `check`, anything but a member; with `none`, nothing that `src` has too. Unrelated files in `dest.partial` or `dest.previous` fail it as well.',
     '',
     'With `marker: none`, the source may be in use: files that vanish or change during the copy do not fail the task.',
     '',
@@ -115,6 +116,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     const lines =
       isComparable && !isDone ? await differences(probe, transfersOf(given, { src, dest, walDir }), given.delete) : [];
     const copied = isComparable && lines.length === 0;
+    if (given.marker === 'write' && !copied) await refuseNeighbours(probe, dest, source);
     const state: State = { host: probe.name, src, dest, walDir, copied, stale: stale ?? '' };
     const marker = given.marker === 'write' ? await validMarker(probe, dest, target, copied) : undefined;
     const known = given.marker === 'check' ? await readMarker(probe, src) : marker;
@@ -142,7 +144,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
       ]);
       return [
         { host, command: `mkdir -p${given.marker === 'write' ? ' -m 0700' : ''} ${shellCommand([transfer.to])}` },
-        { host, command: `rsync -aHAXP ${words}` },
+        { host, command: `rsync -aHAXPc ${words}` },
         { host, command: `rsync -aHAXnci ${words}`, until: 'it prints nothing, which means that both are equal' },
       ];
     }),

@@ -4,6 +4,8 @@ import { answersOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-an
 import { COPY, list, marker, SEGMENT, SPOOL, stoppedMember, tree } from '../../support/member-copy.ts';
 
 const CONFIG = '/cm/local/apps/etcd/var/etc';
+const MKTEMP = 'mktemp --tmpdir quorate-rsync.XXXXXXXX';
+const PROGRESS = '/tmp/quorate-rsync.12345678';
 const nowMs = Date.UTC(2026, 3, 1, 8, 30);
 
 /** A log of bytes below 0x80, so that it can be written as text: member 11 of cluster 22, entry 100, term 10. */
@@ -28,7 +30,7 @@ const absent: Answer = { code: 2, stderr: "ls: cannot access '/x': No such file 
 const compare = (from: string, to: string): string =>
   `rsync --archive --hard-links --acls --xattrs --delete --checksum --dry-run --itemize-changes -- ${from}/ ${to}/`;
 const copying = (from: string, to: string, sparse = ''): string =>
-  `sh -c said=$1; shift; rsync "$@" >"$said"; code=$?; rm -f -- "$said"; exit "$code" sh ${to}.progress --archive --hard-links --acls --xattrs --delete ${sparse}--info=progress2 --no-inc-recursive -- ${from}/ ${to}/`;
+  `sh -c said=$1; shift; rsync "$@" >"$said"; code=$?; rm -f -- "$said"; exit "$code" sh ${PROGRESS} --archive --hard-links --acls --xattrs --delete ${sparse}--checksum --info=progress2 --no-inc-recursive -- ${from}/ ${to}/`;
 const replace = [
   ...['sh -c set -e', 'sync -f "$1.partial" 2>/dev/null || sync', 'if [ -e "$1" ]; then'],
   '  rm -rf -- "$1.previous" "$1.previous.marker.json"',
@@ -38,6 +40,10 @@ const replace = [
 
 const quiet: Answers = {
   ...stoppedMember,
+  [MKTEMP]: `${PROGRESS}\n`,
+  [`cat -- ${PROGRESS}`]: '',
+  [list(`${COPY}.partial`)]: absent,
+  [list(`${COPY}.previous`)]: absent,
   ...Object.fromEntries([CONFIG, '/backup/etc'].map(at => [`readlink -m -- ${at}`, `${at}\n`])),
 };
 
@@ -101,7 +107,11 @@ const VANISHED = [
   '',
   `directory has vanished: "${CONFIG}/d"`,
 ];
-const COPY_COMMANDS = ['node003: mkdir -p -- /backup/etc', `node003: ${copying(CONFIG, '/backup/etc')}`];
+const COPY_COMMANDS = [
+  'node003: mkdir -p -- /backup/etc',
+  `node003: ${MKTEMP}`,
+  `node003: ${copying(CONFIG, '/backup/etc')}`,
+];
 const DELETING = `rsync --recursive --links --delete --existing --ignore-existing -- ${CONFIG}/ /backup/etc/`;
 
 function partialTransfer(lines: readonly string[]): Answer {
@@ -118,7 +128,6 @@ const sourceInUse = (lines: readonly string[], expected: ModuleCase['expect']) =
     [compare(CONFIG, '/backup/etc')]: { ...partialTransfer(VANISHED), later: [{ code: 0, stdout: '', stderr: '' }] },
     'mkdir -p -- /backup/etc': '',
     [copying(CONFIG, '/backup/etc')]: partialTransfer(lines),
-    'cat -- /backup/etc.progress': '',
     [DELETING]: '',
   }),
   expect: {
@@ -144,12 +153,11 @@ export const cases: readonly ModuleCase[] = [
         'rsync: rsync_xal_set: lsetxattr("/backup/etc/a","security.selinux") failed: Operation not supported (95)',
       ]),
       [PLAIN_COPY]: '',
-      'cat -- /backup/etc.progress': '',
     }),
     expect: {
       changes: [{ what: '/backup/etc', before: '1 entries differ, 0 to delete', after: `as ${CONFIG}` }],
       risks: [{ kind: 'file', host: 'node003', paths: ['/backup/etc'] }],
-      runs: [...COPY_COMMANDS, `node003: ${PLAIN_COPY}`],
+      runs: [...COPY_COMMANDS, `node003: ${MKTEMP}`, `node003: ${PLAIN_COPY}`],
     },
   },
   {
@@ -161,7 +169,7 @@ export const cases: readonly ModuleCase[] = [
         [list(COPY)]: { ...absent, later: [{ code: 0, stdout: tree(COPY), stderr: '' }] },
         [`mkdir -p -m 0700 -- ${dirname(COPY)} ${COPY}.partial`]: '',
         [copying(SPOOL, `${COPY}.partial`, '--sparse ')]: '',
-        [`cat -- ${COPY}.partial.progress`]: '  1,234  40%  9.00MB/s  0:00:01\r  2,468  80%  9.00MB/s  0:00:00 \n',
+        [`cat -- ${PROGRESS}`]: '  1,234  40%  9.00MB/s  0:00:01\r  2,468  80%  9.00MB/s  0:00:00 \n',
         [compare(SPOOL, `${COPY}.partial`)]: '',
         [replace]: '',
         [compare(SPOOL, COPY)]: '',
@@ -176,6 +184,7 @@ export const cases: readonly ModuleCase[] = [
       risks: [{ kind: 'file', host: 'node003', paths: [COPY] }],
       runs: [
         `node003: mkdir -p -m 0700 -- ${dirname(COPY)} ${COPY}.partial`,
+        `node003: ${MKTEMP}`,
         `node003: ${copying(SPOOL, `${COPY}.partial`, '--sparse ')}`,
         `node003: ${replace}`,
       ],
@@ -213,7 +222,6 @@ export const cases: readonly ModuleCase[] = [
       [list(COPY)]: absent,
       [`mkdir -p -m 0700 -- ${dirname(COPY)} ${COPY}.partial`]: '',
       [copying(SPOOL, `${COPY}.partial`, '--sparse ')]: '',
-      [`cat -- ${COPY}.partial.progress`]: '',
       [compare(SPOOL, `${COPY}.partial`)]: '>fc........ member/snap/db\n',
     }),
     expect: {
@@ -223,6 +231,7 @@ export const cases: readonly ModuleCase[] = [
       ],
       runs: [
         `node003: mkdir -p -m 0700 -- ${dirname(COPY)} ${COPY}.partial`,
+        `node003: ${MKTEMP}`,
         `node003: ${copying(SPOOL, `${COPY}.partial`, '--sparse ')}`,
       ],
       failure: { code: 'task-failed', message: /changed while it was copied: >fc\.+ member\/snap\/db/ },
@@ -241,14 +250,13 @@ export const cases: readonly ModuleCase[] = [
         },
         [`mkdir -p -- ${SPOOL}`]: '',
         [copying(COPY, SPOOL)]: '',
-        [`cat -- ${SPOOL}.progress`]: '',
       },
       { [`${COPY}.marker.json`]: text(marker) },
     ),
     expect: {
       changes: [{ what: SPOOL, before: '2 entries differ, 1 to delete', after: `as ${COPY}` }],
       risks: [wipe],
-      runs: [`node003: mkdir -p -- ${SPOOL}`, `node003: ${copying(COPY, SPOOL)}`],
+      runs: [`node003: mkdir -p -- ${SPOOL}`, `node003: ${MKTEMP}`, `node003: ${copying(COPY, SPOOL)}`],
       result: { stale: '', member_id: '11', last_index: 100 },
     },
   },
@@ -365,12 +373,15 @@ export const cases: readonly ModuleCase[] = [
       },
       'mkdir -p -- /backup/etc': '',
       [copying(CONFIG, '/backup/etc').replace('--delete ', '')]: '',
-      'cat -- /backup/etc.progress': '',
     }),
     expect: {
       changes: [{ what: '/backup/etc', before: '1 entries differ, 0 to delete', after: `as ${CONFIG}` }],
       risks: [{ kind: 'file', host: 'node003', paths: ['/backup/etc'] }],
-      runs: ['node003: mkdir -p -- /backup/etc', `node003: ${copying(CONFIG, '/backup/etc').replace('--delete ', '')}`],
+      runs: [
+        'node003: mkdir -p -- /backup/etc',
+        `node003: ${MKTEMP}`,
+        `node003: ${copying(CONFIG, '/backup/etc').replace('--delete ', '')}`,
+      ],
       result: { member_id: '', last_index: 0 },
     },
   },
@@ -392,6 +403,12 @@ export const cases: readonly ModuleCase[] = [
       failure: { code: 'command-failed', message: /change_dir/ },
     }),
   },
+  refused(
+    'unrelated files in the place of the previous copy',
+    backUp,
+    { [list(SPOOL)]: tree(SPOOL), [list(COPY)]: absent, [list(`${COPY}.previous`)]: `${COPY}.previous/:\nnotes\n` },
+    /etcd.previous on node003 contains something else: notes/,
+  ),
   {
     name: 'one inside the other, through a link',
     params: { src: SPOOL, dest: '/backup/etc' },
