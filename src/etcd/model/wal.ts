@@ -19,6 +19,10 @@ export interface WalIdentity {
 const METADATA = 1;
 const ENTRY = 2;
 const STATE = 3;
+/** The type of the first record, which carries the checksum over from the previous segment. */
+const CHECKSUM_RECORD = 4n;
+
+const SECTOR_BYTES = 512;
 
 const SEGMENT = /^[0-9a-f]{16}-([0-9a-f]{16})\.wal$/;
 
@@ -97,11 +101,12 @@ function ownerIn(metadata: Uint8Array): DataOwner {
 }
 
 /**
- * Yields the records of a segment, stopping at the zeros that etcd preallocates. The top byte of each length field
- * holds the size of the padding.
+ * Yields the records of a segment. Like etcd, it stops at the preallocated zeros, and at a write that a crash has torn.
+ * The top byte of each length field holds the size of the padding.
  */
 function* records(bytes: Uint8Array): Generator<Uint8Array> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  let checksum = 0;
   for (let at = 0; at + 8 <= bytes.length; ) {
     const frame = view.getBigUint64(at, true);
     if (frame === 0n) return;
@@ -110,9 +115,48 @@ function* records(bytes: Uint8Array): Generator<Uint8Array> {
     const padding = top & 0x80 ? top & 0x7 : 0;
     at += 8;
     if (at + length + padding > bytes.length) throw new RangeError('a record ends after its file');
-    yield bytes.subarray(at, at + length);
+    const record = bytes.subarray(at, at + length);
+    // A value may contain a sector of zeros too, so the checksum decides.
+    if (isTorn(bytes.subarray(at, at + length + padding), at) && checksumAfter(record, checksum) === undefined) return;
+    checksum = Number(fieldsOf(record).numbers.get(2) ?? 0n);
+    yield record;
     at += length + padding;
   }
+}
+
+/**
+ * Returns the running checksum after a record, or undefined if the record is malformed or does not match its checksum.
+ */
+export function checksumAfter(record: Uint8Array, before: number): number | undefined {
+  try {
+    const { numbers, bytes } = fieldsOf(record);
+    const stored = Number(numbers.get(2) ?? 0n);
+    return numbers.get(1) === CHECKSUM_RECORD || crc32c(bytes.get(3) ?? new Uint8Array(), before) === stored
+      ? stored
+      : undefined;
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+/** Detects a torn write: the part of the record in at least one disk sector is all zeros. */
+export function isTorn(record: Uint8Array, offset: number): boolean {
+  for (let start = -(offset % SECTOR_BYTES); start < record.length; start += SECTOR_BYTES)
+    if (record.subarray(Math.max(0, start), start + SECTOR_BYTES).every(byte => byte === 0)) return true;
+  return false;
+}
+
+const CASTAGNOLI = Int32Array.from({ length: 256 }, (_, byte) => {
+  let value = byte;
+  for (let bit = 0; bit < 8; bit += 1) value = (value >>> 1) ^ (value & 1 ? 0x82f63b78 : 0);
+  return value;
+});
+
+function crc32c(bytes: Uint8Array, before: number): number {
+  let value = ~before;
+  for (const byte of bytes) value = (value >>> 8) ^ (CASTAGNOLI[(value ^ byte) & 0xff] ?? 0);
+  return ~value >>> 0;
 }
 
 interface Fields {

@@ -45,6 +45,14 @@ describe('the log of a member', () => {
     expect(readWal(NAME, segment(written, more))).toEqual({ ...who, lastIndex: 5, lastTerm: 3, term: 3, commit: 4 });
   });
 
+  test('an entry that a crash has torn does not count', () => {
+    const firstSector = [
+      0xe8, 3, 0, 0, 0, 0, 0, 0, 8, 2, 0x10, 1, 0x1a, 0xe1, 7, 8, 0, 0x10, 2, 0x18, 5, 0x22, 0xd8, 7,
+    ];
+    const torn = segment(written, [...firstSector, ...new Array(984).fill(0)]);
+    expect(readWal(NAME, torn)).toEqual(readWal(NAME, segment(written)));
+  });
+
   test('a term in which it has no entry counts', () => {
     expect(readWal(NAME, segment(written, state(9, 4)))).toMatchObject({ lastTerm: 2, term: 9 });
   });
