@@ -43,6 +43,7 @@ test('a run uses the hosts, groups and variables that it prints', async () => {
 
 test.each([
   ['fails', 'echo no database >&2; exit 3', 'no database'],
+  ['fails silently', 'exit 3', 'Command failed with exit code 3'],
   ['prints no variables', 'echo "{}"', 'it prints no `_meta`'],
 ])('one that %s is one clear error', async (_what, script, why) => {
   const { exitCode, all } = await quorate(['run', 'site.yml'], script);

@@ -97,7 +97,7 @@ export async function listedBy(io: Io, path: string): Promise<string> {
   });
   if (!failed && stdout.includes('"_meta"')) return stdout;
   const why = failed
-    ? (stderr.trim().split('\n').at(-1) ?? shortMessage)
+    ? stderr.trim().split('\n').at(-1) || shortMessage
     : 'it prints no `_meta` with the variables of its hosts';
   throw new Failure('invalid-inventory', `the inventory ${path} can't be used: ${why}`, {
     hint: `check the output of the program: ${path} --list`,
