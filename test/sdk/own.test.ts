@@ -37,6 +37,12 @@ function greet(risks: readonly Risk[], thrown: unknown = undefined) {
   return own;
 }
 
+test('a parameter may have a `format`, which only describes it', () => {
+  const validate = compileParams(Type.Object({ url: Type.String({ format: 'uri' }) }));
+  expect(validate({ url: 'any text' })).toEqual([]);
+  expect(validate({ url: 1 })).toMatchObject([{ keyword: 'type' }]);
+});
+
 describe("a module of the user's own", () => {
   test('is opaque to guards, whatever else it says of itself', () => {
     expect(greet([]).risks({}, 'node001', new Map())).toEqual([{ kind: 'opaque', command: 'greet' }]);

@@ -34,6 +34,8 @@ export function schemaCompiler(): Ajv2020 {
     useDefaults: true,
     strictRequired: false,
     allowUnionTypes: true,
+    // As in JSON Schema 2020-12, `format` only describes a value.
+    validateFormats: false,
     code: { source: true, esm: true },
     keywords: [
       'markdownDescription',
