@@ -10,7 +10,8 @@ for file in "$MANIFEST" "$STOPPED_MANIFEST"; do
   [ -f "$file" ] || continue
   echo "file=$file"
   grep -lsE '^ *component: *"?kube-apiserver"?$' "$(dirname "$MANIFEST")"/* | grep -vx "$MANIFEST" | sed 's/^/copy=/'
-  grep -o -e '--[a-z].*' -- "$file"
+  # The value of an option without `=` may be the next item of the list.
+  awk 'match($0, /--[a-z].*/) { print substr($0, RSTART); bare = $0 !~ /[=]/; next } bare && sub(/^ *- /, "") { print } { bare = 0 }' "$file"
   exit 0
 done
 systemctl show --property=LoadState,ExecStart -- "$UNIT"

@@ -76,7 +76,7 @@ const NEEDED_PROGRAMS: Partial<Record<ScriptName, readonly string[]>> = {
   'changed-since-start': ['cut', 'date', 'sed', 'stat', 'tr'],
   'examine-node': FOR_EXAMINATION,
   'examine-pod': FOR_EXAMINATION,
-  'find-api-server': ['grep', 'tr'],
+  'find-api-server': ['awk', 'grep', 'tr'],
   'inspect-start': ['awk', 'find', 'grep', 'id', 'stat', 'timeout'],
   'list-certificates': ['grep', 'readlink', 'sed'],
   'list-own-pids': ['grep'],

@@ -46,7 +46,7 @@ export function parseApiServer(text: string): ApiServer | undefined {
   const pid = Number(/^pid=(\d+)$/m.exec(text)?.[1] ?? 0);
   const file = /^file=(.+)$/m.exec(text)?.[1];
   if (file === undefined && !/^LoadState=loaded$/m.test(text)) return undefined;
-  const found = text.matchAll(/--([a-z][a-z0-9-]*)=("[^"\n]*"|'[^'\n]*'|[^\s;"']*)/g);
+  const found = text.matchAll(/--([a-z][a-z0-9-]*)(?:=|\s(?=[^\s;-]))("[^"\n]*"|'[^'\n]*'|[^\s;"']*)/g);
   return {
     runsAs: file === undefined ? 'systemd unit' : 'static pod',
     isEnabled: file !== STOPPED_MANIFEST,
@@ -117,13 +117,17 @@ const SILENT = [7, 22, 28, 52, 56];
 
 export async function askIfReady(probe: Probe, server: ApiServer, limitS = READY_S): Promise<Readiness> {
   const once = await get(probe, server, '/readyz', { limitS });
-  // After a 401 or 403, retry with a client certificate. The API server may require one, and also responds this way in
-  // its first second.
-  const isRefused = once.code === 22 && /\b40[13]\b/.test(once.stderr);
-  const { code } = isRefused ? await get(probe, server, '/readyz', { limitS, asClient: true }) : once;
-  if (code === 0) return 'ready';
-  return SILENT.includes(code) ? 'silent' : 'unknown';
+  const out = wantsLogin(once) ? await get(probe, server, '/readyz', { limitS, asClient: true }) : once;
+  if (out.code === 0) return 'ready';
+  const hasJustStarted = server.ageMs !== undefined && server.ageMs < LOADING_ROLES_MS;
+  if (wantsLogin(out) && !hasJustStarted) return 'unknown';
+  return SILENT.includes(out.code) ? 'silent' : 'unknown';
 }
+
+/** An API server turns every client away until it has loaded its roles. */
+const LOADING_ROLES_MS = 3000;
+
+const wantsLogin = ({ code, stderr }: Out): boolean => code === 22 && /\b40[13]\b/.test(stderr);
 
 /**
  * Reads the etcd servers from kubeadm's configuration in Kubernetes. Undefined if this API server does not return it.
@@ -150,7 +154,9 @@ export function endpointsIn(stored: string): readonly string[] | undefined {
 
 /** Returns the URL at which an API server itself is reached, without a load balancer. */
 export function urlOf({ options }: ApiServer): string {
-  const address = options.get('advertise-address') ?? '127.0.0.1';
+  const bound = options.get('bind-address') ?? '';
+  const listensEverywhere = ['', '0.0.0.0', '::'].includes(bound);
+  const address = listensEverywhere ? (options.get('advertise-address') ?? '127.0.0.1') : bound;
   const host = address.includes(':') ? `[${address}]` : address;
   return `https://${host}:${options.get('secure-port') ?? '6443'}`;
 }

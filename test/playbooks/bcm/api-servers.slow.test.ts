@@ -1,11 +1,14 @@
 // The API servers of Kubernetes that served before a change of members must serve after it.
+
 import { describe, expect, test } from 'vitest';
 import { renderPlannedChanges } from '../../../src/cli/output/planned-changes.ts';
 import { MANIFEST } from '../../../src/host/scripts/find-api-server.ts';
 import type { Trait } from '../../../src/lab/site/traits.ts';
 import { API_SERVER_UNIT, etcdServersOn, installApiServer } from '../../../src/memory-cluster/api-server.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { failed } from '../../../src/memory-cluster/commands/program.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { parseApiServer, urlOf } from '../../../src/platforms/kubernetes/api-server.ts';
 import { type MemoryRun, type ProcessOptions, runOn } from '../../support/memory-cluster/runs.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
@@ -29,6 +32,21 @@ const findingsOf = async (cluster: MemoryCluster) =>
   (await statusOn(cluster)).causes.filter(({ kind }) => kind.startsWith('api-server'));
 
 const urlsOf = (...numbers: number[]) => numbers.map(number => `https://10.141.0.${number}:2379`);
+
+function withLoginOn(hosts: readonly string[], cluster: MemoryCluster): MemoryCluster {
+  const { platform } = cluster;
+  const turnAway = () => failed(22, 'curl: (22) The requested URL returned error: 401');
+  const findCommand = (argv, machine) =>
+    hosts.includes(machine.name) && argv.at(-1).endsWith('/readyz') ? turnAway : platform.findCommand?.(argv, machine);
+  return Object.assign(cluster, { platform: { ...platform, findCommand } });
+}
+
+test.each([
+  ['--advertise-address=10.0.0.9 --bind-address=10.0.0.1', 'https://10.0.0.1:6443'],
+  ['--bind-address=0.0.0.0 --profiling --advertise-address 10.0.0.9\n--secure-port\n6444', 'https://10.0.0.9:6444'],
+])('an API server with %j is asked at %s', (options, url) => {
+  expect(urlOf(parseApiServer(`LoadState=loaded\n${options}\n`))).toBe(url);
+});
 
 describe('the reinstallation of a node of the control plane', () => {
   test('is announced with the API server and the other roles, and succeeds if BCM sets them up again', async () => {
@@ -58,6 +76,11 @@ describe('the reinstallation of a node of the control plane', () => {
       expect((await resumed.resume()).outcome).toBe('done');
     },
   );
+
+  test('is refused if the API servers want a login, because none is known to be ready', async () => {
+    const run = await reinstall(withLoginOn(THREE, await stacked()), 'node003');
+    expect([run.outcome, run.error?.message]).toEqual(['refused', expect.stringContaining('last-api-server')]);
+  });
 
   test('is refused before any change for the last ready API server, unless that is allowed', async () => {
     const cluster = await stacked('rejoins-control-plane');
