@@ -44,6 +44,12 @@ export class Failure extends Error {
     this.next = more.next;
     this.againWith = more.againWith;
   }
+
+  /** Returns a copy with more fields in its result. It keeps the class, the cause and the advice. */
+  withResult(fields: Failure['result']): this {
+    const copy: this = Object.create(Object.getPrototypeOf(this), Object.getOwnPropertyDescriptors(this));
+    return Object.assign(copy, { result: { ...this.result, ...fields } });
+  }
 }
 
 /**

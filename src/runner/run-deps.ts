@@ -36,6 +36,8 @@ export interface Suggestions {
   readonly status: string;
   /** The command that shows all details of the run. */
   readonly details: string;
+  /** The assignment that makes another command use the run's state directory. It ends with a space. */
+  readonly prefix?: string;
 }
 
 /** Everything that a run needs from outside. */

@@ -16,3 +16,15 @@ test('after a refusal, the command that was refused is not offered again', async
   expect(resumed.outcome).toBe('refused');
   expect(nextOf(resumed)?.filter(command => /^quorate resume \S+$/.test(command))).toEqual([]);
 });
+
+test.each(['retries: 1, delay: 0', 'failed_when: true', 'until: false, delay: 0'])(
+  'a failure keeps its advice with %s',
+  async keywords => {
+    const adviceOf = async (advice: string) => {
+      const playbook = `- hosts: node001\n  tasks:\n    - { assert: { that: false, ${advice} }, ${keywords} }\n`;
+      return nextOf(await runOn(await memoryCluster({ voters: 1 }), playbook));
+    };
+    expect(await adviceOf('next: { playbook: snapshot }')).toEqual(['quorate run snapshot']);
+    expect(await adviceOf('again_with: -e force=true')).toContain('quorate run -e force=true');
+  },
+);

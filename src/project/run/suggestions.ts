@@ -24,6 +24,7 @@ export async function suggestionsFor(
     again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),
     status: withStateDirectory(io, formatCommand({ ...STATUS, site }, callerOf(options))),
     details: commandLine(io, ['runs', 'show', id]),
+    prefix: withStateDirectory(io, ''),
   };
 }
 

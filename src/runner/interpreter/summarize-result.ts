@@ -25,7 +25,9 @@ export function summarizeResult(pass: Pass, startFault?: TaskFault): RunSummary 
   const report = reportOf(fault.failure);
   const error =
     kind === 'interrupted' ? { ...report, message: `${report.message}; ${describeProgress(pass.progress)}` } : report;
-  return { outcome: kind, error, next: nextCommands(fault, pass) };
+  const { prefix = '' } = pass.deps.suggestions;
+  const next = nextCommands(fault, pass).map(command => (command.startsWith('quorate ') ? prefix + command : command));
+  return { outcome: kind, error, next };
 }
 
 export function canBeCausedByMachine(outcome: RunResult): boolean {

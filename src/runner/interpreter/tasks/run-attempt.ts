@@ -106,15 +106,7 @@ function acceptedFailure({ task, names, pass }: Execution, error: unknown): Done
   for (const secret of secretsOf(task.module, result)) pass.deps.hide(jsonOf(secret));
   if (!task.failedWhen || !isCatchable(fault)) throw error;
   const fails = valueIfKnown(allHold(task.failedWhen, withRegister(task, names, failedRegister(fault))));
-  if (fails !== false) {
-    const { code, message, hint, span } = fault.failure;
-    throw new Failure(code, message, {
-      result: { ...result, failed_when_result: true },
-      cause: error,
-      hint,
-      span,
-    });
-  }
+  if (fails !== false) throw fault.failure.withResult({ failed_when_result: true });
   const changed = result.changed !== false && task.module.kind === 'act';
   return withVerdict({ kind: 'done', changed, changes: [], result, answer: 'no' }, false);
 }
@@ -207,13 +199,7 @@ function evaluateFor(
     return evaluate(conditions, execution, done);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    const result = { ...fieldsOf(done), [name]: error.message };
-    throw new Failure(error.code, error.message, {
-      result,
-      cause: error,
-      hint: error.hint,
-      span: error.span,
-    });
+    throw error.withResult({ ...fieldsOf(done), [name]: error.message });
   }
 }
 

@@ -60,19 +60,10 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
     if (outcome.kind !== 'done' || !outcome.isExhausted || current < attempts) return outcome;
     return { ...outcome, result: { ...outcome.result, ...exhausted } };
   } catch (error) {
-    const hasRunOut = current === attempts && error instanceof Error && mayRepeat(error);
-    throw withFields(error, (hasRunOut && exhausted) || count);
+    if (!(error instanceof Failure)) throw error;
+    const hasRunOut = current === attempts && mayRepeat(error);
+    throw error.withResult((hasRunOut && exhausted) || count);
   }
-}
-
-/**
- * Adds the attempt count to a failure's result. Subclasses of Failure are left unchanged, because their result is
- * unknown.
- */
-function withFields(error: unknown, fields: { readonly attempts?: number }): unknown {
-  if (!(error instanceof Failure) || error.constructor !== Failure || fields.attempts === undefined) return error;
-  const { code, message, hint, span, cause, result } = error;
-  return new Failure(code, message, { hint, span, cause, result: { ...result, ...fields } });
 }
 
 /**
