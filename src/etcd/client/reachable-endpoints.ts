@@ -1,5 +1,5 @@
 import type { Out, Probe } from '../../core/host.ts';
-import { PORT_OPEN, readCommand } from '../../host/read-command.ts';
+import { type Address, portTest } from '../../host/port-test.ts';
 
 /** The connection timeout allows for one lost packet, which TCP retransmits after a second. */
 const PATIENCE_S = 1.5;
@@ -35,14 +35,8 @@ export async function refusesConnections(probe: Probe, url: string): Promise<boo
   return address !== undefined && (await connect(probe, address, PATIENCE_S)).code === 1;
 }
 
-function connect(probe: Probe, { host, port }: Address, seconds: number): Promise<Out> {
-  const argv = ['timeout', String(seconds), 'bash', '-c', PORT_OPEN, 'port', host, port];
-  return probe.read(readCommand(argv, { timeoutMs: 10_000 }));
-}
-
-interface Address {
-  readonly host: string;
-  readonly port: string;
+function connect(probe: Probe, address: Address, seconds: number): Promise<Out> {
+  return probe.read(portTest(address, seconds, { timeoutMs: 10_000 }));
 }
 
 /** Extracts the host and port from an endpoint. Like etcdctl, it accepts a URL or a plain `host:port`. */

@@ -92,7 +92,7 @@ follow() {
     host=${url#*://}; host=${host%:*}; host=${host#"["}; host=${host%]}
     address=$(timeout 1 getent ahosts -- "$host" | awk '{ print $1; exit }')
     # curl reports a handshake that gets no answer like a connection that gets none, and hides the kernel's reason.
-    if reason=$(timeout 1.5 bash -c 'exec 3<>"/dev/tcp/$1/$2"' port "$host" "${url##*:}" 2>&1); then said="$said connects"
+    if reason=$(BASH_ENV='' timeout 1.5 bash --norc -c 'exec 3<>"/dev/tcp/$1/$2"' port "$host" "${url##*:}" 2>&1); then said="$said connects"
     else said="$said errno=${reason##*: }"; fi
     # An entry that several neighbours share usually comes from a router that answers for all of them.
     neighbour=$(ip neighbour show 2>/dev/null | awk -v address="$address" '

@@ -4,7 +4,8 @@ import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import { type ModuleFinding, observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
-import { PORT_OPEN, PORT_TEXT, readCommand } from '../../host/read-command.ts';
+import { portTest } from '../../host/port-test.ts';
+import { PORT_OPEN, PORT_TEXT } from '../../host/read-command.ts';
 import { AGAIN, pause, poll } from '../../host/retry.ts';
 import { HOST_PATH } from '../common/paths.ts';
 import { fileStatus } from '../files/file-status.ts';
@@ -152,8 +153,7 @@ async function isOpen(probe: Probe, given: Params, port: number): Promise<boolea
 }
 
 async function askPort(probe: Probe, { host, connect_timeout }: Params, port: number, script: string): Promise<Out> {
-  const argv = ['timeout', String(connect_timeout), 'bash', '-c', script, 'port', host, String(port)];
-  return await probe.read(readCommand(argv));
+  return await probe.read(portTest({ host, port: String(port) }, connect_timeout, { script }));
 }
 
 /** The text of the file, or what the port sends; empty if there is none. */

@@ -1,11 +1,13 @@
 // Checks, without changing anything, whether `kubeadm join` can make a host a control-plane node.
+
 import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { compareVersions } from '../../../etcd/model/version.ts';
-import { PORT_OPEN, readCommand } from '../../../host/read-command.ts';
+import { portTest } from '../../../host/port-test.ts';
+import { readCommand } from '../../../host/read-command.ts';
 import { readText } from '../../../host/read-file.ts';
 import { KUBELET_CONF } from '../../../host/scripts/static-pod.ts';
 import { fieldOf } from '../../kubernetes/manifest.ts';
@@ -51,8 +53,7 @@ export async function planJoin(probe: Probe, wanted: WantedJoin): Promise<Join> 
   const version = await checkVersion(probe, String(setting('kubernetesVersion')));
   const url = new URL(`https://${endpoint}`);
   const port = url.port || '6443';
-  const connect = ['timeout', '20', 'bash', '-c', PORT_OPEN, 'port', hostOfUrl(url.href), port];
-  if ((await probe.read(readCommand(connect))).code !== 0)
+  if ((await probe.read(portTest({ host: hostOfUrl(url.href), port }, 20))).code !== 0)
     throw refusal(
       `${probe.name} cannot connect to the controlPlaneEndpoint ${endpoint}`,
       'make the load balancer or the name lead to a control-plane node that works',
