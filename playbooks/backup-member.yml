@@ -8,7 +8,7 @@
   lowers_fault_tolerance: true
   params:
     node: { type: node, description: The node whose member to stop and copy }
-  common_params: [overlay, etcd_cluster, spool, config_dir, backup_dir, keep, copies_dir, stable_for, stop_timeout]
+  common_params: [overlay, etcd_cluster, spool, config_dir, backup_dir, keep, copies_dir, stable_for, start_timeout, stop_timeout]
   tasks:
     - name: Check the cluster
       block:

@@ -12,7 +12,7 @@
       type: string
       pattern: "^[0-9A-Fa-f]{0,16}$"
       default: ""
-  common_params: [overlay, learners_overlay, etcd_cluster, spool, api_manifests, backup_dir, keep, stop_timeout, settle_timeout]
+  common_params: [overlay, learners_overlay, etcd_cluster, spool, api_manifests, backup_dir, keep, start_timeout, stop_timeout, settle_timeout]
   tasks:
     - name: Check the cluster
       block:

@@ -8,7 +8,7 @@
   params:
     gib: { type: integer, minimum: 2, maximum: 8, default: 8, description: The new quota in GiB; etcd supports at most 8 }
     settle_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for the members to be healthy again }
-  common_params: [etcd_cluster, overlay, backup_dir, keep, stable_for]
+  common_params: [etcd_cluster, overlay, backup_dir, keep, stable_for, start_timeout]
   vars:
     quota: "{{ gib * 1024 * 1024 * 1024 }}"
     lowest_quota: "{{ before.members | map(attribute='quota') | min }}"

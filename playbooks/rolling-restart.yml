@@ -18,7 +18,7 @@
       default: false
     reboot_timeout: { type: number, minimum: 1, default: 900, description: Timeout in seconds for a node to be back from its reboot }
     settle_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for a member to be healthy again }
-  common_params: [etcd_cluster, backup_dir, keep, stable_for]
+  common_params: [etcd_cluster, backup_dir, keep, stable_for, start_timeout]
   # The results have long names, so that the user's tasks do not replace them if this machine is one of the nodes.
   vars:
     this_machine: "{{ restart_checks.results | selectattr('is_this_machine') | map(attribute='item') | list }}"

@@ -20,7 +20,7 @@
       default: both
     days: { type: integer, minimum: 1, default: 3650, description: "The lifetime of the authority in days, counted from today" }
     settle_timeout: { type: number, minimum: 1, default: 180, description: Timeout in seconds for a member or an API server to be ready again }
-  common_params: [etcd_cluster, api_hosts, backup_dir, keep, stable_for]
+  common_params: [etcd_cluster, api_hosts, backup_dir, keep, stable_for, start_timeout]
   vars:
     same_authority: "{{ omit if authority == 'both' else authority }}"
   tasks:

@@ -10,7 +10,7 @@
   params:
     options: { type: object, description: "The flags of etcd, without their dashes, and their values; null removes one" }
     settle_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for a member to be healthy again }
-  common_params: [etcd_cluster, overlay, backup_dir, keep, stable_for]
+  common_params: [etcd_cluster, overlay, backup_dir, keep, stable_for, start_timeout]
   vars:
     shared_options: "{{ options | dict2items | selectattr('key', 'in', site.cluster_options | default({})) | list | items2dict }}"
   tasks:

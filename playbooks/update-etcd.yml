@@ -10,7 +10,7 @@
   expect_hosts: 1
   params:
     settle_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for a member to be healthy again }
-  common_params: [etcd_cluster, backup_dir, keep, stable_for]
+  common_params: [etcd_cluster, backup_dir, keep, stable_for, start_timeout]
   vars:
     outdated: "{{ found.results | selectattr('differs') | map(attribute='item.node') | list }}"
     versions: "{{ found.results | map(attribute='installed') | unique | list }}"

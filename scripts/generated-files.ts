@@ -12,6 +12,7 @@ import { articlePage } from './article-page.ts';
 import { commandsPage } from './commands-page.ts';
 import { type Example, readExamples } from './examples.ts';
 import { keywordsPage } from './keywords-page.ts';
+import { withLimits } from './limits-table.ts';
 import { type LintCase, lintPage, readLintCases } from './lint-page.ts';
 import { type RuleExport, readRuleExports, rulesModule } from './lint-rules.ts';
 import { modulePages } from './module-pages.ts';
@@ -31,6 +32,8 @@ export interface Written {
   readonly playbooks: string;
   /** docs/develop/cmsh.md as it is: only its table of open questions is made. */
   readonly standIns: string;
+  /** docs/operate/limits.md as it is: only its table of times is made. */
+  readonly limits: string;
   readonly examples: readonly Example[];
   readonly lintCases: readonly LintCase[];
   readonly lintRules: readonly RuleExport[];
@@ -42,6 +45,7 @@ export async function readWritten(): Promise<Written> {
     article: await readFile('docs/article.md', 'utf8'),
     playbooks: await readFile('docs/operate/playbooks.md', 'utf8'),
     standIns: await readFile('docs/develop/cmsh.md', 'utf8'),
+    limits: await readFile('docs/operate/limits.md', 'utf8'),
     examples: await readExamples(),
     lintCases: await readLintCases(),
     lintRules: await readRuleExports(),
@@ -51,7 +55,7 @@ export async function readWritten(): Promise<Written> {
 /** Every committed file that is made from the code, by path. */
 export function committedFiles(
   modules: readonly Module[],
-  { ansible, article, playbooks, standIns, examples, lintCases, lintRules }: Written,
+  { ansible, article, playbooks, standIns, limits, examples, lintCases, lintRules }: Written,
 ): ReadonlyMap<string, string> {
   return new Map([
     ...Object.keys(schemas)
@@ -79,6 +83,7 @@ export function committedFiles(
     ['docs/article.md', articlePage(article)],
     ['docs/operate/playbooks.md', playbooksPage(playbooks)],
     ['docs/develop/cmsh.md', withOpenQuestions(standIns)],
+    ['docs/operate/limits.md', withLimits(limits)],
     ['docs/reference/ansible-settings.md', ansibleSettingsPage(NOTICE)],
     ['docs/reference/keywords.md', keywordsPage(examples, NOTICE)],
     ['docs/reference/commands.md', commandsPage(NOTICE)],

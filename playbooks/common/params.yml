@@ -48,7 +48,7 @@ stable_for:
   minimum: 0
   default: 6
 start_timeout:
-  description: Timeout in seconds for a member to get its certificates and start
+  description: Timeout in seconds for a member to get its certificates and start. The defaults of the other timeouts do not run out meanwhile
   type: number
   default: 300
 stall_timeout:

@@ -71,6 +71,8 @@ export interface GuardContext {
   readonly restoredClusters?: ReadonlySet<string>;
   /** The hosts whose members the run is going to remove. */
   readonly leavingHosts?: ReadonlySet<string>;
+  /** True if the user has accepted this risk, so that there is no point in waiting for it to pass. */
+  allows?(risk: string): boolean;
   /** True if the change takes an earlier one back. */
   readonly isUndo?: boolean;
   /** True if the run has just seen the member on this host connect anew with each of its peers. */

@@ -6,6 +6,7 @@ import type { InventoryHost } from './inventory.ts';
 import type { BootObstacle, ServiceEvent } from './platform/provisioning.ts';
 import type { LogRange, ServiceCommands, ServiceProcess } from './platform/service.ts';
 import type { HostSettings } from './platform/settings.ts';
+import type { ProcessStart } from './platform/starting.ts';
 import type { ClusterCache, ReadPolicy } from './survey/cluster-cache.ts';
 import type { SnapshotEvidence } from './survey/evidence.ts';
 
@@ -127,6 +128,8 @@ export interface Probe {
   readonly taskHost?: TaskHost;
   /** The information that the task's parameters lose as JSON, such as the decimal point of `8.0`. */
   readonly paramsForm?: Form;
+  /** True if the user has chosen the value of this parameter, and false if it is a default or a shipped step's own. */
+  isChosenByUser?(parameter: string): boolean;
   /** True in check mode and in the dry run before a run: nothing changes, so there is no need to wait for effects. */
   readonly check: boolean;
   /** True with `--diff`, in which case each change must include the full contents before and after. */
@@ -211,6 +214,8 @@ export interface Service {
    * is unknown.
    */
   readAgeMs(host: Probe): Promise<number>;
+  /** Reads how far the current process has got with its start. Returns undefined if there is no process. */
+  readStart?(host: Probe): Promise<ProcessStart | undefined>;
   /** Reads the messages of the log, without times; undefined if it cannot be read. */
   readLog(host: Probe, range: LogRange): Promise<string | undefined>;
   /** The systemd unit that starts the service, if the service is not a unit itself. */

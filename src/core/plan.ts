@@ -62,6 +62,8 @@ export interface Play {
   /** The typed inputs, from `-e` and defaults; defaults may be expressions over earlier params. */
   readonly params: Readonly<Record<string, Json>>;
   readonly secretParams: readonly string[];
+  /** The inputs for which the user has given no value. */
+  readonly defaultedParams?: readonly string[];
   readonly vars: ReadonlyMap<string, Template>;
   /** The variables loaded from `vars_files`; absent if there are none. */
   readonly fileVars?: ReadonlyMap<string, Template>;

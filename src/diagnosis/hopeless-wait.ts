@@ -10,6 +10,7 @@ import { valueIfRead } from '../etcd/model/answer.ts';
 import type { ObservedMember } from '../etcd/model/cluster.ts';
 import { examineNode } from '../facts/host/examine.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
+import type { StartWatch } from '../host/start-watch.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { isRepairedSince } from './checks/obstacles.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
@@ -29,14 +30,20 @@ interface Circumstances {
  * Returns a check to call at each poll of a wait. It examines the host every ten seconds, and throws a Failure with this
  * code once a problem has lasted from one examination to the next, or for as long as the platform may need to repair it.
  */
-export function watchProspects(probe: Probe, code: Code): (host: Probe, now?: Circumstances) => Promise<void> {
+export function watchProspects(
+  probe: Probe,
+  code: Code,
+  starts?: StartWatch,
+): (host: Probe, now?: Circumstances) => Promise<void> {
   const { clock } = probe;
   let examinedMs = clock.now();
   let hopelessMs: number | undefined;
   return async (host, { members = [], result } = {}) => {
     if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return;
     examinedMs = clock.now();
-    const problem = await lastingProblem(host, members);
+    // A new member fails for as long as the voters that it asks are starting.
+    const awaitsOthers = starts?.starting.some(name => name !== host.name);
+    const problem = awaitsOthers ? undefined : await lastingProblem(host, members);
     hopelessMs = problem && (hopelessMs ?? examinedMs);
     if (problem && examinedMs - (hopelessMs ?? examinedMs) >= (problem.graceMs ?? EXAMINE_EVERY_MS))
       throw new Failure(code, `${host.name} cannot become healthy: ${problem.why}`, {

@@ -1,9 +1,12 @@
 import { Failure } from '../core/failure.ts';
 import type { Probe, Service } from '../core/host.ts';
+import { LIMITS } from '../core/limits/site-limits.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { LogRange, ServiceProcess } from '../core/platform/service.ts';
+import type { ProcessStart } from '../core/platform/starting.ts';
 import { readCommand } from './read-command.ts';
 import { processStartMs } from './sections.ts';
+import { startByLog } from './start-watch.ts';
 
 /** Implements `Service` for a systemd unit. */
 export function systemdUnit(unit: string): Service {
@@ -11,6 +14,7 @@ export function systemdUnit(unit: string): Service {
     readState: host => readState(host, unit),
     readProcess: host => readProcess(host, unit),
     readAgeMs: host => unitAgeMs(host, unit),
+    readStart: host => readStart(host, unit),
     readLog: (host, range) => readJournal(host, unit, range),
     commands: {
       status: shellCommand(['systemctl', 'status', unit]),
@@ -34,7 +38,7 @@ async function readProcess(probe: Probe, unit: string): Promise<ServiceProcess> 
   const out = await probe.read(readCommand(['systemctl', 'show', `--property=${PROPERTIES}`, '--', unit]));
   if (out.code !== 0)
     throw new Failure('command-failed', `systemctl on ${probe.name}: ${out.stderr.trim() || `status ${out.code}`}`);
-  const shown = new Map(out.stdout.split('\n').map(line => [line.split('=', 1)[0] ?? '', line.replace(/^[^=]*=/, '')]));
+  const shown = propertiesIn(out.stdout);
   const number = (property: string): number => Number(shown.get(property) ?? '') || 0;
   return {
     exists: shown.get('LoadState') !== 'not-found',
@@ -44,6 +48,35 @@ async function readProcess(probe: Probe, unit: string): Promise<ServiceProcess> 
     pid: number('MainPID'),
     restarts: number('NRestarts'),
   };
+}
+
+const propertiesIn = (text: string): ReadonlyMap<string, string> =>
+  new Map(text.split('\n').map(line => [line.split('=', 1)[0] ?? '', line.replace(/^[^=]*=/, '')]));
+
+export const START_PROPERTIES = 'Type,ActiveState,MainPID,InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic';
+
+async function readStart(probe: Probe, unit: string): Promise<ProcessStart | undefined> {
+  const shown = propertiesIn(await outputOf(probe, 'systemctl', 'show', `--property=${START_PROPERTIES}`, '--', unit));
+  const pid = Number(shown.get('MainPID'));
+  if (!(pid > 0)) return undefined;
+  const { uptimeMs, startedAtMs } = await readProcessTimes(probe, pid);
+  const ageMs = uptimeMs - startedAtMs;
+  // The process has ended since systemd named it.
+  if (Number.isNaN(ageMs)) return undefined;
+  if (shown.get('Type') !== 'notify') return await startByLog(probe, systemdUnit(unit), ageMs);
+  if (shown.get('ActiveState') === 'activating') return { ageMs, isReady: false };
+  const timeMs = (event: string): number => Number(shown.get(`${event}TimestampMonotonic`)) / 1000;
+  const tookMs = timeMs('ActiveEnter') - timeMs('InactiveExit');
+  return { ageMs, isReady: true, tookMs: tookMs >= 0 ? tookMs : undefined };
+}
+
+async function readProcessTimes(probe: Probe, pid: number): Promise<{ uptimeMs: number; startedAtMs: number }> {
+  const [uptime = '', stat = ''] = (await outputOf(probe, 'cat', '/proc/uptime', `/proc/${pid}/stat`)).split('\n');
+  return { uptimeMs: Number.parseFloat(uptime) * 1000, startedAtMs: processStartMs(stat) };
+}
+
+async function outputOf(probe: Probe, ...argv: readonly string[]): Promise<string> {
+  return (await probe.read(readCommand(argv, { timeoutMs: LIMITS.read.ms }))).stdout;
 }
 
 async function readJournal(probe: Probe, unit: string, range: LogRange): Promise<string | undefined> {
@@ -60,9 +93,8 @@ async function readJournal(probe: Probe, unit: string, range: LogRange): Promise
  * Returns 0 if it is inactive or the time is unavailable. Passes on errors from `probe.read`.
  */
 async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
-  const read = async (...argv: string[]): Promise<string> =>
-    (await probe.read(readCommand(argv, { timeoutMs: 5000 }))).stdout;
-  const shown = await read(
+  const shown = await outputOf(
+    probe,
     'systemctl',
     'show',
     '--property=ActiveState,MainPID,ActiveEnterTimestampMonotonic',
@@ -72,10 +104,9 @@ async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
   const pid = /^MainPID=([1-9]\d*)$/m.exec(shown)?.[1];
   const activeAtUs = /^ActiveEnterTimestampMonotonic=(\d+)$/m.exec(shown)?.[1];
   if (!/^ActiveState=active$/m.test(shown) || pid === undefined || activeAtUs === undefined) return 0;
-  const [uptime = '', stat = ''] = (await read('cat', '/proc/uptime', `/proc/${pid}/stat`)).split('\n');
-  const startedAtMs = processStartMs(stat);
+  const { uptimeMs, startedAtMs } = await readProcessTimes(probe, Number(pid));
   // Use the later of the two times, because systemd's clock stops during a suspend, and a process starts before it is
   // ready.
-  const ageMs = Number.parseFloat(uptime) * 1000 - Math.max(Number(activeAtUs) / 1000, startedAtMs);
+  const ageMs = uptimeMs - Math.max(Number(activeAtUs) / 1000, startedAtMs);
   return ageMs > 0 ? ageMs : 0;
 }

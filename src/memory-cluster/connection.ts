@@ -1,9 +1,11 @@
 // Connects quorate to the hosts of the in-memory cluster.
+
 import { posix } from 'node:path';
 import { Failure, Unreachable } from '../core/failure.ts';
 import type { Connection, Job } from '../core/transport.ts';
 import { nameOfScript } from '../host/scripts/named-script.ts';
 import { troubleOf } from '../host/transports/ssh-trouble.ts';
+import { delayOf } from '../lab/site/traits.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { bytesToSend, contentOf } from './commands/bytes.ts';
 import { runCmsh } from './commands/cmsh.ts';
@@ -24,14 +26,21 @@ import type { Machine } from './machine.ts';
 const CONNECT_MS = 3000;
 const LONGEST_HANG_MS = 3_600_000;
 
-const cmsh: Program = (words, { cluster, input }) => {
+const cmsh: Program = async (words, { cluster, input, wait }) => {
   if (cluster.platform.name !== 'bcm') return failed(127, 'cmsh: not found');
-  return runCmsh(cluster.bcm, words, words.at(-2) === '-c' ? (words.at(-1) ?? '') : input);
+  if (cluster.site.includes('slow-cmsh')) await wait(delayOf(cluster.site, 'slow-cmsh'));
+  return await runCmsh(cluster.bcm, words, words.at(-2) === '-c' ? (words.at(-1) ?? '') : input);
+};
+
+const bash: Program = async (words, shell) => {
+  const loginS = words[0] === '-lc' ? delayOf(shell.cluster.site, 'slow-shell') : 0;
+  if (loginS > 0) await shell.wait(loginS);
+  return await sh(words, shell);
 };
 
 const programs: Readonly<Record<string, Program>> = {
   ...filePrograms,
-  bash: sh,
+  bash,
   cmsh,
   curl,
   etcd,
@@ -138,6 +147,8 @@ export async function connect(cluster: MemoryCluster, host: string): Promise<Con
     if (!machine.mayRead(path)) throw new Failure('command-failed', `${host}: ${path}: Permission denied`);
   };
   await reach();
+  const isRemote = machine !== cluster.machines[0];
+  if (isRemote && cluster.site.includes('slow-shell')) await cluster.pass(delayOf(cluster.site, 'slow-shell'));
   return {
     execute: async job => {
       await reach();

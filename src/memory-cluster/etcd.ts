@@ -52,6 +52,7 @@ export interface Server {
    * `activating`.
    */
   isReady: boolean;
+  readyAtMs?: number;
   /** If true, the process answers all requests except those for its hash, as during a compaction. */
   givesNoHash?: boolean;
   /** The time since which the process has been continuously connected to the network. */
@@ -94,7 +95,7 @@ export class Etcd {
   readonly servers = new Map<string, Server>();
   readonly now: () => number;
   /** An optional hook that delays startup. A starting process reaches no peer until the hook calls `finish`. */
-  delayStart: ((finish: () => void) => void) | undefined;
+  delayStart: ((finish: () => void, hasData: boolean) => void) | undefined;
   /** A callback that runs whenever a process, the network or the membership may have changed. */
   onSettled: (() => void) | undefined;
   readonly #loading = new WeakSet<Server>();
@@ -114,7 +115,7 @@ export class Etcd {
         this.#loading.delete(server);
         server.connectedAtMs = this.now();
         this.settle();
-      });
+      }, found !== undefined);
       host.save(data);
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
@@ -326,6 +327,7 @@ export class Etcd {
       const isOfOtherHistory = own.log.history !== undefined && own.log.history !== log.history;
       server.data = isOfOtherHistory ? inOtherHistory(server, replicated, before) : replicated;
       server.isReady = true;
+      server.readyAtMs ??= this.now();
       server.leader = leader;
       server.host.save(server.data);
       leader.matches.set(idOf(server), index);

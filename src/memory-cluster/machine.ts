@@ -83,6 +83,8 @@ export class Machine implements EtcdHost {
   login: Login = 'root';
   /** True if the disk has no space left for etcd. */
   isFull = false;
+  /** False on a site that has lifted systemd's limit, because its members need longer. */
+  limitsStarts = true;
   readonly lacks = new Set<Lack>();
   /** The version of etcd that the next start runs. */
   installedVersion: string;
@@ -319,7 +321,7 @@ export class Machine implements EtcdHost {
   /** Enforces the unit's start timeout. etcd notifies systemd that it is ready only once it has a leader. */
   #limitStart(timeoutMs: number): void {
     const { server } = this;
-    if (server?.isReady !== false) return;
+    if (server?.isReady !== false || !this.limitsStarts) return;
     this.#clock.after(timeoutMs, () => {
       if (this.server !== server || server.isReady) return;
       this.#etcd.stop(this.name);

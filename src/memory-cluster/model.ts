@@ -5,7 +5,7 @@ import type { StampedEvent } from '../core/event.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { nodeNames } from '../lab/names.ts';
 import { releases } from '../lab/releases.ts';
-import { controlPlaneOf } from '../lab/site/traits.ts';
+import { controlPlaneOf, delayOf, type SiteTraits } from '../lab/site/traits.ts';
 import { API_SERVER_UNIT, etcdServersOn } from './api-server.ts';
 import { BEGIN_MS, ClusterClock } from './clock.ts';
 import { runCmsh } from './commands/cmsh.ts';
@@ -21,6 +21,7 @@ export class MemoryCluster {
   readonly clock = new ClusterClock(BEGIN_MS);
   readonly etcd = new Etcd(() => this.clock.now());
   readonly platform: MemoryPlatform;
+  readonly site: SiteTraits;
   /**
    * The state of CMDaemon: overlays, devices, and the switches that make it misbehave. On other platforms, nothing
    * reads it.
@@ -51,12 +52,14 @@ export class MemoryCluster {
     this.machines = [machine(head), ...others.map(machine)];
     this.nodes = NODES.map(name => this.machine(name));
     const { bcm = '9', site = [] } = options;
+    this.site = site;
     const installation = { etcdVersion: version, bcmVersion: releases[bcm].version, site };
     const controlPlane = releases[bcm].staticPods ? controlPlaneOf(site, nodeNames(NODES.length)) : undefined;
     this.bcm = memoryStore(clusterState(NODES.slice(0, options.voters), installation, controlPlane));
     // Return the state without copying it. Readers do not modify it, and copying would take a sixth of a run's time.
     this.bcm.load = async () => this.bcm.state;
     this.platform.install(this);
+    if (site.includes('slow-start')) this.slowDownStarts(delayOf(site, 'slow-start'));
     const expireLeases = (): void => {
       this.etcd.expireLeases();
       this.clock.after(5000, expireLeases);
@@ -74,6 +77,12 @@ export class MemoryCluster {
     const machine = this.findMachine(host);
     if (!machine) throw new Error(`the in-memory cluster has no host ${host}`);
     return machine;
+  }
+
+  /** From now on, etcd needs this long to open an existing database. */
+  slowDownStarts(seconds: number): void {
+    this.etcd.delayStart = (finish, hasData) => this.clock.after(hasData ? seconds * 1000 : 0, finish);
+    for (const machine of this.machines) machine.limitsStarts = false;
   }
 
   pass(seconds: number): Promise<void> {

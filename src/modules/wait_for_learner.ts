@@ -15,6 +15,7 @@ import { Arrival, leaderBytes } from '../etcd/client/snapshot/arrival.ts';
 import type { ValueOrReason } from '../etcd/model/answer.ts';
 import { displayName, isStarted, type ObservedMember } from '../etcd/model/cluster.ts';
 import { AGAIN, AgainIn, pollEagerly } from '../host/retry.ts';
+import { StartWatch } from '../host/start-watch.ts';
 import { platformOf } from '../platforms/registry.ts';
 
 const params = Type.Object(
@@ -64,6 +65,7 @@ const returns = Type.Object({
 });
 
 const POLL_MS = 1000;
+const NO_VOTER_SERVES = 'no voter serves';
 
 type Params = Static<typeof params>;
 type Result = Static<typeof returns>;
@@ -108,7 +110,8 @@ export const waitForLearner = observe<typeof params, typeof returns>({
     const startMs = probe.clock.now();
     const wait: Wait = { movedMs: startMs, best: -1, inARow: 0, arrival: new Arrival() };
     let found: Found | undefined;
-    const checkProspects = watchProspects(probe, 'stalled');
+    const starts = new StartWatch(probe);
+    const checkProspects = watchProspects(probe, 'stalled', starts);
     return await pollEagerly(probe, POLL_MS, async () => {
       const polledMs = probe.clock.now();
       const look = await lookAt(probe, p, found);
@@ -124,10 +127,10 @@ export const waitForLearner = observe<typeof params, typeof returns>({
       if (look.kind === 'found' && progress && wait.inARow >= p.polls)
         return resultOf(probe, look.found.member, startMs, progress);
       const receiving = look.kind === 'found' && progress?.replicating !== true;
-      probe.progress(
-        (receiving && (await followSnapshot(probe, look.found, p, wait))) || describeProgress(look, p, wait),
-      );
-      failIfStuck(probe, look, p, { wait, startMs, nowMs: probe.clock.now() });
+      const shown =
+        (receiving && (await followSnapshot(probe, look.found, p, wait))) || describeProgress(look, p, wait);
+      probe.progress(look.kind === 'blind' ? { text: starts.explain(shown.text) } : shown);
+      await failIfStuck(probe, look, p, { wait, starts });
       const node = look.kind === 'found' && !look.found.member.status ? nodeOf(probe, look.found.member) : undefined;
       if (look.kind === 'found' && node !== undefined)
         await checkProspects(otherHost(probe, node), { members: look.found.cluster.members });
@@ -172,10 +175,11 @@ async function find(probe: Probe, p: Params): Promise<Found | { readonly why: st
     seen = await readCluster(probe, accessOf(probe, p));
   } catch (error) {
     // A loss of quorum may be temporary, because BCM restarts the voters when an overlay gains a node.
-    if (error instanceof Failure && error.code === 'no-quorum') return { why: error.message };
+    if (error instanceof Failure && error.code === 'no-quorum') return { why: `${NO_VOTER_SERVES}: ${error.message}` };
     throw error;
   }
-  const { members } = seen.cluster;
+  const { members, linearizable } = seen.cluster;
+  if (!linearizable && probe.assumed.length === 0) return { why: NO_VOTER_SERVES };
   const member = findMember(
     members,
     withoutUndefined({
@@ -241,15 +245,15 @@ function describeProgress(look: Look, p: Params, { inARow }: Wait) {
   return { text: `${name} is ${lag} ${entries} behind${sure}`, fraction };
 }
 
-function failIfStuck(
+async function failIfStuck(
   { cluster }: Probe,
   look: Look,
   p: Params,
-  { wait, startMs, nowMs }: { readonly wait: Wait; readonly startMs: number; readonly nowMs: number },
-): void {
+  { wait, starts }: { readonly wait: Wait; readonly starts: StartWatch },
+): Promise<void> {
   const name = look.kind === 'found' ? displayName(look.found.member) : (p.name ?? p.peer_url ?? '');
-  const last = describeProgress(look, p, wait).text;
-  if (nowMs - wait.movedMs >= p.stall * 1000) {
+  const last = starts.explain(describeProgress(look, p, wait).text);
+  if (await starts.hasPassed(p.stall * 1000, { sinceMs: wait.movedMs, parameter: 'stall' })) {
     // The hint uses the host name from the task, because a member can choose any name for itself.
     const logs = `to see why: ${p.name === undefined ? 'on its host,' : `ssh ${p.name}`} ${platformOf(cluster).etcd.commands.log}`;
     const isLearner = look.kind === 'found' && look.found.member.role === 'learner';
@@ -259,7 +263,7 @@ function failIfStuck(
         : logs,
     });
   }
-  if (p.timeout > 0 && nowMs - startMs >= p.timeout * 1000)
+  if (p.timeout > 0 && (await starts.hasPassed(p.timeout * 1000, { parameter: 'timeout' })))
     throw new Failure('timed-out', `${name} was not in sync within ${p.timeout} s: ${last}`, {
       hint: 'the learner may need more time: run the playbook again',
     });

@@ -1,6 +1,4 @@
-// Consequences of a change that its verdict does not cover. The times are gaps between acknowledged writes of a client
-// with a timeout of 1 s, measured on the practice cluster on one machine with default settings; a slow disk or network
-// makes them longer.
+// Consequences of a change that its verdict does not cover.
 import { unreachable } from '../../core/event.ts';
 import type { Risk, Verdict } from '../../core/guard.ts';
 
@@ -52,25 +50,20 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
 export function describePossibleRestart(risk: Risk): string | undefined {
   if (risk.kind !== 'service' || !risk.mayRestart) return undefined;
   const { by, hosts, withinMs } = risk.mayRestart;
-  return `${by} may restart etcd on ${hosts.join(', ')} within ${withinMs / 1000} s: writes would pause for a few seconds`;
+  return `${by} may restart etcd on ${hosts.join(', ')} within ${withinMs / 1000} s: writes would pause for a time that depends on the database`;
 }
 
 /** Describes how long a change is expected to interrupt writes. Returns undefined if writes continue. */
-export function expectedInterruption({ kind, risk, before, after }: Verdict): string | undefined {
+export function expectedInterruption({ kind, risk, reason, before, after }: Verdict): string | undefined {
   switch (risk.kind) {
     case 'membership':
-      return risk.change === 'remove'
-        ? 'at most 0.2 s; if the member is the leader, leadership moves first'
-        : undefined;
+      return risk.change === 'remove' ? 'a moment; if the member is the leader, leadership moves first' : undefined;
     case 'service':
       if (kind === 'refused' && after !== undefined && after.spareVoters < 0) return 'for good';
       if (risk.mayRestart) return describePossibleRestart(risk);
       // The change affects a learner, or a host that is not a member.
       if (before === undefined || before.healthy === after?.healthy) return undefined;
-      if (kind !== 'interrupts') return 'at most 0.2 s, if the member is the leader';
-      return risk.hosts.length > 1
-        ? `${risk.hosts.join(', ')} restart together; measured: 1.4 to 6.6 s`
-        : `${risk.hosts.join(', ')} restarts; measured: 1.4 to 2.9 s`;
+      return kind === 'interrupts' ? reason : 'a moment, if the member is the leader';
     case 'opaque':
     case 'compaction':
     case 'configuration':

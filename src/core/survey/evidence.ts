@@ -2,6 +2,8 @@
 export interface SnapshotEvidence {
   readonly kind: 'snapshot';
   readonly takenAtMs: number;
+  /** The age of the snapshot counts from this time. If it is absent, it counts from `takenAtMs`. */
+  readonly completedAtMs?: number | undefined;
   readonly path: string;
   /**
    * The members when the snapshot was taken, as sorted `id:role` pairs. It is used to detect later membership changes.
@@ -12,4 +14,9 @@ export interface SnapshotEvidence {
    * `path` and `membership` are empty, and the evidence is outdated once a later membership change is assumed.
    */
   readonly assumedAfter?: number;
+}
+
+/** A snapshot that is only assumed does not age, because the real run takes it at its own pace. */
+export function ageOfSnapshot({ takenAtMs, completedAtMs, assumedAfter }: SnapshotEvidence, nowMs: number): number {
+  return assumedAfter === undefined ? nowMs - (completedAtMs ?? takenAtMs) : 0;
 }

@@ -95,6 +95,7 @@ export function withoutFoundersData(nodes: readonly NodeState[], loss: RecordedL
 const LOOKS_LOST: ReadonlySet<FindingKind> = new Set<FindingKind>([
   'etcd-hangs',
   'etcd-stalled',
+  'etcd-starting',
   'restart-pending',
   'data-not-durable',
   'etcd-crashes',

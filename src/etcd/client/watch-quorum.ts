@@ -46,7 +46,7 @@ async function failWithoutQuorum(probe: Probe, access: ClusterAccess, signal: Ab
 }
 
 /** True if the cluster has no quorum. Returns false if that cannot be determined. */
-async function lacksQuorum(probe: Probe, access: ClusterAccess): Promise<boolean> {
+export async function lacksQuorum(probe: Probe, access: ClusterAccess): Promise<boolean> {
   try {
     return !(await readCluster(probe, access)).cluster.linearizable;
   } catch (error) {

@@ -10,10 +10,13 @@ export interface AssessedChange {
   readonly assessment: Assessment;
   /** True if the members only stop answering for a while, as during a defragmentation. */
   readonly keepsProcess?: boolean;
+  /** How long the slowest of the members that restart took for its last start, if that is known. */
+  readonly lastStartMs?: number | undefined;
 }
 
 /** Turns the reason for a verdict into a sentence for the user. */
-export function explainReason(reason: Reason, { cluster, step, assessment, keepsProcess }: AssessedChange): string {
+export function explainReason(reason: Reason, change: AssessedChange): string {
+  const { cluster, step, assessment, keepsProcess, lastStartMs } = change;
   const { before, after } = assessment;
   const down = downVoters(cluster).join(', ');
   const names = namesIn(step, cluster);
@@ -27,7 +30,7 @@ export function explainReason(reason: Reason, { cluster, step, assessment, keeps
     case 'falls-to-zero':
       return `fault tolerance falls from ${before.spareVoters} to ${after.spareVoters}: one more failure would cost the quorum`;
     case 'heals-by-itself':
-      return `${keepsProcess ? `${names} does not answer meanwhile` : restarts(names)}: writes pause for a few seconds`;
+      return `${keepsProcess ? `${names} does not answer meanwhile` : restarts(names)}: ${describePause(lastStartMs)}`;
     case 'no-snapshot':
       return `the cluster would have no quorum during the restart of ${names}, and no snapshot of these members was taken in the last ten minutes`;
     case 'voters-down':
@@ -91,6 +94,11 @@ function namesIn(step: MemberChange, cluster: Cluster): string {
  * together.
  */
 const restarts = (names: string): string => (names.includes(', ') ? `${names} restart together` : `${names} restarts`);
+
+function describePause(lastStartMs: number | undefined): string {
+  if (lastStartMs === undefined) return 'writes pause for a time that depends on the database';
+  return `writes pause until etcd is back; its last start took ${Math.max(1, Math.round(lastStartMs / 1000))} s`;
+}
 
 function describeTolerance(before: QuorumStatus, after: QuorumStatus): string {
   const [from, to] = [faultTolerance(before), faultTolerance(after)];

@@ -15,7 +15,7 @@ const FIELDS = {
     ...(['recentStarts', 'recentFailures', 'recentInterruptions', 'electionAgesMs', 'restartPeriodMs'] as const),
     ...(['signs', 'failedMs', 'lastWords', 'lastFailure', 'lastFailureMs', 'hasRecovered', 'isShuttingDown'] as const),
     ...(['declined', 'complaints', 'repeated', 'peers', 'removed', 'slowRequest', 'blockingRequest'] as const),
-    ...(['portUsers', 'namedPaths', 'changedMs', 'nearbyDatabases'] as const),
+    ...(['isBeforeReady', 'portUsers', 'namedPaths', 'changedMs', 'nearbyDatabases'] as const),
   ],
   properties: ['traits', 'mountPoints', 'newestFiles', 'surroundings'],
 } as const satisfies Record<string, readonly (keyof NodeReport)[]>;
@@ -83,7 +83,7 @@ export function reportFrom(facts: HostFacts): PartialReport | undefined {
     ...unit.value,
     ...data.value,
     ...valueOr(certificates, {}),
-    ...valueOr(log, { ...readLog(new Map(), clockMs, 0), changedMs: 0 }),
+    ...valueOr(log, { ...readLog(new Map(), clockMs, 0), isBeforeReady: false, changedMs: 0 }),
     ...valueOr(properties, { traits: new Map(), mountPoints: [] }),
   };
   const unread = LATER_FACTS.filter(fact => 'why' in facts[fact]);

@@ -121,6 +121,8 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
       sinceMs: Math.min(clockMs, bootMs + Math.max(0, ...changes)),
     },
     ...log,
+    // systemd knows better than the log, which lacks that line at the level `warn`.
+    isBeforeReady: log.isBeforeReady === true && unit.get('Type') !== 'notify',
     recentFailures: Math.max(log.recentFailures, Number(unit.get('earlier-starts')) + 1 || 0),
     mountPoints: (sections.get('mounts') ?? '').split('\n'),
     traits: traitsOf(sections, host),

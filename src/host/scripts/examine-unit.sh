@@ -7,7 +7,7 @@
 
 unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,DropInPaths,EnvironmentFiles,Requires,BindsTo,Requisite \
   --property=ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,InactiveExitTimestampMonotonic \
-  --property=UnitFileState,NeedDaemonReload,Conflicts,ConflictedBy,Job)
+  --property=UnitFileState,NeedDaemonReload,Conflicts,ConflictedBy,Job,Type)
 job='' load='' state='' changed='' pid='' needed='' rivals='' variables='' at_boot='' left_inactive=''
 section unit
 # Not from a here-document, for which bash needs room on the disk.

@@ -5,6 +5,9 @@ import { LabProblem } from '../problem.ts';
 import type { Release } from '../releases.ts';
 import { type AnswerTrait, allAnswers, isAnswer, whyImpossible } from './open-questions.ts';
 
+/** The seconds that the traits of a slow site add. */
+const DELAYS_S = { 'slow-shell': 5, 'slow-cmsh': 10, 'slow-start': 200, 'slow-storage': 900 } as const;
+
 export const traits = {
   'head-member': 'the head node is the first member, in place of the first node',
   'cluster-name': 'the etcd cluster is `kube-research`, and only its members and the head node have its module',
@@ -30,6 +33,10 @@ export const traits = {
   'module-loaded': "root's shell loads the module `etcd` at each login",
   'cmsh-forms': 'cmsh prints ranges of nodes, events amid its answers, and faults without the column `Code`',
   'other-ports': 'etcd listens on the ports 5001 and 5002',
+  'slow-shell': `root's \`.bashrc\` takes ${DELAYS_S['slow-shell']} s in each session of ssh`,
+  'slow-cmsh': `each call of cmsh takes ${DELAYS_S['slow-cmsh']} s longer`,
+  'slow-start': `etcd needs ${DELAYS_S['slow-start']} s to open an existing database`,
+  'slow-storage': 'a snapshot takes half a minute, and 15 minutes in memory',
 } as const;
 
 export type Trait = keyof typeof traits | AnswerTrait;
@@ -37,15 +44,20 @@ export type Trait = keyof typeof traits | AnswerTrait;
 /** The traits of a site. The site in the vendor's article has none. */
 export type SiteTraits = readonly Trait[];
 
+/** Returns the seconds that a trait adds, or 0 if the site does not have it. */
+export const delayOf = (site: SiteTraits, trait: keyof typeof DELAYS_S): number =>
+  site.includes(trait) ? DELAYS_S[trait] : 0;
+
 const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word) || isAnswer(word);
 const allTraits: SiteTraits = [...Object.keys(traits).filter(isTrait), ...allAnswers];
 const traitsSince10: SiteTraits = ['no-kubeadm-manage', 'edited-api-server', 'stacked-control-plane', 'other-ports'];
 
-/** Reads `--site`: seeds and names of traits, separated by commas. A seed draws no answers to open questions. */
+/** Reads `--site`: seeds and names of traits, separated by commas. A seed draws no answers to open questions, and no delays. */
 export function readSite(text: string, { name, staticPods }: Release): SiteTraits {
   const possible = allTraits.filter(trait => staticPods || !traitsSince10.includes(trait));
   const chosen = text.split(',').flatMap((word): SiteTraits => {
-    if (/^\d+$/.test(word)) return possible.filter(trait => !isAnswer(trait) && isDrawn(Number(word), trait));
+    if (/^\d+$/.test(word))
+      return possible.filter(trait => !isAnswer(trait) && !(trait in DELAYS_S) && isDrawn(Number(word), trait));
     if (!isTrait(word))
       throw new LabProblem('usage', `"${word}" is neither a seed nor a trait of a site: ${allTraits.join(', ')}`);
     if (!possible.includes(word)) throw new LabProblem('usage', `--site ${word} needs --bcm 10 or 11`);

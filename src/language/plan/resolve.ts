@@ -155,6 +155,7 @@ function playWithoutHosts(play: CheckedPlay, options: ResolveOptions): Play {
     span,
     hosts: [],
     params: paramsOf(play, options),
+    defaultedParams: play.params.map(p => p.name).filter(param => !Object.hasOwn(options.inputs.values, param)),
     secretParams: [
       ...play.params.filter(p => p.secret).map(p => p.name),
       ...Object.keys(extraVars ?? {}).filter(isSecretName),

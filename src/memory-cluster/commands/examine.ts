@@ -99,12 +99,13 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
   const [segment] = machine.mayRead(wal) && disk.find(wal) ? disk.below(wal).values() : [];
   const members = segment?.kind === 'log' ? segment.log.members : [];
   const journal = machine.login === 'unprivileged' || machine.etcdUnit !== 'etcd.service' ? [] : machine.journal;
+  const readyAtMs = machine.server?.readyAtMs;
   const sections = {
     clock: `${nowMs / 1000}\n${machine.uptimeMs / 1000} 0`,
     addresses: machine.address,
     'missing-programs': machine.lacks.has('openssl') ? 'openssl' : '',
     ports: machine.server ? '094B\n094C' : '',
-    unit: `${showUnit(machine, 'etcd.service', 'LoadState,ActiveState,SubState,Result,MainPID,UnitFileState,InactiveExitTimestampMonotonic')}file=${file}`,
+    unit: `${showUnit(machine, 'etcd.service', 'Type,LoadState,ActiveState,SubState,Result,MainPID,UnitFileState,InactiveExitTimestampMonotonic')}file=${file}`,
     data: lines([
       `directory=${directory}`,
       `there=${disk.find(directory) ? 'yes' : 'no'}`,
@@ -121,6 +122,7 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
       ...journal.map(({ atMs, source, text }) =>
         journalLine(atMs, `${source === 'etcd' ? 'etcd[12]' : 'systemd[1]'}: ${text}`),
       ),
+      ...(readyAtMs === undefined ? [] : [journalLine(readyAtMs, 'etcd[12]: ready to serve client requests')]),
     ]),
   };
   if (!machine.lacks.has('journalctl')) return wholeExamination(sections);

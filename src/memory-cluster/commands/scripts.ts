@@ -3,6 +3,7 @@
 
 import { posix } from 'node:path';
 import { nameOfScript, type ScriptName } from '../../host/scripts/named-script.ts';
+import { delayOf } from '../../lab/site/traits.ts';
 import { MODULE_DIRECTORY } from '../../lab/standin/cmdaemon/environment-module.ts';
 import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
@@ -34,11 +35,15 @@ function sumsOf(file: Entry): string {
   return `${sizeOf(file)} ${sum} ${file.kind === 'snapshot' ? sum : '0'.repeat(sum.length)}\n`;
 }
 
-const saveSnapshot: Program = async ([directory = '', name, ...save], { machine, run, wait }) => {
+const saveSnapshot: Program = async ([directory = '', name, ...save], { cluster, machine, run, wait }) => {
   const { disk } = machine;
   const partial = `${directory}/.${name}.${machine.name}.partial`;
   disk.makeDirectory(directory, 0o700);
   await wait(1);
+  for (let seconds = 0; seconds < delayOf(cluster.site, 'slow-storage'); seconds += 10) {
+    disk.writeText(partial, '.'.repeat(seconds));
+    await wait(10);
+  }
   const saved = await run([...save, partial]);
   if (saved.code !== 0) return saved;
   let path = `${directory}/${name}`;

@@ -23,6 +23,7 @@ function propertiesOf(machine: Machine, name: string): Readonly<Record<string, s
   const unit = machine.unit(name);
   const [state, subState] = stateOf(machine, name);
   const pid = machine.pids.get(name);
+  const readyAtMs = unit?.type === 'notify' ? machine.server?.readyAtMs : undefined;
   const process = {
     Id: name,
     ActiveState: state,
@@ -32,7 +33,7 @@ function propertiesOf(machine: Machine, name: string): Readonly<Record<string, s
     InvocationID: pid ?? '',
     NRestarts: name === machine.etcdUnit ? machine.restarts : 0,
     NeedDaemonReload: machine.needsReload(name) ? 'yes' : 'no',
-    ActiveEnterTimestampMonotonic: machine.etcdStartedAtMs * 1000,
+    ActiveEnterTimestampMonotonic: (readyAtMs ?? machine.etcdStartedAtMs) * 1000,
     InactiveExitTimestampMonotonic: machine.etcdStartedAtMs * 1000,
   };
   if (!unit) return { ...process, LoadState: 'not-found' };
@@ -116,7 +117,8 @@ export const systemctl: Program = async (words, { cluster, machine, wait, run })
 export function etcdLog({ server, etcdFailure }: Machine): readonly string[] {
   if (!server) return etcdFailure === undefined ? [] : [etcdFailure];
   const voters = votersOf(server.data.log).map(({ id }) => BigInt(`0x${id}`));
-  return [`switched to configuration voters=(${voters.join(' ')})`];
+  const configuration = `switched to configuration voters=(${voters.join(' ')})`;
+  return server.isReady ? [configuration, 'ready to serve client requests'] : [configuration];
 }
 
 export const journalctl: Program = (words, { machine }) => {

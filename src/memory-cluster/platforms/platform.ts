@@ -15,7 +15,7 @@ export interface ClusterOptions {
   readonly version?: string | undefined;
   /** For `bcm`: its release; by default 9. */
   readonly bcm?: ReleaseName | undefined;
-  /** For `bcm`: the traits of the site. Those that need real hosts have no effect. */
+  /** The traits of the site. Only those of a slow site apply without BCM, and those that need real hosts never do. */
   readonly site?: SiteTraits | undefined;
   /** For `kubeadm`: the version of Kubernetes; by default 1.34.3. */
   readonly kubernetes?: string | undefined;

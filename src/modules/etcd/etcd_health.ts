@@ -18,6 +18,7 @@ import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
 import { AGAIN, AgainIn, poll } from '../../host/retry.ts';
+import { StartWatch } from '../../host/start-watch.ts';
 
 const params = Type.Object(
   {
@@ -37,7 +38,8 @@ const params = Type.Object(
     timeout: Type.Number({
       default: 60,
       minimum: 0,
-      description: 'Seconds to wait until the cluster is healthy, not including `stable_for`; 0 does not wait.',
+      description:
+        'Seconds to wait until the cluster is healthy, not including `stable_for`; 0 does not wait. The default does not run out while a member is starting.',
     }),
     min_version: Type.String({
       default: '3.4.4',
@@ -116,7 +118,8 @@ export const etcdHealth = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, p) {
-    const deadlineMs = probe.clock.now() + p.timeout * 1000;
+    const starts = new StartWatch(probe);
+    const isOverdue = () => starts.hasPassed(p.timeout * 1000, { parameter: 'timeout' });
     let healthy: { readonly sinceMs: number; readonly term: number | undefined } | undefined;
     return await poll(probe, POLL_MS, async () => {
       const look = await lookAt(probe, p);
@@ -125,7 +128,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
         const { cluster } = look.seen;
         const term = termOf(cluster);
         if (healthy === undefined || healthy.term !== term) {
-          if (healthy && nowMs >= deadlineMs) throw elections();
+          if (healthy && (await isOverdue())) throw elections();
           const counts = p.count_proven && p.stable_for > 0 && !probe.check;
           healthy = { sinceMs: nowMs - (counts ? await provenStableMs(probe, cluster, 'voting') : 0), term };
         }
@@ -139,8 +142,10 @@ export const etcdHealth = observe<typeof params, typeof returns>({
         return new AgainIn(Math.min(POLL_MS, p.stable_for * 1000 - stableMs));
       }
       healthy = undefined;
-      probe.progress({ text: look.wrong.message });
-      if (look.final || nowMs >= deadlineMs || probe.assumed.length > 0) throw look.wrong;
+      const { code, message, hint, next } = look.wrong;
+      probe.progress(starts.progress ?? { text: message });
+      if (look.final || probe.assumed.length > 0) throw look.wrong;
+      if (await isOverdue()) throw new Failure(code, starts.explain(message), { hint, next });
       return AGAIN;
     });
   },

@@ -3,9 +3,11 @@ import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
 import { noRisks, type SnapshotEvidence } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
+import { ageOfSnapshot } from '../../core/survey/evidence.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { type Client, describeFailure, etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
@@ -32,7 +34,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     'If the node goes down and `member` is not set, the snapshot is taken from another voter.',
     '',
     'The guards allow a change that could interrupt the cluster for a moment only if there is a snapshot that was taken or reused after the last membership change, and',
-    'not more than ten minutes ago.',
+    'completed not more than ten minutes ago.',
   ].join('\n'),
   params,
   returns,
@@ -65,8 +67,8 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     ];
   },
   proves(result) {
-    const { taken_at_ms: takenAtMs, path, membership } = result;
-    const evidence: SnapshotEvidence = { kind: 'snapshot', takenAtMs, path, membership };
+    const { taken_at_ms: takenAtMs, completed_at_ms: completedAtMs, path, membership } = result;
+    const evidence: SnapshotEvidence = { kind: 'snapshot', takenAtMs, completedAtMs, path, membership };
     results.set(evidence, result);
     return membership === '' ? [] : [evidence];
   },
@@ -75,13 +77,10 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
 /** Maps each piece of snapshot evidence that this process recorded to the result of the task that took the snapshot. */
 const results = new WeakMap<SnapshotEvidence, Static<typeof returns>>();
 
-/** A snapshot may be reused for this long, which is half the maximum age that the guards accept. */
-const REUSABLE_MS = 5 * 60_000;
-
 /** Returns the run's last snapshot, with the current membership, if it can still be reused. */
 async function reusable(probe: Probe, p: Static<typeof params>): Promise<Static<typeof returns> | undefined> {
   const last = probe.evidence?.at(-1);
-  if (last === undefined || probe.clock.now() - last.takenAtMs > REUSABLE_MS) return undefined;
+  if (last === undefined || ageOfSnapshot(last, probe.clock.now()) > LIMITS.snapshotReuse.ms) return undefined;
   if (last.assumedAfter !== undefined) return NOT_TAKEN_YET;
   const earlier = results.get(last);
   const { cluster } = await readCluster(probe, accessOf(probe, p));
@@ -131,7 +130,8 @@ function ownDiskWarning({ host, path, unmounted }: Static<typeof returns>): stri
 export async function takeSnapshot(host: Host, p: Static<typeof params>): Promise<Static<typeof returns>> {
   const taken = p.without_quorum ? await takeAlone(host, p) : await take(host, p, []);
   const series = { keep: p.keep, prefix: `etcd-${taken.member}-`, fresh: taken.path, holds: 'snapshots' } as const;
-  return { ...taken, ...(await applyRetention(otherHost(host, taken.host), series)) };
+  const retention = await applyRetention(otherHost(host, taken.host), series);
+  return { ...taken, ...retention, completed_at_ms: host.clock.now() };
 }
 
 type Taken = Omit<Static<typeof returns>, keyof Retention>;

@@ -17,6 +17,7 @@ import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { examineNode } from '../../facts/host/examine.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
+import { StartWatch } from '../../host/start-watch.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
 const params = Type.Object(
@@ -26,7 +27,12 @@ const params = Type.Object(
       description: 'The node of the member.',
     }),
     stable_for: Type.Number({ default: 6, minimum: 0, description: 'Seconds that the member must stay healthy.' }),
-    timeout: Type.Number({ default: 60, minimum: 0, description: 'Timeout in seconds for the member to be healthy.' }),
+    timeout: Type.Number({
+      default: 60,
+      minimum: 0,
+      description:
+        'Timeout in seconds for the member to be healthy. The default does not run out while a member is starting.',
+    }),
     tolerate_for: Type.Number({
       default: 10,
       minimum: 0,
@@ -82,7 +88,8 @@ export const waitForMember = observe<typeof params, typeof returns>({
     let healthySinceMs: number | undefined;
     let runsAtMs = startMs;
     const arrival = new Arrival();
-    const checkProspects = watchProspects(probe, 'task-failed');
+    const starts = new StartWatch(probe);
+    const checkProspects = watchProspects(probe, 'task-failed', starts);
     return await poll(probe, POLL_MS, async () => {
       const { member, members = [], dbSize = 0 } = await readMember(probe, p);
       const nowMs = probe.clock.now();
@@ -102,12 +109,17 @@ export const waitForMember = observe<typeof params, typeof returns>({
         const stopped = runs && member === undefined ? await nodesMissingForQuorum(probe, p) : [];
         if (stopped.length > 0) return { healthy: false, role: 'unknown', stopped: [...stopped] };
         const arriving = p.data_dir && runs && (await arrival.follow(otherHost(probe, p.name), p.data_dir, dbSize));
+        const sinceMs = Math.max(startMs, arrival.movedMs);
         const isOver =
-          nowMs - Math.max(startMs, arrival.movedMs) >= p.timeout * 1000 || nowMs - runsAtMs >= p.tolerate_for * 1000;
-        if (isOver) throw await failure(probe, p, runs);
+          nowMs - runsAtMs >= p.tolerate_for * 1000 ||
+          (await starts.hasPassed(p.timeout * 1000, { sinceMs, parameter: 'timeout' }));
+        if (isOver) throw await failure(probe, p, runs, starts);
         if (!arriving) await checkProspects(otherHost(probe, p.name), { members });
         probe.progress(
-          arriving || { text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}` },
+          arriving ||
+            starts.progress || {
+              text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}`,
+            },
         );
       }
       return AGAIN;
@@ -176,14 +188,14 @@ function addCommand(probe: Probe, p: Params): string {
   return commandFor(probe, { playbook: 'add-member', inputs: { node: p.name }, site });
 }
 
-async function failure(probe: Probe, { name, timeout }: Params, runs: boolean): Promise<Failure> {
+async function failure(probe: Probe, { name, timeout }: Params, runs: boolean, starts: StartWatch): Promise<Failure> {
   const what = runs ? `${name} runs, but is not healthy after ${timeout} s` : `etcd does not run on ${name}`;
   const report = (await examineNode(otherHost(probe, name)))?.report;
   // If the start is still queued, the log is about an earlier process.
   const lastWords = report?.unit.awaited?.length
     ? `its start waits for ${report.unit.awaited.join(' or ')}`
     : report?.lastWords;
-  return new Failure('task-failed', lastWords === undefined ? what : `${what}: ${lastWords}`, {
+  return new Failure('task-failed', starts.explain(lastWords === undefined ? what : `${what}: ${lastWords}`), {
     hint: 'to see the cause and what to do: quorate status',
   });
 }

@@ -39,9 +39,10 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
     return { snapshots: await Promise.all(taking), left_out };
   },
   proves: ({ snapshots }) =>
-    snapshots.map(({ taken_at_ms, path, membership }) => ({
+    snapshots.map(({ taken_at_ms, completed_at_ms, path, membership }) => ({
       kind: 'snapshot',
       takenAtMs: taken_at_ms,
+      completedAtMs: completed_at_ms,
       path,
       membership,
     })),

@@ -1,4 +1,5 @@
 // Waits until a service has a state and keeps it, for `systemd_check` and `wait_for_etcd`.
+
 import { Failure } from '../../core/failure.ts';
 import type { Probe, Progress, Service } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
@@ -7,7 +8,9 @@ import { type Static, Type } from '../../core/schema.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
+import { lacksQuorum } from '../../etcd/client/watch-quorum.ts';
 import { AGAIN, AgainIn, poll } from '../../host/retry.ts';
+import { StartWatch } from '../../host/start-watch.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
@@ -28,7 +31,16 @@ export const serviceParams = Type.Object(
       description: 'Whether `stable_for` includes the time for which the unit has already been active.',
     }),
     timeout: seconds(300, 'Seconds to wait for the state, not including `stable_for`; 0 checks once.'),
-    tolerate_for: seconds(90, 'Seconds to keep waiting for a failed unit, because BCM starts it again.'),
+    tolerate_for: seconds(
+      90,
+      'Seconds to keep waiting for a failed unit, because BCM starts it again. For etcd, the default does not run out while a member is starting.',
+    ),
+    accept_failed: Type.Optional(
+      Type.Boolean({
+        description:
+          'Whether a unit that is still failed after `tolerate_for` is returned, so that a later task can start it.',
+      }),
+    ),
     data_dir: Type.Optional(
       Type.String({
         pattern: '^/',
@@ -82,8 +94,9 @@ export async function waitForService(
   let before: Unit | undefined;
   let oldPid = given.other_than_pid;
   const arrival = new Arrival();
-  const checkProspects = watchProspects(probe, 'timed-out');
   const awaitsEtcd = given.unit === 'etcd' && given.state === 'active';
+  const starts = new StartWatch(probe, awaitsEtcd ? undefined : []);
+  const checkProspects = watchProspects(probe, 'timed-out', starts);
   return await poll(probe, POLL_MS, async () => {
     const unit = await look(probe, service, given.unit);
     const nowMs = probe.clock.now();
@@ -98,16 +111,26 @@ export async function waitForService(
     if (missing === undefined && stableMs >= given.stable_for * 1000) return { ...unit, waited: waitedMs / 1000 };
     const { data_dir, db_size = 0 } = given;
     const arriving = data_dir && unit.state === 'activating' && (await arrival.follow(probe, data_dir, db_size));
-    const lost = mayRecover(unit, given) && waitedMs >= given.tolerate_for * 1000;
+    const lost =
+      mayRecover(unit, given) && (await starts.hasPassed(given.tolerate_for * 1000, { parameter: 'tolerate_for' }));
+    if (lost && given.accept_failed) return { ...unit, waited: waitedMs / 1000 };
     // If the state was reached in time, allow `stable_for` on top.
     const limitMs = (given.timeout + (missing === undefined ? given.stable_for : 0)) * 1000;
-    if (lost || nowMs - Math.max(startedMs, arrival.movedMs) >= limitMs)
-      throw failure(probe.name, service, unit, given, missing, waitedMs, lost);
+    const sinceMs = Math.max(startedMs, arrival.movedMs);
+    if (lost || (await starts.hasPassed(limitMs, { sinceMs, parameter: 'timeout' })))
+      throw failure(probe.name, service, unit, given, missing && starts.explain(missing), waitedMs, lost);
     if (awaitsEtcd && unit.state === 'activating' && !arriving)
       await checkProspects(probe, { result: { ...unit, waited: waitedMs / 1000 } });
-    probe.progress(arriving || progressOf(unit, given, missing, stableMs));
+    const heldUp = missing !== undefined && (arriving || (await describeStarts(probe, starts)));
+    probe.progress(heldUp || progressOf(unit, given, missing, stableMs));
     return missing === undefined ? new AgainIn(Math.min(POLL_MS, given.stable_for * 1000 - stableMs)) : AGAIN;
   });
+}
+
+/** Names the members that are starting, because a new member cannot join until the voters are back. */
+async function describeStarts(probe: Probe, { starting, progress }: StartWatch): Promise<Progress | undefined> {
+  const isCutOff = starting.some(host => host !== probe.name) && (await lacksQuorum(probe, probe.cluster.access));
+  return progress && isCutOff ? { text: `no voter serves: ${progress.text}` } : progress;
 }
 
 export function waitByHand(

@@ -2,6 +2,7 @@ import type { Probe, Service } from '../../core/host.ts';
 import type { LogRange } from '../../core/platform/service.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { ETCD_MANIFEST, POD_LOGS, READ_POD_LOG } from '../../host/scripts/static-pod.ts';
+import { startByLog } from '../../host/start-watch.ts';
 import { readPod, stateOf } from './read-pod.ts';
 
 const IN_NETWORK_OF_NODE = '--ns 1 --nslist net -x etcd';
@@ -27,6 +28,10 @@ export const etcdPodService: Service = {
     };
   },
   readAgeMs: async host => (await readPod(host)).running?.ageMs ?? 0,
+  async readStart(host) {
+    const { running } = await readPod(host);
+    return running && (await startByLog(host, etcdPodService, running.ageMs));
+  },
   readLog,
   supervisor: 'kubelet',
   commands: {

@@ -1,5 +1,7 @@
 import type { ClusterAccess, LeadershipRisk, MembershipView, Risk, ServiceRisk, Verdict } from '../../core/guard.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
+import { StartWatch } from '../../host/start-watch.ts';
 import { type ConnectionOptions, probeOf, withoutTaskOptions } from '../interpreter/hosts/host.ts';
 import type { UpcomingTask } from '../interpreter/parts.ts';
 import { clusterOn, memberOn, readMembership } from './membership.ts';
@@ -71,9 +73,6 @@ const takesOneMemberDown = (risk: Risk): risk is ServiceRisk =>
 export const isSingleRestart = (risks: readonly Risk[]): boolean =>
   risks.some(risk => isRestart(risk) && !risk.together);
 
-/** How long a member may take to become healthy after a restart; then the guard decides about the next change. */
-const BACK_MS = 60_000;
-
 /** Waits until as many voters are healthy as before and there is a leader. No other change may start until then. */
 export async function waitForHealthyMembers(
   readMembers: () => Promise<MembershipView | undefined>,
@@ -85,17 +84,20 @@ export async function waitForHealthyMembers(
   return before ? await waitForMembers(isBack, readMembers, connectionOptions) : await readMembers();
 }
 
-/** Polls the members until `isBack` accepts them or a minute has passed, and returns the last view. */
+/** Polls the members until `isBack` accepts them or their time is up, and returns the last view. */
 export async function waitForMembers(
   isBack: (view: MembershipView) => boolean,
   readMembers: () => Promise<MembershipView | undefined>,
-  { clock, signal, progress, connections: { clusterCache } }: ConnectionOptions,
+  connectionOptions: ConnectionOptions,
 ): Promise<MembershipView | undefined> {
-  const until = clock.now() + BACK_MS;
+  const { clock, signal, progress, connections } = connectionOptions;
+  const { clusterCache, inventory } = connections;
+  const [anyHost = ''] = inventory.hosts.keys();
+  const starts = new StartWatch(probeOf(anyHost, withoutTaskOptions(connectionOptions)));
   const look = async () => {
     const view = await readMembers();
-    if ((view && isBack(view)) || clock.now() >= until || signal.aborted) return view;
-    progress({ text: 'waiting until the members are healthy again' });
+    if ((view && isBack(view)) || signal.aborted || (await starts.hasPassed(LIMITS.effect.ms))) return view;
+    progress(starts.progress ?? { text: 'waiting until the members are healthy again' });
     return AGAIN;
   };
   // The change is already made, so a stop request takes effect only at the next poll.

@@ -7,6 +7,7 @@ import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-co
 import { withoutScriptNames } from '../../host/scripts/named-script.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
+import { START_PROPERTIES } from '../../host/systemd-unit.ts';
 import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { comparable } from './former-commands.ts';
@@ -136,6 +137,7 @@ const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTIN
 function notOfEtcd(text: string): Answer | undefined {
   if (loadsEnvironmentModule(text)) return { code: 1, stderr: 'no such module' };
   if (/^test -x \S+\/etcdctl$/.test(text)) return { code: 1 };
+  if (text.startsWith(`systemctl show --property=${START_PROPERTIES} `)) return { stdout: 'MainPID=0' };
   if (text.startsWith('getent ahosts ')) return { code: 2 };
   return SILENT_SCRIPTS.some(script => text.startsWith(`sh -c ${withoutScriptNames(script)} `))
     ? { stdout: '' }

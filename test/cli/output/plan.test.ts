@@ -80,15 +80,21 @@ test('people see the steps, the membership after each, points of no return and t
 
 test('an interruption is told with its time, and a restart that stops no voter with none', () => {
   const at = (after: Verdict['after'], kind: Verdict['kind']) => {
-    const verdict = { kind, risk: restart, reason: '', before: quorumStatusOf(3), ...(after ? { after } : {}) };
+    const verdict = {
+      kind,
+      risk: restart,
+      reason: 'its last start took 40 s',
+      before: quorumStatusOf(3),
+      ...(after ? { after } : {}),
+    };
     const told: RunEvent[] = [
       judged('start', verdict),
       { type: 'ended', where: where('start'), status: 'changed', changes: [], ...rest },
     ];
     return reportOf(told).steps[0]?.verdicts[0]?.interruption;
   };
-  expect(at(quorumStatusOf(3, 0), 'interrupts')).toMatch(/together; measured: 1\.4 to 6\.6 s/);
-  expect(at(quorumStatusOf(3, 2), 'safe')).toMatch(/at most 0\.2 s/);
+  expect(at(quorumStatusOf(3, 0), 'interrupts')).toBe('its last start took 40 s');
+  expect(at(quorumStatusOf(3, 2), 'safe')).toMatch(/a moment/);
   expect(at(quorumStatusOf(3, 1), 'refused')).toBe('for good');
   expect(at(quorumStatusOf(3), 'safe')).toBeUndefined();
 });

@@ -1,6 +1,7 @@
 // Explains why a member does not participate in the cluster although its etcd is running.
 
 import { onNode } from '../../../core/manual-steps.ts';
+import { isStarting } from '../../../core/platform/starting.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
 import { quorumOf } from '../../../etcd/model/quorum-status.ts';
 import { OTHER_COMMAND_FAILED } from '../../../facts/host/node-report.ts';
@@ -16,8 +17,8 @@ import { MANY_FAILURES } from '../threats.ts';
 import { isBeforeEtcd, restartCommand } from './process.ts';
 import { ignoredLines, lossyNetwork, quotesAbout, quotesFrom } from './quotes.ts';
 
-/** How long etcd may be unresponsive after a start before it counts as hanging. */
-const STARTING_MS = 30_000;
+/** This much time can lie between the request to a member and the examination of its host. */
+const JUST_READY_MS = 30_000;
 /** How long a script may take to launch etcd. */
 const SCRIPT_MS = 5000;
 
@@ -27,18 +28,23 @@ export function shuttingDown({ name, report }: ExaminedNode): Finding | undefine
   return { kind: 'etcd-starting', text, hint: 'That takes some seconds' };
 }
 
-export const isStarting = ({ report }: ExaminedNode): boolean => report.clockMs - report.unit.sinceMs < STARTING_MS;
+/** True if the member is starting, or has finished its start so recently that it may have been asked before that. */
+export function isComingUp({ report: { clockMs, unit, isBeforeReady }, nextStart }: ExaminedNode): boolean {
+  const start = { ageMs: clockMs - unit.sinceMs, isReady: unit.state !== 'activating' && !isBeforeReady };
+  return start.ageMs < JUST_READY_MS || (isStarting(start) && !nextStart?.facts.isSuspended);
+}
 
-export const justStarted = ({ name }: ExaminedNode): Finding => ({
-  kind: 'etcd-starting',
-  text: `etcd on ${name} has just started`,
-  hint: 'Wait until it answers',
-});
+export function stillStarting({ name, report }: ExaminedNode): Finding {
+  const ageMs = report.clockMs - report.unit.sinceMs;
+  const state = ageMs < JUST_READY_MS ? 'has just started' : `has been starting for ${Math.round(ageMs / 1000)} s`;
+  const hint = 'Wait until it answers. With a large database, that can take minutes';
+  return { kind: 'etcd-starting', text: `etcd on ${name} ${state}`, hint };
+}
 
 /** True if the member may only be waiting for the others. After a start, etcd answers nobody until it has a leader. */
 export function awaitsQuorum(node: ExaminedNode, evidence: ClusterEvidence): boolean {
   if (evidence.cluster.linearizable) return false;
-  if (isStarting(node) || node.report.unit.state !== 'active' || evidence.cannotAsk) return true;
+  if (isComingUp(node) || node.report.unit.state !== 'active' || evidence.cannotAsk) return true;
   // A pod does not report whether it is ready, but it can only be waiting while too few voters run.
   return doTooFewRun(evidence) && !node.nextStart?.facts.isSuspended;
 }

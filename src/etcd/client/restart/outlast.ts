@@ -2,13 +2,13 @@ import { clusterKey } from '../../../core/cluster.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import { possibleRestarts } from '../../../core/survey/possible-restart.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
+import { StartWatch } from '../../../host/start-watch.ts';
 import type { ClusterView } from '../survey/observe.ts';
 
-/** A voter that is still down this long after the last moment for its restart counts as failed. */
-const RETURN_MS = 60_000;
 const POLL_MS = 1_000;
 
 /** The members, or the failure `no-quorum`. */
@@ -23,11 +23,12 @@ export async function outlastRestart(
   const restarts = storeIn(probe.clusterCache, possibleRestarts);
   const restart = restarts.get(clusterKey(access));
   if (!restart) return await read();
+  const starts = new StartWatch(probe);
   return await poll(probe, POLL_MS, async () => {
     const overdueMs = probe.clock.now() - restart.dueByMs;
     const reading = await read();
     const down = restart.voters().filter(({ id }) => isDown(id, reading));
-    if (down.length > 0 && overdueMs < RETURN_MS) {
+    if (down.length > 0 && !(await starts.hasPassed(LIMITS.effect.ms, { sinceMs: restart.dueByMs }))) {
       const hosts = down.map(({ host }) => host).toSorted();
       probe.progress({ text: `waiting for etcd on ${hosts.join(', ')}, which ${restart.by} may be restarting` });
       return AGAIN;

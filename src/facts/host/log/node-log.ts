@@ -1,3 +1,4 @@
+import { READY_LINE } from '../../../core/platform/starting.ts';
 import { LOG_SIGNS, type LogSign, SYMPTOM, USUAL_WARNING } from '../../../host/scripts/log-patterns.ts';
 import { byMessage, isFailure, type LogLine, parseLines, plainText } from './lines.ts';
 import { readSlowRequests, type SlowRequests } from './slow-requests.ts';
@@ -32,6 +33,8 @@ export interface NodeLog extends SlowRequests {
    * relevant.
    */
   readonly hasRecovered?: boolean;
+  /** True if etcd has not logged since its last start that it is ready. */
+  readonly isBeforeReady?: boolean;
   /** True if etcd has begun to shut down since its last start, and may still need some seconds for that. */
   readonly isShuttingDown?: boolean;
   /** The line with which systemd declined the latest start, for example because of an unmet condition. */
@@ -128,6 +131,7 @@ export function readLog(sections: ReadonlyMap<string, string>, clockMs: number, 
     lastFailure: wordsBetween(starts.findLast(({ atMs }) => atMs <= failedMs)?.atMs ?? 0, failedMs),
     lastFailureMs: failedMs,
     hasRecovered: starts.filter(({ atMs }) => atMs > failedMs).length > 1,
+    isBeforeReady: !lines.filter(isSinceStart).some(isReady),
     isShuttingDown: linesOf('shutdowns').some(line => isSinceStart(line) && clockMs - line.atMs < SHUTDOWN_MS),
     declined: declinedStart(lines),
     complaints: [...new Set(complaints.toReversed().map(({ text }) => plainText(text)))],
@@ -204,7 +208,7 @@ function unplannedElections(lines: readonly LogLine[], starts: readonly LogLine[
   return lines.filter(line => !follows(line, handovers, HANDOVER_MS) && !follows(line, starts, SETTLING_MS));
 }
 
-const isReady = (line: LogLine | undefined): boolean => line?.text.includes('ready to serve client') === true;
+const isReady = (line: LogLine | undefined): boolean => line?.text.includes(READY_LINE) === true;
 
 const isRoutine = (line: LogLine): boolean => isReady(line) || /(added|removed) member/.test(line.text);
 

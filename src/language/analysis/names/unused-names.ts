@@ -1,5 +1,6 @@
 import type { Step } from '../../../core/plan.ts';
 import { sectionsOf } from '../../../core/plan.ts';
+import { START_TIMEOUT } from '../../../core/platform/starting.ts';
 import type { Source } from '../../../core/source.ts';
 import { EVERY_NAME, type Template } from '../../../core/template.ts';
 import type { Analysis } from '../analysis.ts';
@@ -27,7 +28,7 @@ export function warnOfUnused(
   if (used.has(EVERY_NAME) || analysis.readsLater || analysis.lacksRoles) return;
   const isUnused = (name: string, at: Source) => at === source && !used.has(name) && !name.startsWith('ansible_');
   for (const { name, span } of plays.flatMap(play => play.params)) {
-    if (used.has(name) || name === CLUSTER_PARAM) continue;
+    if (used.has(name) || name === CLUSTER_PARAM || name === START_TIMEOUT) continue;
     analysis.warning('unused-name', span, `the param \`${name}\` is never used`);
   }
   for (const [name, { span }] of plays.flatMap(varsIn)) {

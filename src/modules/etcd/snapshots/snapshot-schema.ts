@@ -39,7 +39,7 @@ export const params = Type.Object(
     reuse: Type.Boolean({
       default: false,
       description:
-        'Reuse a snapshot of this cluster that the run took in the last five minutes, if it still exists, even if the members have changed.',
+        'Reuse a snapshot of this cluster that the run has completed in the last five minutes, if it still exists, even if the members have changed.',
     }),
     keep: keepParam('snapshots of the same member in `directory`'),
     ...accessParams,
@@ -66,4 +66,7 @@ export const returns = Type.Object({
   }),
   ...retentionFields,
   taken_at_ms: Type.Integer({ description: 'The start time, in milliseconds since the epoch.' }),
+  completed_at_ms: Type.Optional(
+    Type.Integer({ description: 'The time at which the snapshot was complete and verified.' }),
+  ),
 });

@@ -32,6 +32,7 @@ export interface TaskContext {
   localPath(path: string): string;
   /** Returns a variable's value on the task's host. */
   variable(name: string): Value | undefined;
+  isChosenByUser(parameter: string): boolean;
 }
 
 /** The settings that all probes and hosts of one attempt share. */
@@ -118,7 +119,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     caller: connections.caller,
     clusterCache: connections.clusterCache,
     files: connectionOptions.files ?? new Map(),
-    ...(ofTask ? { taskHost: ofTask.host } : {}),
+    ...(ofTask ? { taskHost: ofTask.host, isChosenByUser: ofTask.isChosenByUser } : {}),
     localPath: path => ofTask?.localPath(path) ?? path,
     setting: variable => {
       const value = etcdVars?.[variable] ?? (name === ofTask?.host.name ? ofTask.variable(variable) : vars[variable]);

@@ -7,6 +7,7 @@ import { reusingReads } from '../../../host/shared-reads.ts';
 import { type ConnectionOptions, type Environment, probeOf, withoutGateways } from '../hosts/host.ts';
 import type { Attempt } from '../parts.ts';
 import { isSurelyTrue } from '../variables/values.ts';
+import { adoptStartLimit, isChosenByUser } from './chosen-limits.ts';
 import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
 import type { Mode } from './mode.ts';
@@ -42,6 +43,7 @@ export async function attemptContext(
 ): Promise<AttemptContext> {
   const { task, where, pass } = execution;
   const { deps, connections } = pass;
+  adoptStartLimit(execution);
   const environment = moduleVariables(task, variables);
   const showsDiff = task.diff ? isSurelyTrue(task.diff, execution.names) : deps.options.diff;
   const options: ConnectionOptions = {
@@ -58,6 +60,7 @@ export async function attemptContext(
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),
       variable: name => execution.names.get(name),
+      isChosenByUser: parameter => isChosenByUser(execution, parameter),
     },
     login: where.as,
     environment: Object.keys(environment).length > 0 ? environment : undefined,

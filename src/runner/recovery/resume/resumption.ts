@@ -1,5 +1,6 @@
 import { executionKey, type Where } from '../../../core/event.ts';
 import type { Out } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { Task } from '../../../core/plan.ts';
 import { type InterruptedChange, isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
 import type { Attempt, Recollection, Resume } from '../../interpreter/parts.ts';
@@ -86,12 +87,6 @@ export class Resumption implements Resume {
     const proves = module.kind === 'act' && module.proves !== undefined;
     const setsFacts = module.kind === 'control' && (module.namesFacts === true || module.readsVars !== undefined);
     if (record.withheld && (register !== undefined || proves || setsFacts)) return true;
-    return proves && this.results.isLatest(record) && clock.now() - record.endedAtMs > EVIDENCE_MAX_AGE_MS;
+    return proves && this.results.isLatest(record) && clock.now() - record.endedAtMs > LIMITS.snapshotReuse.ms;
   }
 }
-
-/**
- * The age at which a resume renews evidence such as a snapshot. Guards accept it for ten minutes, and it must not
- * expire before the next change.
- */
-export const EVIDENCE_MAX_AGE_MS = 5 * 60_000;

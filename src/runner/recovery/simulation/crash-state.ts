@@ -1,11 +1,11 @@
 import { executionKey, type Where } from '../../../core/event.ts';
 import type { Risk } from '../../../core/guard.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { type InterruptedChange, type RecordedResult, stillValid } from '../../../core/recorded-run.ts';
 import type { KillPoint } from '../../../core/simulation.ts';
 import { unknownIn } from '../../../core/value.ts';
 import { withStartedLearners, withUnstartedLearners } from '../../dry-run/dry-run-recorder.ts';
 import type { SkippedChange } from '../../interpreter/parts.ts';
-import { EVIDENCE_MAX_AGE_MS } from '../resume/resumption.ts';
 import type { Entry } from './pass-log.ts';
 
 /** The state that a simulated run leaves behind when it is killed. */
@@ -188,7 +188,7 @@ function recordKey(record: RecordedResult, nowMs: number): string {
   const key = known ?? `${executionKey(record.where)} ${record.status} ${valueKey(record)}`;
   if (known === undefined) keys.set(record, key);
   // Include whether the evidence is old, because guards accept it only for a limited time.
-  return record.proved ? `${key} ${nowMs - record.endedAtMs > EVIDENCE_MAX_AGE_MS ? 'old' : 'recent'}` : key;
+  return record.proved ? `${key} ${nowMs - record.endedAtMs > LIMITS.snapshotReuse.ms ? 'old' : 'recent'}` : key;
 }
 
 function valueKey({ result, facts, withheld }: RecordedResult): string {

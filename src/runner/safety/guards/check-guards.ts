@@ -140,6 +140,7 @@ async function assessRisks(risks: readonly Risk[], attempt: GuardedAttempt): Pro
       isUndo: attempt.isUndo === true,
       hasProvenConnections: (host: string) => hasProvenConnections(host, safety),
       hasSkippedChanges,
+      allows: (name: string) => safety.consent.allows(name),
       restoredClusters,
       leavingHosts,
     };

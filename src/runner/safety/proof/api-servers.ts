@@ -1,6 +1,8 @@
 // A run that changes the members must leave every API server of Kubernetes ready that was ready before.
+
 import { Failure } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { ApiServerReading } from '../../../core/survey/checks.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
@@ -8,8 +10,6 @@ import { isOutOfService } from '../life-cycle/member.ts';
 import { ownCluster, probeForRun } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 
-/** How long an API server may take to be ready again after the last task. */
-const RETURN_S = 120;
 /** A shorter wait is usual after a restart, and not worth a warning. */
 const QUIET_S = 20;
 const POLL_MS = 2000;
@@ -66,11 +66,11 @@ export async function compareApiServers(safety: SafetyState): Promise<void> {
   const lost = await poll(waiterOf(safety), POLL_MS, async () => {
     const found = await findLost();
     const waitedS = (deps.clock.now() - startMs) / 1000;
-    if (found.length === 0 || waitedS >= RETURN_S) return found;
+    if (found.length === 0 || waitedS * 1000 >= LIMITS.apiServer.ms) return found;
     if (waitedS >= QUIET_S && !isAnnounced) {
       safety.emit({
         type: 'warning',
-        message: `${describeAll(found)}; the run waits up to ${RETURN_S} s for that to change`,
+        message: `${describeAll(found)}; the run waits up to ${LIMITS.apiServer.ms / 1000} s for that to change`,
       });
       isAnnounced = true;
     }

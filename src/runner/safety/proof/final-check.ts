@@ -3,6 +3,7 @@
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { Plan } from '../../../core/plan.ts';
 import { AGAIN, pause, poll } from '../../../host/retry.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
@@ -18,15 +19,12 @@ import {
   touchedHosts,
 } from '../life-cycle/cluster-record.ts';
 import { isOutOfService } from '../life-cycle/member.ts';
-import { clusterAt, ownCluster, watchMembership } from '../membership.ts';
+import { clusterAt, ownCluster, watchMembership, watchStarts } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
 import { examine, worseAmong } from './examinations.ts';
-import { EFFECT_MS } from './pending-effects.ts';
 import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
-/** How long a cluster may take to recover after the last task, as from a restart by BCM. */
-const SETTLE_MS = 15_000;
 const POLL_MS = 1_000;
 const QUORUM_LOST = 'quorum-lost';
 const NO_QUORUM = 'the cluster has no quorum, or cannot be read';
@@ -58,7 +56,7 @@ async function compareVoters(
   isJustRead: boolean,
   safety: SafetyState,
 ): Promise<void> {
-  const { history, deps } = safety;
+  const { history } = safety;
   const known = history.at(cluster.access);
   if (!known?.first && !isJustRead) {
     const message = 'etcd could not be read before the changes on its hosts, so their effect on it was not checked';
@@ -66,15 +64,19 @@ async function compareVoters(
   }
   if (!known?.baseline) return;
   const isStarting = expectedVoters(known).some(row => row.isStarting);
-  const deadlineMs = deps.clock.now() + (isStarting ? EFFECT_MS : SETTLE_MS);
+  const limit = isStarting ? LIMITS.effect : LIMITS.finalComparison;
+  const starts = watchStarts(cluster, safety);
   const findLoss = (): Loss | undefined => lossIn(history.at(cluster.access) ?? known, plan, safety);
   if (!isJustRead) await watchMembership(safety, cluster);
-  while (findLoss() && deps.clock.now() < deadlineMs) {
+  while (findLoss() && !(await starts.hasPassed(limit.ms))) {
     await pause(waiterOf(safety), POLL_MS);
     await watchMembership(safety, cluster);
   }
   const loss = findLoss();
-  if (loss) throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss.what}`, { hint: loss.hint });
+  if (loss)
+    throw new Failure('fault-tolerance-lost', starts.explain(`all tasks are done, but ${loss.what}`), {
+      hint: loss.hint,
+    });
 }
 
 interface Loss {
@@ -117,13 +119,13 @@ function shouldHaveQuorum(cluster: ClusterRecord): boolean {
 async function compareChecks(access: ClusterAccess, safety: SafetyState): Promise<void> {
   const cluster = safety.history.at(access);
   if (passedChecks(cluster).size === 0 || safety.consent.allows(MEMBER_HARMED)) return;
-  const { clock } = safety.deps;
-  const deadlineMs = clock.now() + SETTLE_MS;
+  const starts = watchStarts(clusterAt(access, safety), safety);
   const [worse] = await poll(waiterOf(safety), POLL_MS, async () => {
     // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
     const checks = (await examine(access, { connections: touchedHosts(cluster).size > 0 }, safety)) ?? [];
     const found = worseAmong(checks, access, safety).filter(({ kind }) => kind !== 'serves');
-    return found.some(({ kind }) => kind !== 'alarm') && clock.now() < deadlineMs ? AGAIN : found;
+    const mayPass = found.some(({ kind }) => kind !== 'alarm');
+    return mayPass && !(await starts.hasPassed(LIMITS.finalComparison.ms)) ? AGAIN : found;
   });
   if (worse)
     throw new Failure('cluster-harmed', `all tasks are done, but ${worse.why}, unlike before the run`, { hint: HINT });

@@ -1,15 +1,15 @@
 // A start or a stop can take effect long after its task has ended, above all under BCM. The plan assumes that it has,
 // so the run waits for it before the next change is judged.
+
 import type { ClusterHosts } from '../../../core/cluster.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
 import type { ClusterContext } from '../cluster-context.ts';
 import { areQuorum, type ClusterRecord, expectedVoters, hasQuorum } from '../life-cycle/cluster-record.ts';
 import type { MemberRow } from '../life-cycle/member.ts';
-import { watchMembership } from '../membership.ts';
+import { watchMembership, watchStarts } from '../membership.ts';
 
-/** How long the effect may take. After that, the guard or the proof decides on the cluster as it is. */
-export const EFFECT_MS = 60_000;
 const POLL_MS = 1_000;
 
 /**
@@ -47,11 +47,10 @@ async function readWhile(
   cluster: ClusterHosts,
   safety: ClusterContext,
 ): Promise<void> {
-  const { clock } = safety.deps;
-  const deadlineMs = clock.now() + EFFECT_MS;
+  const starts = watchStarts(cluster, safety);
   await poll(waiterOf(safety), POLL_MS, async () => {
     await watchMembership(safety, cluster);
     const record = safety.history.at(cluster.access);
-    return record && isPending(record) && clock.now() < deadlineMs ? AGAIN : undefined;
+    return record && isPending(record) && !(await starts.hasPassed(LIMITS.effect.ms)) ? AGAIN : undefined;
   });
 }

@@ -1,11 +1,12 @@
 import { Failure, Refused, Unreachable } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { Measurement } from '../../../core/survey/checks.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { AGAIN, poll } from '../../../host/retry.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
 import { areQuorum, expectedVoters, touchedHosts } from '../life-cycle/cluster-record.ts';
-import { clusterAt, hostForRun } from '../membership.ts';
+import { clusterAt, hostForRun, watchStarts } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { examine, recordExamination, worseAmong } from './examinations.ts';
 import { awaitStarts } from './pending-effects.ts';
@@ -19,8 +20,6 @@ const VOTER_DOWN_RISKS = ['voters-down', 'voter-down', 'quorum-lost'];
 export const allowsVotersDown = ({ consent }: SafetyState): boolean =>
   VOTER_DOWN_RISKS.some(risk => consent.allows(risk));
 
-/** How long a check may keep failing after a change, because the member is still starting or its host is busy. */
-const GRACE_MS = 10_000;
 const POLL_MS = 1_000;
 
 /** Proves all members that the run has touched since their last proof. Throws `Refused` if one is harmed. */
@@ -91,17 +90,16 @@ export async function proveMembers(
   sequel: Sequel = 'nothing',
 ): Promise<void> {
   if (hosts.length === 0) return;
-  const { clock } = safety.deps;
   const touched = touchedHosts(safety.history.at(access));
   const leavesDownToGuard = sequel === 'guard';
   const scope = { connections: true, linksOf: sequel === 'touch' ? hosts : undefined, writesThrough: hosts };
   const isJudgedByGuard = leavesDownToGuard || allowsVotersDown(safety);
-  const deadlineMs = clock.now() + GRACE_MS;
+  const starts = watchStarts(clusterAt(access, safety), safety);
   const { checks, worse } = await poll(waiterOf(safety), POLL_MS, async () => {
     const found = await examine(access, scope, safety);
     const checks = (found ?? hosts.map(withoutQuorum)).filter(check => concerns(check, hosts, touched));
     const worse = worseAmong(checks, access, safety).filter(({ kind }) => !(isJudgedByGuard && kind === 'serves'));
-    return worse.length > 0 && clock.now() < deadlineMs ? AGAIN : { checks, worse };
+    return worse.length > 0 && !(await starts.hasPassed(LIMITS.proof.ms)) ? AGAIN : { checks, worse };
   });
   if (worse.length > 0) refuseUnlessAllowed(worse, hosts, access, safety);
   const stayDown = leavesDownToGuard ? worseAmong(checks, access, safety).filter(({ kind }) => kind === 'serves') : [];

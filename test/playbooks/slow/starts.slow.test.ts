@@ -1,0 +1,65 @@
+// A member that is starting is waited for, within `start_timeout`, unless the user has set another limit.
+import { describe, expect, test } from 'vitest';
+import type { PlatformName } from '../../../src/core/cluster.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+
+/** Returns three voters that need this long to start, of which `restarted` have just begun to do so. */
+async function slowCluster(seconds: number, restarted: readonly string[], platform: PlatformName = 'bcm') {
+  const cluster = await memoryCluster({ voters: 3, platform });
+  await cluster.pass(60);
+  cluster.slowDownStarts(seconds);
+  for (const node of restarted) {
+    cluster.machine(node).stop();
+    cluster.machine(node).start();
+  }
+  await cluster.pass(2);
+  return cluster;
+}
+
+const playOf = (tasks: string): string => `- hosts: node001\n  tasks: [${tasks}]\n`;
+const MIGRATION = { from: 'node003', to: 'node004' };
+
+describe.each(['bcm', 'systemd', 'kubeadm', 'local'] as const)('on %s', platform => {
+  test('status says that a member is starting, until the limit has passed', async () => {
+    const cluster = await slowCluster(1000, ['node002'], platform);
+    const kinds = async () => (await statusOn(cluster)).causes.map(({ kind }) => kind);
+    await cluster.pass(200);
+    expect(await kinds()).toContain('etcd-starting');
+    await cluster.pass(100);
+    expect(await kinds()).not.toContain('etcd-starting');
+  });
+
+  test.each(['etcd_health: {}', 'wait_for_member: { name: node002 }'])('%s outlasts a start', async task => {
+    const cluster = await slowCluster(100, ['node002'], platform);
+    expect((await runOn(cluster, playOf(task))).error).toBeUndefined();
+  });
+});
+
+test('a limit that the user has set runs out during a start, even if it equals the default', async () => {
+  const { error } = await runOn(await slowCluster(200, ['node002']), playOf('etcd_health: { timeout: 60 }'));
+  expect(error?.message).toContain('etcd is still starting on node002');
+});
+
+test('a start that never ends fails the wait when its own limit has passed', async () => {
+  const cluster = await slowCluster(5000, ['node002']);
+  const beganMs = cluster.clock.now();
+  const { error } = await runOn(cluster, playOf('etcd_health: {}'));
+  expect(error?.message).toContain('etcd on node002 has not finished its start within 300 s');
+  expect(cluster.clock.now() - beganMs).toBeLessThan(330_000);
+});
+
+test('start_timeout lets a migration outlast longer starts, and its wait says that no voter serves', async () => {
+  const cluster = await slowCluster(400, []);
+  const { error, events } = await runOn(cluster, 'migrate-member', { ...MIGRATION, start_timeout: 600 });
+  expect(error).toBeUndefined();
+  expect(JSON.stringify(events)).toContain('no voter serves: etcd is still starting on node001, node002, node003');
+});
+
+test('a migration that start_timeout ends names the voters', async () => {
+  const { error } = await runOn(await slowCluster(200, []), 'migrate-member', { ...MIGRATION, start_timeout: 100 });
+  expect(error?.message).toMatch(
+    /still starting on node001, node002, node003|node001, node002, node003 has not finished/,
+  );
+});
