@@ -57,12 +57,6 @@ export class Failure extends Error {
  */
 export class Undefined extends Failure {}
 
-/**
- * A change conflicts with the member list, as when a name or a URL is taken. A dry run predicts that list, so it can
- * rely on this failure even after it has skipped changes.
- */
-export class MemberConflict extends Failure {}
-
 /** The work that a change has set off is reported as failed, so it is of no use to wait for its effect. */
 export class EffectFailed extends Failure {}
 

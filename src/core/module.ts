@@ -66,6 +66,7 @@ interface ModuleBase<P extends TObject, R extends TSchema>
     can.ExplainsResult<R>,
     can.ReportsToUser<R>,
     can.ChecksSetup<P>,
+    can.AwaitsOthers,
     can.InformsSafety<R> {}
 
 /** A module that only reads state. It may wait for a condition. */
@@ -90,6 +91,7 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
   extends ModuleBase<P, R>,
     can.ShowsRisksToLint,
     can.ChangeKeepsFiles<P, S>,
+    can.ListsWrites<P, S>,
     can.ChangedByHand<P, S>,
     can.ResumesChange<P> {
   readonly kind: 'converge';

@@ -1,10 +1,16 @@
 import { Refused } from '../core/failure.ts';
-import type { MembershipView, PlannedChange } from '../core/guard.ts';
+import type { MembershipView } from '../core/guard.ts';
 import { hostsOf, type Plan } from '../core/plan.ts';
 import { assemble } from './assemble.ts';
 import type { BeginPass } from './dry-run/check-pass.ts';
-import { CLUSTER_CHANGED, confirmChanges, describeDifferences, showPlannedChanges } from './dry-run/confirm.ts';
-import { runDry } from './dry-run/dry-run.ts';
+import {
+  CLUSTER_CHANGED,
+  confirmChanges,
+  confirmDespiteFailure,
+  describeDifferences,
+  showPlannedChanges,
+} from './dry-run/confirm.ts';
+import { type DryRunResult, runDry } from './dry-run/dry-run.ts';
 import { needsConfirmation } from './dry-run/guarded-tasks.ts';
 import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
 import type { Assembly } from './recovery/assembly.ts';
@@ -32,7 +38,8 @@ export async function planChanges(
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;
   if (safety.check || !needsDryRun || safety.halted(false)) return undefined;
   const handOver = prepareHandOver(safety, before);
-  const { checked, events, refusal } = await runDry(plan, safety.deps, dryRunsOf(plan, safety));
+  const result = await runDry(plan, safety.deps, dryRunsOf(plan, safety));
+  const { checked, events, refusal } = result;
   if (events) {
     for (const event of events) safety.emit(event);
     await showMembership(plan, safety, 'after');
@@ -43,7 +50,7 @@ export async function planChanges(
   // A guard's refusal comes first, because it is more precise and may be the cause of the failure.
   if (refusal && refusedChanges(plannedChanges, safety.consent.allowed).length === 0) throw refusal;
   await predictLoss(plan, checked.safety, before);
-  if (!safety.halted(false)) await confirmPlannedChanges(plan, plannedChanges, safety);
+  if (!safety.halted(false)) await confirmPlannedChanges(plan, result, safety);
   const memberChange = plannedChanges.find(({ verdict }) => changesMembers(verdict.risk));
   if (memberChange && !safety.halted(false)) await recordApiServers(memberChange.host, safety);
   if (!safety.halted(false)) await handOver();
@@ -73,10 +80,10 @@ function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): 
 
 async function confirmPlannedChanges(
   plan: Plan,
-  changes: readonly PlannedChange[],
+  { checked: { dryRun }, doubt, hasFailedCall }: DryRunResult<Assembly>,
   safety: SafetyState,
 ): Promise<void> {
-  if (changes.length === 0) return;
+  const changes = dryRun.plannedChanges;
   // Take the locks first, so that nobody else changes the cluster while the user reads the planned changes.
   for (const [host, ofHost] of Map.groupBy(changes, change => change.host))
     await holdLocks(
@@ -86,7 +93,12 @@ async function confirmPlannedChanges(
     );
   const writesIdentity = await announceIdentity(changes, safety);
   showPlannedChanges(plan, changes, safety);
-  if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) return;
+  // The doubts come last, so that they stand right above the prompt.
+  for (const message of dryRun.failures.doubts.concat(doubt ?? [])) safety.emit({ type: 'warning', message });
+  if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) {
+    if (hasFailedCall) await confirmDespiteFailure(safety);
+    return;
+  }
   await confirmChanges(changes, safety);
   if (!safety.deps.options.yes) await refuseIfChangedMeanwhile(safety);
   if (writesIdentity) await safety.locks.writeIdentity();

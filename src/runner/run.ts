@@ -132,8 +132,8 @@ async function finishJobs({ jobs, emit }: Pass): Promise<void> {
 async function checkResult(plan: Plan, safety: SafetyState, before: MembershipView | undefined): Promise<void> {
   await safety.commandWatch.compare();
   if (safety.check) {
-    const { warnings, plannedChanges } = safety.dryRun;
-    for (const message of warnings) safety.emit({ type: 'warning', message });
+    const { warnings, failures, plannedChanges } = safety.dryRun;
+    for (const message of [...warnings, ...failures.doubts]) safety.emit({ type: 'warning', message });
     await announceIdentity(plannedChanges, safety);
     showPlannedChanges(plan, plannedChanges, safety);
     await predictLoss(plan, safety, before);

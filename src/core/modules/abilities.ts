@@ -173,10 +173,30 @@ export interface ReadsInDryRun<P extends TObject> {
   /** For a module that `foresees`: returns true if these parameters ask for something that can only be measured. */
   measures?(params: Static<P>): boolean;
   /**
+   * For a module that does not foresee: throws `Mismatch` if `observe` would fail after the assumed changes. The
+   * parameters in `unknown` are left out, because they depend on skipped tasks.
+   */
+  precheck?(probe: Probe, params: Static<P>, unknown: readonly string[]): Promise<void>;
+  /**
    * True if the module waits until an added member has started, so that check mode can treat the member as started
    * afterwards.
    */
   readonly awaitsStart?: true;
+}
+
+/** Limits the doubt that a skipped change casts on the failures of later tasks. */
+export interface ListsWrites<P extends TObject, S> {
+  /**
+   * Returns the paths that the change writes, or undefined if it may do more than these and its risks say. `state` is
+   * absent if it depends on changes that check mode has skipped.
+   */
+  writes?(params: Static<P>, state?: S): readonly string[] | undefined;
+}
+
+/** Waits for something that is not the run's doing. */
+export interface AwaitsOthers {
+  /** True if a person or another program may change the site meanwhile, so that no later failure of a dry run is sure. */
+  readonly awaitsOthers?: true;
 }
 
 /** Says what an action would do without doing it. */

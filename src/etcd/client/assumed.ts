@@ -107,13 +107,22 @@ function dataAfter(changes: readonly Risk[], host: string): boolean | undefined 
  * promoted gets its data from the others.
  */
 export function assumedData(probe: Pick<Probe, 'assumed'> & HostLocator, host: string): boolean | undefined {
-  const addsHost = (risk: Risk): boolean =>
-    risk.kind === 'membership' &&
-    (risk.change.startsWith('add') || risk.change === 'promote') &&
-    (hostOfMember(probe, '', [risk.member.peerUrl ?? '']) ?? risk.member.name) === host;
-  const lastAddition = probe.assumed.findLastIndex(addsHost);
+  const lastAddition = probe.assumed.findLastIndex(risk => addsHost(probe, risk, host));
   return dataAfter(probe.assumed.slice(lastAddition + 1), host) ?? (lastAddition >= 0 || undefined);
 }
+
+/** True if a learner is assumed to be added on this host, and nothing that follows may have started it. */
+export function awaitsFirstStart(probe: Pick<Probe, 'assumed'> & HostLocator, host: string): boolean {
+  const mayStart = (risk: Risk): boolean =>
+    risk.kind === 'opaque' || risk.kind === 'start' || (risk.kind === 'configuration' && risk.starts !== undefined);
+  const last = probe.assumed.findLast(risk => addsHost(probe, risk, host) || mayStart(risk));
+  return last?.kind === 'membership' && last.change === 'add-learner';
+}
+
+const addsHost = (locator: HostLocator, risk: Risk, host: string): boolean =>
+  risk.kind === 'membership' &&
+  (risk.change.startsWith('add') || risk.change === 'promote') &&
+  (hostOfMember(locator, '', [risk.member.peerUrl ?? '']) ?? risk.member.name) === host;
 
 /** Returns the member list after one membership change. An added member gets an ID that begins with `ASSUMED_ID`. */
 export function membershipAfter(

@@ -4,7 +4,7 @@
 import { posix } from 'node:path';
 import type { Refusal, Risk, Verdict } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
-import { assumedData } from '../client/assumed.ts';
+import { assumedData, awaitsFirstStart } from '../client/assumed.ts';
 import { otherHost } from '../client/client.ts';
 import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
@@ -75,6 +75,12 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
   ];
   if (isTrue(parseOptions(roleOptions ?? []).get('force-new-cluster')))
     return refusal('its role has the option --force-new-cluster', 'remove it from the options of the role');
+  if (
+    roleOptions &&
+    awaitsFirstStart(probe, host) &&
+    parseOptions(roleOptions).get('initial-cluster-state') !== 'existing'
+  )
+    return refusal('its role lacks --initial-cluster-state=existing', 'add that option to the role of the learner');
   // A host that appears only in a command, and not in the inventory, cannot be queried.
   if (probe.hostAt(host) !== host) return [];
 

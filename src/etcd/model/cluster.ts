@@ -81,7 +81,7 @@ export function sameUrl(a: string, b: string): boolean {
   return plainUrl(a) === plainUrl(b);
 }
 
-export function hasPeerUrl(m: Member, url: string): boolean {
+export function hasPeerUrl(m: Pick<Member, 'peerUrls'>, url: string): boolean {
   return m.peerUrls.some(u => sameUrl(u, url));
 }
 

@@ -103,6 +103,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     // A node that is in the installer already has nothing left that serves.
     return [effect === 'wipe' && provision !== 'wait' ? { ...risk, reinstalls: true } : risk];
   },
+  writes: ({ provision }) => (provision === undefined ? [] : undefined),
   async apply(host, given, { sets, provision }) {
     const enter = ['device', command(['use', given.node])];
     if (sets.length > 0) await change(host, given.cmsh, [...enter, ...sets, 'commit']);

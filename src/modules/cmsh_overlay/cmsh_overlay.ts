@@ -1,9 +1,9 @@
-import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess, Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change, NotSeen } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
+import { Mismatch, PARAMETERS, SETUP } from '../../core/modules/mismatch.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { bcmCluster } from '../../platforms/bcm/cluster.ts';
 import type { Device } from '../../platforms/bcm/devices.ts';
@@ -91,6 +91,8 @@ interface State {
   readonly commands: readonly string[];
   readonly risks: readonly Risk[];
   readonly effects: Effects;
+  /** True if all overlays that change have the etcd role, and the task names no other role. */
+  readonly isOnlyForEtcd?: boolean;
   /** The devices before the commit. A change of overlays leaves them as they are. */
   readonly devices?: readonly Device[];
 }
@@ -158,7 +160,7 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
   async observe(probe, given, applied) {
     const contradiction = contradictions(given.overlays)[0];
     if (contradiction !== undefined) {
-      throw new Failure('invalid-value', contradiction.message, hintOf(contradiction.hint));
+      throw new Mismatch(PARAMETERS, 'invalid-value', contradiction.message, hintOf(contradiction.hint));
     }
     try {
       return await look(probe, given, applied);
@@ -168,6 +170,7 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
     }
   },
   risks: (_given, { risks }) => risks,
+  writes: (_given, state) => (state?.isOnlyForEtcd ? [] : undefined),
   async apply(host, given, { commands, effects }) {
     await change(host, given.cmsh, commands);
     return done(commands, effects);
@@ -200,7 +203,8 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
   const effects = seen && effectsOf(before, after, seen, role, afterUnassignments(seen.roles, unassignments, role));
   const shadow = effects?.shadowed[0];
   if (shadow !== undefined) {
-    throw new Failure(
+    throw new Mismatch(
+      SETUP,
       'bcm-refused',
       `${shadow.node} has ${given.etcd_role} from ${shadow.by}, which has a higher priority than the overlay ${shadow.overlay}`,
       { hint: `to see where its roles come from: cmsh -c "device use ${shadow.node}; roles; list -p"` },
@@ -218,7 +222,10 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
   const mayRestart = await possibleRestartOf(probe, effects);
   const risks = [...effectRisks(effects, new Map(changed), accessOf(steps, role), mayRestart), ...unassignments];
   const foreseen = { ...resultOf(steps.map(step => [step.name, step.after])), ...done(commands, effects) };
-  return { kind: 'differs', state: { commands, risks, effects, devices: seen.devices }, changes, foreseen } as const;
+  const isOnlyForEtcd =
+    names.every(name => sameName(name, role)) && changed.every(([, overlay]) => overlay?.roles.length !== 0);
+  const state = { commands, risks, effects, devices: seen.devices, isOnlyForEtcd };
+  return { kind: 'differs', state, changes, foreseen } as const;
 }
 
 /** With `--diff`, the first change includes the whole overlay. */
@@ -252,15 +259,20 @@ function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): Over
     return { name, before, after: before && wantedOverlay(entry, before, undefined) };
   }
   if (clone_from === undefined) {
-    throw new Failure('bcm-refused', `BCM on ${probe.name} has no configuration overlay ${name}`, {
+    throw new Mismatch(SETUP, 'bcm-refused', `BCM on ${probe.name} has no configuration overlay ${name}`, {
       hint: 'to list the overlays: cmsh -c "configurationoverlay; list"; to create it, add clone_from',
     });
   }
   const cloned = found.get(clone_from);
   if (cloned === undefined) {
-    throw new Failure('bcm-refused', `BCM on ${probe.name} has no configuration overlay ${clone_from} to clone`, {
-      hint: 'to list the overlays: cmsh -c "configurationoverlay; list"',
-    });
+    throw new Mismatch(
+      SETUP,
+      'bcm-refused',
+      `BCM on ${probe.name} has no configuration overlay ${clone_from} to clone`,
+      {
+        hint: 'to list the overlays: cmsh -c "configurationoverlay; list"',
+      },
+    );
   }
   return { name, before, after: wantedOverlay(entry, undefined, cloned), clonedFrom: clone_from };
 }
@@ -283,9 +295,14 @@ function refuseUnknownNodes(steps: readonly OverlayStep[], { devices }: NodeRole
     const added = (after?.nodes ?? []).filter(node => !(before?.nodes ?? []).includes(node));
     const unknown = added.find(node => !devices.some(device => device.name === node));
     if (unknown === undefined) continue;
-    throw new Failure('bcm-refused', `BCM has no node ${unknown}, so it cannot be added to the overlay ${name}`, {
-      hint: `the known nodes: ${devices.map(device => device.name).join(', ')}`,
-    });
+    throw new Mismatch(
+      SETUP,
+      'bcm-refused',
+      `BCM has no node ${unknown}, so it cannot be added to the overlay ${name}`,
+      {
+        hint: `the known nodes: ${devices.map(device => device.name).join(', ')}`,
+      },
+    );
   }
 }
 

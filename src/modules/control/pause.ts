@@ -52,6 +52,7 @@ export const pause = control<typeof params, typeof returns>({
     { title: 'Ten seconds', yaml: ['- pause:', '    seconds: 10'].join('\n') },
     { title: 'Until someone has checked', yaml: ['- pause:', '    prompt: Look at the dashboard'].join('\n') },
   ],
+  awaitsOthers: true,
   control({ seconds, minutes, prompt, unattended, confirm }) {
     const nothingTyped = { user_input: '' };
     if (confirm)

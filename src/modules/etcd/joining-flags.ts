@@ -1,7 +1,7 @@
 // The flags with which a member that has no data joins its cluster instead of founding another.
 
-import { MemberConflict } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { MEMBERS, Mismatch } from '../../core/modules/mismatch.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
@@ -50,7 +50,8 @@ export async function joiningFlags(
 function membersWith(probe: Probe, cluster: Cluster, own: EtcdSettings): readonly string[] {
   const others = cluster.members.filter(({ peerUrls }) => !peerUrls.some(url => own.peerUrls.includes(url)));
   if (others.some(({ name }) => name === own.name))
-    throw new MemberConflict(
+    throw new Mismatch(
+      MEMBERS,
       'task-failed',
       `another member has the name ${own.name}, which etcd on ${probe.name} would get`,
       {
@@ -60,7 +61,7 @@ function membersWith(probe: Probe, cluster: Cluster, own: EtcdSettings): readonl
   // Validate member names and URLs before writing them to files, because any etcd client can choose them.
   const odd = others.flatMap(({ peerUrls }) => peerUrls).find(url => !/^https?:\/\/[\w.:[\]-]+$/.test(url));
   if (odd !== undefined)
-    throw new MemberConflict('task-failed', `a member has the peer URL ${odd}, which is not a plain address`, {
+    throw new Mismatch(MEMBERS, 'task-failed', `a member has the peer URL ${odd}, which is not a plain address`, {
       hint: 'to see the members: quorate status',
     });
   const safeName = ({ name, id }: (typeof others)[number]): string => (/^[\w.-]+$/.test(name) ? name : id);

@@ -1,4 +1,4 @@
-import type { ClusterAccess } from '../../core/cluster.ts';
+import { type ClusterAccess, clusterKey } from '../../core/cluster.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
@@ -13,6 +13,7 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, listedMemberSchema } from '../../etcd/client/schemas.ts';
 import { memberMeant } from './member-meant.ts';
 import { type Action, compareMembership, MIN_VERSION, withMembers } from './membership-change.ts';
+import { checkPeerUrl } from './peer-url.ts';
 
 const params = Type.Object(
   {
@@ -68,7 +69,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
     '`state: absent` moves leadership away if necessary, and removes the member through another one. Its data and its service are not changed.',
     '',
     'The task fails if the peer URL belongs to a member with another name, if the member has another URL, and if several members have the',
-    'name and there is no `peer_url` to tell them apart.',
+    'name and there is no `peer_url` to tell them apart. A member is not added at its client URL, nor under BCM at a URL that its node would not get.',
     `With etcd older than ${MIN_VERSION}, no members are added or promoted.`,
   ].join('\n'),
   params,
@@ -97,8 +98,11 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
     return [];
   },
   async observe(probe, p) {
-    const { cluster } = await readCluster(probe, accessOf(probe, p));
+    const access = accessOf(probe, p);
+    const { cluster } = await readCluster(probe, access);
     const seen = compareMembership(cluster, memberMeant(probe, cluster.members, p));
+    if (seen.kind === 'differs' && seen.state.do === 'add' && clusterKey(access) === clusterKey(probe.cluster.access))
+      await checkPeerUrl(probe, seen.state, cluster.members);
     return probe.diff && seen.kind === 'differs' ? withMembers(seen, cluster) : seen;
   },
   risks(p, action) {

@@ -1,8 +1,10 @@
 // A task's `name` can be that of a member or that of its node. The two differ on many sites.
+
 import type { Probe } from '../../core/host.ts';
 import { hostOfMember } from '../../core/survey/placement.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import type { Member } from '../../etcd/model/cluster.ts';
+import { mayBeNamedLater } from '../common/missing-learner.ts';
 import type { WantedMember } from './membership-change.ts';
 
 /** Returns the task's request, with the member's own name in place of the name of its node. */
@@ -10,7 +12,7 @@ export function memberMeant(probe: Probe, members: readonly Member[], task: Want
   const { name, peer_url: peerUrl, state } = task;
   if (name === undefined) return task;
   const isUrlOnNode = peerUrl !== undefined && hostOfMember(probe, '', [peerUrl]) === name;
-  const asGiven = { ...task, isUrlOnNode };
+  const asGiven = { ...task, isUrlOnNode, mayBeNamedLater: mayBeNamedLater(probe, members, task) };
 
   // A member's name comes before a node's, unless the peer URL shows that the node is meant.
   if (!isUrlOnNode && members.some(member => member.name === name)) return asGiven;

@@ -1,11 +1,13 @@
-import { Failure, MemberConflict } from '../../core/failure.ts';
+import { Failure } from '../../core/failure.ts';
 import type { Change, Differs, Observation } from '../../core/module.ts';
+import { MEMBERS, Mismatch, PARAMETERS } from '../../core/modules/mismatch.ts';
 import { toMemberResult } from '../../etcd/client/cluster-result.ts';
 import { findMember } from '../../etcd/client/find-member.ts';
 import type { Cluster, Member } from '../../etcd/model/cluster.ts';
 import { displayName, hasPeerUrl, isStarted, learnersOf } from '../../etcd/model/cluster.ts';
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
+import { notAMember } from '../common/missing-learner.ts';
 
 /**
  * The minimum etcd version for adding or promoting a member. With an older one, a promotion can cost the quorum
@@ -19,6 +21,8 @@ export interface WantedMember {
   readonly peer_url?: string;
   /** True if `peer_url` is on the host that the task names. Another member with the same name is then ignored. */
   readonly isUrlOnNode?: boolean;
+  /** True if a learner that has yet to start may turn out to have this name. */
+  readonly mayBeNamedLater?: boolean;
   readonly state: 'learner' | 'voter' | 'absent';
 }
 
@@ -97,7 +101,8 @@ function differs(action: 'promote' | 'remove', member: Member): Differs<Action> 
 
 function toAdd({ name, peer_url: peerUrl }: WantedMember, cluster: Cluster): Differs<Action> {
   if (name === undefined || peerUrl === undefined)
-    throw new Failure(
+    throw new Mismatch(
+      MEMBERS,
       'task-failed',
       `${name ?? peerUrl} is not a member, and adding it needs both its name and its peer URL`,
       {
@@ -106,9 +111,14 @@ function toAdd({ name, peer_url: peerUrl }: WantedMember, cluster: Cluster): Dif
     );
   const [other] = learnersOf(cluster.members);
   if (other)
-    throw new Failure('task-failed', `${displayName(other)} is already a learner, and etcd allows only one at a time`, {
-      hint: `complete the addition of ${displayName(other)}, or remove it: etcdctl member remove ${other.id}`,
-    });
+    throw new Mismatch(
+      MEMBERS,
+      'task-failed',
+      `${displayName(other)} is already a learner, and etcd allows only one at a time`,
+      {
+        hint: `complete the addition of ${displayName(other)}, or remove it: etcdctl member remove ${other.id}`,
+      },
+    );
   const change: Change = { what: `${name} at ${peerUrl}`, before: 'absent', after: 'learner' };
   return {
     kind: 'differs',
@@ -121,7 +131,7 @@ function toAdd({ name, peer_url: peerUrl }: WantedMember, cluster: Cluster): Dif
 /** The member with the given name and peer URL. Throws Failure `wrong-cluster` if these belong to different members. */
 function selectMember(cluster: Cluster, { name, peer_url: url, isUrlOnNode }: WantedMember): Member | undefined {
   if (name === undefined && url === undefined)
-    throw new Failure('task-failed', 'etcdctl_member needs name or peer_url', {
+    throw new Mismatch(PARAMETERS, 'task-failed', 'etcdctl_member needs name or peer_url', {
       hint: 'add one of them',
     });
   const byUrl = url === undefined ? undefined : cluster.members.find(m => hasPeerUrl(m, url));
@@ -136,7 +146,7 @@ function selectMember(cluster: Cluster, { name, peer_url: url, isUrlOnNode }: Wa
 }
 
 function otherIdentity(what: string): Failure {
-  return new MemberConflict('wrong-cluster', what, {
+  return new Mismatch(MEMBERS, 'wrong-cluster', what, {
     hint: 'to see the members: quorate status; then correct the address, or remove the existing member',
   });
 }
@@ -171,9 +181,7 @@ function refuseOldVersions(cluster: Cluster): void {
 
 function noSuchLearner(p: WantedMember, member: Member | undefined): Failure {
   if (member) return unstartedVoter(member);
-  return new Failure('task-failed', `${p.name ?? p.peer_url} is not a member, so it cannot be promoted`, {
-    hint: 'add it as a learner first: etcdctl_member with state: learner',
-  });
+  return notAMember(`${p.name ?? p.peer_url} is not a member, so it cannot be promoted`, p.mayBeNamedLater === true);
 }
 
 function unstartedVoter(member: Member): Failure {

@@ -4,6 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
+import { Mismatch, PARAMETERS } from '../../core/modules/mismatch.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
@@ -12,7 +13,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { MODE, OWNER, octal, PATH, pathRefusal, plainPath, timeName } from '../common/paths.ts';
 import { applyRetention, describeRetention, keepParam, NOTHING_DELETED, retentionFields } from '../common/retention.ts';
 import { runChecked } from '../common/run-checked.ts';
-import { serviceNamed } from '../common/services.ts';
+import { serviceNamed, stillRunning } from '../common/services.ts';
 
 const params = Type.Object(
   {
@@ -98,7 +99,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   },
   async observe(probe, given) {
     const wrong = pathRefusal(given.path, given.state === 'empty' || changesMode(given)) ?? refusalOfAside(given);
-    if (wrong !== undefined) throw new Failure('invalid-value', wrong);
+    if (wrong !== undefined) throw new Mismatch(PARAMETERS, 'invalid-value', wrong);
     const found = await readDirectory(probe, given.path);
     if ('why' in found) return { kind: 'unknown', why: found.why };
     const changes = changesFrom(found, given);
@@ -113,6 +114,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     const access = givenAccess(given);
     return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
   },
+  writes: given => (given.state === 'empty' ? [given.path, asideOf(given)] : [given.path]),
   keeps(given, host, found) {
     const moves = found ? movesContents(found, given) : given.state === 'empty';
     return moves ? [{ host, path: `${asideOf(given)}/`, what: 'the old data' }] : [];
@@ -226,7 +228,12 @@ async function refuseWhileActive(probe: Probe, { path, unless_active }: Params):
   const service = serviceNamed(probe, unless_active);
   const state = await service.readState(probe);
   if (isStopped(state)) return;
-  throw new Failure('task-failed', `${unless_active} on ${probe.name} is ${state}, so ${path} was not changed`, {
-    hint: `stop it first (under BCM, take the node out of its configuration overlay); to see it, on ${probe.name}: ${service.commands.status}`,
-  });
+  throw stillRunning(
+    probe,
+    unless_active,
+    `${unless_active} on ${probe.name} is ${state}, so ${path} was not changed`,
+    {
+      hint: `stop it first (under BCM, take the node out of its configuration overlay); to see it, on ${probe.name}: ${service.commands.status}`,
+    },
+  );
 }

@@ -2,6 +2,7 @@ import { STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
+import { Mismatch, SETUP } from '../../core/modules/mismatch.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -75,7 +76,12 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     const configured_nodes = site.configured_nodes.filter(node => !probe.check || !gone.includes(node));
     const expected = probe.check ? { ...site, configured_nodes, disabled_nodes: [] } : site;
     const shortfall = shortfallOf({ voters, gone, settled }, situationOf(status, expected));
-    if (shortfall) throw failureOf(probe, shortfall, site);
+    if (shortfall) {
+      const failure = failureOf(probe, shortfall, site);
+      // Where etcd is set up can be predicted only if the platform decides that.
+      const isPredicted = site.traits?.writes_settings === true && status.has_quorum;
+      throw isPredicted ? new Mismatch(SETUP, failure.code, failure.message, failure) : failure;
+    }
     if (hasMeasuredGoals(measured)) {
       const missed = await missedGoals(measured, await readCluster(probe, accessOf(probe, { via })));
       // A resume would take the changes for done, so only a new run can reach the goal. Different data need a diagnosis.

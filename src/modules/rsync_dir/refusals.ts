@@ -1,9 +1,12 @@
 // The checks with which `rsync_dir` refuses a copy that could lose data.
+
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { filesOn, Mismatch, PARAMETERS } from '../../core/modules/mismatch.ts';
 import { type Marker, readMarker } from '../../facts/copy-marker.ts';
 import { isMemberData, type Listing, list, realPath, whyInUse } from '../common/directory-listing.ts';
 import { pathRefusal, plainPath } from '../common/paths.ts';
+import { stillRunning } from '../common/services.ts';
 import { digestOf } from './compare.ts';
 import type { Params } from './schema.ts';
 
@@ -16,7 +19,7 @@ export function refuseLogDirectory(probe: Probe, walDir: string, { entries }: Li
 /** Checks both paths, before and after resolving links. Returns the resolved paths. */
 export async function resolvePaths(probe: Probe, given: Params): Promise<readonly [string, string]> {
   const written = wrongPaths(plainPath(given.src), plainPath(given.dest));
-  if (written !== undefined) throw new Failure('invalid-value', written);
+  if (written !== undefined) throw new Mismatch(PARAMETERS, 'invalid-value', written);
   const [src, dest] = await Promise.all([realPath(probe, given.src), realPath(probe, given.dest)]);
   const wrong = wrongPaths(src, dest);
   if (wrong !== undefined) throw new Failure('invalid-value', wrong);
@@ -31,9 +34,10 @@ export function wrongPaths(src: string, dest: string): string | undefined {
   return src.startsWith(`${dest}/`) ? `${src} is inside ${dest}` : undefined;
 }
 
-export function refuseSource(probe: Probe, src: string, source: Listing, { marker }: Params): void {
+export function refuseSource(probe: Probe, src: string, source: Listing, { marker, src: given }: Params): void {
   const at = `${src} on ${probe.name}`;
-  const refused = (why: string, hint: string): Failure => new Failure('task-failed', `${at} ${why}`, { hint });
+  const refused = (why: string, hint: string): Failure =>
+    new Mismatch(filesOn(probe.name, src, given), 'task-failed', `${at} ${why}`, { hint });
   if (!source.exists)
     throw refused('does not exist', `check that its file system is mounted: ssh ${probe.name} ls -ld ${src}`);
   if (source.entries.length === 0) {
@@ -68,7 +72,7 @@ export async function refuseInUse(
   const why =
     (await whyInUse(probe, src, source, unless_active)) ?? (await whyInUse(probe, dest, target, unless_active));
   if (why === undefined) return;
-  throw new Failure('task-failed', `${why}. A copy of a running member would be incomplete`, {
+  throw stillRunning(probe, unless_active, `${why}. A copy of a running member would be incomplete`, {
     hint: 'take the node out of its configuration overlay first, which stops etcd; quorate run backup-member does that',
   });
 }
@@ -99,7 +103,8 @@ export async function refuseNeighbours(probe: Probe, dest: string, source: Listi
 }
 
 function holdsOtherFiles(probe: Probe, path: string, entries: readonly string[], parameter = 'dest'): Failure {
-  return new Failure(
+  return new Mismatch(
+    filesOn(probe.name, path),
     'task-failed',
     `${path} on ${probe.name} contains something else: ${entries.slice(0, 3).join(', ')}`,
     {

@@ -68,6 +68,8 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   returns,
   keeps: ({ marker, dest }, host) =>
     marker === 'write' ? [{ host, path: `${dest}/`, what: "the copy of the member's data" }] : [],
+  writes: ({ dest, wal_dir }) =>
+    [dest, `${plainPath(dest)}.previous`, markerPath(plainPath(dest)), wal_dir].filter(Boolean),
   leaves: ({ copies = [] }, host) => copies.map(path => ({ host, path })),
   examples: [
     {
@@ -105,8 +107,9 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     const log = walDir === '' ? undefined : await list(probe, walDir);
     refuseSource(probe, src, log && given.marker === 'write' ? withLog(source, log) : source, given);
     if (log && given.marker === 'check') refuseLogDirectory(probe, walDir, log);
-    if (given.marker !== 'none') await refuseInUse(probe, { src, source, dest, target }, given);
     await refuseTarget(probe, { dest, source, target }, given);
+    // This comes last, because a dry run finds the data in use and gets no further.
+    if (given.marker !== 'none') await refuseInUse(probe, { src, source, dest, target }, given);
     const stale = given.marker === 'check' ? await whyStale(probe, src, source, accessOf(probe, given)) : undefined;
     if (stale !== undefined && given.on_stale === 'fail') throw staleCopy(probe, src, stale);
     const hasLog = !log || (given.marker === 'write' ? isMemberData(target) : log.exists);

@@ -1,5 +1,6 @@
 import { observe } from '../../core/module.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
+import { precheckUnit } from './precheck.ts';
 import { serviceParams, serviceResult, waitByHand, waitForService } from './wait-for-service.ts';
 
 export const systemdCheck = observe({
@@ -28,6 +29,9 @@ export const systemdCheck = observe({
     },
   ],
   foresees: false,
+  async precheck(probe, { unit, state }, unknown) {
+    if (!unknown.includes('state')) await precheckUnit(probe, unit, state);
+  },
   byHand: (given, context) => waitByHand(systemdUnit(given.unit), given, context),
   observe: (probe, given) => waitForService(probe, systemdUnit(given.unit), given),
 });

@@ -28,6 +28,12 @@ export async function confirmChanges(changes: readonly PlannedChange[], confirmi
   confirming.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
 }
 
+/** Asks, if somebody is there, whether to begin a run whose dry run has failed. Throws `Cancelled` if the answer is no. */
+export async function confirmDespiteFailure({ deps: { options, prompts } }: Confirming): Promise<void> {
+  if (!options.yes && (await prompts.ask?.([])) === false)
+    throw new Cancelled('the user did not confirm the run, whose dry run has failed');
+}
+
 /**
  * Ensures that the user has confirmed a change under the guard's latest verdict. Returns true if it had to prompt,
  * because the verdict may be outdated by then. Throws the same errors as `confirmChanges`, and `Refused` if the cluster

@@ -5,12 +5,14 @@ import type { ManualStep } from '../../core/manual-steps.ts';
 import type { Task } from '../../core/plan.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
 import { isFinal } from '../../core/recorded-run.ts';
-import type { ByHand, DryRun, SkippedChange } from '../interpreter/parts.ts';
+import type { ByHand, DryFailure, DryRun, SkippedChange } from '../interpreter/parts.ts';
 import type { Consent } from './consent.ts';
 import { type DryRunRecorder, withStartedLearners } from './dry-run-recorder.ts';
 import { ExpectedOverlays } from './expected-overlays.ts';
+import { FailureForecast } from './failure-forecast.ts';
 import { backupsOf, KeptFiles } from './kept-files.ts';
 import { ProofForecast } from './proof-forecast.ts';
+import { reachOf, type SkippedEffect } from './skipped-effects.ts';
 
 export interface DryRunSurroundings {
   readonly check: boolean;
@@ -31,6 +33,9 @@ export class DryRunState implements DryRun {
   readonly plannedChanges: PlannedChange[] = [];
   /** The tasks that check mode has reached, by ID, including those of files that are read late. */
   readonly tasks = new Map<string, Task>();
+  /** What the skipped tasks would have done, in order. */
+  readonly effects: SkippedEffect[] = [];
+  readonly failures = new FailureForecast(this.effects);
   readonly expectedOverlays = new ExpectedOverlays();
   readonly proofForecast = new ProofForecast();
   readonly guardWarnings = new Set<string>();
@@ -40,7 +45,6 @@ export class DryRunState implements DryRun {
   readonly #manualTasks = new Map<string, ManualTask>();
   readonly #surroundings: DryRunSurroundings;
   #hasSkippedChanges = false;
-  #hasUnplannedChanges = false;
 
   constructor(surroundings: DryRunSurroundings) {
     this.#surroundings = surroundings;
@@ -52,12 +56,6 @@ export class DryRunState implements DryRun {
 
   get isBlind(): boolean {
     return this.#surroundings.isBlind === true;
-  }
-
-  get knowsMembers(): boolean {
-    const isVague = (risk: Risk): boolean =>
-      risk.kind === 'opaque' || (risk.kind === 'membership' && Object.values(risk.member).every(value => !value));
-    return !this.#hasUnplannedChanges && !this.assumed.some(isVague);
   }
 
   /** The warnings that belong to the plan as a whole. */
@@ -88,6 +86,7 @@ export class DryRunState implements DryRun {
     this.assumed.push(...past.made);
     this.#pendingEffects.push(...past.pendingEffects);
     this.#hasSkippedChanges = past.changes > 0;
+    if (this.#hasSkippedChanges) this.effects.push({ risks: past.made, reach: reachOf(past.made, undefined) });
   }
 
   adopt(dryRun: DryRunState): void {
@@ -100,7 +99,20 @@ export class DryRunState implements DryRun {
     this.assumed.push(...this.#pendingEffects.splice(0), ...change.risks);
     this.#hasSkippedChanges = true;
     this.assumedAt.push(change.where);
+    this.effects.push({ where: change.where, risks: change.risks, reach: reachOf(change.risks, change.paths) });
     this.#surroundings.recorder?.changeSkipped(change);
+  }
+
+  assumeWrites(where: Where, paths: readonly string[]): void {
+    this.effects.push({ where, risks: [], reach: paths });
+  }
+
+  assessFailure(failure: DryFailure, probe: Probe): Promise<boolean> {
+    return this.failures.assess(failure, probe);
+  }
+
+  noteDivergence(): void {
+    this.failures.noteDivergence();
   }
 
   assumeEvidence(where: Where): SnapshotEvidence {
@@ -126,18 +138,25 @@ export class DryRunState implements DryRun {
   }
 
   taskEnded(where: Where, status: Status): readonly ManualStep[] | undefined {
-    if (status === 'unknown' && !this.#hasUnplannedChanges) this.#hasUnplannedChanges = this.#isUnplannedChange(where);
-    if (this.#surroundings.check) return this.#manualTasks.get(executionKey(where))?.steps;
+    if (this.#surroundings.check) {
+      if (this.#hasUnplannedEffect(where, status)) this.effects.push({ where, risks: [], reach: 'all' });
+      if (this.effects.length > 0 && (status === 'rescued' || status === 'ignored')) this.noteDivergence();
+      return this.#manualTasks.get(executionKey(where))?.steps;
+    }
     const isDone = isFinal(status) && status !== 'ignored' && status !== 'rescued';
     if (isDone) this.#manualTasks.delete(executionKey(where));
     return undefined;
   }
 
-  #isUnplannedChange(where: Where): boolean {
-    const module = this.tasks.get(where.task)?.module;
-    if (module?.kind === 'observe' || module?.kind === 'control' || (module?.kind === 'act' && module.proves))
-      return false;
-    return this.assumedAt.findLast(other => executionKey(other) === executionKey(where)) === undefined;
+  /** True if something may happen during this task of which the dry run knows nothing. */
+  #hasUnplannedEffect(where: Where, status: Status): boolean {
+    const { module, until = [] } = this.tasks.get(where.task) ?? {};
+    if (module?.awaitsOthers) return status !== 'skipped';
+    if (status !== 'unknown') return false;
+    if (until.length > 0) return true;
+    if (module?.kind === 'control') return module.addsHosts === true;
+    if (module?.kind === 'observe') return false;
+    return !this.effects.findLast(effect => effect.where && executionKey(effect.where) === executionKey(where));
   }
 
   /** Probes hold the list, so it is changed in place. */

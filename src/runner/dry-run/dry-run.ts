@@ -20,12 +20,16 @@ export interface DryRunResult<P extends CheckPass> {
   readonly events?: readonly RunEvent[];
   /** Defined if the dry run shows that the run cannot be finished. */
   readonly refusal?: Refused;
+  /** Defined if the dry run has ended early, with a failure that the real run need not meet. */
+  readonly doubt?: string;
+  /** True if a shipped playbook has failed after skipped changes of its caller. */
+  readonly hasFailedCall?: boolean;
 }
 
 /**
  * Runs the plan in check mode, with the same engine, to find the planned changes. A failure before the first skipped
  * change would also stop the real run, so the run fails. A later failure refuses the run if it is certain.
- * Otherwise the remaining changes are unknown, and a warning says so. Throws Failure `unreachable` if a host of the plan is unreachable.
+ * Otherwise the remaining changes are unknown. Throws Failure `unreachable` if a host of the plan is unreachable.
  */
 export async function runDry<P extends CheckPass>(
   plan: Plan,
@@ -56,15 +60,14 @@ export async function runDry<P extends CheckPass>(
     events,
     fault,
     harmlessTasks: harmlessTasks(plan),
-    hasReadCheckMode: pass.variables.hasReadCheckMode,
     failsInAnyCase: failed => failsInAnyCase(failed, plan, deps, beginPass),
   });
   if (refusal) return { checked, refusal };
   // A guard's refusal ends the run, so no later change is reached.
   if (refusedChanges(dryRun.plannedChanges, dryRun.allowed).length > 0) return { checked };
-  const message = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
-  deps.emit({ type: 'warning', message });
-  return { checked };
+  const doubt = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
+  const hasFailedCall = dryRun.assumedAt.some(({ phase }) => phase === undefined) && events.some(isFailedShippedStep);
+  return { checked, doubt, hasFailedCall };
 }
 
 /**
@@ -79,6 +82,10 @@ function throwUnreachable(faults: readonly TaskFault[]): void {
     hint: hint ?? 'start the host, or exclude it, then run the playbook again',
   });
 }
+
+/** Only shipped steps have a phase. The caller may rescue the failure, and then fail with a message of its own. */
+const isFailedShippedStep = (event: RunEvent): boolean =>
+  event.type === 'ended' && event.where.phase !== undefined && ['failed', 'rescued'].includes(event.status);
 
 function skippedNothing({ pass, dryRun }: CheckPass): boolean {
   const assumedNothing = !dryRun.hasSkippedChanges && pass.evidence.length === 0 && dryRun.plannedChanges.length === 0;

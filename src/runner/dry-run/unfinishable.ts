@@ -1,6 +1,6 @@
 // Tells a dry run that shows that a playbook cannot be finished from one that merely cannot predict a step.
 import { executionKey, type RunEvent, type Where } from '../../core/event.ts';
-import { MemberConflict, Refused } from '../../core/failure.ts';
+import { Refused } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
 import { formatSpan, type TaskFault } from '../interpreter/fault.ts';
 import { type Ended, mayRecover } from './blind-pass.ts';
@@ -22,7 +22,6 @@ interface FailedDryRun {
   readonly fault: TaskFault;
   /** The IDs of the tasks that cannot change the cluster. */
   readonly harmlessTasks: ReadonlySet<string>;
-  readonly hasReadCheckMode: boolean;
   /** Finds out whether a task fails whatever the skipped changes do. */
   failsInAnyCase(failed: Ended): Promise<boolean>;
 }
@@ -45,21 +44,21 @@ const hasBegun = (recordedRun: RecordedRun | undefined): boolean =>
 
 async function isConclusive(run: FailedDryRun): Promise<boolean> {
   const { dryRun, events, fault } = run;
-  if (dryRun.assumedAt.length === 0 || fault.kind !== 'failed' || INCONCLUSIVE.includes(fault.failure.code))
-    return false;
-  // A voter that is down may be back by then, and must not prevent the repair of another.
-  if (fault.module === 'etcd_health') return false;
   const ended = events.filter(event => event.type === 'ended');
   const failed = ended.find(({ status }) => status === 'failed');
+  if (!failed || fault.kind !== 'failed') return false;
+  if (dryRun.effects.length > 0 && dryRun.failures.isSure(failed.where)) return true;
+  if (dryRun.assumedAt.length === 0 || INCONCLUSIVE.includes(fault.failure.code)) return false;
+  // A voter that is down may be back by then, and must not prevent the repair of another.
+  if (fault.module === 'etcd_health') return false;
   // The failure may follow from a change that the dry run has given up.
-  if (!failed || ended.some(({ status }) => status === 'rescued')) return false;
+  if (ended.some(({ status }) => status === 'rescued')) return false;
   if (isTestedForecast(failed, ended, run)) return true;
 
   const earlier = events.slice(0, events.indexOf(failed));
   const changesMember = earlier.some(event => event.type === 'judged' && affectsCluster(event.verdict.risk));
   const task = dryRun.tasks.get(failed.where.task);
   if (!changesMember || (task && mayRecover(task))) return false;
-  if (fault.failure instanceof MemberConflict) return dryRun.knowsMembers && !run.hasReadCheckMode;
   return await run.failsInAnyCase(failed);
 }
 

@@ -7,6 +7,7 @@ import type { Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Out, Probe } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
+import type { Subject } from '../../core/modules/mismatch.ts';
 import type { Play, Task } from '../../core/plan.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
 import type { InterruptedChange, RecordedResult } from '../../core/recorded-run.ts';
@@ -42,6 +43,18 @@ export interface SkippedChange {
   readonly observable: boolean;
   /** True if the change may start a member that was added earlier. */
   readonly starts: boolean;
+  /** The paths that the change writes, if it is known to do no more than these and its risks say. */
+  readonly paths?: readonly string[] | undefined;
+}
+
+/** The failure of a module in check mode. */
+export interface DryFailure {
+  readonly where: Where;
+  readonly subject: Subject;
+  /** True if only a change of the subject can keep the task from failing the real run. */
+  readonly isFinal: boolean;
+  /** The cause, if the plan is to show it as a doubt. */
+  readonly message: string | undefined;
 }
 
 /** Keeps what check mode has skipped, so that later tasks can assume it and the plan can show it. */
@@ -52,11 +65,15 @@ export interface DryRun {
   readonly hasSkippedChanges: boolean;
   /** True in the pass that looks for certain errors. It treats as unknown whatever may differ in the real run. */
   readonly isBlind: boolean;
-  /** True while the member list is predicted exactly, because no skipped or unplanned task may have changed it unseen. */
-  readonly knowsMembers: boolean;
   /** The risks that the user accepts with `--allow`. */
   readonly allowed: readonly string[];
   assumeChange(change: SkippedChange): void;
+  /** Notes that a task whose outcome is unknown writes at most these paths. */
+  assumeWrites(where: Where, paths: readonly string[]): void;
+  /** Returns true if the real run would fail in the same way. */
+  assessFailure(failure: DryFailure, probe: Probe): Promise<boolean>;
+  /** Notes that the real run may reach other tasks from here on, or give them other parameters. */
+  noteDivergence(): void;
   /** Returns the evidence that a skipped task would have provided. */
   assumeEvidence(where: Where): SnapshotEvidence;
   /** Assumes that a task has waited until the members that were added have started. */

@@ -25,6 +25,8 @@ import { ioOf } from './io.ts';
 
 export type { MemoryRun, ProcessOptions };
 
+export class InvalidPlaybook extends Error {}
+
 export type Inputs = Readonly<Record<string, Json>>;
 
 /** `playbook` is a shipped one's name, a path or a text. Throws if a host gets a command that the model does not know. */
@@ -82,6 +84,7 @@ async function planOf(io: Io, playbook: string, values: Inputs, inventory: Inven
   const inputs = { source: { name: '-e', text: '' }, values };
   const plan = found.value && resolve(found.value, { inventory, inputs, limit: [], selection: { tags: [], skip: [] } });
   const diagnostics = [...found.diagnostics, ...(plan?.diagnostics ?? [])];
-  if (!plan?.value || hasErrors(diagnostics)) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
+  if (!plan?.value || hasErrors(diagnostics))
+    throw new InvalidPlaybook(diagnostics.map(({ message }) => message).join('\n'));
   return plan.value;
 }

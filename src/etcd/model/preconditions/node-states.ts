@@ -64,10 +64,16 @@ function entryOf(member: PlacedMember | undefined): NodeFacts['entry'] {
 
 /** The hosts in the URLs need no comparison, because the member was placed on the node by its host. */
 function peerUrlOf(member: PlacedMember | undefined, ownUrl = ''): NodeFacts['peerUrl'] {
-  const own = URL.parse(ownUrl);
-  if (!own || !member?.peerUrls.length || isStarted(member) || hasPeerUrl(member, ownUrl)) return 'fits';
-  const listed = member.peerUrls.map(url => URL.parse(url));
-  return listed.some(url => url?.protocol === own.protocol && url.port === own.port) ? 'alias' : 'wrong';
+  if (!URL.canParse(ownUrl) || !member?.peerUrls.length || isStarted(member)) return 'fits';
+  return comparePeerUrls(member.peerUrls, ownUrl);
+}
+
+/** Looks for a URL among a member's. It is an `alias` if only its host is written differently. */
+export function comparePeerUrls(peerUrls: readonly string[], url: string): NodeFacts['peerUrl'] {
+  if (hasPeerUrl({ peerUrls }, url)) return 'fits';
+  const { protocol, port } = URL.parse(url) ?? {};
+  const listed = peerUrls.map(one => URL.parse(one));
+  return listed.some(one => one && one.protocol === protocol && one.port === port) ? 'alias' : 'wrong';
 }
 
 function optionsOf(host: HostReading | undefined): NodeFacts['options'] {

@@ -110,6 +110,7 @@ function runEnd(step: End, contexts: readonly HostContext[], stepContext: StepCo
       if (result instanceof Unknown) {
         const message = `whether the ${step.of} ends here depends on ${result.dependsOn}; the following tasks are shown for ${context.host} as if it did not`;
         pass.emit({ type: 'warning', message });
+        pass.dryRun.noteDivergence();
       }
       return result === true;
     } catch (error) {
@@ -128,6 +129,7 @@ async function runClear(step: Clear, contexts: readonly HostContext[], stepConte
   const { batch, pass } = stepContext;
   const { what } = step;
   const faults: Faults = new Map();
+  if (pass.check && what !== 'undo') pass.dryRun.noteDivergence();
   // There is one inventory for all hosts.
   for (const context of what === 'inventory' ? contexts.slice(0, 1) : contexts) {
     const { host } = context;

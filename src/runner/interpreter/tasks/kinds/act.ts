@@ -50,6 +50,8 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
   if (completed) return completed;
   if (attempt.mode === 'check') return await predictAct(module, change, attempt, hasRead);
   if (attempt.mode === 'alone') return skippedByOwnMode(where, describeAction(module, risks, attempt));
+  // A command that runs in spite of check mode does not see the skipped changes.
+  if (pass.dryRun.hasSkippedChanges) pass.dryRun.noteDivergence();
   return await change.inTurn(() => runAction(module, change, attempt));
 }
 
@@ -147,13 +149,20 @@ async function assumeAction(
 ): Promise<void> {
   const { pass, where, task, params } = attempt;
   await predict();
-  await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(params, where.on, attempt.probe) ?? [], []);
+  const kept = module.keeps?.(params, where.on, attempt.probe);
+  await pass.dryRun.noteKeptFiles(attempt.probe, kept ?? [], []);
   noteManualSteps(attempt, context => withTaskUser(module.byHand?.(params, context) ?? [], attempt.connectionOptions));
   if (module.proves) {
     pass.evidence.push(pass.dryRun.assumeEvidence(where));
+    if (kept)
+      pass.dryRun.assumeWrites(
+        where,
+        kept.map(({ path }) => path),
+      );
   } else {
     const [once, starts] = [mustRunOnce(module, risks, attempt), !saysNoChange(task)];
-    pass.dryRun.assumeChange({ where, changes, risks, once, observable: seen, starts });
+    const paths = module.changes?.(params) === 'no' ? [] : undefined;
+    pass.dryRun.assumeChange({ where, changes, risks, once, observable: seen, starts, paths });
   }
 }
 

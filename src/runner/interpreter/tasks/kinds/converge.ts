@@ -1,6 +1,8 @@
-import { AnswerLost, EffectFailed, Failure, MemberConflict } from '../../../../core/failure.ts';
+import { AnswerLost, EffectFailed, Failure } from '../../../../core/failure.ts';
+import type { Risk } from '../../../../core/guard.ts';
 import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ConvergeModule, Differs, Same } from '../../../../core/module.ts';
+import { Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { AGAIN, pollEagerly } from '../../../../host/retry.ts';
 import type { GuardedChange } from '../../parts.ts';
@@ -10,6 +12,7 @@ import { jsonOf, resultMap } from '../../variables/values.ts';
 import { type AttemptContext, describeResult, probeForObservation } from '../attempt-context.ts';
 import { noteManualSteps } from '../manual-steps.ts';
 import { applyWatched } from './change.ts';
+import { isSureFailure, pathsIn } from './dry-failure.ts';
 import { warnOfResult } from './result-warning.ts';
 
 const SETTLE_POLL_MS = 1000;
@@ -67,10 +70,7 @@ async function makeChange(
   return { kind: 'done', changed, changes: changed ? changes : [], result: returned };
 }
 
-/**
- * Runs a converge module in check mode. After a skipped change, an error from `observe` proves nothing, because the
- * module may need something that an earlier task would have created. The result is then unknown instead of failed.
- */
+/** Runs a converge module in check mode. */
 async function predictConverge(module: ConvergeModule, attempt: AttemptContext): Promise<ModuleOutcome> {
   const { pass, where } = attempt;
   let observation: Same<unknown, unknown> | Differs<unknown>;
@@ -78,20 +78,15 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     observation = await observeState(module, attempt);
   } catch (error) {
     rethrowUnlessFailure(error);
-    // Only shipped steps have a phase, and their commands are known to leave the members alone.
-    const isForeseen = error instanceof MemberConflict && (pass.dryRun.knowsMembers || where.phase !== undefined);
-    const isConclusive = !pass.dryRun.hasSkippedChanges || isForeseen;
-    if (isConclusive || error.code === 'unreachable') throw error;
-    await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(attempt.params, where.on) ?? [], []);
-    const because = new Unknown(describeResult(where));
-    return { kind: 'unknown', because, changes: [], text: `cannot be predicted: ${error.message}` };
+    return await predictFailure(error, module, attempt);
   }
   if (observation.kind === 'same') return unchangedOutcome(observation, attempt);
   const result = { ...unknownRegister(module, describeResult(where)), ...observation.foreseen };
   if (attempt.mode === 'alone')
     return { kind: 'done', changed: true, changes: observation.changes, result, notMade: true };
   const { state } = observation;
-  const { risks, predict } = await pass.safety.beforeChange(module.risks(attempt.params, state), attempt);
+  const declared = module.risks(attempt.params, state);
+  const { risks, predict } = await pass.safety.beforeChange(declared, attempt);
   await predict();
   await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(attempt.params, where.on, state) ?? [], risks);
   noteManualSteps(attempt, context => module.byHand?.(attempt.params, context, state));
@@ -102,8 +97,39 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     once: false,
     observable: true,
     starts: module.guarded && risks.length > 0,
+    paths: module.writes ? module.writes(attempt.params, state) : pathsByRisks(declared, attempt),
   });
   return { kind: 'done', changed: true, changes: observation.changes, result };
+}
+
+/**
+ * Rethrows a failure of `observe` that the real run would meet too. After a skipped change, the module may only lack
+ * something that the change would have created. The result is then unknown instead of failed.
+ */
+async function predictFailure(
+  failure: Failure,
+  module: ConvergeModule,
+  attempt: AttemptContext,
+): Promise<ModuleOutcome> {
+  const { pass, where, params, probe } = attempt;
+  if (!pass.check || failure.code === 'unreachable') throw failure;
+  // Only shipped steps have a phase, and their commands are known to leave the members alone.
+  const isForeseen = where.phase !== undefined && failure instanceof Mismatch && failure.subject.kind === 'members';
+  const endsTask = !pass.dryRun.hasSkippedChanges || isForeseen;
+  if ((await isSureFailure(failure, attempt, endsTask)) || endsTask) throw failure;
+  const paths = module.writes?.(params);
+  if (paths) pass.dryRun.assumeWrites(where, paths);
+  await pass.dryRun.noteKeptFiles(probe, module.keeps?.(params, where.on) ?? [], []);
+  const because = new Unknown(describeResult(where));
+  return { kind: 'unknown', because, changes: [], text: `cannot be predicted: ${failure.message}` };
+}
+
+/** Returns the paths that a change writes, if its risks describe it fully. Internal and custom modules do more. */
+function pathsByRisks(risks: readonly Risk[], attempt: AttemptContext): readonly string[] | undefined {
+  const { isInternal, file } = attempt.task.module;
+  const replacesData = risks.some(risk => risk.kind === 'service' && ['wipe', 'restore'].includes(risk.effect));
+  if (risks.length === 0 || replacesData || isInternal || file !== undefined) return undefined;
+  return risks.flatMap(risk => (risk.kind === 'file' ? [...risk.paths, ...pathsIn(attempt)] : []));
 }
 
 async function observeState(

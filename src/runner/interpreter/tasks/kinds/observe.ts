@@ -1,4 +1,6 @@
+import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ObserveModule } from '../../../../core/module.ts';
+import { Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { forgetLiveReads } from '../../../../host/shared-reads.ts';
 import type { ModuleOutcome } from '../../result.ts';
@@ -7,6 +9,7 @@ import { observeOrTakeAnswer } from '../ahead/read-ahead.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import { addFacts, withAnsibleNames } from '../facts.ts';
 import { noteManualSteps } from '../manual-steps.ts';
+import { isSureFailure } from './dry-failure.ts';
 
 /**
  * Reads a state. In check mode, a module that ignores skipped changes is not run, because it would report an outdated
@@ -19,15 +22,36 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
     noteManualSteps(attempt, context => module.byHand?.(params, context));
   const foresees = module.foresees && module.measures?.(params) !== true;
   if (pass.check && pass.dryRun.hasSkippedChanges && !foresees) {
+    await precheck(module, attempt);
     const text = 'not run: the module cannot take the skipped changes into account';
     return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes: [], text };
   }
   // A verdict on the members never rests on a reading from before its task.
   if (module.members === 'judged' && !pass.check) forgetLiveReads(pass.connections.clusterCache);
-  const returned = await observeOrTakeAnswer(module, attempt);
+  const returned = await observeOrTakeAnswer(module, attempt).catch(async error => {
+    if (pass.check && error instanceof Mismatch) await isSureFailure(error, attempt, true);
+    throw error;
+  });
   if (pass.check && module.awaitsStart) pass.dryRun.assumeStarted();
   const result = resultMap(returned);
   const facts = addFacts(module, result, attempt);
   const registered = facts && attempt.task.register ? withAnsibleNames(result) : result;
   return { kind: 'done', changed: false, changes: [], result: registered, facts };
+}
+
+/** Throws if a task that check mode cannot run would surely fail. The parameters in `unknown` have no value yet. */
+export async function precheck(
+  module: ObserveModule,
+  attempt: AttemptContext,
+  unknown: readonly string[] = [],
+): Promise<void> {
+  const { pass, where, probe, params } = attempt;
+  // Shipped steps have their preconditions, and after a resume the effects of earlier changes may still be to come.
+  if (where.phase !== undefined || pass.deps.recordedRun || probe.frozen || pass.dryRun.isBlind) return;
+  try {
+    await module.precheck?.(probe, params, unknown);
+  } catch (error) {
+    rethrowUnlessFailure(error);
+    if (await isSureFailure(error, attempt)) throw error;
+  }
 }

@@ -1,0 +1,45 @@
+import { executionKey, type Where } from '../../core/event.ts';
+import type { Probe } from '../../core/host.ts';
+import type { DryFailure } from '../interpreter/parts.ts';
+import { isAffected, mayAffect, type SkippedEffect } from './skipped-effects.ts';
+
+/** Decides what the failures of a pass in check mode say about the real run. */
+export class FailureForecast {
+  readonly #effects: readonly SkippedEffect[];
+  /** The executions that surely fail. */
+  readonly #sure = new Set<string>();
+  /** The warnings about the tasks that may fail, by task. One host stands for the others. */
+  readonly #doubts = new Map<string, string>();
+  #mayDiverge = false;
+
+  /** `effects` grows while the pass runs. */
+  constructor(effects: readonly SkippedEffect[]) {
+    this.#effects = effects;
+  }
+
+  get doubts(): readonly string[] {
+    return [...this.#doubts.values()];
+  }
+
+  isSure(where: Where): boolean {
+    return this.#sure.has(executionKey(where));
+  }
+
+  noteDivergence(): void {
+    this.#mayDiverge = true;
+  }
+
+  async assess({ where, subject, isFinal, message }: DryFailure, probe: Probe): Promise<boolean> {
+    if (await isAffected(subject, this.#effects, probe)) return false;
+    const excuse = this.#effects.findLast(effect => mayAffect(effect, subject));
+    if (isFinal && !excuse && !this.#mayDiverge) {
+      this.#sure.add(executionKey(where));
+      return true;
+    }
+    if (message !== undefined && !this.#doubts.has(where.task)) {
+      const condition = excuse?.where ? `, unless an earlier task such as “${excuse.where.name}” prevents it` : '';
+      this.#doubts.set(where.task, `“${where.name}” may fail${condition}: ${message}`);
+    }
+    return false;
+  }
+}

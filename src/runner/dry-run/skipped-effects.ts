@@ -1,0 +1,71 @@
+// A skipped change casts doubt only on what it can affect: a snapshot creates no overlay, but a script can do anything.
+import type { Where } from '../../core/event.ts';
+import type { Risk } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
+import type { Subject } from '../../core/modules/mismatch.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { normalizePath, overlapsDirectory } from '../../host/shell-analysis/data-directory.ts';
+
+export interface SkippedEffect {
+  /** Undefined for the past of a simulation. */
+  readonly where?: Where;
+  readonly risks: readonly Risk[];
+  /** What the change may affect besides its risks: these paths, anything but the members, or anything at all. */
+  readonly reach: readonly string[] | 'all-but-members' | 'all';
+}
+
+/** Returns the reach of a change with these risks. `paths` is undefined if the module cannot list what it writes. */
+export function reachOf(risks: readonly Risk[], paths: readonly string[] | undefined): SkippedEffect['reach'] {
+  const isVague = (risk: Risk): boolean =>
+    risk.kind === 'opaque' || (risk.kind === 'membership' && Object.values(risk.member).every(value => !value));
+  return risks.some(isVague) ? 'all' : (paths ?? 'all-but-members');
+}
+
+/** True if the change is not known well enough to rule out that it affects the subject. */
+export function mayAffect({ reach }: SkippedEffect, { kind }: Subject): boolean {
+  if (kind === 'parameters') return false;
+  return reach === 'all' || (reach === 'all-but-members' && kind !== 'members');
+}
+
+const DEFINES_UNITS = /\/(systemd|init\.d)(\/|$)/;
+
+/** True if one of the changes is known to affect the subject, so that a failure of the dry run is to be expected. */
+export async function isAffected(subject: Subject, effects: readonly SkippedEffect[], probe: Probe): Promise<boolean> {
+  const risks = effects.flatMap(effect => effect.risks);
+  // The host of a path is ignored, because the path may be on shared storage.
+  const written = [...new Set(effects.flatMap(({ reach }) => (typeof reach === 'string' ? [] : reach)))];
+  switch (subject.kind) {
+    case 'parameters':
+    case 'members':
+    case 'setup':
+      return false;
+    case 'units':
+      return written.some(path => DEFINES_UNITS.test(path));
+    case 'process':
+      return risks.some(risk => mayStopEtcd(risk, subject.host));
+    case 'files':
+      if (risks.some(risk => setsUpEtcd(risk, subject.host)) || overlap(written, subject.paths)) return true;
+      return overlap(await realPaths(probe, written), subject.paths);
+  }
+}
+
+function mayStopEtcd(risk: Risk, host: string): boolean {
+  if (risk.kind === 'membership') return risk.change === 'remove';
+  return risk.kind === 'service' && risk.effect !== 'restart' && risk.hosts.includes(host);
+}
+
+/** A start can create the data directory, and under BCM the certificates and the unit too. */
+function setsUpEtcd(risk: Risk, host: string): boolean {
+  if (risk.kind === 'configuration') return risk.starts?.includes(host) === true;
+  return risk.kind === 'start' && risk.hosts.includes(host);
+}
+
+const overlap = (some: readonly string[], others: readonly string[]): boolean =>
+  some.some(path => others.some(other => overlapsDirectory(path, normalizePath(other))));
+
+async function realPaths(probe: Probe, paths: readonly string[]): Promise<readonly string[]> {
+  if (paths.length === 0 || probe.frozen) return [];
+  const out = await orNothing(() => probe.read(readCommand(['readlink', '-m', '--', ...paths])));
+  return out?.stdout.split('\n') ?? [];
+}

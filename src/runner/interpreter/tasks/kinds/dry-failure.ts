@@ -1,0 +1,36 @@
+// Check mode: asks the dry run whether a module's failure would happen in the real run too.
+import type { Failure } from '../../../../core/failure.ts';
+import { filesOn, Mismatch, SETUP, type Subject } from '../../../../core/modules/mismatch.ts';
+import type { AttemptContext } from '../attempt-context.ts';
+
+/** True if the failure is sure. Otherwise the plan shows it as a doubt, unless it ends the task and is reported anyway. */
+export async function isSureFailure(failure: Failure, attempt: AttemptContext, endsTask = false): Promise<boolean> {
+  const { pass, play, task, where, probe, rescued } = attempt;
+  const subject = subjectOf(failure);
+  const mayBeHandled =
+    rescued || task.until.length > 0 || (task.failedWhen ?? task.ignoreErrors ?? task.loop?.breakWhen) !== undefined;
+  // A handler runs only if a change is really made.
+  const isInHandler = play.handlers.some(({ id }) => `${task.id}.`.startsWith(`${id}.`));
+  // Only shipped steps have a phase. They are tested, so their failures in check mode are no cause for doubt.
+  const isQuiet = endsTask || where.phase !== undefined;
+  const message = task.noLog ? 'the cause is hidden by no_log' : failure.message;
+  return await pass.dryRun.assessFailure(
+    {
+      where,
+      subject: subject ?? filesOn(where.on, ...pathsIn(attempt)),
+      isFinal: subject !== undefined && !mayBeHandled && !isInHandler && !pass.variables.hasReadCheckMode,
+      message: isQuiet ? undefined : message,
+    },
+    probe,
+  );
+}
+
+function subjectOf(failure: Failure): Subject | undefined {
+  if (failure instanceof Mismatch) return failure.subject;
+  return failure.code === 'no-hosts' ? SETUP : undefined;
+}
+
+/** Returns the absolute paths among a task's parameters. */
+export function pathsIn({ params }: AttemptContext): readonly string[] {
+  return Object.values(params).flatMap(value => (typeof value === 'string' && /^\/\S*$/.test(value) ? [value] : []));
+}
