@@ -1,4 +1,5 @@
-import type { MembershipView, OwnChange } from '../core/guard.ts';
+import type { MembershipRisk, MembershipView, OwnChange } from '../core/guard.ts';
+import { hostOfMember, type MemberLocator } from '../core/survey/placement.ts';
 
 /** Something that a run has left half done, and the shipped playbook that undoes it. */
 export interface HalfDone {
@@ -8,26 +9,37 @@ export interface HalfDone {
 }
 
 /** Returns the changes that an unfinished run has left half done. `now` is undefined if the cluster cannot be read. */
-export function findHalfDone(changes: readonly OwnChange[], now: MembershipView | undefined): readonly HalfDone[] {
-  return [...stoppedMembers(changes, now), ...addedLearners(changes, now), ...stoppedApiServers(changes)];
+export function findHalfDone(
+  changes: readonly OwnChange[],
+  now: MembershipView | undefined,
+  locator: MemberLocator,
+): readonly HalfDone[] {
+  return [...stoppedMembers(changes, now, locator), ...addedLearners(changes, now), ...stoppedApiServers(changes)];
 }
 
-function stoppedMembers(changes: readonly OwnChange[], now: MembershipView | undefined): readonly HalfDone[] {
+function stoppedMembers(
+  changes: readonly OwnChange[],
+  now: MembershipView | undefined,
+  locator: MemberLocator,
+): readonly HalfDone[] {
+  const hostOf = ({ id = '', peerUrl = '', name = '' }: MembershipRisk['member']): string =>
+    hostOfMember(locator, id, [peerUrl]) ?? name;
   const stoppedBy = new Map<string, OwnChange>();
   for (const change of changes) {
     for (const host of change.starts) stoppedBy.delete(host);
     for (const risk of change.risks) {
-      if (risk.kind === 'membership' && risk.change === 'remove') stoppedBy.delete(risk.member.name ?? '');
+      if (risk.kind === 'membership' && risk.change === 'remove') stoppedBy.delete(hostOf(risk.member));
       if (risk.kind !== 'service' || risk.anyHost) continue;
       if (risk.effect === 'stop') for (const host of risk.hosts) stoppedBy.set(host, change);
       // Without its data a member cannot simply be started; `quorate status` knows what it needs.
       else if (risk.effect !== 'restart') for (const host of risk.hosts) stoppedBy.delete(host);
     }
   }
-  const isRunning = (host: string) => now?.members.some(({ name, health }) => name === host && health === 'healthy');
+  const isDown = (host: string): boolean =>
+    !now || now.members.some(member => hostOf(member) === host && member.health !== 'healthy');
   const hostsWhere = (isOfOverlay: boolean) =>
     [...stoppedBy].filter(([, { module }]) => (module === 'cmsh_overlay') === isOfOverlay).map(([host]) => host);
-  const [outOfOverlay, stopped] = [hostsWhere(true), hostsWhere(false).filter(host => !isRunning(host))];
+  const [outOfOverlay, stopped] = [hostsWhere(true), hostsWhere(false).filter(isDown)];
   return [
     ...about(outOfOverlay, 'the run has taken the etcd role from', 'start-cluster', 'nodes'),
     ...about(stopped, 'the run has stopped etcd on', 'start-member', 'node'),

@@ -12,6 +12,7 @@ import type { ResumeCommandOptions, RunCommandOptions } from '../core/run-option
 import type { Source } from '../core/source.ts';
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
 import type { IdentityWriter } from '../core/survey/identity-writer.ts';
+import type { MemberLocator } from '../core/survey/placement.ts';
 import type { Derived, Machine } from '../core/template.ts';
 import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
@@ -122,6 +123,7 @@ export interface RunDeps {
   undo?(
     changes: readonly OwnChange[],
     now: MembershipView | undefined,
+    locator: MemberLocator,
   ): readonly { readonly what: string; readonly command: string }[];
   /** The command that resumes this run; absent if there is no journal. */
   readonly resume?: string | undefined;

@@ -30,8 +30,8 @@ export async function suggestionsFor(
 
 /** Returns the commands that undo what a run has left half done, for the same inventory and cluster. */
 export function undoCommands(io: Pick<Io, 'env'>, caller: Caller): NonNullable<RunDeps['undo']> {
-  return (changes, now) =>
-    findHalfDone(changes, now).map(({ what, ...run }) => ({
+  return (changes, now, locator) =>
+    findHalfDone(changes, now, locator).map(({ what, ...run }) => ({
       what,
       command: withStateDirectory(io, formatCommand(run, caller)),
     }));

@@ -150,7 +150,7 @@ const itemsOf = ({ within, item }: Where): readonly string[] => (item === undefi
 function refusal(differences: readonly string[], { reason, canRunAgain }: Objection, safety: SafetyState): Refused {
   const { deps, history } = safety;
   const { again, status } = deps.suggestions;
-  const halfDone = deps.undo?.(history.changes, history.at(deps.clusters[0].access)?.latest) ?? [];
+  const halfDone = deps.undo?.(history.changes, history.at(deps.clusters[0].access)?.latest, safety.connections) ?? [];
   const advice = halfDone.map(({ what, command }) => `${what}; to undo that: ${command}`);
   if (canRunAgain) advice.push(`to decide on the cluster as it is now: ${again}`);
   return new Refused(
