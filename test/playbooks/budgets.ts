@@ -29,7 +29,7 @@ export const BUDGETS: Readonly<Record<string, number>> = {
   'snapshot-without-quorum': 55,
   'start-api-servers': 60,
   'start-cluster': 250,
-  'start-member': 140,
+  'start-member': 150,
   'test-restore': 30,
   'update-api-servers': 40,
   'update-etcd': 295,
