@@ -13,6 +13,7 @@ import {
 import { type DryRunResult, runDry } from './dry-run/dry-run.ts';
 import { needsConfirmation } from './dry-run/guarded-tasks.ts';
 import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
+import { leftStopped } from './dry-run/stopped-hosts.ts';
 import type { Assembly } from './recovery/assembly.ts';
 import { recheck } from './recovery/resume/recheck.ts';
 import { announceIdentity } from './safety/announce-identity.ts';
@@ -50,6 +51,8 @@ export async function planChanges(
   // A guard's refusal comes first, because it is more precise and may be the cause of the failure.
   if (refusal && refusedChanges(plannedChanges, safety.consent.allowed).length === 0) throw refusal;
   await predictLoss(plan, checked.safety, before);
+  if (checked.pass.failedHosts.size === 0)
+    for (const host of leftStopped(checked.dryRun.effects)) safety.plannedStops.add(host);
   if (!safety.halted(false)) await confirmPlannedChanges(plan, result, safety);
   const memberChange = plannedChanges.find(({ verdict }) => changesMembers(verdict.risk));
   if (memberChange && !safety.halted(false)) await recordApiServers(memberChange.host, safety);

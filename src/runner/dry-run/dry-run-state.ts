@@ -139,7 +139,8 @@ export class DryRunState implements DryRun {
 
   taskEnded(where: Where, status: Status): readonly ManualStep[] | undefined {
     if (this.#surroundings.check) {
-      if (this.#hasUnplannedEffect(where, status)) this.effects.push({ where, risks: [], reach: 'all' });
+      if (this.#hasUnplannedEffect(where, status))
+        this.effects.push({ where, risks: [], reach: 'all', isUndecided: status === 'unknown' });
       if (this.effects.length > 0 && (status === 'rescued' || status === 'ignored')) this.noteDivergence();
       return this.#manualTasks.get(executionKey(where))?.steps;
     }

@@ -13,6 +13,8 @@ export interface SkippedEffect {
   readonly risks: readonly Risk[];
   /** What the change may affect besides its risks: these paths, anything but the members, or anything at all. */
   readonly reach: readonly string[] | 'all-but-members' | 'all';
+  /** True if the dry run could not tell whether the task changes anything. */
+  readonly isUndecided?: boolean;
 }
 
 /** Returns the reach of a change with these risks. `paths` is undefined if the module cannot list what it writes. */

@@ -24,6 +24,8 @@ export interface SafetyState extends Examining {
   readonly restoredClusters: Set<string>;
   /** The hosts whose members the run is going to remove. */
   readonly leavingHosts: Set<string>;
+  /** The hosts on which the accepted plan leaves etcd stopped. */
+  readonly plannedStops: Set<string>;
 }
 
 /** An attempt whose change is in the charge of the run's safety. */
@@ -55,5 +57,6 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
     rollingRestarts: new Set(),
     restoredClusters: new Set(),
     leavingHosts: new Set(),
+    plannedStops: new Set(),
   };
 }

@@ -33,6 +33,8 @@ export interface MemberRow {
   readonly serves: boolean;
   /** True for a voter that served before the run or because of it, unless the run has stopped it since. */
   readonly mustServe: boolean;
+  /** True if it had to serve until the run stopped it. */
+  readonly wasServing?: boolean;
   /** True if the run has started it, and has not seen it serve yet. */
   readonly isStarting: boolean;
   /**
@@ -78,7 +80,8 @@ export function nextRow(row: MemberRow, transition: Transition): MemberRow {
     case 'stop': {
       const state = row.state === 'removed' ? 'removed' : 'stopped';
       const touchedBy = row.touchedBy ?? transition.task;
-      return { ...row, state, touchedBy, mustServe: false, isStarting: false, mayStop: true };
+      const wasServing = row.wasServing === true || row.mustServe;
+      return { ...row, state, touchedBy, wasServing, mustServe: false, isStarting: false, mayStop: true };
     }
     case 'start':
       if (row.state === 'stopped') return running({ ...row, isStarting: true, mayStart: true });

@@ -18,11 +18,12 @@ import {
   passedChecks,
   touchedHosts,
 } from '../life-cycle/cluster-record.ts';
-import { isOutOfService } from '../life-cycle/member.ts';
+import { isOutOfService, type MemberRow } from '../life-cycle/member.ts';
 import { clusterAt, ownCluster, watchMembership, watchStarts } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
 import { examine, worseAmong } from './examinations.ts';
+import { awaitStop } from './pending-effects.ts';
 import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
 const POLL_MS = 1_000;
@@ -63,7 +64,9 @@ async function compareVoters(
     safety.emit({ type: 'warning', message });
   }
   if (!known?.baseline) return;
-  const isStarting = expectedVoters(known).some(row => row.isStarting);
+  const stopped = unexcusedStops(known, plan, safety);
+  for (const { id = '' } of stopped) await awaitStop(id, cluster, safety);
+  const isStarting = stopped.length > 0 || expectedVoters(known).some(row => row.isStarting);
   const limit = isStarting ? LIMITS.effect : LIMITS.finalComparison;
   const starts = watchStarts(cluster, safety);
   const findLoss = (): Loss | undefined => lossIn(history.at(cluster.access) ?? known, plan, safety);
@@ -102,11 +105,26 @@ function lossIn(cluster: ClusterRecord, plan: Plan, safety: SafetyState): Loss |
   if (!hasQuorum(latest)) return areQuorum(due, cluster) ? loss(NO_QUORUM) : undefined;
   const missing = due.filter(({ id, serves }) => !serves && latest?.members.some(member => member.id === id));
   if (missing.length > 0) return loss(`no member serves on ${missing.map(({ host }) => host).join(', ')}`);
+  const stopped = unexcusedStops(cluster, plan, safety)
+    .filter(({ serves }) => !serves)
+    .map(({ host }) => host);
+  if (stopped.length > 0) {
+    const declare = `a play that is meant to leave ${stopped.join(', ')} stopped needs \`lowers_fault_tolerance: true\``;
+    return loss(`etcd is still stopped on ${stopped.join(', ')}`, `${declare}. Otherwise, ${HINT}`);
+  }
 
   const wasGivenUp = (id: string): boolean =>
     !members.some(row => row.id === id && row.mustServe && (row.state === 'removed' || due.includes(row)));
   const isIntended = mayLower(plan) || healthyVoters(first).values().some(wasGivenUp);
   return lowered === undefined || isIntended ? undefined : loss(lowered);
+}
+
+/** Returns the voters that the run has stopped and not started again, although their loss was neither declared nor allowed. */
+function unexcusedStops({ members }: ClusterRecord, plan: Plan, safety: SafetyState): readonly MemberRow[] {
+  if (mayLower(plan) || allowsVotersDown(safety)) return [];
+  return members.filter(
+    ({ host, state, wasServing }) => state === 'stopped' && wasServing && !safety.plannedStops.has(host),
+  );
 }
 
 /** False if the cluster never had a quorum, or if a guard has let the run stop the majority. */
