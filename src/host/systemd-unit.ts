@@ -44,7 +44,7 @@ async function readProcess(probe: Probe, unit: string): Promise<ServiceProcess> 
     exists: shown.get('LoadState') !== 'not-found',
     state: shown.get('ActiveState') ?? 'unknown',
     detail: shown.get('SubState') ?? '',
-    isEnabled: /^(enabled|enabled-runtime|static|alias|indirect|generated)$/.test(shown.get('UnitFileState') ?? ''),
+    isEnabled: /^(enabled|static|alias|indirect|generated)$/.test(shown.get('UnitFileState') ?? ''),
     pid: number('MainPID'),
     restarts: number('NRestarts'),
   };

@@ -11,6 +11,8 @@ import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
 import { lacksQuorum } from '../../etcd/client/watch-quorum.ts';
 import { AGAIN, AgainIn, poll } from '../../host/retry.ts';
 import { StartWatch } from '../../host/start-watch.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { isEtcdUnit } from '../common/services.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
@@ -94,7 +96,7 @@ export async function waitForService(
   let before: Unit | undefined;
   let oldPid = given.other_than_pid;
   const arrival = new Arrival();
-  const awaitsEtcd = given.unit === 'etcd' && given.state === 'active';
+  const awaitsEtcd = isEtcdUnit(given.unit) && given.state === 'active';
   const starts = new StartWatch(probe, awaitsEtcd ? undefined : []);
   const checkProspects = watchProspects(probe, 'timed-out', starts);
   return await poll(probe, POLL_MS, async () => {
@@ -122,7 +124,7 @@ export async function waitForService(
     if (awaitsEtcd && unit.state === 'activating' && !arriving)
       await checkProspects(probe, { result: { ...unit, waited: waitedMs / 1000 } });
     const heldUp = missing !== undefined && (arriving || (await describeStarts(probe, starts)));
-    probe.progress(heldUp || progressOf(unit, given, missing, stableMs));
+    probe.progress(heldUp || progressOf(probe, unit, given, missing, stableMs));
     return missing === undefined ? new AgainIn(Math.min(POLL_MS, given.stable_for * 1000 - stableMs)) : AGAIN;
   });
 }
@@ -212,16 +214,22 @@ function failure(
   });
 }
 
-function progressOf(unit: Unit, given: Params, missing: string | undefined, stableMs: number): Progress {
+function progressOf(probe: Probe, unit: Unit, given: Params, missing: string | undefined, stableMs: number): Progress {
   if (missing === undefined) {
     const text = `${given.unit} is ${unit.state}, steady for ${Math.round(stableMs / 1000)} of ${given.stable_for} s`;
     return { text, fraction: Math.min(stableMs / (given.stable_for * 1000), 1) };
   }
-  // BCM starts a new member before it has issued its certificates (section 6.3 of the vendor's article).
-  if (mayRecover(unit, given) && given.db_size !== undefined)
-    return { text: `${given.unit} is not up yet; BCM needs several attempts to start a new member` };
-  if (mayRecover(unit, given)) return { text: `${given.unit} has failed; waiting until BCM starts it again` };
+  if (mayRecover(unit, given)) return { text: describeFailed(probe, given) };
   if (given.restart_within !== undefined && unit.main_pid === given.other_than_pid)
     return { text: `waiting up to ${given.restart_within} s for the restart of ${given.unit}` };
   return { text: `the unit ${given.unit} ${missing}` };
+}
+
+function describeFailed({ cluster }: Probe, { unit, db_size, tolerate_for }: Params): string {
+  const { provisioner, starter } = platformOf(cluster);
+  if (!provisioner || !isEtcdUnit(unit))
+    return `${unit} has failed; waiting up to ${tolerate_for} s in case it is started again`;
+  // BCM starts a new member before it has issued its certificates (section 6.3 of the vendor's article).
+  if (db_size !== undefined) return `${unit} is not up yet; ${starter} needs several attempts to start a new member`;
+  return `${unit} has failed; waiting until ${starter} starts it again`;
 }

@@ -130,6 +130,23 @@ export const cases: readonly ModuleCase[] = [
     hosts: polled(failed, ...times(62, failed), running(9)),
     expect: { result: { main_pid: 9, waited: 63 }, progress: [/^etcd has failed; waiting until BCM starts it again$/] },
   },
+  ...[
+    ['etcd.service', /waiting until BCM starts it again$/],
+    ['backup', /^backup has failed; waiting up to 90 s/],
+  ].map(([unit, progress]) => ({
+    name: `the progress says who may start ${unit} again`,
+    params: { unit },
+    hosts: {
+      node003: { answers: { [SHOW.replace(/etcd$/, unit)]: { stdout: failed, later: [{ stdout: running(9) }] } } },
+    },
+    expect: { result: { main_pid: 9 }, progress: [progress] },
+  })),
+  {
+    name: 'a unit that is enabled only until the next boot is not enabled',
+    params: { unit: 'etcd', enabled: true, timeout: 0 },
+    hosts: polled(shown('active', 'running', 9, { file: 'enabled-runtime' })),
+    expect: { failure: { code: 'task-failed', message: /is not enabled$/ } },
+  },
   {
     name: 'after that it ends the wait',
     params: { unit: 'etcd' },
