@@ -17,6 +17,7 @@ import { displayName, isStarted, type ObservedMember } from '../etcd/model/clust
 import { AGAIN, AgainIn, pollEagerly } from '../host/retry.ts';
 import { StartWatch } from '../host/start-watch.ts';
 import { platformOf } from '../platforms/registry.ts';
+import { mayBeNamedLater, notAMember } from './common/missing-learner.ts';
 
 const params = Type.Object(
   {
@@ -65,6 +66,7 @@ const returns = Type.Object({
 });
 
 const POLL_MS = 1000;
+const NEEDS_LEARNER = 'wait_for_learner needs `name` or `peer_url`';
 const NO_VOTER_SERVES = 'no voter serves';
 
 type Params = Static<typeof params>;
@@ -103,9 +105,7 @@ export const waitForLearner = observe<typeof params, typeof returns>({
     },
   ],
   lint: ({ name, peer_url }) =>
-    name === undefined && peer_url === undefined
-      ? [{ at: [], severity: 'error', message: 'wait_for_learner needs `name` or `peer_url`' }]
-      : [],
+    name === undefined && peer_url === undefined ? [{ at: [], severity: 'error', message: NEEDS_LEARNER }] : [],
   async observe(probe, p) {
     const startMs = probe.clock.now();
     const wait: Wait = { movedMs: startMs, best: -1, inARow: 0, arrival: new Arrival() };
@@ -195,9 +195,11 @@ async function find(probe: Probe, p: Params): Promise<Found | { readonly why: st
     if (probe.assumed.length > 0) return { ...seen, member: { ...unstarted, name: p.name ?? '' } };
     return { why: `${p.name} has not started yet` };
   }
-  throw new Failure('task-failed', `${p.name ?? p.peer_url} is not a member`, {
-    hint: 'add it as a learner first: etcdctl_member with state: learner',
-  });
+  const wanted = p.name ?? p.peer_url;
+  throw notAMember(
+    wanted === undefined ? NEEDS_LEARNER : `${wanted} is not a member`,
+    mayBeNamedLater(probe, members, p),
+  );
 }
 
 function progressIn(look: Look): LearnerProgress | undefined {

@@ -1,6 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
+import { MEMBERS, Mismatch } from '../../core/modules/mismatch.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
@@ -204,7 +205,7 @@ const elections = (): Failure =>
   new Failure('task-failed', 'the voters keep electing a new leader', { hint: 'to see why: quorate status' });
 
 const soon = (message: string): Look => ({
-  wrong: new Failure('task-failed', message, { hint: 'to see the members: quorate status' }),
+  wrong: new Mismatch(MEMBERS, 'task-failed', message, { hint: 'to see the members: quorate status' }),
   final: false,
 });
 
