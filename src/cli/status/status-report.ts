@@ -5,7 +5,7 @@ import { NO_QUORUM } from '../../diagnosis/impact.ts';
 import { ifNeverBack, type Overview, type StatusReport, statusReport } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
 import { renderMembership } from '../output/membership.ts';
-import { table } from '../output/text/columns.ts';
+import { fitLines, table } from '../output/text/columns.ts';
 import { oneLine } from '../output/text/format.ts';
 import { type Paint, unpainted } from '../output/text/paint.ts';
 
@@ -33,7 +33,7 @@ export function renderStatus(
   const lines = [
     ...(causes.length === 0
       ? [advice.reason]
-      : withoutRepeatedHints(causes).flatMap(cause => causeLines(cause, paint, details))),
+      : withoutRepeatedHints(causes).flatMap(cause => causeLines(cause, paint, details, columns))),
     ...(details ? detailLines(report) : checkSummary(report)),
     ...(details ? [...remarks, ...notes] : relevantRemarks).map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
     ...otherClusters.map(
@@ -89,11 +89,19 @@ function withoutRepeatedHints(causes: StatusReport['causes']): StatusReport['cau
   );
 }
 
-function causeLines(cause: StatusReport['causes'][number], paint: Paint, details: boolean): readonly string[] {
+function causeLines(
+  cause: StatusReport['causes'][number],
+  paint: Paint,
+  details: boolean,
+  columns: number,
+): readonly string[] {
   const { kind, severity, text, sinceMs, evidence = [], hint } = cause;
   const tag = `[${kind}, ${sinceMs === undefined ? 'new' : `since ${timeOf(sinceMs)}`}]`;
   return [
-    `${paint(severity === 'error' ? 'red' : 'yellow', severity)}: ${oneLine(text)} ${paint('dim', tag)}`,
+    fitLines(
+      `${paint(severity === 'error' ? 'red' : 'yellow', severity)}: ${oneLine(text)} ${paint('dim', tag)}`,
+      columns || 80,
+    ),
     ...(details ? evidence : evidence.slice(0, MOST_EVIDENCE)).map(line => `    ${line}`),
     ...(hint === undefined ? [] : [`  → ${hint}`]),
   ];

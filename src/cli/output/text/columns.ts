@@ -1,3 +1,5 @@
+import { wordsOf } from './words.ts';
+
 /** Matches the colour codes that `paint` emits. All other escape sequences are removed before widths are measured. */
 const COLOURS = /\u001b\[\d*m/g;
 
@@ -19,12 +21,13 @@ export function cut(text: string, columns: number): string {
 }
 
 /**
- * Wraps a string into lines of at most `columns`, unless a single word is longer. It never breaks at a no-break space.
+ * Wraps a string into lines of at most `columns`, unless a single word or a command is longer. It never breaks at a
+ * no-break space.
  */
 export function wrap(text: string, columns: number): string[] {
   const lines: string[] = [];
   let line = '';
-  for (const word of text.split(/[ \t\n]+/)) {
+  for (const word of wordsOf(text.replace(/[\t\n]/g, ' ')).map(spaced => spaced.trimEnd())) {
     if (line !== '' && width(line) + 1 + width(word) > columns) {
       lines.push(line);
       line = word;
@@ -88,8 +91,7 @@ export function fittedTable(
 }
 
 /**
- * Wraps long lines between words, because a terminal would break them anywhere. Continuation lines are indented. A
- * quorate command on a line of its own is wrapped with backslashes, so that it can still be copied.
+ * Wraps long lines between words, because a terminal would break them anywhere. Continuation lines are indented.
  */
 export function fitLines(text: string, columns: number): string {
   return text
@@ -100,17 +102,13 @@ export function fitLines(text: string, columns: number): string {
 
 function breakLine(line: string, columns: number): string[] {
   const plain = line.replaceAll(COLOURS, '');
-  const isCommand = plain.startsWith(' ') && plain.trimStart().startsWith('quorate ');
-  // A backslash between quotes would become part of the value.
-  if (isCommand && /['"]/.test(plain)) return [line];
-  const ending = isCommand ? ' \\' : '';
   const indent = ' '.repeat(Math.min(plain.length - plain.trimStart().length + 2, columns / 2));
   const lines: string[] = [];
-  let [current = '', ...words] = line.split(/(?<=[^ ] )/);
-  for (const word of words) {
-    if (width(current) + width(word.trimEnd()) + ending.length <= columns) current += word;
+  let current = '';
+  for (const word of wordsOf(line)) {
+    if (['', '→'].includes(current.trim()) || width(current) + width(word.trimEnd()) <= columns) current += word;
     else {
-      lines.push(current.trimEnd() + ending);
+      lines.push(current.trimEnd());
       current = indent + word.trimStart();
     }
   }

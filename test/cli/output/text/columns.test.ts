@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fitLines, fittedTable, width } from '../../../../src/cli/output/text/columns.ts';
+import { fitLines, fittedTable, width, wrap } from '../../../../src/cli/output/text/columns.ts';
 import { changeLine } from '../../../../src/cli/output/text/format.ts';
 
 test('long lines break between words, and lose none', () => {
-  const word = fc.stringMatching(/^[a-z0-9/.,-]{1,20}$/);
+  const word = fc.stringMatching(/^w[a-z0-9/.,-]{0,19}$/);
   fc.assert(
     fc.property(fc.array(word, { minLength: 1, maxLength: 30 }), fc.integer({ min: 30, max: 80 }), (words, columns) => {
       const fitted = fitLines(`    ${words.join(' ')}`, columns);
@@ -14,12 +14,26 @@ test('long lines break between words, and lose none', () => {
   );
 });
 
-test('a long command can still be copied', () => {
-  expect(fitLines('  quorate run add-member -e node=node004 --yes', 30)).toBe(
-    '  quorate run add-member -e \\\n    node=node004 --yes',
+test.each([
+  'quorate run restore-cluster -e nodes=node001 -e snapshot=/cm/shared/backup/etcd/etcd-1 --allow quorum-lost --yes',
+  "quorate run site.yml -i hosts.yml -e 'text=two  words, or more'",
+  "QUORATE_STATE_DIR='/srv/my state' quorate runs show 20270101-040717-remove-member-198f --follow",
+  'cmsh -c "device; power -n node003 reset"',
+  'ssh node001 systemctl restart --no-block etcd && ssh node002 systemctl restart --no-block etcd',
+  'module load etcd/kube-default; etcdctl member remove 4a336cbcb0bafdc0',
+])('%s can be pasted at any width', command => {
+  const texts = [`  ${command}`, `  \u001b[1m${command}\u001b[0m`, `  → To go on, type this: ${command}. Then wait.`];
+  for (const text of texts)
+    for (let columns = 20; columns <= 130; columns += 1) {
+      expect(fitLines(text, columns)).toContain(command);
+      expect(wrap(text, columns).join('\n')).toContain(command);
+    }
+});
+
+test('the text around a command is still wrapped', () => {
+  expect(fitLines('To see why: ssh node001 journalctl -u etcd. Then repair it, and go on', 24)).toBe(
+    'To see why:\n  ssh node001 journalctl -u etcd.\n  Then repair it, and go\n  on',
   );
-  const quoted = "  quorate run site.yml -e 'text=two words, or more'";
-  expect(fitLines(quoted, 30)).toBe(quoted);
 });
 
 test('a table gives up its optional columns, one after the other, until it fits', () => {
