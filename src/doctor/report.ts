@@ -26,6 +26,8 @@ const MOST_LINES = 12;
 
 export interface Report {
   readonly text: string;
+  /** Only the assumptions that do not hold, and the verdict. */
+  readonly brief: string;
   /** The number of assumptions that do not hold at this site. */
   readonly unexpected: number;
 }
@@ -39,18 +41,22 @@ export async function examineSite(
   chapters: readonly Chapter[],
 ): Promise<Report> {
   const lines = [...heading];
+  const wrong: string[] = [];
+  const total = chapters.flatMap(([, assumptions]) => assumptions).length;
   const counts = { expected: 0, unexpected: 0, untold: 0 };
   const checked: CheckedAssumption[] = [];
   for (const [title, assumptions] of chapters) {
     lines.push('', title);
     for (const assumption of assumptions) {
       if (site.head.signal.aborted) throw new Cancelled('doctor was interrupted');
+      site.head.progress({ text: `checking ${checked.length + 1} of ${total}: ${assumption.text}` });
       const answer = await checkOrExplain(site, () => assumption.check(site));
       checked.push({ ...assumption, ...answer });
       const knownVerdict = answer.asExpected ? ('expected' as const) : ('unexpected' as const);
       const verdict = answer.asExpected === undefined ? 'untold' : knownVerdict;
       counts[verdict] += 1;
       lines.push(`${SIGNS[verdict]} ${assumption.text} (${assumption.source})`, ...quoted(answer.said));
+      if (verdict === 'unexpected') wrong.push(`${SIGNS[verdict]} ${assumption.text}`, ...quoted(answer.said), '');
     }
   }
   const { expected, unexpected, untold } = counts;
@@ -59,9 +65,9 @@ export async function examineSite(
     `${unexpected} not as expected`,
     ...(untold > 0 ? [`${untold} can't be told here`] : []),
   ];
-  lines.push('', `${countOf(expected + unexpected + untold, 'assumption')}: ${summary.join(', ')}`);
-  lines.push('', ...verdictOn(checked));
-  return { text: `${lines.join('\n')}\n`, unexpected };
+  const ending = [`${countOf(total, 'assumption')}: ${summary.join(', ')}`, '', ...verdictOn(checked), ''];
+  if (wrong.length > 0) wrong.unshift('These assumptions of quorate do not hold here, or could not be checked:');
+  return { text: [...lines, '', ...ending].join('\n'), brief: [...wrong, ...ending].join('\n'), unexpected };
 }
 
 const SIGNS = { expected: '✔', unexpected: '✖', untold: '?' } as const;

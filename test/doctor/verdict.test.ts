@@ -29,12 +29,13 @@ const ALL_JOBS = 'This site can take a snapshot.\nThis site can change members.\
 
 test('a journal in memory is named, and is no fault', async () => {
   const text = expect.stringContaining('node001: only since the last boot');
-  expect(await examine({ missing: 'journal' })).toEqual({ text, unexpected: 0, verdict: ALL_JOBS });
+  const brief = `7 assumptions: 7 as expected, 0 not as expected\n\n${ALL_JOBS}\n`;
+  expect(await examine({ missing: 'journal' })).toEqual({ text, brief, unexpected: 0, verdict: ALL_JOBS });
 });
 
 test('a missing program is named with its package, even if the three jobs do not need it', async () => {
   const text = expect.stringContaining('node001: it lacks rsync: install the package rsync');
-  expect(await examine({ missing: 'rsync' })).toEqual({ text, unexpected: 1, verdict: ALL_JOBS });
+  expect(await examine({ missing: 'rsync' })).toEqual({ text, brief: text, unexpected: 1, verdict: ALL_JOBS });
 });
 
 test('a program that a change of members needs also stands in the way of a reinstallation', async () => {

@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { Cancelled } from '../../core/failure.ts';
-import { INPUT_FILE, type Probe } from '../../core/host.ts';
+import { INPUT_FILE, type Probe, type Progress } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { anonymizer } from '../../doctor/anonymous.ts';
 import type { ExaminedSite } from '../../doctor/assumption.ts';
 import { objectNamesIn } from '../../doctor/object-names.ts';
-import { CHAPTERS, type Chapter, disguisedAnswers, examineSite } from '../../doctor/report.ts';
+import { CHAPTERS, type Chapter, disguisedAnswers, examineSite, type Report } from '../../doctor/report.ts';
 import { Transcript } from '../../doctor/transcript.ts';
 import { REMOVE_BY_HAND, TRIAL_OVERLAY, Trial } from '../../doctor/trial.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -22,7 +22,9 @@ import { findCmsh, type LoadedInventory, loadInventory } from '../../project/inv
 import { connector } from '../../project/run/connector.ts';
 import { Connections } from '../../runner/interpreter/hosts/connections.ts';
 import { hostOf, probeOf } from '../../runner/interpreter/hosts/host.ts';
+import { fitLines } from '../output/text/columns.ts';
 import { visible } from '../output/text/format.ts';
+import { ProgressLine } from '../progress-line.ts';
 
 export interface DoctorOptions {
   readonly output?: string;
@@ -55,18 +57,21 @@ export async function doctorCommand(io: Io, options: DoctorOptions): Promise<num
     async (host, signal) => transcript.recording(await connect(host, signal)),
   );
   const local = [...inventory.hosts.values()].find(({ connection }) => connection === 'local')?.name ?? hostname();
+  const progress = new ProgressLine(io);
   const context = {
     connections,
     task: 'doctor',
     clock: io.clock,
     check: false,
     assumed: [],
-    progress: () => undefined,
+    progress: (step: Progress) => progress.show(step),
   };
   const { stop, abort } = io.catchInterrupts();
   let trial: Trial | undefined;
   try {
+    progress.show({ text: 'reading the configuration of BCM' });
     const site = await readSite(probeOf(local, { ...context, signal: stop }), cmsh, loaded);
+    progress.clear();
     if (options.tryWrites) {
       const overlay = await confirmedOverlay(io, site, options);
       if (overlay === undefined) return exit.refused;
@@ -75,13 +80,15 @@ export async function doctorCommand(io: Io, options: DoctorOptions): Promise<num
     }
     const chapters: readonly Chapter[] = trial ? [...CHAPTERS, ['Writes', trial.assumptions]] : CHAPTERS;
     const knowsNames = inventory.hosts.size > 1 || transcript.deviceNames.length > 0;
-    const { text, unexpected } = await examineSite(site, await heading(io, options, knowsNames), chapters);
-    const isWritten = await writeReport(io, options, { text, transcript, inventory });
-    return unexpected > 0 || !isWritten ? exit.failed : exit.done;
+    const report = await examineSite(site, await heading(io, options, knowsNames), chapters);
+    progress.clear();
+    const isWritten = await writeReport(io, options, report, { transcript, inventory });
+    return report.unexpected > 0 || !isWritten ? exit.failed : exit.done;
   } catch (error) {
     if (error instanceof Cancelled) return exit.interrupted;
     throw error;
   } finally {
+    progress.clear();
     if (trial) await removeClone(io, trial);
     await connections.close();
   }
@@ -131,15 +138,12 @@ async function removeClone(io: Io, trial: Trial): Promise<void> {
     );
 }
 
-/** Prints the report, and returns false if its file cannot be written. A terminal does not get the transcript. */
+/** Prints the report, and returns false if its file cannot be written. A terminal gets its brief form, with the real names. */
 async function writeReport(
   io: Io,
   { output, names }: DoctorOptions,
-  {
-    text,
-    transcript,
-    inventory,
-  }: { readonly text: string; readonly transcript: Transcript; readonly inventory: Inventory },
+  { text, brief }: Report,
+  { transcript, inventory }: { readonly transcript: Transcript; readonly inventory: Inventory },
 ): Promise<boolean> {
   const disguise = names
     ? (same: string) => same
@@ -149,7 +153,10 @@ async function writeReport(
       );
   const summary = visible(disguisedAnswers(text, disguise));
   const whole = summary + visible(transcript.format(disguise));
-  io.out.write(output === undefined && !io.out.isTTY ? whole : summary);
+  const more =
+    output === undefined ? '\nFor the whole report, without the names: quorate doctor --output doctor.txt\n' : '';
+  if (io.out.isTTY) io.out.write(fitLines(visible(brief) + more, io.out.columns || 80));
+  else io.out.write(output === undefined ? whole : summary);
   const problem = output === undefined ? undefined : await replaceFile(io, output, whole);
   if (problem !== undefined) io.err.write(`quorate: ${output} can't be written: ${problem}\n`);
   return problem === undefined;

@@ -10,7 +10,7 @@ import { adviceFor } from '../../snapshots/inspect/advice.ts';
 import { NoSite, type SourceOptions, Sources } from '../../snapshots/inspect/sources.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { painter } from '../output/text/paint.ts';
-import { ProgressLine } from '../snapshots/progress-line.ts';
+import { ProgressLine } from '../progress-line.ts';
 import { type Comparison, type Inspection, renderComparison, renderInspection } from '../snapshots/render-contents.ts';
 
 export interface InspectOptions extends SourceOptions {
