@@ -4,6 +4,7 @@ import { FLAG_VALUES, isFlag } from '../etcd/model/flags.ts';
 import { validateTests } from '../generated/test-validator.js';
 import { whyImpossible } from '../lab/site/open-questions.ts';
 import { didYouMean } from '../language/hints/did-you-mean.ts';
+import { suggestPlaybooks } from '../language/hints/playbook-names.ts';
 import { explain, nodeAt } from '../language/schemas/schema-errors.ts';
 import { type Node, startOf } from '../language/syntax/document.ts';
 import { Findings } from '../language/syntax/findings.ts';
@@ -83,7 +84,7 @@ function checkPlaybook(test: PlaybookTest, file: string, { shipped, exists }: Kn
   if (!isShipped(playbook)) {
     if (!exists(playbook)) report(at, `there is no file ${playbook}`, 'the path begins beside the test file');
   } else if (!shipped.includes(playbook)) {
-    const hint = didYouMean(playbook, shipped) ?? `for a file, write ${playbook}.yml`;
+    const hint = suggestPlaybooks(playbook, shipped) ?? `for a file, write ${playbook}.yml`;
     report(at, `there is no shipped playbook ${playbook}`, hint);
   }
 }

@@ -1,5 +1,4 @@
 import { basename, dirname, join, resolve } from 'node:path';
-import { closestMatch } from 'leven';
 import { withFormerResults } from '../compatibility/modules.ts';
 import { switchOf } from '../core/ansible/connection-vars.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
@@ -15,6 +14,7 @@ import type { Inputs } from '../language/analysis/inputs.ts';
 import type { KindOf } from '../language/analysis/local-files.ts';
 import type { Gathering } from '../language/analysis/modules/facts-task.ts';
 import type { FindModule } from '../language/analysis/modules/own-modules.ts';
+import { suggestPlaybooks } from '../language/hints/playbook-names.ts';
 import { hidesNames } from '../language/syntax/vault.ts';
 import { modules } from '../modules/index.ts';
 import { ansibleConfig } from './ansible/config.ts';
@@ -135,7 +135,7 @@ export async function loadPlaybook(
     code: 'file-not-found',
     severity: 'error',
     message: `there is no shipped playbook ${name}`,
-    hint: `did you mean ${closestMatch(name, names)}? quorate doc lists them; a path needs a slash or .yml`,
+    hint: `${suggestPlaybooks(name, names) ?? ''} quorate doc playbooks lists them; a path needs a slash or .yml`.trim(),
   };
   return { diagnostics: [unknown] };
 }

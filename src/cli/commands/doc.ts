@@ -2,6 +2,7 @@ import { visibleText } from '../../core/visible.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { printDiagnostics } from '../../io/print-diagnostics.ts';
 import { didYouMean } from '../../language/hints/did-you-mean.ts';
+import { suggestPlaybooks } from '../../language/hints/playbook-names.ts';
 import { withoutPrefix } from '../../language/syntax/prefix.ts';
 import { playbooksByGroup, shippedPlaybooks } from '../../platforms/shipped-playbooks.ts';
 import { withAnsibleModules } from '../../project/ansible/modules.ts';
@@ -45,6 +46,15 @@ export async function docCommand(io: Io, words: readonly string[], options: DocO
   if (typeof named === 'number') return named;
   const ofKind = named.filter(entry => entry.kind === kind);
   return ofKind.length > 0 ? await printEntries(io, ofKind, options) : unknown(io, listed, second, kind);
+}
+
+/** Implements `quorate run PLAYBOOK --help`. Returns false if there is no such playbook, or it cannot be read. */
+export async function showPlaybookHelp(io: Io, command: string, name: string): Promise<boolean> {
+  const shipped = (await docEntries(io)).find(entry => entry.kind === 'playbook' && entry.name === name);
+  const reference = await (shipped ?? (await playbookAt(io, name)))?.reference();
+  if (reference === undefined) return false;
+  show(io, `${reference}\n\`quorate ${command} --help\` lists the options.\n`, { format: 'terminal' });
+  return true;
 }
 
 /** True if a word in the name or the summary of the entry begins with `word`. */
@@ -175,11 +185,9 @@ function unknown(io: Io, entries: readonly DocEntry[], name: string, kind?: Kind
   const known = entries
     .filter(entry => kind === undefined || entry.kind === kind)
     .toSorted((a, b) => Number(a.kind === 'ansible') - Number(b.kind === 'ansible'));
-  const hint =
-    didYouMean(
-      plain,
-      known.flatMap(entry => [entry.name, ...entry.aliases]),
-    ) ?? 'quorate doc lists all entries';
+  const playbooks = known.filter(entry => entry.kind === 'playbook').map(entry => entry.name);
+  const others = known.filter(entry => entry.kind !== 'playbook').flatMap(entry => [entry.name, ...entry.aliases]);
+  const hint = suggestPlaybooks(plain, playbooks) ?? didYouMean(plain, others) ?? 'quorate doc lists all entries';
   return refuse(io, `there is no ${kind ?? 'module, playbook, keyword, filter or finding'} called ${name}`, hint);
 }
 

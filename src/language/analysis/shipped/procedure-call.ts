@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { Include } from '../../../core/plan.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import { suggestPlaybooks } from '../../hints/playbook-names.ts';
 import type { Located } from '../../syntax/document.ts';
 import { playbookIn } from '../../syntax/parsed-files.ts';
 import type { PlaySyntax, ProcedureCall } from '../../syntax/tree.ts';
@@ -61,7 +61,7 @@ function openProcedure(analysis: Analysis, { value: name, span }: Located<string
   const inFolder = shipped === undefined ? [] : (files.namesIn?.(shipped) ?? []);
   const known = inFolder.filter(one => one.endsWith('.yml')).map(one => posix.basename(one, '.yml'));
   const hint =
-    didYouMean(name, known) ?? 'to list them: quorate doc playbooks; for a file of your own, use `include_tasks`';
+    suggestPlaybooks(name, known) ?? 'to list them: quorate doc playbooks; for a file of your own, use `include_tasks`';
   analysis.error('file-not-found', span, `there is no shipped playbook ${name}`, { hint });
   return undefined;
 }
