@@ -75,6 +75,8 @@ export interface Progress {
   readonly text: string;
   /** The completed fraction, from 0 to 1; absent if unknown. */
   readonly fraction?: number;
+  /** The longest time that the module waits for this; absent if there is no such limit. */
+  readonly limitMs?: number;
 }
 
 /** A file or directory on the machine that runs quorate. */

@@ -1,4 +1,6 @@
-// The trace of a run: its tasks in their order, each with the commands by which it has changed something.
+// The trace of a run: its tasks in their order, each with the commands by which it has changed something. It ends
+// with what the plan has said about the steps that cannot be undone.
+import { whyIrreversible } from '../../src/cli/output/plan-costs.ts';
 import type { StampedEvent } from '../../src/core/event.ts';
 
 /** These modules only compute or print. */
@@ -13,6 +15,15 @@ const VARYING = [
 function commandsOf({ where, commands = [], changes }: Extract<StampedEvent, { type: 'changing' }>): readonly string[] {
   if (commands.length > 0) return commands.map(({ host, command }) => `${host}# ${command}`);
   return changes.map(({ what, after }) => `${where.on}: ${what}${after === undefined ? '' : ` → ${after}`}`);
+}
+
+function pointsOfNoReturn(events: readonly StampedEvent[]): readonly string[] {
+  const steps = events.find(event => event.type === 'planned-changes')?.steps ?? [];
+  const lines = steps.flatMap(({ name, verdict }) => {
+    const why = whyIrreversible(verdict);
+    return why === undefined ? [] : `  ${name}: ${why}`;
+  });
+  return lines.length === 0 ? [] : ['', '# cannot be undone', ...lines];
 }
 
 export function traceOf(title: string, events: readonly StampedEvent[]): string {
@@ -31,5 +42,6 @@ export function traceOf(title: string, events: readonly StampedEvent[]): string 
     task = heading;
     if (event.type === 'changing') lines.push(...commandsOf(event).map(line => `      ${line.replace(/\n.*/s, ' …')}`));
   }
+  lines.push(...pointsOfNoReturn(events));
   return VARYING.reduce((text, [pattern, name]) => text.replace(pattern, name), `${lines.join('\n')}\n`);
 }

@@ -1,6 +1,7 @@
 // Consequences of a change that its verdict does not cover.
 import { unreachable } from '../../core/event.ts';
 import type { Risk, Verdict } from '../../core/guard.ts';
+import { describeDestruction } from './destruction.ts';
 
 /** Returns the reason why a change can't be undone, or undefined if it can. */
 export function whyIrreversible({ risk }: Verdict): string | undefined {
@@ -21,17 +22,8 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
       }
     }
     case 'service':
-      switch (risk.effect) {
-        case 'wipe':
-          return `the data of ${risk.hosts.join(', ')} is moved aside, and cannot be used again once the cluster has changed without it`;
-        case 'restore':
-          return `what was written after the snapshot is not in the new cluster; the old data of ${risk.hosts.join(', ')} is moved aside`;
-        case 'stop':
-        case 'restart':
-          return undefined;
-        default:
-          return unreachable(risk.effect);
-      }
+      if (!risk.movesAside) return describeDestruction(risk);
+      return `the data of ${risk.hosts.join(', ')} is moved aside, and cannot be used again once the cluster has changed without it`;
     case 'opaque':
       return 'the effect of the command is unknown';
     case 'compaction':

@@ -1,4 +1,5 @@
 import { type PlannedChange, type QuorumStatus, refusalsOf } from '../../core/guard.ts';
+import { describeDestruction } from './destruction.ts';
 import type { Detail, Layout } from './detail.ts';
 import { describePossibleRestart } from './plan-costs.ts';
 import { fittedTable, width, wrap } from './text/columns.ts';
@@ -38,7 +39,10 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
     const explanation = isBrief && isRoutine(step) ? [] : notes(step, allowed);
-    below.set(rows.length - 1, explanation.concat(describePossibleRestart(risk) ?? []));
+    below.set(
+      rows.length - 1,
+      [describeDestruction(risk) ?? [], explanation, describePossibleRestart(risk) ?? []].flat(),
+    );
   }
   const right = ['', 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE'].map(title => head.indexOf(title));
   const optional = ['QUORUM', 'LEARNERS'].map(title => head.indexOf(title));
@@ -71,7 +75,7 @@ function legendOf(states: readonly QuorumStatus[]): string[] {
 }
 
 /** If one task changes the members several times, as a join of kubeadm does, each of its rows also names its change. */
-function titleAmong(steps: readonly PlannedChange[], step: PlannedChange): string {
+export function titleAmong(steps: readonly PlannedChange[], step: PlannedChange): string {
   const titleOf = ({ name, within }: PlannedChange): string => titleWithItem(name, within);
   const { risk } = step.verdict;
   const isShared = steps.some(

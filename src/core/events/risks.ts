@@ -66,6 +66,10 @@ const risks = {
       text('For a wipe on one host: the path that looks like the data of a member. It may be a mere copy.'),
     ),
     reinstalls: mark('For a wipe on one host: its whole disk is erased, with everything else that runs there.'),
+    wipesDisks: mark(
+      'For a wipe: the disks are erased. Unlike `reinstalls`, it is also set once nothing runs there any more.',
+    ),
+    movesAside: mark('For a wipe: the data are kept in another place on that host.'),
     keepsProcess: mark('For a restart: the process only stops answering for a while, as in a defragmentation.'),
     reboots: mark('For a restart: the whole host boots again.'),
     changesSettings: mark('For a restart: the same change gives etcd other settings.'),

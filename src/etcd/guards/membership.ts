@@ -132,6 +132,11 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
   return { verdict: withRefusals(verdict, [{ name: 'cluster-changed', reason, next }, ...refusalsOf(verdict)]), seen };
 }
 
+function whyUntouched(risk: ClusterRisk): string {
+  if (risk.kind !== 'service' || !risk.wipesDisks) return 'the change affects no member';
+  return `the wipe does not affect the quorum, because ${risk.hosts.join(', ')} is not a member by then`;
+}
+
 async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, client }: ClusterView): Promise<Verdict> {
   const { probe } = context;
   if (risk.kind === 'membership' && risk.answers) return untouched(risk, cluster, 'the member answers at its new URL');
@@ -142,7 +147,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
     dataRefusals(risk, probe, { cluster, step }),
     strangerRefusals(otherHosts, probe, { cluster, access: risk.access }),
   ]);
-  if (step === undefined) return withRefusals(untouched(risk, cluster, 'the change affects no member'), ofHosts.flat());
+  if (step === undefined) return withRefusals(untouched(risk, cluster, whyUntouched(risk)), ofHosts.flat());
   // Check mode assumes that a learner has started and caught up. The real run checks it again.
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));

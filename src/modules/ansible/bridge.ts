@@ -145,7 +145,8 @@ class BridgeProcess {
   constructor(python: string, script: string) {
     // Without -B, Python would write compiled files beside the script.
     const { spawn } = process.getBuiltinModule('node:child_process');
-    const child = spawn(python, ['-B', script], { stdio: ['pipe', 'pipe', 'pipe'] });
+    // In a session of its own, it outlasts a hang-up as the run does. It ends with its input.
+    const child = spawn(python, ['-B', script], { stdio: ['pipe', 'pipe', 'pipe'], detached: true });
     this.#child = child;
     child.on('error', error => this.#end(error.message));
     child.on('close', code => this.#end(this.#errors.trim().split('\n').at(-1) || `it ended with status ${code}`));

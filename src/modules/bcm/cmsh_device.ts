@@ -100,8 +100,10 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     const effect = given.provision === 'FULL' ? 'wipe' : 'restart';
     const access = givenAccess(given);
     const risk: Risk = { kind: 'service', effect, hosts: [given.node], together: false, access };
+    if (effect === 'restart') return [risk];
+    const wipe: Risk = { ...risk, wipesDisks: true };
     // A node that is in the installer already has nothing left that serves.
-    return [effect === 'wipe' && provision !== 'wait' ? { ...risk, reinstalls: true } : risk];
+    return [provision === 'wait' ? wipe : { ...wipe, reinstalls: true }];
   },
   writes: ({ provision }) => (provision === undefined ? [] : undefined),
   async apply(host, given, { sets, provision }) {
@@ -234,7 +236,7 @@ async function waitForStatus(probe: Probe, given: Params): Promise<Provisioning>
         hint: `cmsh -c "device; status -n ${given.node}"`,
       });
     }
-    probe.progress({ text: `${given.node} is ${device.status}` });
+    probe.progress({ text: `${given.node} is ${device.status}`, limitMs: given.timeout * 1000 });
     return AGAIN;
   });
 }
@@ -312,7 +314,8 @@ async function confirmInstall(host: Host, given: Params): Promise<void> {
   while (host.clock.now() - startedMs < given.timeout * 1000) {
     const { status, nextInstallMode } = await read(host, given);
     if (status === 'INSTALLER_CALLINGINIT' || (status === 'UP' && nextInstallMode !== given.provision)) return;
-    host.progress({ text: `${given.node} is ${status}; waiting to confirm its FULL install` });
+    const activity = status.startsWith('INSTALL') ? 'is being installed' : 'is booting into the installer';
+    host.progress({ text: `${given.node} ${activity} (BCM: ${status})`, limitMs: given.timeout * 1000 });
     try {
       if (status.startsWith('INSTALL')) await change(host, given.cmsh, ['device', confirmation(given.node)]);
     } catch (error) {

@@ -125,7 +125,7 @@ export async function waitUntil(
     if (await isReady()) return undefined;
     if (host.clock.now() > deadlineMs)
       throw new Failure('timed-out', `${who} is not ready after ${timeoutS} s`, { hint: next });
-    host.progress({ text: `${who} is not ready yet` });
+    host.progress({ text: `${who} is not ready yet`, limitMs: timeoutS * 1000 });
     return AGAIN;
   });
 }

@@ -112,7 +112,17 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     if (found.contents.length === 0) return [];
     if (!movesContents(found, given) || !found.contents.includes('member')) return [fileRisk(found.host, [given.path])];
     const access = givenAccess(given);
-    return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
+    return [
+      {
+        kind: 'service',
+        effect: 'wipe',
+        hosts: [found.host],
+        path: given.path,
+        movesAside: true,
+        together: false,
+        access,
+      },
+    ];
   },
   writes: given => (given.state === 'empty' ? [given.path, asideOf(given)] : [given.path]),
   keeps(given, host, found) {

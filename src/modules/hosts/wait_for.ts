@@ -118,7 +118,11 @@ export const waitFor = observe<typeof params, typeof returns>({
           result: { state: given.state, elapsed: elapsed() },
         });
       }
-      probe.progress({ text: `waiting until ${what}`, fraction: Math.min(elapsed() / given.timeout, 1) });
+      probe.progress({
+        text: `waiting until ${what}`,
+        fraction: Math.min(elapsed() / given.timeout, 1),
+        limitMs: given.timeout * 1000,
+      });
       const leftS = given.timeout - elapsed();
       if (leftS >= given.sleep) return AGAIN;
       await pause(probe, leftS * 1000);

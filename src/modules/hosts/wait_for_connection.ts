@@ -61,7 +61,11 @@ export async function untilReachable(
         result: { elapsed: elapsedS },
       });
     }
-    probe.progress({ text: `waiting until ${probe.name} is back`, fraction: Math.min(elapsedS / timeoutS, 1) });
+    probe.progress({
+      text: `waiting until ${probe.name} is back`,
+      fraction: Math.min(elapsedS / timeoutS, 1),
+      limitMs: timeoutS * 1000,
+    });
     return AGAIN;
   });
 }

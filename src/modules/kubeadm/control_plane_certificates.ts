@@ -181,7 +181,7 @@ async function waitUntil(
       throw new Failure('timed-out', `waited ${timeoutS} s in vain until ${goal} on ${host.name}: ${obstacle}`, {
         hint: 'the old certificates are kept beside the new ones, as FILE.~N~. To see what is wrong: quorate status',
       });
-    host.progress({ text: `waiting until ${goal} on ${host.name}` });
+    host.progress({ text: `waiting until ${goal} on ${host.name}`, limitMs: timeoutS * 1000 });
     return AGAIN;
   });
 }

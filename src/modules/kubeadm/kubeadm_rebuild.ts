@@ -162,7 +162,7 @@ async function waitForNode(host: Host, { old, node }: Rebuild, timeoutS: number)
   await pollEagerly(host, 2000, async () => {
     const { code, stderr } = await host.run([...KUBECTL, 'get', 'node', node.name], { environment: WITHOUT_PROXY });
     if (code === 0) return true;
-    host.progress({ text: `waiting for the API server: ${lastLine(stderr)}` });
+    host.progress({ text: `waiting for the API server: ${lastLine(stderr)}`, limitMs: timeoutS * 1000 });
     if (host.clock.now() < endMs) return AGAIN;
     throw new Failure('timed-out', `Kubernetes does not show ${node.name} after ${timeoutS} s: ${lastLine(stderr)}`, {
       hint: `make sure that ${old.server.host} leads to ${node.address}, and run the playbook again. For other causes: quorate status`,

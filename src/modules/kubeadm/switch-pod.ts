@@ -93,7 +93,7 @@ async function waitForKubelet(
         hint: `to see why: ssh ${host.name} journalctl -u kubelet -n 50`,
       });
     if (verb === 'start') await checkProspects(host);
-    host.progress({ text: `waiting for the kubelet on ${host.name} to ${verb} etcd` });
+    host.progress({ text: `waiting for the kubelet on ${host.name} to ${verb} etcd`, limitMs: timeoutS * 1000 });
     return AGAIN;
   });
 }

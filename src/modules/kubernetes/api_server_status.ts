@@ -106,9 +106,9 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
       });
     if (updatable && [...found.values()].some(({ runsAs }) => runsAs === 'static pod'))
       await platformOf(await confirmPlatform(probe, probe.cluster)).apiServerUpdater?.check(probe);
-    const deadlineMs = probe.clock.now() + (probe.check ? 0 : timeout * 1000);
+    const limitMs = probe.check ? 0 : timeout * 1000;
     const servers = await Promise.all(
-      [...found.keys()].map(async host => await untilReady(probe.peer(host), deadlineMs, readiness)),
+      [...found.keys()].map(async host => await untilReady(probe.peer(host), limitMs, readiness)),
     );
     const not_ready = servers.filter(({ ready }) => !ready).map(({ host }) => host);
     if (restarted && not_ready.length > 0)
@@ -131,8 +131,9 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
   },
 });
 
-/** Returns the status of a host's API server once it is ready or the deadline has passed. */
-async function untilReady(probe: Probe, deadlineMs: number, asks: boolean): Promise<Server> {
+/** Returns the status of a host's API server once it is ready or the limit has passed. */
+async function untilReady(probe: Probe, limitMs: number, asks: boolean): Promise<Server> {
+  const deadlineMs = probe.clock.now() + limitMs;
   return await poll(probe, POLL_MS, async () => {
     const server = await readApiServer(probe);
     const ready = asks && server?.pid !== undefined && (await askIfReady(probe, server)) === 'ready';
@@ -144,7 +145,7 @@ async function untilReady(probe: Probe, deadlineMs: number, asks: boolean): Prom
         ready,
         etcd_servers: server ? [...etcdServersOf(server)] : [],
       };
-    probe.progress({ text: `the API server on ${probe.name} is not ready yet` });
+    probe.progress({ text: `the API server on ${probe.name} is not ready yet`, limitMs });
     return AGAIN;
   });
 }

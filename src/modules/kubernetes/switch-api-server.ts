@@ -37,7 +37,7 @@ export async function stopApiServer(host: Host, timeoutS: number): Promise<void>
       throw new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`, {
         hint: 'it is no longer set to run. To start it again: quorate run start-api-servers',
       });
-    host.progress({ text: `the API server on ${host.name} is stopping` });
+    host.progress({ text: `the API server on ${host.name} is stopping`, limitMs: timeoutS * 1000 });
     // The kill fails if the process has already exited, which the next poll detects.
     if (mayKill && waitedMs > GRACE_MS) await host.run(signalArgv('kube-apiserver', server.pid, 'KILL'));
     return AGAIN;

@@ -114,9 +114,19 @@ export const cases: readonly ModuleCase[] = [
         { what: 'node003: nextinstallmode', before: 'none', after: 'FULL' },
         { ...FULL, before: 'UP' },
       ],
-      risks: [{ kind: 'service', effect: 'wipe', hosts: ['node003'], together: false, access, reinstalls: true }],
+      risks: [
+        {
+          kind: 'service',
+          effect: 'wipe',
+          hosts: ['node003'],
+          together: false,
+          access,
+          wipesDisks: true,
+          reinstalls: true,
+        },
+      ],
       runs: [`headnode: ${SET}`, `headnode: ${REBOOT}`, `headnode: ${CONFIRM}`],
-      progress: [/node003 is DOWN; waiting to confirm its FULL install/, /node003 is INSTALLING/],
+      progress: [/node003 is booting into the installer .*DOWN/, /node003 is being installed .*INSTALLING/],
       // The file that tells the boot does not change here.
       failure: { code: 'not-settled' },
     },

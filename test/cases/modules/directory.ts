@@ -101,6 +101,7 @@ export const cases: readonly ModuleCase[] = [
         {
           kind: 'service',
           effect: 'wipe',
+          movesAside: true,
           path: '/var/lib/etcd/',
           hosts: ['node003'],
           together: false,
