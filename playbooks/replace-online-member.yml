@@ -9,9 +9,10 @@
 #   and the member is added again as with `way=learner`. The planned changes show both ways.
 #
 # `boot` is the ID of the node's current boot. After the reinstallation the ID differs, so the same command never wipes the disk twice: run it
-# again to continue, or to see that nothing is left to do. Without `boot`, the playbook prints the ID and stops.
+# again to continue, or to see that nothing is left to do. At a terminal, quorate reads the ID itself, and takes that of an
+# unfinished run if there is one. With --yes or without a terminal, the playbook prints the ID and stops.
 #
-#   quorate run replace-online-member -e node=node003 -e boot=7b0c2f6e-…
+#   quorate run replace-online-member -e node=node003
 #   quorate run replace-online-member -e node=node003 -e boot=7b0c2f6e-… -e way=rsync --allow voters-down
 - name: Replace an online member of an etcd cluster
   hosts: headnode

@@ -106,6 +106,8 @@ const entryPoints = [
   'entry/start-lint-worker.ts',
   'entry/load-bundle.ts',
   'entry/cli.ts',
+  'entry/interrupts.ts',
+  'entry/terminals.ts',
   'entry/lint-worker.ts',
   'entry/ansible-plugins.ts',
   'lab/standin/cmsh.ts',

@@ -27,6 +27,12 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
     io.out.write(`quorate ${await packageVersion(io)}\n`);
     return exit.done;
   }
+  const [command = '', playbook = '-'] = argv;
+  const wantsHelp = argv.includes('--help') || argv.includes('-h');
+  if (wantsHelp && ['run', 'plan'].includes(command) && !playbook.startsWith('-')) {
+    const { showPlaybookHelp } = await import('./commands/doc.ts');
+    if (await showPlaybookHelp(io, command, playbook)) return exit.done;
+  }
   return await createProgram(argv, io).run();
 }
 
@@ -143,8 +149,14 @@ export function createProgram(argv: readonly string[], io: Io) {
     .command('show')
     .description('show a run task by task: who ran it, when, how long each task took, what it changed')
     .argument('<run>', RUN)
-    .option('--json', 'print JSON')
+    .option('-f, --follow', 'show its progress until it ends, and exit as it does')
+    .option('--json', 'print JSON; with --follow, one event per line')
     .action(async (name, options) => {
+      if (options.follow) {
+        const { followRun } = await import('./follow-run.ts');
+        code = await followRun(io, name, options);
+        return;
+      }
       const { showRun } = await import('./commands/runs.ts');
       code = await showRun(io, name, options);
     });

@@ -33,6 +33,9 @@ export function safeTerminal(terminal: Terminal): Terminal {
     get columns() {
       return terminal.columns;
     },
+    get rows() {
+      return terminal.rows;
+    },
     write: (text, what) => terminal.write(safe(text, what)),
   };
 }

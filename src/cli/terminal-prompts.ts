@@ -1,24 +1,48 @@
+import type { PlannedChange } from '../core/guard.ts';
+import type { RunCommandOptions } from '../core/run-options.ts';
 import { visibleText } from '../core/visible.ts';
-import { ask, canAsk } from '../io/ask.ts';
+import { earlierRuns } from '../history/recorded-runs.ts';
+import { lastReinstallation, wipedHosts } from '../history/reinstallations.ts';
+import { stateDirectory } from '../history/state.ts';
+import { ask, canAsk, forConfirmation } from '../io/ask.ts';
 import { askYesNo } from '../io/ask-yes-no.ts';
-import type { Io } from '../io/io.ts';
+import type { Interrupts, Io } from '../io/io.ts';
 import type { Prompts } from '../runner/run-deps.ts';
 import type { Shown } from './views.ts';
 
+/** The time that a reader such as `tee` gets to print the log so far, so that the question comes after it. */
+const READER_MS = 200;
+const AFTER_HANG_UP = 'Once confirmed, the run goes on even if this terminal is closed or cut off.';
+
 /**
- * Asks for confirmation at a terminal. The planned changes are already shown above the question. `quiet` keeps the view
- * from drawing over it. Throws `Cancelled` on Ctrl-C.
+ * Asks the questions of a run at a terminal. `quiet` keeps the view from drawing over them. Each throws `Cancelled` on
+ * Ctrl-C, and once the terminal is gone.
  */
-export function terminalPrompts(io: Io, { quiet, noteDeclined }: Shown, stop: AbortSignal): Prompts {
+export function terminalPrompts(
+  caller: Io,
+  { quiet, changesToConfirm }: Shown,
+  {
+    options,
+    interrupts,
+  }: { readonly options: Pick<RunCommandOptions, 'yes' | 'json'>; readonly interrupts: Interrupts },
+): Prompts {
+  const io = forConfirmation(caller, options);
   if (!canAsk(io)) return {};
+  const stop = AbortSignal.any([interrupts.stop, interrupts.hangUp ?? interrupts.stop]);
+  const isRedirected = io.out !== caller.out;
+  const inPeace = <T>(work: () => Promise<T>): Promise<T> =>
+    quiet(async () => {
+      if (isRedirected) await io.clock.sleep(READER_MS, stop);
+      return await work();
+    });
   const question = (text: string): Promise<string> =>
-    quiet(async () => (await ask(io, visibleText(text), { stop })) ?? '');
+    inPeace(async () => (await ask(io, visibleText(text), { stop })) ?? '');
   return {
     async ask(steps) {
-      const what = steps.length === 1 ? 'this step' : `these ${steps.length} steps`;
-      const isConfirmed = await quiet(async () => (await askYesNo(io, `\nGo ahead with ${what}?`, stop)) ?? false);
-      if (!isConfirmed) noteDeclined?.();
-      return isConfirmed;
+      const text = visibleText(await confirmationText(io, steps));
+      const isConfirmed = await inPeace(() => askYesNo(io, changesToConfirm(io.out) + text, stop));
+      if (isConfirmed) interrupts.outliveTerminal?.();
+      return isConfirmed === true;
     },
     prompt: text => question(`${text} (press Enter to continue): `),
     async decide(what) {
@@ -28,4 +52,19 @@ export function terminalPrompts(io: Io, { quiet, noteDeclined }: Shown, stop: Ab
       }
     },
   };
+}
+
+async function confirmationText(io: Io, steps: readonly PlannedChange[]): Promise<string> {
+  if (steps.length === 0) return `${AFTER_HANG_UP}\nThe dry run has failed, see above. Begin all the same?`;
+  const lines = [AFTER_HANG_UP];
+  const wiped = [...new Set(steps.flatMap(({ verdict }) => wipedHosts(verdict)))];
+  for (const host of wiped) {
+    const atMs = await lastReinstallation(host, earlierRuns(stateDirectory(io)));
+    if (atMs === undefined) continue;
+    const time = new Date(atMs).toISOString().slice(0, 16).replace('T', ' ');
+    lines.push(`quorate has reinstalled ${host} before, at ${time} UTC.`);
+  }
+  const what = steps.length === 1 ? 'this step' : `these ${steps.length} steps`;
+  const wipe = wiped.length === 0 ? '' : `, and wipe the disks of ${wiped.join(', ')}`;
+  return [...lines, `Go ahead with ${what}${wipe}?`].join('\n');
 }

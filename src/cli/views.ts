@@ -3,38 +3,54 @@ import { withBothNames } from '../compatibility/both-names.ts';
 import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
-import { type Io, wantsColour } from '../io/io.ts';
+import { type Interrupts, type Io, type Terminal, wantsColour } from '../io/io.ts';
 import { shippedOrCopied } from '../io/playbook-paths.ts';
 import type { LoadedPlan } from '../project/run/run-origin.ts';
+import { besideOutput } from './beside-output.ts';
 import type { Detail } from './output/detail.ts';
+import type { TerminalOptions } from './output/terminal/terminal.ts';
 import { withVisibleEvents } from './output/text/visible-events.ts';
 
-/** The view of a run, and a way to pause it while a question is asked. */
-export interface Shown {
-  readonly view: View;
+interface PausableView extends View {
+  /** Pauses the view while a question is asked. */
   quiet<T>(ask: () => Promise<T>): Promise<T>;
-  /** Reports a no at the confirmation prompt. Only the terminal view shows both that prompt and a summary. */
-  noteDeclined?(): void;
+}
+
+export interface Shown extends Pick<PausableView, 'quiet'> {
+  readonly views: readonly View[];
+  /** Renders the changes that await confirmation, unless the output has just shown them at this terminal. */
+  changesToConfirm(terminal: Terminal): string;
+}
+
+/** Returns the views of a run that this process carries out. */
+export async function viewsOfRun(
+  io: Io,
+  options: Pick<RunCommandOptions, 'json' | 'diff' | 'verbose' | 'allow'>,
+  loaded: LoadedPlan,
+  interrupts: Interrupts,
+): Promise<Shown> {
+  const patch = options.diff ? { patch: (await import('./output/text/patch.ts')).patchLines } : {};
+  const detail = { ...detailOf(io, options, loaded), ...patch };
+  const main = await chooseView(io, options, { ...detail, stop: interrupts.stop });
+  const beside = besideOutput(io, interrupts, { ...detail, isLive: io.out.isTTY && !options.json });
+  return { views: [main, beside], quiet: main.quiet, changesToConfirm: beside.changesToConfirm };
 }
 
 /** Chooses live progress at a terminal, plain lines elsewhere, and JSON lines with `--json`. */
 export async function chooseView(
   io: Io,
-  options: Pick<RunCommandOptions, 'json' | 'diff' | 'verbose' | 'allow'>,
-  loaded: LoadedPlan,
-): Promise<Shown> {
-  const asIs = async <T>(ask: () => Promise<T>) => ask();
-  if (options.json) {
+  { json }: Pick<RunCommandOptions, 'json'>,
+  detail: Omit<TerminalOptions, 'colour' | 'clock'>,
+): Promise<PausableView> {
+  if (json) {
     const { jsonView } = await import('./output/json.ts');
-    const json = jsonView(text => io.out.write(text));
-    return { view: { event: event => json.event(withBothNames(event, jsonFields.event)) }, quiet: asIs };
+    const lines = jsonView(text => io.out.write(text));
+    return { event: event => lines.event(withBothNames(event, jsonFields.event)), quiet: ask => ask() };
   }
-  const patch = options.diff ? { patch: (await import('./output/text/patch.ts')).patchLines } : {};
-  const detail = { ...detailOf(io, options, loaded), ...patch };
   if (!io.out.isTTY) {
     const { plainView } = await import('./output/plain.ts');
     const log = plainView(text => io.out.write(text), detail);
-    return { view: withVisibleEvents(log), quiet: log.quiet };
+    return { ...withVisibleEvents(log), quiet: log.quiet };
   }
   const { terminalView } = await import('./output/terminal/terminal.ts');
   const view = terminalView(io.out, {
@@ -43,7 +59,7 @@ export async function chooseView(
     clock: io.clock,
     ...detail,
   });
-  return { view: withVisibleEvents(view), quiet: view.quiet, noteDeclined: view.noteDeclined };
+  return { ...withVisibleEvents(view), quiet: view.quiet };
 }
 
 /** Chooses the level of detail for the output. A shipped playbook or its copy is shown briefly unless `-v` is given. */

@@ -367,6 +367,7 @@ export const refusedFlags: Readonly<Record<string, string>> = {
   '--scp-extra-args <options>': 'leave it out: files travel over the connection of ssh',
   '--sftp-extra-args <options>': 'leave it out: files travel over the connection of ssh',
   '--flush-cache': 'leave it out: facts are not cached',
+  '--dry-run': 'type `quorate plan` in the place of `quorate run`, or add --check',
   '--step': 'see the tasks with `quorate plan`, and begin at one with --start-at-task',
   '--inventory-file <file>': 'write -i FILE',
   '--ask-vault-password': 'write -J',

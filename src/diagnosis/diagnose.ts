@@ -76,7 +76,9 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
     findings: start.open,
     steps: plan(start, evidence),
     fallback:
-      away.length > 0 ? { nodes: nodesOf(away), steps: plan({ ...start, givesUp: true }, evidence) } : undefined,
+      away.length > 0 && !evidence.lock
+        ? { nodes: nodesOf(away), steps: plan({ ...start, givesUp: true }, evidence) }
+        : undefined,
   };
 }
 

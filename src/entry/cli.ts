@@ -1,44 +1,20 @@
-// Runs the command given on the command line and sets the exit code. Commands reach `process` only through this file.
+// Runs the command given on the command line and sets the exit code. Commands reach `process` only through its `Io`.
 import { closeSync, openSync, readSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { processTitle } from '../cli/process-title.ts';
 import { program } from '../cli/program.ts';
-import { safeTerminal } from '../cli/safe-terminal.ts';
 import { Cancelled, Failure } from '../core/failure.ts';
 import { after } from '../core/timer.ts';
 import { visibleLine } from '../core/visible.ts';
-import type { Io, Terminal } from '../io/io.ts';
+import type { Io } from '../io/io.ts';
+import { catchInterrupts, watchTerminal } from './interrupts.ts';
+import { openTerminal, terminalOf } from './terminals.ts';
+
+watchTerminal();
 
 const title = processTitle(process.argv.slice(2));
 if (title !== undefined) process.title = title;
-
-function terminal(stream: NodeJS.WriteStream): Terminal {
-  return safeTerminal({
-    isTTY: stream.isTTY === true,
-    get columns() {
-      return stream.columns ?? 80;
-    },
-    write: text => {
-      stream.write(text);
-    },
-  });
-}
-
-/** Stops the current work gracefully, as the first Ctrl-C does. Undefined if nothing needs a graceful stop. */
-let stopInOrder: (() => void) | undefined;
-
-function catchInterrupts() {
-  const stop = new AbortController();
-  const abort = new AbortController();
-  const onSignal = () => (stop.signal.aborted ? abort : stop).abort();
-  stopInOrder = () => stop.abort();
-  process.on('SIGINT', onSignal);
-  process.on('SIGTERM', onSignal);
-  // The terminal or its connection is gone. The signal can arrive several times, which does not mean a second Ctrl-C.
-  process.on('SIGHUP', stopInOrder);
-  return { stop: stop.signal, abort: abort.signal };
-}
 
 /** Returns the user's name, or the numeric ID if it has no name, as can happen in a container. */
 function userName(): string {
@@ -61,8 +37,8 @@ function random(length: number): string {
 let seed: string | undefined;
 
 const io: Io = {
-  out: terminal(process.stdout),
-  err: terminal(process.stderr),
+  out: terminalOf(process.stdout),
+  err: terminalOf(process.stderr),
   // This is a getter because opening stdin takes 3 ms.
   get input() {
     return process.stdin;
@@ -94,16 +70,8 @@ const io: Io = {
     return seed;
   },
   catchInterrupts,
+  openTerminal,
 };
-
-// A reader that ends early (`quorate doc | head`) or a terminal that closes is not an error; the exit code stays that
-// of the command.
-for (const stream of [process.stdout, process.stderr]) {
-  stream.on('error', error => {
-    if (!('code' in error) || (error.code !== 'EPIPE' && error.code !== 'EIO')) throw error;
-    stopInOrder?.();
-  });
-}
 
 async function main(): Promise<void> {
   try {

@@ -54,7 +54,7 @@ export function stoppedPid(holder: string): string | undefined {
 }
 
 /** Returns the holder's process ID, or undefined if it is on another host or from an earlier boot of this one. */
-function pidHere(holder: string): string | undefined {
+export function pidHere(holder: string): string | undefined {
   const [boot, host, number = ''] = holder.split(':');
   const own = processName('self')?.split(':');
   return own?.[0] === boot && own?.[1] === host && /^\d+$/.test(number) ? number : undefined;

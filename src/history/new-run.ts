@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import type { Plan } from '../core/plan.ts';
 import type { Io } from '../io/io.ts';
 import { needsConfirmation } from '../runner/dry-run/guarded-tasks.ts';
+import { describeActiveRun } from './active-run.ts';
 import { playbookSlug } from './pending-handlers.ts';
-import { type FileLock, takeLock } from './state.ts';
+import { type FileLock, type TakenLock, takeLock } from './state.ts';
 
 /**
  * Creates a run ID such as `20261123-104215-extend-to-three-9f3c`, which sorts by time, names the playbook, and is safe
@@ -34,10 +35,17 @@ export async function takeRunLocks(
     const lock = await takeLock(folder, id, io);
     if ('holder' in lock) {
       await release();
-      io.err.write(`quorate: another run holds the lock: ${lock.holder}\n  → ${lock.next}\n`);
+      io.err.write(`quorate: another run holds the lock: ${await describeHolder(io, state, lock)}\n`);
       return undefined;
     }
     held.push(lock);
   }
   return { release };
+}
+
+async function describeHolder(io: Io, state: string, { holder }: TakenLock): Promise<string> {
+  if (!holder) return 'a run that has just started\n  → wait for it to end';
+  const since = `${new Date(holder.sinceMs).toISOString().slice(0, 19)}Z`;
+  const lines = await describeActiveRun(io, state, holder);
+  return [`${holder.run} (${holder.who}, since ${since})`, ...lines].join('\n  → ');
 }

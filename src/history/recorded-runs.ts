@@ -96,20 +96,33 @@ export async function journalOf(
   }
 }
 
+export interface OpenRun extends RecordedRunSummary {
+  readonly inputs: Header['about']['inputs'];
+  readonly isDeclined: boolean;
+}
+
 /**
  * Lists the runs that did not succeed, newest first, followed by the active runs, whose lock identifies their process.
  * Runs that were taken back, or that a later run has completed, are left out.
  */
-export async function unfinishedRuns(state: string): Promise<readonly RecordedRunSummary[]> {
+export async function unfinishedRuns(state: string): Promise<readonly OpenRun[]> {
   const runs = await listRecordedRuns(state);
-  const open: RecordedRunSummary[] = [];
-  for (const summary of runs.filter(isResumable)) {
+  const open: OpenRun[] = [];
+  for (const summary of [...runs.filter(isResumable), ...runs.filter(({ outcome }) => outcome === 'running')]) {
     const journal = await readableJournal(state, summary.run);
-    const isOver =
-      journal && (endsUndone(journal.events.at(-1)) || (await findCompletingRun(journal, earlierRuns(state))));
-    if (!isOver) open.push(summary);
+    const events = journal?.events ?? [];
+    const isOver = journal && (endsUndone(events.at(-1)) || (await findCompletingRun(journal, earlierRuns(state))));
+    if (!isOver) open.push({ ...summary, inputs: journal?.header.about.inputs ?? {}, isDeclined: isDeclined(events) });
   }
-  return [...open, ...runs.filter(({ outcome }) => outcome === 'running')];
+  return open;
+}
+
+/** True if the last answer was no, or if the run was interrupted before its plan was confirmed, which says the same. */
+function isDeclined(events: readonly StampedEvent[]): boolean {
+  const decision = events.findLast(({ type }) => type === 'declined' || type === 'confirmed' || type === 'changing');
+  if (decision) return decision.type === 'declined';
+  const wasInterrupted = events.some(event => event.type === 'run-ended' && event.outcome === 'interrupted');
+  return wasInterrupted && !events.some(({ type }) => type === 'play-started');
 }
 
 function isResumable({ outcome }: RecordedRunSummary): boolean {

@@ -9,7 +9,7 @@ import { type LockHolder, storedHolder } from '../core/lock.ts';
 import type { Io } from '../io/io.ts';
 import { whyDistrusted } from '../io/trust.ts';
 import { makeFolder } from '../runner/journal/make-folder.ts';
-import { isAlive, isDead, isOfEarlierBoot, isOfOtherHost, lockOwner, stoppedPid } from './lock-owner.ts';
+import { isAlive, isDead, isOfEarlierBoot, isOfOtherHost, lockOwner } from './lock-owner.ts';
 
 /** Root's state directory at a site with two head nodes. `shared-state.ts` creates it. */
 export const SHARED_STATE = '/cm/shared/quorate/state';
@@ -83,10 +83,9 @@ export interface FileLock {
   release(): Promise<void>;
 }
 
-/** A lock that somebody else holds, and what the user can do. */
+/** A lock that another process holds. The holder is unknown if it has only just taken it. */
 export interface TakenLock {
-  readonly holder: string;
-  readonly next: string;
+  readonly holder: LockHolder | undefined;
 }
 
 /**
@@ -107,7 +106,7 @@ export async function takeLock(folder: string, run: string, io: Io): Promise<Fil
   try {
     const before = await holderOf(folder);
     // A suspended process does not renew its lock, but would continue to write to the journal when it is resumed.
-    if (before && isAlive(before.process) && (await exists(path))) return takenBy(before);
+    if (before && isAlive(before.process) && (await exists(path))) return { holder: before };
     if (before && isDead(before.process)) await rm(path, { recursive: true, force: true });
     // The holder is probably gone, for example because the other head node failed; the lock expires soon, so wait for
     // that.
@@ -138,7 +137,7 @@ export async function takeLock(folder: string, run: string, io: Io): Promise<Fil
     return { release };
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'ELOCKED')) throw error;
-    return takenBy(await holderOf(folder));
+    return { holder: await holderOf(folder) };
   } finally {
     await leave();
   }
@@ -151,20 +150,6 @@ export async function isLocked(folder: string): Promise<boolean> {
   if (holder && isAlive(holder.process)) return await exists(path);
   const held = await check(path, { ...asNamed(path), stale: STALE_MS }).catch(() => false);
   return held && !(holder && isDead(holder.process));
-}
-
-function takenBy(holder: LockHolder | undefined): TakenLock {
-  const next = 'wait for the other run to end, or stop that run to release its lock';
-  if (!holder) return { holder: 'a run that has just started', next };
-  const { run, who, sinceMs, process } = holder;
-  const pid = stoppedPid(process);
-  return {
-    holder: `${run} (${who}, since ${new Date(sinceMs).toISOString().slice(0, 19)}Z)`,
-    next:
-      pid === undefined
-        ? next
-        : `its process is suspended; to continue it: kill -CONT ${pid}; to end it: kill -KILL ${pid}`,
-  };
 }
 
 async function exists(path: string): Promise<boolean> {

@@ -7,6 +7,7 @@ export interface Terminal {
   readonly isTTY: boolean;
   /** Width in columns; 80 if the stream is not a terminal. */
   readonly columns: number;
+  readonly rows?: number | undefined;
   /** Writes text. GitHub Actions workflow commands in it are neutralized unless `workflow-commands` is passed. */
   write(text: string, what?: 'workflow-commands'): void;
 }
@@ -15,6 +16,20 @@ export interface Terminal {
 export interface Sandbox {
   machine(real: Machine): Machine;
   reading(real: Reading): Reading;
+}
+
+/** The ways in which a command can be interrupted. The optional parts are absent if it has no process of its own. */
+export interface Interrupts {
+  /** Fires at the first Ctrl-C or SIGTERM, and when the terminal or the reader of the output is gone. */
+  readonly stop: AbortSignal;
+  /** Fires at the second Ctrl-C or SIGTERM. */
+  readonly abort: AbortSignal;
+  /** Fires when the terminal is gone, so that no question can be answered any more. */
+  readonly hangUp?: AbortSignal;
+  /** From this call on, neither a hang-up nor the loss of output that it causes fires `stop`. */
+  outliveTerminal?(): void;
+  /** Resolves to true if anything that was written to standard output has not arrived. */
+  isOutputLost?(): Promise<boolean>;
 }
 
 /** A command's only access to its process: streams, environment, clock and signals. Only cli.ts creates one. */
@@ -38,8 +53,10 @@ export interface Io {
   readonly sandbox?: Sandbox;
   /** Returns the seed for random values in expressions. A resumed run reuses its original seed. */
   seed?(): string;
-  /** From this call on, Ctrl-C and SIGTERM don't end the process: the first fires `stop`, the second `abort`. */
-  catchInterrupts(): { readonly stop: AbortSignal; readonly abort: AbortSignal };
+  /** From this call on, signals don't end the process. */
+  catchInterrupts(): Interrupts;
+  /** Opens the terminal itself, whatever the output is redirected to. Returns undefined for a job in the background. */
+  openTerminal?(): Terminal | undefined;
 }
 
 /** The exit codes of all commands. */

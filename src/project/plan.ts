@@ -12,6 +12,7 @@ import { resolve } from '../language/plan/resolve.ts';
 import { hidesNames } from '../language/syntax/vault.ts';
 import { inventoryForCluster } from '../platforms/clusters.ts';
 import { withRunDefaults } from './conventions.ts';
+import { withBootId } from './inputs/boot-id.ts';
 import { readInputsFor } from './inputs/former-inputs.ts';
 import { promptForInputs } from './inputs/missing-inputs.ts';
 import { type LoadedInventory, loadInventory } from './inventory/hosts.ts';
@@ -22,7 +23,7 @@ import { checkTopology } from './run/connector.ts';
 import type { LoadedPlan } from './run/run-origin.ts';
 
 /** The options that determine the plan. With `json`, the user is never prompted. */
-type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json'> & Pick<LoadOptions, 'texts'>;
+type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json' | 'yes'> & Pick<LoadOptions, 'texts'>;
 
 /**
  * Builds the plan from the inventory, inputs and playbook, and prints any findings. Returns the exit status instead if
@@ -71,7 +72,8 @@ export async function planFrom(
   const isReadable = !hasErrors([...first.diagnostics, ...others]);
   const mayAsk = isReadable && first.value && inputs.value && !options.json;
   const typed = mayAsk ? await promptForInputs(io, first.value, inputs.value, hosts.value) : inputs.value;
-  const asked = typed && withNodeNames(first.value?.plays ?? [], typed, hosts.value);
+  let asked = typed && withNodeNames(first.value?.plays ?? [], typed, hosts.value);
+  if (mayAsk && asked && inventory) asked = await withBootId(io, asked, { playbook: first.value, inventory }, options);
   // An input that was typed at the prompt, or whose spelling was normalized, can change which variable files are read.
   const playbook = isDeepStrictEqual(asked?.values, inputs.value?.values) ? first : await read(asked);
   const diagnostics = [...playbook.diagnostics, ...others].map(mustBeOpen(io));

@@ -113,8 +113,14 @@ const begin: readonly RunEvent[] = [
   {
     type: 'planned-changes',
     steps: [
-      { task: 't1', name: add.name, within: ['node002'], host: 'headnode', verdict: addsLearner },
-      { task: 't2', name: '6.3 Start node002', within: ['node002'], host: 'headnode', verdict: restartsVoters },
+      { task: add.task, name: add.name, within: ['node002'], host: 'headnode', verdict: addsLearner },
+      {
+        task: 't 6.3 Start node002',
+        name: '6.3 Start node002',
+        within: ['node002'],
+        host: 'headnode',
+        verdict: restartsVoters,
+      },
       { task: 't3', name: '6.4 Promote', within: ['node002'], host: 'headnode', verdict: promotes },
     ],
   },

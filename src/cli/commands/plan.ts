@@ -34,6 +34,7 @@ import { runTimeOf } from '../output/run-time.ts';
 import { fitLines } from '../output/text/columns.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
+import { warnOfUnknownRisks } from '../unknown-risks.ts';
 import { detailOf, planProgress } from '../views.ts';
 
 export interface PlanCommandOptions extends PlaybookOptions, Pick<RunCommandOptions, 'json' | 'verbose'> {
@@ -53,6 +54,7 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
   const prepared = await prepareRun(process, name, given);
   if (!prepared) return exit.invalid;
   const { io, options } = prepared;
+  warnOfUnknownRisks(io, options.allow);
   const loaded = await planOf(io, name, options);
   if (typeof loaded === 'number') return loaded;
   if (!(await checkProcedure(io, loaded, options))) return exit.invalid;

@@ -1,14 +1,12 @@
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
-import { Cancelled } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { type ResumeCommandOptions, resumeOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 import { takeRunLocks } from '../../history/new-run.ts';
 import { recordedPlaybook, recordedShippedFiles } from '../../history/recorded-files.ts';
-import { journalOf, unfinishedRuns } from '../../history/recorded-runs.ts';
+import { journalOf } from '../../history/recorded-runs.ts';
 import { trustedStateDirectory, withStateDirectory } from '../../history/state.ts';
 import { ask } from '../../io/ask.ts';
-import { askYesNo } from '../../io/ask-yes-no.ts';
 import { commandLine } from '../../io/command-line.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { playbookPath } from '../../io/playbook-paths.ts';
@@ -37,9 +35,10 @@ import { wasUndoneOnRequest } from '../../runner/journal/undo-state.ts';
 import { continueJournal } from '../../runner/journal/write.ts';
 import { run } from '../../runner/run.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
-import { oneLine } from '../output/text/format.ts';
+import { chooseRun, refuse } from '../choose-run.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
-import { chooseView } from '../views.ts';
+import { warnOfUnknownRisks } from '../unknown-risks.ts';
+import { viewsOfRun } from '../views.ts';
 
 /**
  * Implements `quorate resume [RUN]`: rebuilds the plan and runs it with the same engine, which restores the results of
@@ -51,7 +50,7 @@ export async function resumeCommand(
   options: ResumeCommandOptions,
 ): Promise<number> {
   const state = trustedStateDirectory(process);
-  const chosen = name ?? (await chosenRun(process, state, options));
+  const chosen = name ?? (await chooseRun(process, state, options));
   if (typeof chosen === 'number') return chosen;
   return await continueRun(process, chosen, options, { command: 'resume', refusal: refuseCompleted });
 }
@@ -100,8 +99,9 @@ export async function continueRun(
   if (typeof loaded === 'number') return loaded;
   const { plan, inventory } = loaded;
   const unlocked = withUnlockedKey(io, loaded.inputs.values.offsite_key);
-  const { stop, abort } = io.catchInterrupts();
-  if (!(await confirmChangedFiles(io, about, loaded, options.acceptChanges === true, stop))) {
+  warnOfUnknownRisks(io, options.allow);
+  const interrupts = io.catchInterrupts();
+  if (!(await confirmChangedFiles(io, about, loaded, options.acceptChanges === true, interrupts.stop))) {
     const line = commandLine(io, [command, id], { ...options, acceptChanges: true }, resumeOptions);
     io.err.write(`  → to ${command} with the current version: ${line}\n`);
     return exit.refused;
@@ -116,16 +116,16 @@ export async function continueRun(
     const { events } = recorded;
     const refused = await refusal(io, recorded);
     if (refused !== undefined) return refused;
-    const shown = await chooseView(io, options, loaded);
+    const shown = await viewsOfRun(io, options, loaded, interrupts);
     const journal = await withStateDirectory(state, async () => continueJournal(state, id));
-    const eventSink = createEventSink(io.clock, journal, [shown.view], events.length);
+    const eventSink = createEventSink(io.clock, journal, shown.views, events.length);
     const deps = runDeps(unlocked, {
       id,
       plan,
       inventory,
       eventSink,
-      interrupts: { stop, abort },
-      prompts: terminalPrompts(io, shown, stop),
+      interrupts,
+      prompts: terminalPrompts(io, shown, { options, interrupts }),
       options: {
         ...about.options,
         ...options,
@@ -144,30 +144,6 @@ export async function continueRun(
   } finally {
     await locks.release();
   }
-}
-
-/**
- * Returns the latest unfinished run if the user confirms it, or else an exit code. Without a terminal, `--yes` confirms
- * it if there is no other. Throws `Cancelled` if the answer is no.
- */
-async function chosenRun(io: Io, state: string, options: ResumeCommandOptions): Promise<string | number> {
-  const [newest, ...others] = await unfinishedRuns(state);
-  if (!newest) await tellIfPassive(io);
-  if (!newest) return refuse(io, 'there is no run to resume', 'quorate runs lists all runs');
-  const { run, playbook, user, host, outcome } = newest;
-  const begun = new Date(newest.begunAtMs).toISOString().slice(0, 16).replace('T', ' ');
-  const about = `${run}: ${playbook}, begun ${begun} UTC by ${user} on ${host}, ${outcome}`;
-  const answer = await askYesNo(io, `The latest unfinished run:\n  ${oneLine(about)}\nResume it?`);
-  if (answer === false) throw new Cancelled('another run is meant');
-  if (answer === true || (options.yes && others.length === 0)) return run;
-  const several = others.length === 0 ? '' : `${others.length + 1} runs are unfinished; `;
-  const hint = `to resume the latest unfinished run: ${commandLine(io, ['resume', run], options, resumeOptions)}`;
-  return refuse(io, `${several}without a terminal, resume needs the name of the run`, hint);
-}
-
-export function refuse(io: Io, why: string, hint: string): number {
-  io.err.write(`quorate: ${why} [not-resumable]\n  → ${hint}\n`);
-  return exit.usage;
 }
 
 /** Returns an `Io` with the working directory and the random seed of the original run. */

@@ -21,13 +21,15 @@ import { isRepeated } from '../../runner/recovery/earlier-runs/repeated-run.ts';
 import { run } from '../../runner/run.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
-import { chooseView } from '../views.ts';
+import { warnOfUnknownRisks } from '../unknown-risks.ts';
+import { viewsOfRun } from '../views.ts';
 
 /** Implements `quorate run`. */
 export async function runCommand(process: Io, name: string, given: RunCommandOptions): Promise<number> {
   const prepared = await prepareRun(process, name, given);
   if (!prepared) return exit.invalid;
   const { io, options } = prepared;
+  warnOfUnknownRisks(io, options.allow);
   const loaded = await planOf(io, name, options);
   if (typeof loaded === 'number') return loaded;
   if (!(await checkProcedure(io, loaded, options))) return exit.invalid;
@@ -42,11 +44,11 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
   if (!locks) return exit.locked;
   try {
     const interrupts = io.catchInterrupts();
-    const shown = await chooseView(io, options, loaded);
+    const shown = await viewsOfRun(io, options, loaded, interrupts);
     const journal = options.check
       ? undefined
       : await withStateDirectory(state, async () => openJournal(state, id, about));
-    const eventSink = createEventSink(io.clock, journal, [shown.view]);
+    const eventSink = createEventSink(io.clock, journal, shown.views);
     const deps = runDeps(unlocked, {
       id,
       plan,
@@ -54,7 +56,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       eventSink,
       interrupts,
       options,
-      prompts: terminalPrompts(io, shown, interrupts.stop),
+      prompts: terminalPrompts(io, shown, { options, interrupts }),
       suggestions: await suggestionsFor(io, id, about, given),
       repeated: await isRepeated(
         { plan, cwd: io.cwd, isShipped: isShippedFile(io, plan.source.name), mask: maskOf(loaded) },

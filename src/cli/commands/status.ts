@@ -12,9 +12,10 @@ import { type Look, lookAt } from '../../diagnosis/look.ts';
 import { overviewOf } from '../../diagnosis/report.ts';
 import type { PlacedCluster } from '../../diagnosis/situation.ts';
 import { timeOf } from '../../diagnosis/words.ts';
+import { describeActiveRun } from '../../history/active-run.ts';
 import { changeMemory, readMemory } from '../../history/cluster-memory.ts';
 import { readRecords, recentRuns } from '../../history/records.ts';
-import { stateDirectory } from '../../history/state.ts';
+import { runningRun, stateDirectory } from '../../history/state.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { printDiagnostics, printFailure } from '../../io/print-diagnostics.ts';
@@ -190,7 +191,18 @@ async function look(
         hint: `see what is wrong: ${commandFor(probe, STATUS)}`,
       },
     );
-  return looked;
+  return await withActiveRun(io, looked);
+}
+
+/** Adds the step of an active run to its finding. That is known only where its journal is, and decides nothing. */
+async function withActiveRun(io: Io, looked: Look): Promise<Look> {
+  const { report } = looked;
+  const active = report.causes.find(({ kind }) => kind === 'run-active');
+  const holder = active && (await runningRun(stateDirectory(io)));
+  if (!holder) return looked;
+  const evidence = await describeActiveRun(io, stateDirectory(io), holder);
+  const causes = report.causes.map(cause => (cause === active ? { ...cause, evidence } : cause));
+  return { ...looked, report: { ...report, causes } };
 }
 
 /** Adapts the commands in the report's advice so that they work on this passive head node. */

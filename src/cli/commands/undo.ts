@@ -2,14 +2,16 @@ import { Cancelled } from '../../core/failure.ts';
 import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { trustedStateDirectory } from '../../history/state.ts';
+import { forConfirmation } from '../../io/ask.ts';
 import { askYesNo } from '../../io/ask-yes-no.ts';
 import { commandLine } from '../../io/command-line.ts';
 import { exit, type Io } from '../../io/io.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { undoableBlocks } from '../../runner/journal/undo-state.ts';
 import { findCompletingRun } from '../../runner/recovery/earlier-runs/repeated-run.ts';
+import { refuse } from '../choose-run.ts';
 import { oneLine } from '../output/text/format.ts';
-import { continueRun, refuse } from './resume.ts';
+import { continueRun } from './resume.ts';
 
 /** Implements `quorate undo RUN`: runs the `undo` sections of the blocks whose changes the run has left in effect. */
 export async function undoCommand(process: Io, name: string, options: ResumeCommandOptions): Promise<number> {
@@ -42,7 +44,7 @@ async function refuseUnlessConfirmed(
   if (options.yes) return undefined;
   const list = blocks.map(({ name }) => `  ${oneLine(name)}\n`).join('');
   const answer = await askYesNo(
-    io,
+    forConfirmation(io, options),
     `These changes of the run ${run} are in effect:\n${list}Take them back? Members may restart, one at a time.`,
   );
   if (answer === false) throw new Cancelled('the undo was not confirmed');

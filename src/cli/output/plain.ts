@@ -9,6 +9,7 @@ import {
 } from '../../core/event.ts';
 import type { Change } from '../../core/module.ts';
 import { countOf } from '../../core/units/count-of.ts';
+import type { Json } from '../../core/value.ts';
 import { type Detail, foldedInto, shownInputs } from './detail.ts';
 import { HostFolding } from './fold-hosts.ts';
 import { memberNames, quorumLine } from './membership.ts';
@@ -20,8 +21,10 @@ import { RunProgress } from './run-progress.ts';
 import { SignOfLife } from './sign-of-life.ts';
 import { renderSummary } from './summary.ts';
 import {
+  atMost,
   changeLine,
   conditionLine,
+  elapsed,
   errorLines,
   formatDuration,
   hostOf,
@@ -39,6 +42,9 @@ import { hostList } from './text/host-ranges.ts';
 /** The minimum time between two progress lines of the same execution. */
 const PROGRESS_EVERY_MS = 10_000;
 
+const withStep = (text: string, label: string | undefined): string =>
+  label === undefined ? text : `${text}, ${label}`;
+
 export interface PlainView extends View {
   /** Suspends unprompted output while a question waits for its answer. */
   quiet<T>(ask: () => Promise<T>): Promise<T>;
@@ -52,8 +58,11 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
   const { patch, brief, verbose = 0 } = detail;
   const isBrief = brief !== undefined;
   const changeLines = (change: Change) => [changeLine(change), ...(patch?.(change) ?? [])];
+  const inputLines = (inputs: Readonly<Record<string, Json>>) =>
+    shownInputs(inputs, detail).map(([name, value]) => `${name}=${value}`);
   const story = new RunProgress();
   const toldMs = new Map<string, number>();
+  const taskStartMs = new Map<string, number>();
   const line = (event: Pick<StampedEvent, 'atMs'>, word: string, text: string, more: readonly string[] = []) => {
     const time = new Date(event.atMs).toISOString().slice(11, 19);
     return [`${time} ${word.padEnd(11)} ${text}`, ...more.map(m => `${' '.repeat(21)}${m}`)].join('\n') + '\n';
@@ -66,11 +75,10 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
   const show = (event: StampedEvent): string => {
     switch (event.type) {
       case 'run-started': {
-        const inputs = shownInputs(event.inputs, detail).map(([name, value]) => `${name}=${value}`);
         const how = event.check ? ' (check mode)' : '';
         return line(event, 'run', `${brief?.playbook ?? event.playbook} on ${hostList(event.hosts)}${how}`, [
           `run ${event.run}`,
-          ...inputs,
+          ...inputLines(event.inputs),
         ]);
       }
       case 'resumed': {
@@ -79,7 +87,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
           event,
           'resume',
           `${brief?.playbook ?? event.playbook} on ${hostList(event.hosts)}, begun ${begun}`,
-          [`run ${event.run}`, ...resumedLines(event)],
+          [`run ${event.run}`, ...inputLines(event.inputs), ...resumedLines(event)],
         );
       }
       case 'recalled': {
@@ -125,7 +133,10 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
         const key = executionKey(event.where);
         if (event.atMs - (toldMs.get(key) ?? Number.NEGATIVE_INFINITY) < PROGRESS_EVERY_MS) return '';
         toldMs.set(key, event.atMs);
-        return line(event, 'waiting', titled(subject(event.where), oneLine(event.progress.text)));
+        const { where, progress, atMs } = event;
+        const soFar = elapsed(atMs - (taskStartMs.get(where.task) ?? atMs)) || '0s';
+        const text = `${titled(subject(where), oneLine(progress.text))} (${soFar}${atMost(progress.limitMs)})`;
+        return line(event, 'waiting', withStep(text, story.plan.labelOfWait(where)));
       }
       case 'retry': {
         const { attempt, attempts, waitMs, because } = event;
@@ -141,12 +152,13 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
         return line(
           event,
           isQuestion(event.where.name) ? 'running' : 'changing',
-          subject(event.where),
+          withStep(subject(event.where), story.plan.labelOf(event.where)),
           event.changes.flatMap(changeLines),
         );
       case 'cluster-changed':
       case 'rechecked':
         return line(event, 'cluster', recheckText(event));
+      case 'declined':
       case 'seen':
       case 'watching':
       case 'examined':
@@ -168,7 +180,10 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
         return line(
           event,
           statusWord(shownStatus(where.name, event)),
-          `${isFolded(where) ? titleOf(where) : withHost} (${formatDuration(durationMs)})`,
+          withStep(
+            `${isFolded(where) ? titleOf(where) : withHost} (${formatDuration(durationMs)})`,
+            story.plan.labelOf(where),
+          ),
           [
             // In a real run, the `changing` event has already listed the changes.
             ...(story.check ? changes.flatMap(changeLines) : []),
@@ -210,6 +225,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
     event(event) {
       nowMs = event.atMs;
       story.update(event);
+      if (event.type === 'task-started') taskStartMs.set(event.task, event.atMs);
       const phase = phases.begunBy(event);
       if (phase !== undefined) print(line(event, 'phase', oneLine(phase)));
       if (phases.shows(event)) folding.event(event);

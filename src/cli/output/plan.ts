@@ -99,6 +99,7 @@ export function planView(): View & { report(): PlanReport } {
         case 'decided':
         case 'dry-run':
         case 'confirmed':
+        case 'declined':
         case 'play-started':
         case 'task-started':
         case 'include-entered':

@@ -7,16 +7,13 @@ import {
   type Where,
 } from '../../core/event.ts';
 import { Executions, RECENT } from '../../core/events/executions.ts';
-import type { MembershipView, PlannedChange } from '../../core/guard.ts';
+import { PlanTracker } from '../../core/events/plan-tracker.ts';
+import type { MembershipView } from '../../core/guard.ts';
 
 export type RunEnded = StampedEvent & { readonly type: 'run-ended' };
 
 /** Error codes that leave it unknown whether a task has made its change. */
 const inconclusive: ReadonlySet<Code> = new Set(['interrupted', 'answer-lost', 'unknown-state'] as const);
-
-/** Matches an execution with its planned step, which has the item of a loop at the end of `within`. */
-const stepKey = ({ task, host, within, item }: Pick<Where, 'task' | 'host' | 'within' | 'item'>): string =>
-  JSON.stringify([task, host, within.concat(item ?? [])]);
 
 /** Collects the data for the summary at the end of a run, in constant time per event. */
 export class RunProgress {
@@ -25,12 +22,10 @@ export class RunProgress {
   check = false;
   /** True if an earlier process of the run may have changed something. */
   resumed = false;
-  /** True if the user answered no at the confirmation prompt. The events report that like any other interruption. */
+  /** True if the user answered no at the confirmation prompt. */
   isDeclined = false;
   writesIdentity = false;
-  /** The number of steps in the plan that was shown, and of those whose task has made its change. */
-  readonly plannedSteps = { all: 0, made: 0 };
-  #stepsToMake = new Map<string, PlannedChange[]>();
+  readonly plan: PlanTracker;
   before?: MembershipView;
   after?: MembershipView;
   readonly changed = new Executions(RECENT);
@@ -43,7 +38,12 @@ export class RunProgress {
   /** Unhandled failures, which ended the run on a host. */
   readonly failures = new Executions<{ readonly where: Where; readonly error: ErrorReport }>();
 
+  constructor(plan = new PlanTracker()) {
+    this.plan = plan;
+  }
+
   update(event: StampedEvent): void {
+    this.plan.update(event);
     switch (event.type) {
       case 'run-started':
         this.run = event.run;
@@ -71,10 +71,10 @@ export class RunProgress {
       case 'warning':
         this.writesIdentity ||= event.message === IDENTITY_ANNOUNCEMENT;
         return;
-      case 'planned-changes':
-        this.plannedSteps.all += event.steps.length;
-        this.#stepsToMake = Map.groupBy(event.steps, stepKey);
+      case 'declined':
+        this.isDeclined = true;
         return;
+      case 'planned-changes':
       case 'dry-run':
       case 'confirmed':
       case 'decided':
@@ -103,11 +103,7 @@ export class RunProgress {
 
   #end({ where, status, error, halfWay }: StampedEvent & { type: 'ended' }): void {
     if (error === undefined || !inconclusive.has(error.code)) this.interrupted.delete(where);
-    if (status === 'changed') {
-      this.changed.add(where, where);
-      this.plannedSteps.made += this.#stepsToMake.get(stepKey(where))?.length ?? 0;
-      this.#stepsToMake.delete(stepKey(where));
-    }
+    if (status === 'changed') this.changed.add(where, where);
     if (status === 'unknown') this.unknown.add(where, where);
     if ((status === 'failed' || status === 'unreachable') && error) this.failures.add(where, { where, error });
     if (halfWay) this.partialChanges.push(where);

@@ -92,7 +92,8 @@ function lastLine(story: RunProgress, { durationMs }: RunEnded, paint: Paint): s
 }
 
 /** Relates the changes to the plan, which lists only the steps that affect etcd. One task can make several of those. */
-function plannedShare({ check, changed, plannedSteps: { all, made } }: RunProgress): string {
+function plannedShare({ check, changed, plan: { planned, made } }: RunProgress): string {
+  const all = planned.length;
   if (check || made === 0 || (made === all && made === changed.size)) return '';
   const steps = `the ${countOf(all, 'planned step')}`;
   return `, ${made < changed.size ? 'including' : 'covering'} ${made === all ? steps : `${made} of ${steps}`}`;

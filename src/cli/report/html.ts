@@ -62,14 +62,14 @@ function membershipSection({ members, states }: MembershipHistory, time: Clock):
 <tbody>${states.map(state => stateRow(state, time))}</tbody>
 </table></div>
 <p class="aside">Fault tolerance is the number of voters that may fail without losing quorum.
-${states.some(({ isExpected }) => isExpected) && 'Rows marked “expected” are the guard’s forecast for a moment of a change, such as a restart; the next row is the next reading, which can be much later.'}</p>`;
+${states.some(({ isExpected }) => isExpected) && 'Rows marked “expected” are the guard’s forecast for a moment of a change, such as a restart; all others were measured. The time until the next row is not the length of a pause, because the next reading can be much later.'}</p>`;
 }
 
 function stateRow({ atMs, members, faultTolerance, caption, isExpected }: ClusterState, time: Clock): Html {
   const tolerance = faultTolerance < 0 ? 'no quorum' : String(faultTolerance);
   return html`<tr><td class="time">${time(atMs)}</td>${members.map(memberCell)}
-<td class="lane"><span class="badge" data-is="${faultTolerance > 0 ? 'safe' : tolerance}">${tolerance}</span></td>
-<td>${caption}${isExpected && html` <span class="aside">(expected)</span>`}</td></tr>\n`;
+<td class="lane"><span class="badge" data-is="${faultTolerance > 0 ? 'safe' : tolerance}">${isExpected && faultTolerance < 0 ? 'pause expected' : tolerance}</span></td>
+<td>${caption}${isExpected && html` <span class="aside">(expected, not measured)</span>`}</td></tr>\n`;
 }
 
 function memberCell(state: MemberState): Html {

@@ -65,7 +65,7 @@ export function reportOf({ header, events }: JournalContents, isRunning: boolean
     commits: commitsOf(events, changes),
     decisions: decisions.toSorted((a, b) => a.atMs - b.atMs),
     snapshots: [...snapshots.values()].flatMap(same => same.slice(0, 1)),
-    warnings: events.flatMap(event => (event.type === 'warning' ? [event.message] : [])),
+    warnings: [...new Set(events.flatMap(event => (event.type === 'warning' ? [event.message] : [])))],
   });
 }
 

@@ -52,6 +52,8 @@ function momentsOf(event: StampedEvent, before: StampedEvent | undefined, isLast
       return [{ atMs, title: 'Started', kind: 'moment' }];
     case 'confirmed':
       return event.how === '--allow' ? [] : [{ atMs, title: CONFIRMATIONS[event.how], kind: 'moment' }];
+    case 'declined':
+      return [{ atMs, title: 'Declined at the prompt', kind: 'moment' }];
     case 'resumed': {
       const title = `Resumed, with ${countOf(event.done, 'task')} done`;
       return [...killedAt(before), { atMs, title, kind: 'interruption' }];

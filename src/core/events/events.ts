@@ -92,6 +92,8 @@ export const events = {
   },
   'planned-changes': { steps: list(plannedChange) },
   confirmed: { how: words(['--yes', 'typed', '--allow']), to: texts() },
+  /** The user has answered no. The run then ends as `interrupted`, and is resumed only by its name. */
+  declined: { to: texts() },
   'play-started': { play: own(), name: text(), hosts },
   /** A task begins on hosts. The events about each host that follow carry the same `task`. */
   'task-started': {
@@ -104,7 +106,14 @@ export const events = {
     phase,
   },
   'include-entered': { step: own(), name: text(), within, hosts, phase },
-  progress: { where, progress: objectFor<Progress>({ text: text(), fraction: optional(Type.Number()) }) },
+  progress: {
+    where,
+    progress: objectFor<Progress>({
+      text: text(),
+      fraction: optional(Type.Number()),
+      limitMs: optional(ms('The longest time that the task waits for this')),
+    }),
+  },
   retry: {
     where,
     attempt: integer('The attempt that failed, counted from 1.'),

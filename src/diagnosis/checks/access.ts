@@ -20,7 +20,7 @@ export function takenLock({ lock, brokenLock }: ClusterEvidence): readonly Findi
   if (!lock) return broken;
   const text = `${lock.who} has been changing this cluster since ${new Date(lock.sinceMs).toISOString()}, in the run ${lock.run}`;
   const hint = `Wait until it has ended${lock.remove === undefined ? '' : `. Only if it is dead, remove its lock: ${lock.remove}`}`;
-  return [{ kind: 'run-active', text, hint }, ...broken];
+  return [{ kind: 'run-active', text, hint, isLast: true }, ...broken];
 }
 
 export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {

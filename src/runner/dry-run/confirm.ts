@@ -29,9 +29,10 @@ export async function confirmChanges(changes: readonly PlannedChange[], confirmi
 }
 
 /** Asks, if somebody is there, whether to begin a run whose dry run has failed. Throws `Cancelled` if the answer is no. */
-export async function confirmDespiteFailure({ deps: { options, prompts } }: Confirming): Promise<void> {
-  if (!options.yes && (await prompts.ask?.([])) === false)
-    throw new Cancelled('the user did not confirm the run, whose dry run has failed');
+export async function confirmDespiteFailure({ deps: { options, prompts }, emit }: Confirming): Promise<void> {
+  if (options.yes || (await prompts.ask?.([])) !== false) return;
+  emit({ type: 'declined', to: [] });
+  throw new Cancelled('the user did not confirm the run, whose dry run has failed');
 }
 
 /**
@@ -84,7 +85,7 @@ function notCovered({ name, verdict }: PlannedChange, differences: readonly stri
   return new Refused(`${describeDifferences(differences)}. ${now}`, hint, []);
 }
 
-async function ask(changes: readonly PlannedChange[], { deps: { prompts } }: Confirming): Promise<void> {
+async function ask(changes: readonly PlannedChange[], { deps: { prompts }, emit }: Confirming): Promise<void> {
   const only = changes.length === 1 ? changes[0] : undefined;
   const subject = only ? `“${only.name}”` : `the ${changes.length} planned steps`;
   const reason = only ? ` (${only.verdict.kind}: ${only.verdict.reason})` : '';
@@ -93,7 +94,9 @@ async function ask(changes: readonly PlannedChange[], { deps: { prompts } }: Con
       hint: 'run it at a terminal, or add --yes to accept the planned changes',
     });
   }
-  if (!(await prompts.ask(changes))) throw new Cancelled(`the user did not confirm ${subject}${reason}`);
+  if (await prompts.ask(changes)) return;
+  emit({ type: 'declined', to: changes.map(describeChange) });
+  throw new Cancelled(`the user did not confirm ${subject}${reason}`);
 }
 
 /** Shows the planned changes, and throws `Refused` if a guard refuses one of them. */

@@ -133,7 +133,10 @@ describe('in a log', () => {
     const waits = (text: string, seconds: number): RunEvent[] =>
       Array(seconds).fill({ type: 'progress', where: at('Add', 'Start it'), progress: { text } });
     const log = logOf([begun('Add', 'Start it'), ...waits('no unit', 75), ...waits('starting', 10)]);
-    expect(log).toEqual(['phase Add', ...['no unit', 'no unit', 'starting'].map(text => `waiting Start it: ${text}`)]);
+    expect(log).toEqual([
+      'phase Add',
+      ...['no unit (10s)', 'no unit (1m 10s)', 'starting (1m 20s)'].map(text => `waiting Start it: ${text}`),
+    ]);
   });
 
   test('-v shows every task', () => {

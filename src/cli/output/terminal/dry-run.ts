@@ -8,8 +8,8 @@ import { asciiMarks, unicodeMarks } from './task-lines.ts';
 const FOOTER = 'Ctrl-C stops; nothing is changed';
 
 /** Shows which task the dry run has reached. */
-export function showDryRun(screen: Screen, at?: string): void {
-  screen.busy(`dry run${at === undefined ? '' : `: ${oneLine(at)}`}`, FOOTER);
+export function showDryRun(screen: Screen, at?: string, footer = FOOTER): void {
+  screen.busy(`dry run${at === undefined ? '' : `: ${oneLine(at)}`}`, footer);
 }
 
 /** Shows the progress of a plan, and clears it at the end: the plan is then printed as a whole. */

@@ -1,5 +1,7 @@
 import { isChange, needsAttention } from '../detail.ts';
-import { Board, type BoardOptions, rowOf } from './board.ts';
+import { Board, type BoardOptions } from './board.ts';
+import type { Task } from './renderer.ts';
+import type { Frame, Place } from './screen.ts';
 import { endedLines, liveLines, type TaskStyle, textLines } from './task-lines.ts';
 import { type Ended, newRow, type RowState, type TaskState } from './task-state.ts';
 
@@ -30,36 +32,23 @@ export class PhaseBoard extends Board {
   }
 
   /** A running phase does not delay other output, because it can take minutes and a warning can't wait that long. */
-  get holdsBackText(): boolean {
-    return !this.isOpen;
+  get place(): Place {
+    return this.isOpen ? 'below text' : 'in order';
   }
 
-  begin(host: string, step: string, nowMs: number): void {
-    const subtask = this.subtask(host);
-    if (!subtask) return;
-    subtask.title$ = step;
-    subtask.output$ = '';
-    subtask.rendererTaskOptions = newRow(host, nowMs);
-  }
-
-  end(host: string, on: string, ended: Ended): void {
-    const subtask = this.subtask(host);
-    if (!subtask) return;
-    const row = subtask.rendererTaskOptions;
+  override end(host: string, on: string, ended: Ended): void {
     // Omit an error that ends the run, because the summary shows it a few lines further down.
-    const { error: _, ...withoutError } = ended;
-    const shown = ended.status === 'rescued' ? ended : withoutError;
-    row.on = on;
-    if (ended.item !== undefined) {
-      row.items.push(shown);
-      return;
-    }
-    row.ended = shown;
+    super.end(host, on, ended.status === 'rescued' ? ended : { ...ended, error: undefined });
+  }
+
+  protected onEnded(subtask: Task, ended: Ended): void {
+    const row = this.rowOf(subtask);
+    const { host, items } = row;
     this.#hasRun ||= !ended.earlier;
     this.#spentMs.set(host, (this.#spentMs.get(host) ?? 0) + ended.durationMs);
     this.#count(statusInPhase(ended));
     const isKept = (end: Ended) => needsAttention(end) || (this.#options.listsChanges && isChange(end));
-    if ([ended, ...row.items].some(isKept)) this.#kept.push(rowOf(subtask));
+    if ([ended, ...items].some(isKept)) this.#kept.push(row);
   }
 
   /** Marks the phase as the one in which the run stopped or failed. */
@@ -79,17 +68,16 @@ export class PhaseBoard extends Board {
     return lines;
   }
 
-  liveLines(nowMs: number, look: TaskStyle): readonly string[] {
-    const steps = this.rows.filter(row => row.step !== this.title);
-    const own = steps.length === 0 ? this.rows[0] : undefined;
-    const phase = this.#phase({ ...(own ?? this.#row), startedMs: this.#startedMs, ended: undefined });
-    return [
-      ...liveLines(phase, nowMs, look),
-      ...steps.flatMap(row => liveLines(this.#step({ ...row, ended: undefined }), nowMs, look)),
-    ];
+  liveLines(tasks: readonly Task[], { nowMs, look }: Frame): readonly string[] {
+    // A step that has ended stays until the next one begins, so that the lines below it don't jump.
+    const rows = tasks.map(task => ({ ...this.rowOf(task), isRunning: true }));
+    const steps = rows.filter(row => row.step !== this.title);
+    const own = steps.length === 0 ? rows[0] : undefined;
+    const phase = this.#phase({ ...(own ?? this.#row), startedMs: this.#startedMs });
+    return [phase, ...steps.map(row => this.#step(row))].flatMap(task => liveLines(task, nowMs, look));
   }
 
-  endedLines(look: TaskStyle): readonly string[] {
+  endedLines(_tasks: readonly Task[], look: TaskStyle): readonly string[] {
     if (this.#status === 'skipped') return [];
     const ended: Ended = {
       status: this.#status,
@@ -109,7 +97,7 @@ export class PhaseBoard extends Board {
   }
 
   get #row(): RowState {
-    return { ...newRow('', this.#startedMs), step: this.title, output: undefined };
+    return { ...newRow('', this.#startedMs), step: this.title, output: undefined, isRunning: true };
   }
 
   #phase(row: RowState): TaskState {

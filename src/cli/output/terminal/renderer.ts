@@ -1,33 +1,55 @@
-import type { ListrRenderer } from 'listr2';
-import type { Drawing, Screen } from './screen.ts';
-import type { RowDetails } from './task-state.ts';
+import type { ListrRenderer, ListrRendererFactory, ListrTaskObject } from 'listr2';
+import type { Drawing, Frame, Place, Screen } from './screen.ts';
+import type { TaskStyle } from './task-lines.ts';
+
+export type Task = ListrTaskObject<undefined, ListrRendererFactory, ListrRendererFactory>;
+
+/** Turns the tasks of a list into lines. */
+export interface ListLayout {
+  readonly place: Place;
+  liveLines(tasks: readonly Task[], frame: Frame): readonly string[];
+  endedLines(tasks: readonly Task[], look: TaskStyle): readonly string[];
+}
 
 interface Options {
   readonly screen: Screen;
-  readonly drawing: Drawing;
+  readonly layout: ListLayout;
 }
 
 /**
- * The renderer for listr2. listr2 keeps the tasks and reports when they start and when all have ended, and the screen
- * draws them at the next frame. The built-in renderer redraws all tasks at every event, which takes 8 s of CPU time for
- * a hundred tasks and never finishes for a thousand.
+ * The renderer for listr2, which draws the subtasks of a list at each frame of the screen. The built-in renderer redraws
+ * all tasks at every event, which takes 8 s of CPU time for a hundred tasks and never finishes for a thousand.
  */
-export class ScreenRenderer implements ListrRenderer {
+export class ScreenRenderer implements ListrRenderer, Drawing {
   /** Stops listr2 from choosing another renderer because of the process's own stdout. */
   static readonly nonTTY = true;
   static rendererOptions: Options;
-  static rendererTaskOptions: RowDetails;
+  static rendererTaskOptions: Record<string, never>;
+  readonly #tasks: readonly Task[];
   readonly #options: Options;
 
-  constructor(_tasks: unknown, options: Options) {
+  constructor(tasks: readonly Task[], options: Options) {
+    this.#tasks = tasks;
     this.#options = options;
   }
 
   render(): void {
-    this.#options.screen.add(this.#options.drawing);
+    this.#options.screen.add(this);
   }
 
   end(): void {
-    this.#options.screen.done(this.#options.drawing);
+    this.#options.screen.done(this);
+  }
+
+  get place(): Place {
+    return this.#options.layout.place;
+  }
+
+  liveLines(frame: Frame): readonly string[] {
+    return this.#tasks.flatMap(({ subtasks }) => this.#options.layout.liveLines(subtasks, frame));
+  }
+
+  endedLines(look: TaskStyle): readonly string[] {
+    return this.#tasks.flatMap(({ subtasks }) => this.#options.layout.endedLines(subtasks, look));
   }
 }

@@ -1,12 +1,15 @@
 import type { RunResult, Where } from '../../../core/event.ts';
+import type { PlanStep } from '../../../core/events/plan-tracker.ts';
 import type { Verdict } from '../../../core/guard.ts';
 import type { Clock } from '../../../core/host.ts';
 import { type Detail, foldedInto } from '../detail.ts';
 import { oneLine, titleWithItem } from '../text/format.ts';
 import type { Board } from './board.ts';
 import { PhaseBoard } from './phase-board.ts';
+import { PlanList } from './plan-list.ts';
 import type { Screen } from './screen.ts';
 import { TaskBoard } from './task-board.ts';
+import type { TaskList } from './task-list.ts';
 import type { Ended, Wait } from './task-state.ts';
 
 type TaskLabel = Pick<Where, 'task' | 'name' | 'within' | 'phase'>;
@@ -15,11 +18,12 @@ type TaskLabel = Pick<Where, 'task' | 'name' | 'within' | 'phase'>;
 export class RunTree {
   /** True in check mode. */
   check = false;
+  plan: PlanList | undefined;
   readonly #screen: Screen;
   readonly #clock: Clock;
   readonly #detail: Detail;
   /** The boards that listr2 has not finished yet. */
-  readonly #running = new Set<Board>();
+  readonly #running = new Set<TaskList>();
   readonly #tasks = new Map<string, TaskBoard>();
   #phase: PhaseBoard | undefined;
   /** With `-v`: the phase whose heading was written last. */
@@ -33,8 +37,9 @@ export class RunTree {
     this.#detail = detail;
   }
 
-  beginPlay(hosts: readonly string[]): void {
+  beginPlay(hosts: readonly string[], planned: readonly PlanStep[]): void {
     this.closePhase();
+    if (planned.length > 0) this.plan ??= this.#start(new PlanList(this.#screen, planned));
     this.#hosts = hosts;
   }
 
@@ -56,8 +61,12 @@ export class RunTree {
     this.#boardOf(where).waits(where.host, text, wait);
   }
 
+  retries(where: Where, count: number, attempts: number): void {
+    this.#boardOf(where).retries(where.host, count, attempts);
+  }
+
   judged(where: Where, verdict: Verdict): void {
-    this.#boardOf(where).subtask(where.host)?.rendererTaskOptions.verdicts.push(verdict);
+    this.#boardOf(where).judged(where.host, verdict);
   }
 
   end(where: Where, ended: Ended): void {
@@ -77,6 +86,7 @@ export class RunTree {
     if (outcome !== 'done') this.#phase?.cutShort(outcome === 'interrupted' ? 'stopped' : 'failed');
     this.closePhase();
     for (const board of this.#running) if (board instanceof TaskBoard) board.stop(nowMs);
+    if (this.plan?.isOpen) this.plan.finish(outcome === 'done');
   }
 
   /** Prints all finished work, including the messages of the current phase, because a prompt may refer to them. */
@@ -94,9 +104,9 @@ export class RunTree {
   #boardOf(where: Where): Board {
     const phase = foldedInto(where, this.#detail);
     const board = phase === undefined ? this.#tasks.get(keyOf(where)) : this.#phase;
-    const row = board?.subtask(where.host)?.rendererTaskOptions;
-    const isBegun = phase === undefined || (board?.title === oneLine(phase) && !row?.ended);
-    return board && row && isBegun ? board : this.beginTask(where, [where.host], this.#clock.now());
+    const subtask = board?.subtask(where.host);
+    const isBegun = phase === undefined || (board?.title === oneLine(phase) && subtask?.isPending());
+    return board && subtask && isBegun ? board : this.beginTask(where, [where.host], this.#clock.now());
   }
 
   #phaseBoard(phase: string, hosts: readonly string[], nowMs: number): PhaseBoard {
@@ -126,7 +136,7 @@ export class RunTree {
     return board;
   }
 
-  #start<B extends Board>(board: B): B {
+  #start<B extends TaskList>(board: B): B {
     this.#running.add(board);
     void board
       .start()

@@ -1,23 +1,36 @@
 import type { Clock } from '../../../core/host.ts';
-import { cut, fitLines } from '../text/columns.ts';
-import type { TaskStyle } from './task-lines.ts';
+import { cut, fitLines, width } from '../text/columns.ts';
+import { spinner, type TaskStyle } from './task-lines.ts';
 
 /** The terminal to draw on. */
 export interface Output {
   readonly columns: number;
+  readonly rows?: number | undefined;
   write(text: string): void;
 }
 
 /** Twelve frames per second: drawing at every event would take seconds of CPU time with many hosts. */
 const FRAME_MS = 80;
-/** Maximum number of lines to redraw. More could scroll off the top of a small terminal, where they can't be erased. */
-const MOST_LIVE_LINES = 16;
+/** The most lines that the running tasks get, so that some of the earlier output stays in sight. */
+const MOST_TASK_LINES = 16;
+
+/**
+ * Later text waits for a drawing that is `in order`, and is written above the others. A drawing at the `bottom` is also
+ * below all later drawings.
+ */
+export type Place = 'in order' | 'below text' | 'bottom';
+
+export interface Frame {
+  readonly nowMs: number;
+  readonly look: TaskStyle;
+  /** The number of lines that are left on the screen. */
+  readonly room: number;
+}
 
 /** Something that is redrawn while it runs, and becomes permanent lines when it has ended. */
 export interface Drawing {
-  /** True if later output must wait until this drawing has finished and its final lines are written. */
-  readonly holdsBackText: boolean;
-  liveLines(nowMs: number, look: TaskStyle): readonly string[];
+  readonly place: Place;
+  liveLines(frame: Frame): readonly string[];
   endedLines(look: TaskStyle): readonly string[];
 }
 
@@ -34,7 +47,7 @@ export class Screen {
   readonly #footer: string;
   /** The text for work that belongs to no task, and the footer to show with it. */
   #busy = { text: '', footer: '' };
-  #drawn = 0;
+  #alert: (() => readonly string[]) | undefined;
   #frame = '';
   #still = false;
   #ticking: AbortController | undefined;
@@ -53,9 +66,8 @@ export class Screen {
 
   /** Writes permanent text; it ends with a newline. */
   say(text: string): void {
-    const last = this.#queue.at(-1);
-    const isBeforeLast = typeof last === 'object' && !last.holdsBackText;
-    this.#queue.splice(this.#queue.length - Number(isBeforeLast), 0, text);
+    const last = this.#queue.findLastIndex(entry => placeOf(entry) === 'in order');
+    this.#queue.splice(last + 1, 0, text);
     this.#settle();
   }
 
@@ -65,8 +77,15 @@ export class Screen {
     this.#settle();
   }
 
+  /** Shows these lines in the place of the footer from now on, even while nothing else is drawn. */
+  alert(lines: (() => readonly string[]) | undefined): void {
+    this.#alert = lines;
+    this.#settle();
+  }
+
   add(drawing: Drawing): void {
-    this.#queue.push(drawing);
+    const last = this.#queue.findLastIndex(entry => placeOf(entry) !== 'bottom');
+    this.#queue.splice(last + 1, 0, drawing);
     this.#settle();
   }
 
@@ -91,7 +110,7 @@ export class Screen {
   /** Stops drawing; the last frame stays. */
   close(): void {
     this.#busy = { text: '', footer: '' };
-    this.#settle();
+    this.alert(undefined);
     this.#stopTicking();
   }
 
@@ -104,11 +123,10 @@ export class Screen {
     }
     if (text !== '') {
       this.#out.write(this.#erasing() + text);
-      this.#drawn = 0;
       this.#frame = '';
     }
     if (this.#still) return;
-    if (this.#queue.length === 0 && this.#busy.text === '') {
+    if (this.#queue.length === 0 && this.#busy.text === '' && !this.#alert) {
       this.#stopTicking();
       this.#redraw([]);
     } else if (this.#ticking === undefined) {
@@ -136,17 +154,19 @@ export class Screen {
   #live(): string[] {
     const nowMs = this.#clock.now();
     const { look } = this;
-    const lines = this.#queue.flatMap(entry => (typeof entry === 'string' ? [] : entry.liveLines(nowMs, look)));
-    if (this.#busy.text !== '') {
-      const { spinner } = look.marks;
-      const mark = look.paint('cyan', spinner[Math.floor(nowMs / FRAME_MS) % spinner.length] ?? '');
-      lines.push(`  ${mark} ${cut(this.#busy.text, look.columns - 5)}`);
-    }
-    if (lines.length === 0) return [];
-    const more = lines.length - MOST_LIVE_LINES;
-    const shown =
-      more > 0 ? [...lines.slice(0, MOST_LIVE_LINES), look.paint('dim', `    and ${more} more lines`)] : lines;
-    return [...shown, look.paint('dim', cut(`  ${this.#busy.footer || this.#footer}`, look.columns - 1))];
+    const footer = (this.#alert?.() ?? [this.#busy.footer || this.#footer]).map(text =>
+      look.paint(this.#alert ? 'yellow' : 'dim', cut(`  ${text}`, look.columns - 1)),
+    );
+    // Lines that scroll off the top can't be erased.
+    const room = Math.max(1, (this.#out.rows || 24) - footer.length - 2);
+    const drawings = this.#queue.filter(entry => typeof entry !== 'string');
+    const bottom = drawings.find(({ place }) => place === 'bottom');
+    const lines = drawings.filter(one => one !== bottom).flatMap(one => one.liveLines({ nowMs, look, room }));
+    if (this.#busy.text !== '') lines.push(`  ${spinner(nowMs, look)} ${cut(this.#busy.text, look.columns - 5)}`);
+    const hidden = lines.splice(MOST_TASK_LINES);
+    if (hidden.length > 0) lines.push(look.paint('dim', `    and ${hidden.length} more lines`));
+    if (bottom) lines.push(...bottom.liveLines({ nowMs, look, room: room - lines.length }));
+    return lines.length === 0 && !this.#alert ? [] : [...lines.slice(0, room), ...footer];
   }
 
   #redraw(lines: readonly string[]): void {
@@ -154,13 +174,17 @@ export class Screen {
     if (frame === this.#frame) return;
     this.#out.write(this.#erasing() + frame);
     this.#frame = frame;
-    this.#drawn = lines.length;
   }
 
   #erasing(): string {
-    return this.#drawn === 0 ? '' : `\u001b[${this.#drawn}A\r\u001b[J`;
+    // A line takes several rows once the window has been made narrower.
+    const lines = this.#frame.split('\n').slice(0, -1);
+    const rows = lines.reduce((sum, line) => sum + Math.max(1, Math.ceil(width(line) / this.look.columns)), 0);
+    return rows === 0 ? '' : `\u001b[${rows}A\r\u001b[J`;
   }
 }
+
+const placeOf = (entry: string | Drawing): Place => (typeof entry === 'string' ? 'in order' : entry.place);
 
 function joined(lines: readonly string[]): string {
   return lines.map(line => `${line}\n`).join('');

@@ -3,6 +3,7 @@ import { countOf } from '../../../core/units/count-of.ts';
 import { hostRanges } from '../../../core/units/node-ranges.ts';
 import { cut, pad, width, wrap } from '../text/columns.ts';
 import {
+  atMost,
   changeLine,
   conditionLine,
   durationColumn,
@@ -140,13 +141,16 @@ function combined(rows: readonly RowState[], task: TaskState, look: TaskStyle): 
   );
 }
 
+export function spinner(nowMs: number, { marks, paint }: TaskStyle): string {
+  return paint('cyan', marks.spinner[Math.floor(nowMs / 80) % marks.spinner.length] ?? '');
+}
+
 /** Renders a running task: what it waits for on each host, and for how long. */
 export function liveLines(task: TaskState, nowMs: number, look: TaskStyle): string[] {
-  const open = task.rows.filter(row => !row.ended);
+  const open = task.rows.filter(row => row.isRunning);
   const [first] = open;
   if (!first) return [];
-  const turn = Math.floor(nowMs / 80) % look.marks.spinner.length;
-  const mark = look.paint('cyan', look.marks.spinner[turn] ?? '');
+  const mark = spinner(nowMs, look);
   const since = (row: RowState) => look.paint('dim', elapsed(nowMs - row.startedMs));
   const waits = (row: RowState, of = task) => waitLines(of, row, nowMs, look);
   if (task.rows.length === 1)
@@ -160,18 +164,23 @@ export function liveLines(task: TaskState, nowMs: number, look: TaskStyle): stri
   ];
 }
 
-function waitLines(task: TaskState, { wait, items, output }: RowState, nowMs: number, look: TaskStyle): string[] {
-  const room = inside(task, look);
-  const rest = wait?.untilMs === undefined ? '' : ` in ${elapsed(Math.max(0, wait.untilMs - nowMs)) || '0s'}`;
-  const since = wait?.sinceMs === undefined ? '' : elapsed(nowMs - wait.sinceMs);
-  const done = items.length === 0 ? [] : [`${countOf(items.length, 'item')} done`];
-  const texts = [
-    ...done,
-    ...(output === undefined || output === '' ? [] : [`${oneLine(output)}${rest}${since && `: ${since}`}`]),
-  ];
+/** A wait gets two lines. Only its description is cut, so that the attempt before it and the limit after it always show. */
+function waitLines(task: TaskState, row: RowState, nowMs: number, look: TaskStyle): string[] {
+  const { wait: { untilMs, sinceMs, limitMs, fraction } = {}, items, output, attempt, attempts } = row;
+  const texts: string[] = [];
+  const countdown = elapsed((untilMs ?? nowMs) - nowMs);
+  if (attempt !== undefined) texts.push(`try ${attempt} of ${attempts}${countdown && ` in ${countdown}`}`);
+  if (items.length > 0) texts.push(`${countOf(items.length, 'item')} done`);
+  if (output) texts.push(oneLine(output));
   if (texts.length === 0) return [];
-  const bar = wait?.fraction === undefined ? '' : `  ${progressBar(wait.fraction, look)}`;
-  return [`${indent(task, 4)}${cut(texts.join('; '), room - width(bar))}${bar}`];
+  const since = elapsed(nowMs - (sinceMs ?? nowMs));
+  const bar = fraction === undefined ? '' : `  ${progressBar(fraction, look)}`;
+  const ending = `${atMost(limitMs)}${since && `: ${since}`}${bar}`;
+  const [text, room] = [texts.join('; '), inside(task, look)];
+  if (width(text + ending) <= room) return [indent(task, 4) + text + ending];
+  const [first = '', ...rest] = wrap(text, room);
+  const second = rest.length === 0 ? ending.replace(/^[, ]+/, '') : cut(rest.join(' '), room - width(ending)) + ending;
+  return [cut(first, room), second].map(line => indent(task, 4) + line);
 }
 
 function progressBar(fraction: number, { marks, paint }: TaskStyle): string {

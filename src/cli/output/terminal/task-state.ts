@@ -18,15 +18,20 @@ export interface RowState extends Readonly<RowDetails> {
   readonly step: string;
   /** A description of what the step is waiting for. */
   readonly output: string | undefined;
+  readonly isRunning: boolean;
+  /** The number of the current or next attempt, once one has failed. */
+  readonly attempt?: number | undefined;
 }
 
-/** Row data for which a listr2 task has no field. It is stored in the task's renderer options. */
+/** Row data for which a listr2 task has no field. */
 export interface RowDetails {
   readonly host: string;
   on: string;
   startedMs: number;
   /** The progress and timing of the current wait. listr2 keeps the wait's description as the task's output. */
   wait: Wait | undefined;
+  /** The number of attempts that the step may make, once one has failed. */
+  attempts?: number;
   /** Completed items of the task's loop. */
   readonly items: Ended[];
   readonly verdicts: Verdict[];
@@ -34,7 +39,8 @@ export interface RowDetails {
 }
 
 export interface Wait {
-  readonly fraction?: number;
+  readonly fraction?: number | undefined;
+  readonly limitMs?: number | undefined;
   /** Start of the wait, if it differs from the start of the task. */
   readonly sinceMs?: number;
   /** Start of the next attempt. */

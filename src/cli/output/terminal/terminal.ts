@@ -1,13 +1,16 @@
 import { IDENTITY_ANNOUNCEMENT, type StampedEvent, unreachable, type View } from '../../../core/event.ts';
+import { PlanTracker } from '../../../core/events/plan-tracker.ts';
 import type { Clock } from '../../../core/host.ts';
 import { countOf } from '../../../core/units/count-of.ts';
+import type { Json } from '../../../core/value.ts';
 import { type Detail, shownInputs } from '../detail.ts';
 import { renderMembers } from '../membership.ts';
 import { renderPlannedChanges } from '../planned-changes.ts';
 import { decisionText, recheckText, resumedLines, undoText } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
+import { stoppingLines } from '../stopping.ts';
 import { renderSummary } from '../summary.ts';
-import { changeLine, formatDuration, isQuestion, oneLine } from '../text/format.ts';
+import { changeLine, isQuestion, oneLine } from '../text/format.ts';
 import { hostList } from '../text/host-ranges.ts';
 import { painter } from '../text/paint.ts';
 import { showDryRun } from './dry-run.ts';
@@ -21,28 +24,32 @@ export interface TerminalOptions extends Detail {
   readonly clock: Clock;
   /** False if the terminal supports only ASCII. */
   readonly unicode?: boolean;
+  /** Says what Ctrl-C does, if it does not stop the run. */
+  readonly footer?: string;
+  /** Fires at the first Ctrl-C. */
+  readonly stop?: AbortSignal;
 }
 
 export interface TerminalView extends View {
   /** Draws the current state, then leaves the terminal to `ask`. */
   quiet<T>(ask: () => Promise<T>): Promise<T>;
-  /** Records that the user answered no at the confirmation prompt, for the summary. */
-  noteDeclined(): void;
   close(): Promise<void>;
 }
 
 const FOOTER = 'Ctrl-C stops after this step; a second one stops at once';
 
-/**
- * Shows a run at a terminal, with finished tasks above the running ones. The run's events drive everything, and listr2
- * only displays them.
- */
-export function terminalView(out: Output, { colour, clock, unicode = true, ...detail }: TerminalOptions): TerminalView {
+/** Shows a run at a terminal: the finished tasks, then the running ones, and the confirmed plan below them. */
+export function terminalView(out: Output, options: TerminalOptions): TerminalView {
+  const { colour, clock, unicode = true, footer, stop, ...detail } = options;
   const { patch, brief, verbose = 0 } = detail;
   const paint = painter(colour);
-  const screen = new Screen(out, clock, { paint, marks: unicode ? unicodeMarks : asciiMarks, patch }, FOOTER);
-  const story = new RunProgress();
+  const screen = new Screen(out, clock, { paint, marks: unicode ? unicodeMarks : asciiMarks, patch }, footer ?? FOOTER);
   const tree = new RunTree(screen, clock, detail);
+  const story = new RunProgress(new PlanTracker((step, state) => tree.plan?.set(step, state)));
+  const answerCtrlC = (): void => screen.alert(() => stoppingLines(story));
+  stop?.addEventListener('abort', answerCtrlC);
+  const inputLines = (inputs: Readonly<Record<string, Json>>) =>
+    shownInputs(inputs, detail).map(([name, value]) => paint('dim', `  ${name} = ${value}`));
   const layout = () => ({
     ...detail,
     paint,
@@ -56,14 +63,13 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
   const show = (event: StampedEvent): void => {
     switch (event.type) {
       case 'run-started': {
-        const inputs = shownInputs(event.inputs, detail).map(([name, value]) => paint('dim', `  ${name} = ${value}`));
         tree.check = event.check;
-        screen.say([title(event, event.check ? '  check mode' : ''), ...inputs, ''].join('\n'));
+        screen.say([title(event, event.check ? '  check mode' : ''), ...inputLines(event.inputs), ''].join('\n'));
         break;
       }
       case 'resumed': {
         const lines = resumedLines(event).map(text => paint('dim', `  ${text}`));
-        screen.say([title(event, '  resumed'), ...lines, ''].join('\n'));
+        screen.say([title(event, '  resumed'), ...inputLines(event.inputs), ...lines, ''].join('\n'));
         break;
       }
       case 'recalled':
@@ -75,7 +81,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         if (event.how !== 'record') screen.say(`  ${paint('yellow', decisionText(event))}\n`);
         break;
       case 'dry-run':
-        showDryRun(screen, event.at);
+        showDryRun(screen, event.at, footer);
         break;
       case 'membership':
         // The brief form saves a line, so that a usual plan fits on 24 lines with its prompt.
@@ -89,7 +95,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         if (event.how !== 'typed') screen.say(`confirmed by ${event.how}: ${countOf(event.to.length, 'step')}\n`);
         break;
       case 'play-started':
-        tree.beginPlay(event.hosts);
+        tree.beginPlay(event.hosts, story.plan.planned);
         screen.say(`\n${paint('bold', oneLine(event.name))}  ${paint('dim', hostList(event.hosts))}\n`);
         break;
       case 'include-entered':
@@ -99,13 +105,14 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         tree.beginTask(event, event.hosts, event.atMs);
         break;
       case 'progress': {
-        const { text, fraction } = event.progress;
-        tree.waits(event.where, text, fraction === undefined ? {} : { fraction });
+        const { text, ...wait } = event.progress;
+        tree.waits(event.where, text, wait);
         break;
       }
       case 'retry': {
         const { attempt, attempts, waitMs, because } = event;
-        tree.waits(event.where, `${because}; try ${attempt + 1} of ${attempts}`, { untilMs: event.atMs + waitMs });
+        tree.retries(event.where, attempt, attempts);
+        tree.waits(event.where, because, { untilMs: event.atMs + waitMs });
         break;
       }
       case 'judged':
@@ -120,6 +127,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
       case 'rechecked':
         screen.say(`${paint('yellow', recheckText(event))}\n`);
         break;
+      case 'declined':
       case 'seen':
       case 'watching':
       case 'examined':
@@ -129,11 +137,12 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
       case 'undo':
         if (event.stage === 'started') screen.say(`${paint('yellow', undoText(event))}\n`);
         break;
-      case 'settling': {
-        const text = `waiting for the change to take effect, at most ${formatDuration(event.limitMs)}`;
-        tree.waits(event.where, text, { sinceMs: event.atMs });
+      case 'settling':
+        tree.waits(event.where, 'waiting for the change to take effect', {
+          sinceMs: event.atMs,
+          limitMs: event.limitMs,
+        });
         break;
-      }
       case 'ended':
         tree.end(event.where, endOf(event, verbose));
         break;
@@ -146,6 +155,8 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         screen.say(`  ${paint('yellow', `warning: ${oneLine(event.message)}`)}\n`);
         break;
       case 'run-ended':
+        stop?.removeEventListener('abort', answerCtrlC);
+        screen.alert(undefined);
         tree.stop(event.outcome, event.atMs);
         screen.say(`\n${renderSummary(story, event, layout())}`);
         break;
@@ -169,9 +180,6 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
       } finally {
         screen.resume();
       }
-    },
-    noteDeclined() {
-      story.isDeclined = true;
     },
     async close() {
       tree.stop('interrupted', clock.now());

@@ -34,6 +34,11 @@ export function elapsed(ms: number): string {
   return ms < 1000 ? '' : prettyMilliseconds(Math.floor(ms / 1000) * 1000, { secondsDecimalDigits: 0 });
 }
 
+/** Formats the limit of a wait, to be appended to its description. */
+export function atMost(limitMs: number | undefined): string {
+  return limitMs === undefined ? '' : `, at most ${formatDuration(limitMs)}`;
+}
+
 /**
  * Appends the loop items of a task and its enclosing includes to its name, as in `Add a member (node002)`. Items that
  * the name already contains are left out.

@@ -77,7 +77,17 @@ describe('a frame on the way', () => {
     await send(play('headnode'), begun('look', 'headnode'));
     await send({ type: 'retry', where: where('look'), attempt: 1, attempts: 3, waitMs: 5_000, because: 'not there' });
     await clock.advance(2_000);
-    expect(terminal.text).toContain('    not there; try 2 of 3 in 3s\n');
+    expect(terminal.text).toContain('    try 2 of 3 in 3s; not there\n');
+  });
+
+  test('keeps the attempt and the limit in sight, however long the reason is', async () => {
+    const { terminal, clock, send } = start({ columns: 40 });
+    const text = 'a very long reason '.repeat(20);
+    await send(play('headnode'), begun('look', 'headnode'));
+    await send({ type: 'retry', where: where('look'), attempt: 1, attempts: 3, waitMs: 0, because: text });
+    await send({ type: 'progress', where: where('look'), progress: { text, limitMs: 3_600_000 } });
+    await clock.advance(80);
+    expect(terminal.text).toMatch(/\n {4}try 2 of 3; a very .*\n.*…, at most 1h\n/);
   });
 
   test('shows how long an effect is waited for', async () => {
@@ -182,7 +192,7 @@ test.each([
   { isDeclined: false, message: 'the user did not confirm', word: 'Interrupted' },
 ])('ends with “$word” because of the answer at the prompt, not the message', async ({ isDeclined, message, word }) => {
   const { terminal, view, send } = start();
-  if (isDeclined) view.noteDeclined();
+  if (isDeclined) await send({ type: 'declined', to: [] });
   const error = { code: 'interrupted', message } as const;
   await send({ type: 'run-ended', outcome: 'interrupted', durationMs: 0, totals: {}, error, next: [] });
   await view.close();

@@ -1,0 +1,34 @@
+// Reads from the journals which nodes quorate has reinstalled, or has begun to.
+import { executionKey } from '../core/event.ts';
+import type { Verdict } from '../core/guard.ts';
+import type { EarlierRuns } from '../runner/recovery/earlier-runs/earlier-run.ts';
+import { changedMembers } from '../runner/recovery/earlier-runs/unfinished-run.ts';
+
+/** Returns the hosts whose disks a change wipes. Journals before format 9 have only `reinstalls`. */
+export function wipedHosts({ risk }: Verdict): readonly string[] {
+  return risk.kind === 'service' && (risk.wipesDisks || risk.reinstalls) ? risk.hosts : [];
+}
+
+/** Returns the time at which an earlier run last began to wipe this host. */
+export async function lastReinstallation(host: string, runs: EarlierRuns): Promise<number | undefined> {
+  for await (const { events, outcome } of runs) {
+    if (outcome === 'running') continue;
+    const wipes = events.flatMap(event =>
+      event.type === 'judged' && wipedHosts(event.verdict).includes(host) ? [executionKey(event.where)] : [],
+    );
+    const begun = events.findLast(event => event.type === 'changing' && wipes.includes(executionKey(event.where)));
+    if (begun) return begun.atMs;
+  }
+  return undefined;
+}
+
+/** Returns the input `boot` of the latest reinstallation of this node, if that has made changes and is not complete. */
+export async function bootOfUnfinishedReinstallation(node: string, runs: EarlierRuns): Promise<string | undefined> {
+  for await (const { header, events, outcome } of runs) {
+    const { inputs } = header.about;
+    if (inputs.node !== node || typeof inputs.boot !== 'string') continue;
+    if (outcome === 'done') return undefined;
+    if (changedMembers(events)) return inputs.boot;
+  }
+  return undefined;
+}
