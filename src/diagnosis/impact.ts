@@ -4,7 +4,7 @@ import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/qu
 import { isValidFor } from '../facts/certificate.ts';
 import { hostsOf } from '../facts/host/node-report.ts';
 import { platformOf } from '../platforms/registry.ts';
-import { type ClusterEvidence, examinedMembers, labelOf, nodeOfMember } from './checks/check.ts';
+import { answersOtherClients, type ClusterEvidence, examinedMembers, labelOf, nodeOfMember } from './checks/check.ts';
 import { refusesWrites } from './checks/compare.ts';
 import { whoIsLockedOut } from './checks/network/clients.ts';
 import { isHalfRestored } from './checks/other-clusters.ts';
@@ -37,7 +37,7 @@ export function impactOf(evidence: ClusterEvidence): Impact {
       text: `${lockedOut} can neither read nor write: there is a quorum, but they reach no member`,
     };
   if (cluster.linearizable) return impactWithQuorum(cluster, whoRefusesWrites(evidence));
-  if (allFollowOneLeader(cluster))
+  if (allFollowOneLeader(cluster) && evidence.cannotAsk === undefined)
     return { service: 'down', text: 'clients can neither read nor write: there is a leader, but requests time out' };
   const voters = votersOf(cluster.members);
   const unseen = voters.filter(member => mayServe(member, evidence));
@@ -73,7 +73,9 @@ const isHealthy = ({ health }: PlacedMember): boolean => health === 'healthy';
 
 /** True if a member that quorate cannot reach may still be serving other clients. */
 function mayServe(member: PlacedMember, evidence: ClusterEvidence): boolean {
-  if (member.status || member.name === '') return false;
+  if (member.status) return evidence.cannotAsk !== undefined && member.status.leaderId !== undefined;
+  if (member.name === '') return false;
+  if (answersOtherClients(member, evidence)) return true;
   const node = nodeOfMember(evidence, member);
   const isShut = evidence.paths?.some(
     path => path.user === 'client' && path.memberId === member.id && isBroken(path) && path.end !== 'answer',

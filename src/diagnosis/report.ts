@@ -154,7 +154,7 @@ function membersOf(
 }
 
 function detailsOf(member: PlacedMember | undefined, cluster: PlacedCluster, nodes: readonly NodeState[]) {
-  const { node, status } = member ?? {};
+  const { node, status, lag } = member ?? {};
   const report = nodes.find(({ name }) => name === node)?.report;
   const certificates = [report?.certificate, report?.peerCertificate].flatMap(one => one ?? []);
   const days = certificates.map(certificate => daysLeft(certificate, report?.clockMs ?? 0));
@@ -162,7 +162,10 @@ function detailsOf(member: PlacedMember | undefined, cluster: PlacedCluster, nod
   return {
     ...(node !== undefined && { node }),
     // Members are queried one after another while writes continue, so a lag of a few entries is insignificant.
-    ...(status && { lag: Math.max(0, (leader?.raftIndex ?? 0) - status.raftAppliedIndex), version: status.version }),
+    ...(status && {
+      lag: lag ?? Math.max(0, (leader?.raftIndex ?? 0) - status.raftAppliedIndex),
+      version: status.version,
+    }),
     ...(days.length > 0 && { certificateDaysLeft: Math.min(...days) }),
   };
 }

@@ -18,6 +18,7 @@ import type { OlderDataSearch } from '../facts/older-data.ts';
 import type { Backups, Snapshot } from '../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../facts/snapshots/schedule.ts';
 import type { FailedScript } from '../host/failed-scripts.ts';
+import type { LateRead } from '../host/timeouts.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
 import type { Provisions } from './evidence/control-plane.ts';
@@ -150,6 +151,8 @@ export interface CloserLook {
 /** A member, with the host of the inventory on which it runs. */
 export interface PlacedMember extends ObservedMember {
   readonly node?: string | undefined;
+  /** How many entries it is behind by the leader's account. That is read only if its status suggests a lag. */
+  readonly lag?: number | undefined;
 }
 
 export interface PlacedCluster extends Cluster {
@@ -229,6 +232,7 @@ export interface ApiServerReport {
  * it, and it can be recorded. An absent field was not examined, or has nothing to report.
  */
 export interface Situation {
+  readonly lateReads?: readonly LateRead[] | undefined;
   readonly failedScripts?: readonly FailedScript[] | undefined;
   /** The live cluster. Absent if no member returned a member list. */
   readonly cluster?: PlacedCluster | undefined;

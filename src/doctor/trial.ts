@@ -1,6 +1,8 @@
 // Tries the commands with which quorate changes overlays, on a clone that applies to no node.
+
 import type { Host } from '../core/host.ts';
 import { INPUT_FILE } from '../core/host.ts';
+import { LIMITS } from '../core/limits/site-limits.ts';
 import { cleanLines } from '../platforms/bcm/output.ts';
 import { type Overlay, summarizeOverlay } from '../platforms/bcm/overlay.ts';
 import { changeCommands } from '../platforms/bcm/overlay-change.ts';
@@ -18,7 +20,6 @@ const ROLE = 'Etcd::Host';
 const DISABLED = -1;
 /** With this option, a clone that is left behind is never taken for the overlay of the voters. */
 const OPTION = '--initial-cluster-state=existing';
-const LIMIT_MS = 60_000;
 
 export const REMOVE_BY_HAND = `cmsh -c "configurationoverlay; remove ${TRIAL_OVERLAY}; commit"`;
 
@@ -89,7 +90,7 @@ export class Trial {
     const path = overlayPath(TRIAL_OVERLAY);
     const properties = ['priority', 'allheadnodes', 'nodes', 'categories'];
     const input = scriptText([...commands.filter(line => line !== 'commit'), ...readTogether(path, properties)]);
-    const out = await this.#head.run(invocation(INPUT_FILE, this.#cmsh), { input, timeoutMs: LIMIT_MS });
+    const out = await this.#head.run(invocation(INPUT_FILE, this.#cmsh), { input, timeoutMs: LIMITS.commit.ms });
     const lines = cleanLines(out.stdout);
     const values = parseTogether(path, properties, lines.slice(lines.indexOf(TRIAL_OVERLAY)).join('\n'));
     const [priority = [], allHeadNodes = [], ...lists] = properties.map(property => values?.get(property));

@@ -121,8 +121,11 @@ stat --format='%b %o %t %T' -- "$1" || echo
 exit 0`,
 );
 
+/** `PORT_OPEN` prints this first, which shows that its shell has got as far as the connection. */
+export const CONNECTING = 'connecting';
+
 /** Succeeds if port $2 of host $1 accepts a TCP connection. Sends nothing. */
-export const PORT_OPEN = 'exec 3<>"/dev/tcp/$1/$2"';
+export const PORT_OPEN = `echo ${CONNECTING}; exec 3<>"/dev/tcp/$1/$2"`;
 
 /** True if the parameters on the second input line of `RUN_ANSIBLE` put the module in check mode. */
 function isCheckMode(input: string | undefined): boolean {

@@ -83,7 +83,7 @@ async function readJournal(probe: Probe, unit: string, range: LogRange): Promise
   const options =
     'lines' in range ? [`--lines=${range.lines}`, '--no-pager'] : ['--no-pager', `--since=-${range.minutes}min`];
   const out = await probe.read(
-    readCommand(['journalctl', `--unit=${unit}`, '--output=cat', ...options], { timeoutMs: 10_000 }),
+    readCommand(['journalctl', `--unit=${unit}`, '--output=cat', ...options], { timeoutMs: LIMITS.read.ms }),
   );
   return out.code === 0 ? out.stdout : undefined;
 }

@@ -112,7 +112,7 @@ export async function execute(
     }
   };
   const shell: Shell = { cluster, machine, input, cwd, wait, run };
-  await whileHanging(cluster, machine, wait);
+  await whileHanging(cluster, machine, wait, cluster.hangs?.(machine.name, { argv, input, timeoutMs }));
   return await run(argv).catch((cause: unknown) => {
     if (cause instanceof Failure) throw cause;
     const advice = 'teach it in src/memory-cluster/commands';
@@ -171,10 +171,15 @@ export async function connect(cluster: MemoryCluster, host: string): Promise<Con
   };
 }
 
-/** Waits while logins to a machine hang. After a simulated hour it throws a plain `Error`, which fails the test. */
-async function whileHanging(cluster: MemoryCluster, machine: Machine, wait: Shell['wait']): Promise<void> {
+/** Waits while a command or all logins to a machine hang. After a simulated hour it throws a plain `Error`, which fails the test. */
+async function whileHanging(
+  cluster: MemoryCluster,
+  machine: Machine,
+  wait: Shell['wait'],
+  isStuck = false,
+): Promise<void> {
   const endMs = cluster.clock.now() + LONGEST_HANG_MS;
-  while (machine.login === 'hangs') {
+  while (isStuck || machine.login === 'hangs') {
     if (cluster.clock.now() >= endMs) throw new Error(`quorate has waited an hour for ${machine.name}, which hangs`);
     await wait(3);
   }

@@ -3,6 +3,7 @@
 import type { PlatformName } from '../core/cluster.ts';
 import type { StampedEvent } from '../core/event.ts';
 import type { Inventory } from '../core/inventory.ts';
+import type { Job } from '../core/transport.ts';
 import { nodeNames } from '../lab/names.ts';
 import { releases } from '../lab/releases.ts';
 import { controlPlaneOf, delayOf, type SiteTraits } from '../lab/site/traits.ts';
@@ -40,6 +41,8 @@ export class MemoryCluster {
   readonly otherClients: { readonly program: string; readonly host: Machine; readonly member: Machine }[] = [];
   /** The pid of an API server process that runs but no longer responds. */
   hungApiServerPid: number | undefined;
+  /** Chooses the commands that never end. */
+  hangs: ((host: string, job: Pick<Job, 'argv' | 'input' | 'timeoutMs'>) => boolean) | undefined;
   #writes = 0;
 
   constructor(platform: MemoryPlatform, options: ClusterOptions) {

@@ -105,6 +105,8 @@ export interface LoadedWithInventory {
 
 /** The state of the platform and of its nodes, as the platform reports it. */
 export interface PlatformNodes {
+  /** True if the platform has left a question unanswered, so that a missing entry proves nothing. */
+  readonly isIncomplete?: boolean;
   /** The platform's version, such as `11.0`. */
   readonly version?: string;
   /** The status of each node, such as `UP`, `DOWN` or `INSTALLING`. */

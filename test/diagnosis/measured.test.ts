@@ -12,6 +12,7 @@ import {
   after,
   clusterOn,
   type Edit,
+  facts,
   idOf,
   inData,
   inReports,
@@ -172,8 +173,13 @@ test.each<Record<string, string>>([
 });
 
 test('a harmless difference does not keep a hanging member from being restarted', () => {
-  const { advice } = statusAfter(silent, differing({ '--log-level': 'debug' }, {}));
+  const { advice } = statusAfter(silent, facts({ paths: [] }), differing({ '--log-level': 'debug' }, {}));
   expect(advice.command).toContain('start-member');
+});
+
+test('a member that another check has reached at its client URL is not restarted', () => {
+  const { advice } = statusAfter(silent);
+  expect(advice).toMatchObject({ command: null, reason: expect.stringContaining('answers at its client URL') });
 });
 
 test.each([true, false])(

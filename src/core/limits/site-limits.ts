@@ -44,9 +44,59 @@ export const LIMITS = {
     subject: 'the snapshot that a guard requires, from its completion',
     meaning: 'The change is refused with `no-snapshot`.',
   },
+  login: {
+    ms: 30_000,
+    subject: "a login after ssh has connected, with root's `.bashrc`; `module load etcd`",
+    meaning: 'The host is too slow to be asked. It does not count as down.',
+  },
+  connection: {
+    ms: 1500,
+    subject: "a connection to a member's port, which allows for one lost packet",
+    meaning: 'The member counts as down, but only if the connection was really tried.',
+  },
   read: {
     ms: 10_000,
-    subject: 'a short read on a host, such as that of a unit or a page of etcd',
-    meaning: 'The value is not measured.',
+    subject: 'a short read on a host; etcdctl, beyond the timeout of its own request',
+    meaning: 'The value is not measured. If a verdict depends on it, it is read again with twice the limit.',
+  },
+  otherRead: {
+    ms: 30_000,
+    subject: 'any other read of `status` or `doctor`',
+    meaning: 'The value is not measured, and the report names the gap.',
+  },
+  examination: {
+    ms: 12_000,
+    subject: 'the examination of a host by `status`, and the survey of all hosts',
+    meaning: 'The host is named as not fully examined, and nothing is concluded from the missing facts.',
+  },
+  database: {
+    ms: 8000,
+    subject: 'a few pages of a database or of a copy, for `status`',
+    meaning: 'Its members and its revision are not measured.',
+  },
+  description: {
+    ms: 4000,
+    subject: "the platform's description and the check of spare nodes, for `status`; it grows on a slow site",
+    meaning: 'The plan is made without them, and its playbooks check the nodes themselves.',
+  },
+  cmsh: {
+    ms: 30_000,
+    subject: 'a call of cmsh that reads',
+    meaning: 'The answer is not measured. `status` and `doctor` name the gap. A run tries again with twice the limit.',
+  },
+  commit: {
+    ms: 180_000,
+    subject: 'a commit in cmsh',
+    meaning: 'The task fails. A resume reads whether the commit was made.',
+  },
+  hash: {
+    ms: 60_000,
+    subject: "the hash of a member's data",
+    meaning: 'The data are not compared, and do not count as equal or as different.',
+  },
+  stall: {
+    ms: 300_000,
+    subject: 'a snapshot or a restore that gains no byte; a checksum of `status`, with a second more for each MB',
+    meaning: 'The task fails with `stalled`. `status` says that the snapshot is not verified.',
   },
 } as const satisfies Readonly<Record<string, SiteLimit>>;

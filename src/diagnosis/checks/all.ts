@@ -1,8 +1,9 @@
+import { describeLateRead } from '../../host/timeouts.ts';
 import { checkAlarms } from './alarms.ts';
 import { checkApiServers } from './api-servers.ts';
 import { checkBackups } from './backups.ts';
 import { checkCertificates } from './certificates.ts';
-import { type Check, examinedMembers, unexamined, WITHOUT_QUORUM } from './check.ts';
+import { type Check, type ClusterEvidence, examinedMembers, unexamined, WITHOUT_QUORUM } from './check.ts';
 import { checkClocks } from './clocks.ts';
 import { checkSettings } from './compare.ts';
 import { checkData } from './data.ts';
@@ -14,10 +15,16 @@ import { checkLatency, checkLeader } from './service/performance.ts';
 import { checkRequests } from './service/requests.ts';
 import { pastFailures } from './threats.ts';
 
+/** A check that has failed shows no gaps, so the late reads are also noted by themselves. */
+function noteLateReads({ lateReads = [] }: ClusterEvidence): readonly string[] {
+  return lateReads.length > 0 ? [`not measured: ${[...new Set(lateReads.map(describeLateRead))].join('; ')}`] : [];
+}
+
 const checkMembers: Check = evidence => ({
-  remarks: examinedMembers(evidence).flatMap(({ member, node }) =>
-    member.health === 'healthy' ? pastFailures(node) : [],
-  ),
+  remarks: [
+    ...examinedMembers(evidence).flatMap(({ member, node }) => (member.health === 'healthy' ? pastFailures(node) : [])),
+    ...noteLateReads(evidence),
+  ],
   gaps: unexamined(evidence),
   proof: 'every voter answers, and its unit, disk and data directory are in order',
 });

@@ -1,5 +1,6 @@
 import { shellCommand } from '../../core/manual-steps.ts';
 import { isLate, type SnapshotSchedule } from '../../facts/snapshots/schedule.ts';
+import { describeLateRead } from '../../host/timeouts.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
 import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
@@ -18,8 +19,11 @@ export const checkBackups: Check = evidence => {
 };
 
 /** Without shared storage, the snapshots are on the members' own disks. */
-const unsearched = (evidence: ClusterEvidence): readonly string[] =>
-  platformOf(evidence.site.cluster).traits.has_head_node ? [] : unexamined(evidence);
+function unsearched(evidence: ClusterEvidence): readonly string[] {
+  if (platformOf(evidence.site.cluster).traits.has_head_node) return [];
+  const late = evidence.lateReads?.filter(({ program }) => ['find', 'file-bytes'].includes(program)) ?? [];
+  return [...unexamined(evidence), ...late.map(describeLateRead)];
+}
 
 export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {
   if (!evidence.backups) return undefined;

@@ -95,3 +95,8 @@ export const labelOf = ({ node, name, peerUrls, id }: PlacedMember): string => n
 export const about = ({ id, node }: PlacedMember): Pick<Finding, 'memberId' | 'node'> => ({ memberId: id, node });
 
 export const WITHOUT_QUORUM = 'that needs a quorum';
+
+/** True if etcd has answered a plain request at its client URL, although etcdctl has got no status from it. */
+export function answersOtherClients({ id, status }: PlacedMember, { paths = [] }: ClusterEvidence): boolean {
+  return !status && paths.some(({ user, memberId, end }) => user === 'client' && memberId === id && end === 'open');
+}

@@ -1,4 +1,5 @@
 import type { ScriptName } from '../../host/scripts/named-script.ts';
+import { describeLateRead } from '../../host/timeouts.ts';
 import type { Situation } from '../situation.ts';
 import type { CheckName } from './all.ts';
 
@@ -19,12 +20,28 @@ const PROGRAMS: Partial<Record<CheckName, readonly [program: string, subject: st
   members: ['findmnt', 'the mounts'],
 };
 
-/** Names what a check lacks because a script has failed, or has missed a program. */
-export function scriptGaps(check: CheckName, { failedScripts = [], nodes }: Situation): readonly string[] {
+/** The checks that rest on other programs. A late read that neither table has counts against the check of the members. */
+const CHECKS_OF_PROGRAMS: Readonly<Record<string, readonly CheckName[]>> = {
+  cmsh: ['membership', 'api-servers'],
+  find: ['backups'],
+  'snapshot-sums': ['backups'],
+};
+
+function checksRestingOn(program: string): readonly CheckName[] {
+  const [, ...checks] = new Map(Object.entries(READINGS)).get(program) ?? [''];
+  return checks.length > 0 ? checks : (CHECKS_OF_PROGRAMS[program] ?? ['members']);
+}
+
+/** Names what a check lacks because a script has failed or has missed a program, or because a read has timed out. */
+export function scriptGaps(
+  check: CheckName,
+  { failedScripts = [], lateReads = [], nodes }: Situation,
+): readonly string[] {
   const gaps = failedScripts.flatMap(({ script, node, why }) => {
     const [subject, ...checks] = READINGS[script] ?? [''];
     return checks.includes(check) ? [`${subject} on ${node} could not be read: ${why}`] : [];
   });
+  gaps.push(...lateReads.filter(late => checksRestingOn(late.program).includes(check)).map(describeLateRead));
   const [program = '', subject] = PROGRAMS[check] ?? [];
   for (const { name, report } of nodes)
     if (report?.missingPrograms?.includes(program))

@@ -1,6 +1,8 @@
 // Looks for the copies that section 7.1 of the vendor's article makes, by hand or through any playbook.
+
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
@@ -10,9 +12,6 @@ import { readMarker, whyOutdated } from '../../facts/copy-marker.ts';
 import { COPIES_DIRECTORY } from '../../facts/older-data.ts';
 import { twinOf } from '../checks/check.ts';
 import type { MemberCopy, NodeState, StoppedForBackup } from '../situation.ts';
-
-/** Shared storage may hang. */
-const LIMIT_MS = 8000;
 
 /**
  * Reads the copies of the nodes of BCM that have no data, or those of another node. If the cluster is `quorate`, it
@@ -34,7 +33,7 @@ export async function readMemberCopies(
     const directory = `${recorded || COPIES_DIRECTORY}/${name}`;
     return within(
       probe,
-      LIMIT_MS,
+      LIMITS.database.ms,
       orNothing(() => readCopy(otherHost(probe, name), directory, quorate)),
     );
   });

@@ -3,6 +3,7 @@
 
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { type Client, curlArgv, openClient, otherHost } from '../../etcd/client/client.ts';
 import { metricIn } from '../../etcd/model/metric.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -41,7 +42,7 @@ export interface Reading extends Sample, Pick<MemberMetrics, 'links' | 'hasCopie
 const WINDOW_MS = 5 * 60_000;
 
 async function readMetrics(client: Client, memberId: string, url: string): Promise<Reading | undefined> {
-  const out = await client.probe.read(readCommand(curlArgv(client, url, 'metrics'), { timeoutMs: 10_000 }));
+  const out = await client.probe.read(readCommand(curlArgv(client, url, 'metrics'), { timeoutMs: LIMITS.read.ms }));
   return out.code === 0 ? parseMetrics(out.stdout, memberId, client.probe.clock.now()) : undefined;
 }
 

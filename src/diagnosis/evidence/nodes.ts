@@ -3,6 +3,7 @@
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
@@ -26,9 +27,6 @@ const MANY_NODES = 32;
  * timeout.
  */
 const USUAL_CONNECT_MS = 500;
-
-/** The time limit for reading a database, whose disk may hang. */
-const DATABASE_MS = 8000;
 
 /** Examines the hosts of the probe's cluster. The examination starts as soon as an instance is created. */
 export class Nodes {
@@ -101,7 +99,7 @@ export class Nodes {
     await Promise.all(
       unread.map(async ({ name, report }) => {
         const reading = readDatabaseOn(otherHost(this.#probe, name), databaseIn(report.data.directory));
-        const database = await within(this.#probe, DATABASE_MS, reading);
+        const database = await within(this.#probe, LIMITS.database.ms, reading);
         this.#databases.set(name, database && valueIfRead(database));
       }),
     );

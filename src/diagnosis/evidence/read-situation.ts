@@ -5,6 +5,7 @@ import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
@@ -17,7 +18,7 @@ import { withoutSecrets } from '../../facts/host/secrets.ts';
 import { disksOf } from '../../facts/snapshots/on-hosts.ts';
 import { combineSchedules, readSchedule } from '../../facts/snapshots/schedule.ts';
 import { type FailedScript, reportingFailures } from '../../host/failed-scripts.ts';
-import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
+import { LateReads } from '../../host/timeouts.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
 import type { LoadedWithInventory, PlatformNodes } from '../../platforms/platform.ts';
@@ -43,6 +44,7 @@ import { withSurplus } from './compare-snapshot.ts';
 import { readProvisions } from './control-plane.ts';
 import { type Records, readHistory } from './history.ts';
 import { inBackground } from './in-background.ts';
+import { withLags } from './lag.ts';
 import { findRotation, readPaths, withNextStart } from './measure.ts';
 import { readMemberCopies } from './member-copies.ts';
 import { overWindow, type Reading, readAllMetrics } from './metrics.ts';
@@ -58,9 +60,8 @@ import { watchMembers } from './watch-members.ts';
 
 /** How long to wait for the nodes. After that, the members are assessed without the nodes that have not answered. */
 const NODES_MS = 2000;
-/** The extra time given to nodes that are reachable but slow. Nodes that are off have been identified by then. */
-const SLOW_NODES_MS = EXAMINATION_MS;
-const DESCRIPTION_MS = 4000;
+/** A description takes up to this many consecutive calls of the platform. */
+const DESCRIPTION_ROUNDS = 8;
 /** Without the description, no command can put a copy back, so it is then worth a longer wait. */
 const NEEDED_DESCRIPTION_MS = 20_000;
 
@@ -90,7 +91,8 @@ export interface Gathered {
 /** Gathers all evidence about the probe's cluster. The probe may be for any host. */
 export async function readSituation(given: Probe, surroundings: Surroundings): Promise<Gathered> {
   const failedScripts: FailedScript[] = [];
-  const probe = reportingFailures(given, failed => failedScripts.push(failed));
+  const lateReads = new LateReads();
+  const probe = reportingFailures(lateReads.follow(given), failed => failedScripts.push(failed));
   const { inventory, platformProblem, takesConnections } = surroundings;
   const { name } = probe.cluster;
   const platform = platformOf(probe.cluster);
@@ -103,17 +105,23 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
   const schedules = inBackground(nodes.onEach(nodes.heads.slice(0, 1), host => readSchedule(host, name)));
   const ownCertificates = inBackground(nodes.onEach(nodes.listed, etcdctlCertificate));
   const site = await platform.readNodes(probe, inventory, surroundings);
+  const platformMs = site.isIncomplete ? 0 : probe.clock.now() - askedMs;
   const allApiServers = nodes.onEach(site.apiHosts, findApiServer);
   const apiServers = inBackground(allApiServers.then(all => all.filter(one => !isMovedAside(one))));
   const apiStates = inBackground(apiServers.then(examineApiServers));
   await nodes.wait(site, NODES_MS);
-  const askPlatform = (limitMs = DESCRIPTION_MS, urlsOf: readonly string[] = []) =>
-    platformProblem ? undefined : inBackground(describe(otherHost(probe, head ?? probe.name), limitMs, urlsOf));
+  // The limits for further questions follow the pace that the platform and the hosts have shown so far.
+  const areHostsSlow = nodes.states(site).every(({ report, isLocal }) => isLocal || !report);
+  const extraMs = DESCRIPTION_ROUNDS * platformMs + (areHostsSlow ? LIMITS.examination.ms : 0);
+  const askPlatform = (limitMs: number = LIMITS.description.ms, urlsOf: readonly string[] = []) =>
+    platformProblem
+      ? undefined
+      : inBackground(describe(otherHost(probe, head ?? probe.name), limitMs + extraMs, urlsOf));
   const describing = nodes.states(site).every(({ report }) => report) ? undefined : askPlatform();
   const seen = await readRealMembers(probe, nodes, site, early);
   const view = 'failure' in seen ? undefined : seen;
   const failure = 'failure' in seen ? seen.failure : undefined;
-  const cluster = view && placed(view.cluster, probe);
+  const cluster = view && (await withLags(view.client, placed(view.cluster, probe)));
   const quorate = view?.cluster.linearizable ? view : undefined;
   const examinedFirst = nodes.states(site).filter(isExamined).length;
   const firstPaths = inBackground(
@@ -130,7 +138,7 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
   const { memory } = records;
   const isInDoubt = memory.dispute !== undefined || memory.loss !== undefined;
   const nodesRead = nodes
-    .wait(site, SLOW_NODES_MS, memberNodes.length > 0 ? [...memberNodes, ...nodes.listed] : undefined)
+    .wait(site, LIMITS.examination.ms, memberNodes.length > 0 ? [...memberNodes, ...nodes.listed] : undefined)
     .then(() => nodes.readDatabases(site, cluster));
   const [description, compared, locks, identity, liveReadings, others] = await Promise.all([
     needsNoPlaybook(cluster) ? undefined : (describing ?? askPlatform()),
@@ -262,10 +270,12 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
     readSurvivorSnapshots(probe, situation),
     withSurplus(probe, situation),
     readOlderData(probe, situation, site),
-    checkSpares(probe, situation, wanted => askPlatform(DESCRIPTION_MS, wanted)),
+    checkSpares(probe, situation, LIMITS.description.ms + extraMs, wanted =>
+      askPlatform(LIMITS.description.ms, wanted),
+    ),
   ]);
   return {
-    situation: { ...situation, ...spares, nodes: withData, survivorSnapshots, olderData },
+    situation: { ...situation, ...spares, nodes: withData, survivorSnapshots, olderData, lateReads: lateReads.all },
     readings,
     apiServers: allApiServers,
     failure,
@@ -288,7 +298,7 @@ async function readRealMembers(
   const cluster = placed(seen.cluster, probe);
   const mayHaveData = nodes.states(site).filter(({ report, isSlow }) => isSlow || report?.data.owner);
   if (mayHaveData.length <= 2 * cluster.members.length) return seen;
-  await nodes.wait(site, SLOW_NODES_MS);
+  await nodes.wait(site, LIMITS.examination.ms);
   await nodes.readDatabases(site, cluster);
   return runningBreakaway(nodes.states(site)) ? await read() : seen;
 }

@@ -9,12 +9,12 @@ import type { Situation } from '../situation.ts';
 
 /** A plan adds at most two nodes, so this leaves two to fall back on. */
 const MOST_CHECKED = 4;
-const CHECK_MS = 3000;
 
 /** Moves the unfit spares to the end. A healthy cluster of three has no description, so nothing is checked for it. */
 export async function checkSpares(
   probe: Probe,
   situation: Situation,
+  limitMs: number,
   describeWith: (nodes: readonly string[]) => Promise<ClusterDescription | undefined> | undefined,
 ): Promise<Pick<Situation, 'spares' | 'unfitSpares'>> {
   const { cluster, description, spares, nodes } = situation;
@@ -37,7 +37,7 @@ export async function checkSpares(
       unfitSpares.set(node, error.message);
     }
   };
-  await within(probe, CHECK_MS, Promise.all(candidates.map(check)));
+  await within(probe, limitMs, Promise.all(candidates.map(check)));
   const rank = (node: string): number => Number(unfitSpares.has(node));
   return { spares: spares.toSorted((a, b) => rank(a) - rank(b)), unfitSpares: new Map(unfitSpares) };
 }

@@ -333,7 +333,7 @@ const SILENT: readonly MemberRule[] = [
   silent({
     id: 'member/silent/unexplained/stuck',
     kinds: ['etcd-stalled', 'etcd-hangs'],
-    when: 'etcd runs and does not answer. A restart is advised only if nothing suggests that it would stall again.',
+    when: 'etcd runs and does not answer. A restart is advised only if no other check has reached it, and nothing suggests that it would stall again.',
     needs: ['log'],
     applies: ({ node, evidence }) => !running.awaitsQuorum(node, evidence),
     find: ({ member, node, evidence }) => running.whyStuck(member, node, evidence),

@@ -3,6 +3,7 @@ import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../core/limits/within.ts';
+import { isTimeout } from '../../host/timeouts.ts';
 import type { ValueOrReason } from '../model/answer.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
@@ -29,7 +30,8 @@ export type Attempt = { readonly host: string } & (
       readonly why: string;
       readonly status?: MemberStatus | undefined;
     }
-  | { readonly kind: 'no-client'; readonly why: string; readonly unreachable: boolean }
+  /** `isUnmeasured` is true if a limit of quorate's own has passed before etcd was asked. */
+  | { readonly kind: 'no-client'; readonly why: string; readonly unreachable: boolean; readonly isUnmeasured?: boolean }
 );
 
 /** Maps each host to the query of its etcd member. */
@@ -39,6 +41,7 @@ export type Attempts = ReadonlyMap<string, Promise<Attempt>>;
 export async function askHost(probe: Probe, host: string, access: ClusterAccess): Promise<Attempt> {
   const { unresponsive } = probe.clusterCache;
   const done = await attemptOn(probe, host, access);
+  if (done.kind === 'no-client' && done.isUnmeasured) return done;
   if (done.kind === 'answers') unresponsive.delete(done.host);
   else unresponsive.add(done.host);
   if (done.kind === 'no-client' && done.unreachable) unresponsive.add(loginTo(host));
@@ -104,6 +107,8 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
       const read = 'value' in status ? await readWithQuorum(own, status.value) : status;
       if ('value' in status && 'value' in read) return { host, kind: 'answers', client: own, status: status.value };
       if ('why' in read) why = read.why;
+      if ('why' in read && read.isUnmeasured)
+        return { host, kind: 'no-client', why, unreachable: false, isUnmeasured: true };
       // An authentication error does not show whether there is a quorum.
       if (NEEDS_LOGIN.test(why)) return { host, kind: 'no-client', why, unreachable: false };
     }
@@ -117,6 +122,7 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
       kind: 'no-client',
       why: why.startsWith(prefix) ? why.slice(prefix.length) : why,
       unreachable: error instanceof Unreachable,
+      isUnmeasured: isTimeout(error),
     };
   }
 }

@@ -4,11 +4,13 @@ import { Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host, Out, Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { moduleSubstitutes, shellQuote } from '../../core/manual-steps.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
 import { lastingRead } from '../../host/shared-reads.ts';
+import { readPatiently } from '../../host/timeouts.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
 import { loginVariables, readHostAccess } from './host-access.ts';
 
@@ -98,8 +100,9 @@ async function loadModule(probe: Probe, module: string): Promise<ReadonlyMap<str
   // If the default cluster name is only assumed, fall back to the host's own module.
   const { access, isAssumed, isDefault } = probe.cluster;
   const modules = isAssumed && isDefault && module === access.module ? [module, 'etcd'] : [module];
-  const out = await probe.read(
-    readCommand(['bash', '-lc', MODULE_ENVIRONMENT, 'bash', ...modules], { timeoutMs: 30_000 }),
+  const out = await readPatiently(
+    probe,
+    readCommand(['bash', '-lc', MODULE_ENVIRONMENT, 'bash', ...modules], { timeoutMs: LIMITS.login.ms }),
   );
   if (out.code !== 0) throw noModule(probe.name, module, lastLine(out.stderr));
   const pairs = out.stdout.split('\0').flatMap((line): [string, string][] => {
@@ -166,10 +169,11 @@ export function readEtcdctl(
   const timeoutS = o.timeoutS ?? 5;
   const argv = etcdctlArgv(client, [...words, '--write-out=json'], { ...o, timeoutS });
   // etcdctl tries the endpoints in turn, so it is killed only after all of them should have timed out.
-  return client.probe.read(
+  return readPatiently(
+    client.probe,
     readCommand(argv, {
       environment: { ...client.login },
-      timeoutMs: (timeoutS * Math.max(1, o.endpoints?.length ?? 1) + 10) * 1000,
+      timeoutMs: timeoutS * 1000 * Math.max(1, o.endpoints?.length ?? 1) + LIMITS.read.ms,
     }),
   );
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Json } from '../../core/value.ts';
 import { CLUSTER_LOOK, readCommand } from '../../host/read-command.ts';
 import { type Cluster, isStarted, type Member, type ObservedMember, votersOf } from '../model/cluster.ts';
@@ -101,7 +102,7 @@ async function askAll(client: Client, members: readonly Member[]): Promise<reado
   const argv = ['sh', '-c', CLUSTER_LOOK, 'look', client.endpoints.join(','), ...urls, ...etcdctl];
   try {
     const { stdout } = await client.probe.read(
-      readCommand(argv, { environment: { ...client.login }, timeoutMs: 10_000 }),
+      readCommand(argv, { environment: { ...client.login }, timeoutMs: LIMITS.read.ms }),
     );
     return stdout
       .split('\n')

@@ -1,4 +1,5 @@
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { ValueOrReason } from '../model/answer.ts';
 import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
@@ -91,14 +92,19 @@ export async function readProgress(
 
 type OwnProgress = Pick<LearnerProgress, 'lag' | 'match' | 'commit' | 'replicating'>;
 
-async function readOwnProgress(client: Client, leader: Member, learner: Member): Promise<ValueOrReason<OwnProgress>> {
+/** Reads the leader's own account of a follower or a learner. */
+export async function readOwnProgress(
+  client: Client,
+  leader: Member,
+  member: Member,
+): Promise<ValueOrReason<OwnProgress>> {
   try {
     const out = await client.probe.read(
-      readCommand(curlArgv(client, leader.clientUrls[0], 'debug/vars'), { timeoutMs: 10_000 }),
+      readCommand(curlArgv(client, leader.clientUrls[0], 'debug/vars'), { timeoutMs: LIMITS.read.ms }),
     );
     if (out.code !== 0) return { why: lastLine(out.stderr) };
     const raft = mapIn(mapIn(parseEtcdJson(out.stdout))['raft.status']);
-    const progress = mapIn(mapIn(raft.progress)[learner.id]);
+    const progress = mapIn(mapIn(raft.progress)[member.id]);
     if (raft.raftState !== 'StateLeader' || progress.state === undefined)
       return { why: `${leader.name} does not track it as a follower` };
     const commit = numberIn(raft.commit);
@@ -117,7 +123,7 @@ async function readOwnProgress(client: Client, leader: Member, learner: Member):
 async function readConnected(client: Client, leader: Member, learner: Member): Promise<boolean | undefined> {
   return await orNothing(async () => {
     const out = await client.probe.read(
-      readCommand(curlArgv(client, leader.clientUrls[0], 'metrics'), { timeoutMs: 10_000 }),
+      readCommand(curlArgv(client, leader.clientUrls[0], 'metrics'), { timeoutMs: LIMITS.read.ms }),
     );
     const peers = out.stdout.matchAll(/^etcd_network_active_peers\{[^}]*Remote="(\w+)"[^}]*\} (\d+)/gm);
     const own = [...peers].find(([, id]) => id === learner.id);

@@ -1,42 +1,54 @@
-import type { Out, Probe } from '../../core/host.ts';
+import type { Probe } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { type Address, portTest } from '../../host/port-test.ts';
+import { CONNECTING } from '../../host/read-command.ts';
+import { isTimeout } from '../../host/timeouts.ts';
 
-/** The connection timeout allows for one lost packet, which TCP retransmits after a second. */
-const PATIENCE_S = 1.5;
 /** A shorter timeout for endpoints that failed last time. One that has recovered answers within milliseconds. */
-const AGAIN_S = 0.5;
+const AGAIN_MS = 500;
 
 /**
- * Returns the client URLs that accept a TCP connection from the probe's host. etcdctl 3.4.23 waits its full timeout for
- * a host that is off, regardless of --dial-timeout. Passes on errors from `read`.
+ * Leaves out the client URLs that are shown to accept no TCP connection from the probe's host, because etcdctl 3.4.23
+ * waits its full timeout for a host that is off, regardless of --dial-timeout. Passes on errors from `read`.
  */
 export async function reachableEndpoints(probe: Probe, urls: readonly string[]): Promise<readonly string[]> {
-  const open = await Promise.all(urls.map(url => isOpen(probe, url)));
+  const open = await Promise.all(urls.map(url => mayBeOpen(probe, url)));
   return urls.filter((_, i) => open[i]);
 }
 
-async function isOpen(probe: Probe, url: string): Promise<boolean> {
+async function mayBeOpen(probe: Probe, url: string): Promise<boolean> {
   const address = addressOf(url);
   // This is not an HTTP or HTTPS endpoint, so skip the check and let etcdctl try it.
   if (!address) return true;
   const { unresponsive } = probe.clusterCache;
   const door = `${url} from ${probe.name}`;
   const isSilent = unresponsive.has(door) || unresponsive.has(probe.hostAt(address.host) ?? '');
-  const seconds = isSilent ? AGAIN_S : PATIENCE_S;
-  const out = await connect(probe, address, seconds);
-  if (out.code === 0) unresponsive.delete(door);
+  const state = await connect(probe, address, isSilent ? AGAIN_MS : LIMITS.connection.ms);
+  if (state === 'unmeasured') return true;
+  if (state === 'open') unresponsive.delete(door);
   else unresponsive.add(door);
-  return out.code === 0;
+  return state === 'open';
 }
 
 /** True if a connection to the URL fails at once. A timeout proves nothing, because the probe's host may be busy. */
 export async function refusesConnections(probe: Probe, url: string): Promise<boolean> {
   const address = addressOf(url);
-  return address !== undefined && (await connect(probe, address, PATIENCE_S)).code === 1;
+  return address !== undefined && (await connect(probe, address, LIMITS.connection.ms)) === 'refused';
 }
 
-function connect(probe: Probe, address: Address, seconds: number): Promise<Out> {
-  return probe.read(portTest(address, seconds, { timeoutMs: 10_000 }));
+/** `silent` means that the connection was tried and got no answer, and `unmeasured` that it was not even tried. */
+type PortState = 'open' | 'refused' | 'silent' | 'unmeasured';
+
+async function connect(probe: Probe, address: Address, limitMs: number): Promise<PortState> {
+  try {
+    const { code, stdout } = await probe.read(portTest(address, limitMs / 1000, { timeoutMs: LIMITS.read.ms }));
+    if (code === 0) return 'open';
+    if (code === 1) return 'refused';
+    return stdout.includes(CONNECTING) ? 'silent' : 'unmeasured';
+  } catch (error) {
+    if (isTimeout(error)) return 'unmeasured';
+    throw error;
+  }
 }
 
 /** Extracts the host and port from an endpoint. Like etcdctl, it accepts a URL or a plain `host:port`. */

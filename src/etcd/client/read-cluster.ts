@@ -1,6 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { discardStore, type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { sharedRead, withoutReuse } from '../../host/shared-reads.ts';
 import type { Cluster, ObservedMember } from '../model/cluster.ts';
@@ -16,7 +17,6 @@ import { findCluster } from './survey/find-cluster.ts';
 import { type ClusterView, observeCluster, withAgreedLeader } from './survey/observe.ts';
 import { placeMembers } from './survey/placement.ts';
 import { rememberCluster } from './survey/remember.ts';
-import { SURVEY_MS } from './survey/survey.ts';
 import { noteFailedLook, noteLook } from './watch/stability.ts';
 import { continueWatch, pauseWatch } from './watch/watch.ts';
 
@@ -131,7 +131,7 @@ export const seesTooFew = ({ linearizable, members }: Cluster): boolean =>
 async function readByMost(probe: Probe, access: ClusterAccess, first: ClusterView): Promise<ClusterView> {
   const hosts = etcdctlHosts(probe, access);
   const attempts = new Map(hosts.map(host => [host, askHost(probe, host, access)]));
-  const ends = await settleWithin(SURVEY_MS, attempts, hosts, probe);
+  const ends = await settleWithin(LIMITS.examination.ms, attempts, hosts, probe);
   const answering = ends.filter(a => a.kind === 'answers').filter(a => a.status.clusterId === first.cluster.id);
   const lists = await Promise.all(answering.map(({ client }) => listMembers(client)));
   const told = answering.flatMap((answer, i) => {

@@ -1,7 +1,9 @@
 import { Unreachable } from '../../core/failure.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { lastingRead } from '../../host/shared-reads.ts';
+import { isTimeout, NotMeasured } from '../../host/timeouts.ts';
 import type { ValueOrReason } from '../model/answer.ts';
 import type { Alarm, Member, MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
@@ -19,7 +21,7 @@ const CANNOT_EXECUTE: readonly number[] = [126, 127];
 /** Returns etcdctl's own version, which may differ from the members', or an empty string if it is unknown. */
 export function readEtcdctlVersion({ probe, etcdctl }: Client): Promise<string> {
   return lastingRead(probe, 'installation', `version of ${etcdctl}`, async () => {
-    const out = await probe.read(readCommand([etcdctl, 'version'], { timeoutMs: 10_000 }));
+    const out = await probe.read(readCommand([etcdctl, 'version'], { timeoutMs: LIMITS.read.ms }));
     return /^etcdctl version: (\S+)/m.exec(out.stdout)?.[1] ?? '';
   });
 }
@@ -152,6 +154,7 @@ export async function readHealth(client: Client, endpoints: readonly string[]): 
     const out = await readEtcdctl(client, ['endpoint', 'health'], { endpoints, timeoutS: 3 });
     return { value: listIn(parseEtcdJson(out.stdout)).map(mapIn) };
   });
+  requireMeasured(client, answer);
   if ('why' in answer) return [];
   return answer.value.filter(isHealthy).map(e => textIn(e.endpoint));
 }
@@ -191,7 +194,10 @@ export async function readHash(
   revision: number,
 ): Promise<ValueOrReason<DataHash>> {
   return attempt(async () => {
-    const out = await readEtcdctl(client, ['endpoint', 'hashkv', `--rev=${revision}`], { endpoints, timeoutS: 60 });
+    const out = await readEtcdctl(client, ['endpoint', 'hashkv', `--rev=${revision}`], {
+      endpoints,
+      timeoutS: LIMITS.hash.ms / 1000,
+    });
     const [first] = listIn(parseEtcdJson(out.stdout));
     if (first === undefined) return { why: lastLine(out.stderr) };
     const hash = mapIn(mapIn(first).HashKV);
@@ -219,6 +225,12 @@ export async function attempt<T>(read: () => Promise<ValueOrReason<T>>): Promise
     return await read();
   } catch (error) {
     const why = describeFailure(error);
+    if (isTimeout(error)) return { why, isUnmeasured: true };
     return error instanceof Unreachable ? { why, isUnreachable: true } : { why };
   }
+}
+
+/** Throws `NotMeasured` for a read that has timed out on its host, so that it cannot pass for a member that is down. */
+export function requireMeasured({ probe }: Client, answer: ValueOrReason<unknown> | undefined): void {
+  if (answer && 'why' in answer && answer.isUnmeasured) throw new NotMeasured([{ host: probe.name, why: answer.why }]);
 }

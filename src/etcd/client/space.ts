@@ -1,3 +1,4 @@
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { ValueOrReason } from '../model/answer.ts';
 import type { ObservedMember } from '../model/cluster.ts';
@@ -26,7 +27,7 @@ export interface Space {
 export async function readSpace(client: Client, member: ObservedMember): Promise<ValueOrReason<Space>> {
   try {
     const out = await client.probe.read(
-      readCommand(curlArgv(client, member.clientUrls[0], 'metrics'), { timeoutMs: 10_000 }),
+      readCommand(curlArgv(client, member.clientUrls[0], 'metrics'), { timeoutMs: LIMITS.read.ms }),
     );
     if (out.code !== 0) return (await spaceBySettings(client, member)) ?? { why: lastLine(out.stderr) };
     return spaceIn(out.stdout);

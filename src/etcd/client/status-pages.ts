@@ -1,3 +1,4 @@
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import { type Client, curlArgv } from './client.ts';
@@ -12,7 +13,7 @@ export async function readStatusPages(
   url: string,
 ): Promise<Omit<MemberStatus, 'clusterId'> | undefined> {
   const read = async (page: 'debug/vars' | 'metrics'): Promise<string> =>
-    (await client.probe.read(readCommand(curlArgv(client, url, page), { timeoutMs: 10_000 }))).stdout;
+    (await client.probe.read(readCommand(curlArgv(client, url, page), { timeoutMs: LIMITS.read.ms }))).stdout;
   const [variables, metrics] = await Promise.all([read('debug/vars'), read('metrics')]);
   const raft = mapIn(mapIn(parseEtcdJson(variables))['raft.status']);
   const version = /^etcd_server_version\{server_version="([^"\n]+)"\}/m.exec(metrics)?.[1];

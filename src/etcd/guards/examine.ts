@@ -1,4 +1,5 @@
 // Measures a cluster before and after a run's changes. No measurement changes a key.
+
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
@@ -9,7 +10,9 @@ import type { Client } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { tryConnections } from '../client/paths/connections.ts';
 import { readCluster } from '../client/read-cluster.ts';
+import { attempt } from '../client/reads.ts';
 import { hasNoRoom, readSpace } from '../client/space.ts';
+import { valueIfRead } from '../model/answer.ts';
 import { type Cluster, displayName, type ObservedMember } from '../model/cluster.ts';
 
 const ALARMS = ['NOSPACE', 'CORRUPT'];
@@ -51,14 +54,23 @@ function checkAlarm(alarm: string, { alarms }: Cluster): Measurement {
 
 /** etcd applies its quota only to requests that add data, so the room is read from the member's metrics. */
 async function checkWrite(host: Host, client: Client, member: ObservedMember, on: string): Promise<Measurement> {
-  const [written, space] = await Promise.all([
-    orNothing(() => writeThrough(host, client, member)),
+  const [answer, space] = await Promise.all([
+    attempt(async () => ({ value: await writeThrough(host, client, member) })),
     readSpace(client, member),
   ]);
   if ('value' in space && hasNoRoom(space.value)) {
     const sizes = `its database has ${formatBytes(space.value.size)}, and its quota is ${formatBytes(space.value.quota)}`;
     return checkOf('write', on, `the member on ${on} has no room for a write, because ${sizes}`);
   }
+  if ('why' in answer && answer.isUnmeasured)
+    return {
+      kind: 'write',
+      subjects: [on],
+      result: 'untested',
+      isLate: true,
+      why: `the test of a write through ${on} does not end in time`,
+    };
+  const written = valueIfRead(answer);
   if (written?.kind === 'done') return checkOf('write', on, undefined);
   if (written && !/permission denied|user name is empty/.test(written.why))
     return checkOf('write', on, `nothing can be written through the member on ${on} (${written.why})`);

@@ -8,6 +8,8 @@ export interface NoAnswer {
   readonly why: string;
   /** Set if the host could not be reached at all. */
   readonly isUnreachable?: true;
+  /** Set if a limit of quorate's own has passed, which is no evidence about etcd. */
+  readonly isUnmeasured?: true;
   /** Set if nothing accepted a TCP connection. */
   readonly isClosed?: true;
   /** Set if etcdctl itself could not be started, so that the state of etcd is unknown. */

@@ -1,9 +1,11 @@
 // Finds the snapshots of a cluster among those on its disks, and the newest that can be restored.
+
 import { dirname, join } from 'node:path/posix';
 import { chooseCopy, ofTwoClusters } from '../../etcd/model/copies/choose.ts';
 import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
+import { isTimeout } from '../../host/timeouts.ts';
 
 export interface Snapshot extends DatabaseSummary {
   readonly path: string;
@@ -160,7 +162,8 @@ async function firstWhole(
 ): Promise<{ whole?: Snapshot; broken: Backups['unusable'] }> {
   let broken: Backups['unusable'];
   for (const snapshot of snapshots) {
-    const why = await store.verify(snapshot);
+    // A check that has timed out is no reason to prefer an older snapshot. A restore makes its own check.
+    const why = await store.verify(snapshot).catch(error => (isTimeout(error) ? undefined : Promise.reject(error)));
     if (why === undefined) return { whole: snapshot, broken };
     broken ??= { path: snapshot.path, why };
   }

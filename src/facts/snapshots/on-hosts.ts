@@ -1,9 +1,12 @@
 // Finds snapshots on remote hosts, including those on a member's local disk, which this machine cannot see.
+
 import { Failure } from '../../core/failure.ts';
-import type { Probe } from '../../core/host.ts';
+import type { Probe, RunOptions } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { describeFailure, lastLine, otherHost } from '../../etcd/client/client.ts';
 import { readerOn } from '../../host/read-bytes.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../host/read-command.ts';
+import { isTimeout } from '../../host/timeouts.ts';
 import type { Snapshot, SnapshotDisks } from './choose.ts';
 import { describeSnapshot, mayBeSnapshot, type SnapshotFile } from './describe.ts';
 
@@ -22,7 +25,9 @@ export interface SnapshotsOnHosts {
  * The timeout is needed because a shared file system blocks forever if its server is gone. The locale is fixed because
  * messages are parsed.
  */
-const OPTIONS = { timeoutMs: 20_000, environment: { LC_ALL: 'C' } };
+const OPTIONS = { timeoutMs: LIMITS.otherRead.ms, environment: { LC_ALL: 'C' } };
+
+const SLOWEST_BYTES_PER_MS = 1000;
 
 /** Lists the snapshots of all clusters on these hosts, reading only a few pages of each that is not `known`. */
 export async function snapshotsOn(
@@ -72,9 +77,11 @@ export function disksOf(probe: Probe, hosts: readonly string[]): SnapshotDisks {
     },
     async whyChecksumFails(snapshot) {
       const [host = probe.name] = listed.find(one => one === snapshot)?.hosts ?? [];
-      return await whyChecksumFailsOn(otherHost(probe, host), snapshot.path).catch(
-        error => `it can't be read on ${host} (${describeFailure(error)})`,
-      );
+      const timeoutMs = LIMITS.stall.ms + Math.ceil(snapshot.sizeBytes / SLOWEST_BYTES_PER_MS);
+      return await whyChecksumFailsOn(otherHost(probe, host), snapshot.path, { timeoutMs }).catch(error => {
+        if (isTimeout(error)) throw error;
+        return `it can't be read on ${host} (${describeFailure(error)})`;
+      });
     },
   };
 }
@@ -83,8 +90,8 @@ export function disksOf(probe: Probe, hosts: readonly string[]): SnapshotDisks {
  * Reads the whole snapshot on `host`, and returns why its checksum fails, or undefined if it matches. Throws Failure if
  * it cannot be read.
  */
-export async function whyChecksumFailsOn(host: Probe, path: string): Promise<string | undefined> {
-  const out = await host.read(readCommand(['sh', '-c', SNAPSHOT_SUMS, 'sh', path]));
+export async function whyChecksumFailsOn(host: Probe, path: string, options?: RunOptions): Promise<string | undefined> {
+  const out = await host.read(readCommand(['sh', '-c', SNAPSHOT_SUMS, 'sh', path], options));
   if (out.code !== 0) throw new Failure('command-failed', lastLine(out.stderr));
   const [, sum, end] = out.stdout.trim().split(' ');
   return sum === end ? undefined : 'its content does not match its checksum';

@@ -1,5 +1,6 @@
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -41,14 +42,13 @@ export type ScheduleFound = SnapshotSchedule | 'lost' | undefined;
 /** The format that playbooks/files/etcd-snapshot names in its header. The first releases named none. */
 const SCRIPT_FORMAT = 4;
 
-const LIMIT_MS = 10_000;
 const HOUR_MS = 3_600_000;
 
 /** Reads the snapshot schedule of a head node. Returns undefined if there is none or the node cannot be queried. */
 export async function readSchedule(head: Probe, etcdCluster: string): Promise<ScheduleFound> {
   try {
     const argv = ['sh', '-c', SNAPSHOT_SCHEDULE, 'sh', etcdCluster];
-    return parseSchedule((await head.read(readCommand(argv, { timeoutMs: LIMIT_MS }))).stdout, etcdCluster);
+    return parseSchedule((await head.read(readCommand(argv, { timeoutMs: LIMITS.read.ms }))).stdout, etcdCluster);
   } catch (error) {
     rethrowUnlessFailure(error);
     return undefined;

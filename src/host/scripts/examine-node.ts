@@ -1,11 +1,10 @@
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { loadScript, shellVariables } from './load.ts';
 import * as patterns from './log-patterns.ts';
 import { namedScript } from './named-script.ts';
 
 /** The time after which a host ends its examination, and delivers the facts that it has. */
-const EXAMINATION_S = 9;
-/** The time limit of the whole job, which leaves the host time to deliver them. */
-export const EXAMINATION_MS = (EXAMINATION_S + 3) * 1000;
+const EXAMINATION_S = LIMITS.examination.ms / 1000 - 3;
 
 const { COMPLAINT, DEFRAGMENTATION, FILE_ERROR, HARMLESS, SHUTDOWN, STACK_FRAME, SYMPTOM } = patterns;
 const LOG_SIGNS = patterns.LOG_SIGNS.map(({ pattern }) => pattern).join('|');

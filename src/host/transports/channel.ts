@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Clock } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Child } from './child.ts';
@@ -24,7 +25,6 @@ export class NoDriver extends Error {
   }
 }
 
-const HELLO_LIMIT_MS = 30_000;
 /** The most output that a login profile may print before the driver's greeting. */
 const HELLO_BYTES = 2 ** 20;
 /** The size limit for the first line of a reply. */
@@ -84,7 +84,7 @@ export class Channel {
     const over = new AbortController();
     const giveUp = () => child.kill();
     signal?.addEventListener('abort', giveUp, { once: true });
-    void clock.sleep(HELLO_LIMIT_MS, patience.signal).then(
+    void clock.sleep(LIMITS.login.ms, patience.signal).then(
       () => child.kill(),
       () => {},
     );

@@ -1,5 +1,6 @@
 import { AnswerLost, Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Clock, Out } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Connection, Job, JobRecord } from '../../core/transport.ts';
@@ -143,14 +144,17 @@ export class Jobs implements Connection {
     const cancel = () => stopping.abort(new Cancelled(`${this.#host}: ${named(job)} was interrupted`));
     if (job.signal.aborted) cancel();
     job.signal.addEventListener('abort', cancel, { once: true });
-    if (job.timeoutMs !== undefined) {
+    const limitAfter = (graceMs: number): void => {
+      if (job.timeoutMs === undefined) return;
       const seconds = job.timeoutMs / 1000;
-      void this.#clock.sleep(job.timeoutMs, timer.signal).then(
+      void this.#clock.sleep(graceMs + job.timeoutMs, timer.signal).then(
         () => stopping.abort(new Failure('timed-out', `${named(job)} took longer than ${seconds} s and was ended`)),
         () => {},
       );
-    }
-    const look = { stop: cancel, ended: this.#finish(job, stopping.signal) };
+    };
+    // The job's own time begins when it has a channel, because opening one is a login, which may be slow.
+    limitAfter(LIMITS.login.ms);
+    const look = { stop: cancel, ended: this.#finish(job, stopping.signal, () => limitAfter(0)) };
     if (job.onOutput && this.#hasLiveOutput) this.#follow(job.id, job.onOutput, timer.signal);
     if (onlyLooks(job.id)) this.#looks.add(look);
     try {
@@ -183,16 +187,16 @@ export class Jobs implements Connection {
   }
 
   /** Sends a job, and sends it once more if the host reports that it never started. */
-  async #finish(job: ByteJob, stopping: AbortSignal): Promise<Reply & { state: 'done' }> {
+  async #finish(job: ByteJob, stopping: AbortSignal, onSending: () => void): Promise<Reply & { state: 'done' }> {
     for (const id of attemptIds(job.id)) {
-      const reply = await this.#try(id, job, stopping);
+      const reply = await this.#try(id, job, stopping, onSending);
       stopping.throwIfAborted();
       if (reply.state === 'done') return reply;
     }
     throw new Unreachable(this.#host, 'the connection broke twice before the command could be started');
   }
 
-  async #try(id: string, job: ByteJob, stopping: AbortSignal): Promise<Reply> {
+  async #try(id: string, job: ByteJob, stopping: AbortSignal, onSending: () => void): Promise<Reply> {
     if (!JOB_ID.test(id)) throw new Error(`not usable as the name of a job: ${id}`);
     const size = job.input?.length ?? 0;
     const script = keptScriptOf(job.argv);
@@ -201,6 +205,7 @@ export class Jobs implements Connection {
     if (stopping.aborted) this.#pool.release(channel);
     stopping.throwIfAborted();
     this.directory = channel.records;
+    onSending();
     const answered = new AbortController();
     let ending: Promise<void> | undefined;
     let stubborn = false;

@@ -1,5 +1,5 @@
 // Simulates the programs that connect to other hosts.
-import { PORT_OPEN } from '../../host/read-command.ts';
+import { CONNECTING, PORT_OPEN } from '../../host/read-command.ts';
 import { WANTED_LINES } from '../../host/scripts/follow-paths.ts';
 import { isLoopback, type Server } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
@@ -39,7 +39,7 @@ export const timeout: Program = async ([seconds, , , script, , host = '', port =
   if (script !== PORT_OPEN) unknown('command');
   if (reached(host, shell)) return succeedsIf(listenerAt(host, port, shell) !== undefined);
   await shell.wait(Number(seconds));
-  return failed(124);
+  return { ...failed(124), stdout: `${CONNECTING}\n` };
 };
 
 export const ssh: Program = (words, shell) => {

@@ -1,10 +1,12 @@
 // Runs cmsh on a host. Throws `Unreadable` for output that cannot be parsed, which callers report as an unknown state.
 
 import { Failure } from '../../core/failure.ts';
-import type { Host, Probe, RunOptions } from '../../core/host.ts';
+import type { Host, Probe } from '../../core/host.ts';
 import { INPUT_FILE } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { lastingRead, sharedOutput } from '../../host/shared-reads.ts';
+import { patiently } from '../../host/timeouts.ts';
 import { CMSH_PATH } from './cluster.ts';
 import { nodesWithApiServer } from './control-plane.ts';
 import {
@@ -26,6 +28,7 @@ import {
   readEtcdRole,
 } from './etcd-role.ts';
 import { type CmshOutput, cleanLines, problemIn } from './output.ts';
+import { cmshRead } from './read-cmsh.ts';
 import {
   devicePath,
   type ObjectPath,
@@ -38,10 +41,6 @@ import {
 import { type RolesByDevice, readSiteRoles } from './roles/site-roles.ts';
 import { invocation, scriptText } from './script.ts';
 import { readInherited, readYesNo } from './values.ts';
-
-/** cmsh usually takes less than a second, but much longer if CMDaemon is busy. */
-const READ_LIMIT_MS = 60_000;
-const COMMIT_LIMIT_MS = 180_000;
 
 /** cmsh did not run, or its output could not be parsed. */
 export class Unreadable extends Error {}
@@ -58,15 +57,17 @@ export async function ask(probe: Probe, cmsh: string, commands: readonly string[
 }
 
 async function outputOf(probe: Probe, cmsh: string, commands: readonly string[]): Promise<CmshOutput> {
-  const path = await pathOf(probe, cmsh);
-  const options: RunOptions = { input: scriptText(commands), timeoutMs: READ_LIMIT_MS };
-  return await sharedOutput(probe, 'setup', readCommand(invocation(INPUT_FILE, path), options));
+  const command = cmshRead(await pathOf(probe, cmsh), commands);
+  return await patiently(command, attempt => sharedOutput(probe, 'setup', attempt));
 }
 
 /** Runs commands that change something. If it throws Failure `bcm-refused`, nothing was committed. */
 export async function change(host: Host, cmsh: string, commands: readonly string[]): Promise<void> {
   const path = await pathOf(host, cmsh);
-  const out = await host.run(invocation(INPUT_FILE, path), { input: scriptText(commands), timeoutMs: COMMIT_LIMIT_MS });
+  const out = await host.run(invocation(INPUT_FILE, path), {
+    input: scriptText(commands),
+    timeoutMs: LIMITS.commit.ms,
+  });
   const problem = problemIn(out);
   if (problem === undefined) return;
   throw new Failure('bcm-refused', complaint(host.name, problem), {

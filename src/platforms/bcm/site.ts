@@ -1,6 +1,6 @@
 import type { Probe } from '../../core/host.ts';
-import { INPUT_FILE } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { EtcdRoleSource } from '../manual-steps.ts';
 import type { PlatformNodes } from '../platform.ts';
@@ -8,12 +8,11 @@ import { nodesWithApiServer } from './control-plane.ts';
 import { deviceStatusesQuestion, type EffectiveRole, type Question, winningRole } from './devices.ts';
 import { etcdRolePath, LEARNERS_SUFFIX, TRIAL_SUFFIX } from './etcd-role.ts';
 import { type CmshOutput, problemIn } from './output.ts';
+import { cmshRead } from './read-cmsh.ts';
 import { parseTogether, readTogether } from './reading.ts';
 import { type RunCmsh, readSiteRoles } from './roles/site-roles.ts';
-import { invocation, scriptText } from './script.ts';
 import { RELEASE_FILE, versionInRelease, versionQuestion } from './version.ts';
 
-const LIMIT_MS = 5000;
 const NO_ANSWER: CmshOutput = { code: 1, stdout: '', stderr: 'cmsh did not answer' };
 
 /**
@@ -26,17 +25,21 @@ export async function readBcmSite(
   nodes: readonly string[],
   known?: ReadonlyMap<string, readonly EffectiveRole[]>,
 ): Promise<PlatformNodes> {
-  const run: RunCmsh = async commands =>
-    (await readOrNothing(head, invocation(INPUT_FILE, cmsh), scriptText(commands))) ?? NO_ANSWER;
+  let isIncomplete = false;
+  const run: RunCmsh = async commands => {
+    const out = await orNothing(() => head.read(cmshRead(cmsh, commands)));
+    isIncomplete ||= out === undefined;
+    return out ?? NO_ANSWER;
+  };
   const ask = async <T>({ commands, parse }: Question<T>): Promise<T | undefined> => {
     const out = await run(commands);
     return problemIn(out) ? undefined : parse(out.stdout);
   };
   const asked = ask(deviceStatusesQuestion);
   // Try the release file first, because that is faster than another cmsh process.
-  const versionAsked = readOrNothing(head, ['cat', RELEASE_FILE]).then(
-    out => versionInRelease(out?.stdout ?? '') ?? ask(versionQuestion),
-  );
+  const versionAsked = orNothing(() =>
+    head.read(readCommand(['cat', RELEASE_FILE], { timeoutMs: LIMITS.read.ms })),
+  ).then(out => versionInRelease(out?.stdout ?? '') ?? ask(versionQuestion));
   const read = known ?? (await readSiteRoles(run, nodes));
   const roles = typeof read === 'string' ? undefined : read;
   const sources = [...(roles ?? [])].map(([node, all]): [string, EtcdRoleSource | null] => {
@@ -67,6 +70,7 @@ export async function readBcmSite(
     clusters: new Map((await Promise.all(clusters)).flat()),
     apiHosts,
     assignedApiHosts: apiHosts,
+    ...(isIncomplete ? { isIncomplete } : {}),
   };
 }
 
@@ -77,10 +81,4 @@ function clusterQuestion(source: EtcdRoleSource): Question<string> {
     commands: readTogether(path, ['etcdcluster']),
     parse: stdout => parseTogether(path, ['etcdcluster'], stdout)?.get('etcdcluster')?.[0]?.trim() || undefined,
   };
-}
-
-async function readOrNothing(head: Probe, argv: readonly string[], input?: string): Promise<CmshOutput | undefined> {
-  return await orNothing(
-    async () => await head.read(readCommand(argv, { ...(input === undefined ? {} : { input }), timeoutMs: LIMIT_MS })),
-  );
 }

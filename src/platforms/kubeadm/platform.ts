@@ -1,7 +1,7 @@
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { onNode } from '../../core/manual-steps.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
-import { EXAMINATION_MS } from '../../host/scripts/examine-node.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { ETCD_MANIFEST, EXAMINE_POD } from '../../host/scripts/static-pod.ts';
 import { BACKUP_DIRECTORY } from '../clusters.ts';
@@ -12,8 +12,6 @@ import { createCertificates, kubeadmSteps } from './manual-steps.ts';
 import { findEtcd, findEtcdctl, imagePrograms } from './programs.ts';
 import { hostSettingsOf, readSharedPod } from './read-pod.ts';
 import { etcdPodService } from './service.ts';
-
-const SCRIPT_LIMIT_MS = 10_000;
 
 const REPLACE = 'to give a member new data, use replace-failed-member; to save the data, use snapshot';
 
@@ -39,11 +37,14 @@ export const kubeadm: Platform = {
   readSettings: async host => hostSettingsOf(await readSharedPod(host)),
   async readMemberData(host, { dataDir, walDir }) {
     const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
-    return scriptOutput(await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS })), dataDir);
+    return scriptOutput(await host.read(readCommand(argv, { timeoutMs: LIMITS.read.ms })), dataDir);
   },
   async examine(host, paths) {
     const argv = ['sh', '-c', EXAMINE_POD, 'examine', ...paths];
-    return scriptOutput(await host.read(readCommand(argv, { timeoutMs: EXAMINATION_MS })), `the state of ${host.name}`);
+    return scriptOutput(
+      await host.read(readCommand(argv, { timeoutMs: LIMITS.examination.ms })),
+      `the state of ${host.name}`,
+    );
   },
 
   findEtcd,

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Out, Probe } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { StartConditions } from '../../core/platform/settings.ts';
 import type { EtcdSettings, HostSettings, Launch } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -46,7 +47,7 @@ export interface PodState {
   readonly unreadable: readonly string[];
 }
 
-const podCommand = () => readCommand(['sh', '-c', READ_STATIC_POD], { timeoutMs: 10_000 });
+const podCommand = () => readCommand(['sh', '-c', READ_STATIC_POD], { timeoutMs: LIMITS.read.ms });
 
 /**
  * Reads the state of etcd's static pod. Throws Failure `unknown-state` if the output is truncated, and passes on errors

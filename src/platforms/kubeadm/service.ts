@@ -1,4 +1,5 @@
 import type { Probe, Service } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { LogRange } from '../../core/platform/service.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { ETCD_MANIFEST, POD_LOGS, READ_POD_LOG } from '../../host/scripts/static-pod.ts';
@@ -48,7 +49,9 @@ const MOST_LINES = 5000;
 
 async function readLog(host: Probe, range: LogRange): Promise<string | undefined> {
   const count = 'lines' in range ? range.lines : MOST_LINES;
-  const out = await host.read(readCommand(['sh', '-c', READ_POD_LOG, 'log', String(count)], { timeoutMs: 10_000 }));
+  const out = await host.read(
+    readCommand(['sh', '-c', READ_POD_LOG, 'log', String(count)], { timeoutMs: LIMITS.read.ms }),
+  );
   if (out.code !== 0) return undefined;
   const sinceMs = 'minutes' in range ? host.clock.now() - range.minutes * 60_000 : 0;
   const lines = [...out.stdout.matchAll(/^(\S+) std(?:out|err) [FP] (.*)$/gm)];

@@ -3,6 +3,7 @@
 // in place.
 
 import type { Out, Probe } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { CertificateFiles } from '../../core/platform/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
@@ -28,17 +29,15 @@ export interface ApiServer {
   readonly options: ReadonlyMap<string, string>;
 }
 
-const LOOK_MS = 10_000;
-
 /** Reads how the API server runs on a host. Returns undefined if the host has neither a unit nor a manifest for one. */
 export async function readApiServer(probe: Probe): Promise<ApiServer | undefined> {
-  const out = await probe.read(readCommand(['sh', '-c', FIND_API_SERVER], { timeoutMs: LOOK_MS }));
+  const out = await probe.read(readCommand(['sh', '-c', FIND_API_SERVER], { timeoutMs: LIMITS.read.ms }));
   return parseApiServer(scriptOutput(out, `the API server on ${probe.name}`));
 }
 
 /** Reads the log line that best explains why the API server on a host has exited or is not ready. */
 export async function readApiServerError(probe: Probe): Promise<string | undefined> {
-  const { stdout } = await probe.read(readCommand(['sh', '-c', API_SERVER_ERROR], { timeoutMs: LOOK_MS }));
+  const { stdout } = await probe.read(readCommand(['sh', '-c', API_SERVER_ERROR], { timeoutMs: LIMITS.read.ms }));
   return stdout.replace(/\p{Cc}/gu, ' ').trim() || undefined;
 }
 

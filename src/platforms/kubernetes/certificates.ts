@@ -1,8 +1,10 @@
 // The certificates that kubeadm has issued on a control-plane node, apart from those that etcd and its API server use
 // between themselves. kubeadm issues all of them on the same day, so they also expire together.
+
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import { READ_CONTROL_PLANE } from '../../host/scripts/control-plane.ts';
@@ -74,7 +76,7 @@ export async function readControlPlaneCertificates(host: Probe): Promise<Control
     ...(one.signingKey && { signingKey: posix.resolve(directory, one.signingKey) }),
   }));
   const argv = ['sh', '-c', READ_CONTROL_PLANE, 'read', ...managed.map(({ file }) => file)];
-  const out = await host.read(readCommand(argv, { timeoutMs: 10_000 }));
+  const out = await host.read(readCommand(argv, { timeoutMs: LIMITS.read.ms }));
   const sections = parseSections(scriptOutput(out, `${directory} on ${host.name}`));
   const ofKind = (wanted: string) => sections.filter(({ kind }) => kind === wanted);
   const textOf = (kind: string, file: string): string => ofKind(kind).find(({ name }) => name === file)?.text ?? '';

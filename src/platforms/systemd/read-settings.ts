@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import {
   type EtcdSettings,
   type HostSettings,
@@ -12,17 +13,16 @@ import { scriptOutput } from '../../host/script-output.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { parseSections, type Section } from '../../host/sections.ts';
 import { sharedOutput } from '../../host/shared-reads.ts';
+import { patiently } from '../../host/timeouts.ts';
 import { startConditionsIn } from './start-conditions.ts';
 import { assignments, launchOf, loadedService, orderDropIns, specifiersOf, writtenService } from './unit-syntax.ts';
-
-const TIMEOUT_MS = 10_000;
 
 /**
  * Reads, with one command, whether etcd is set up on a host, its running settings, and the settings for its next start.
  */
 export async function readUnitSettings(probe: Probe, unit = 'etcd', isStartedByUnit = true): Promise<HostSettings> {
-  const command = readCommand(['sh', '-c', READ_SETTINGS, 'settings', unit], { timeoutMs: TIMEOUT_MS });
-  const out = await sharedOutput(probe, 'setup', command);
+  const command = readCommand(['sh', '-c', READ_SETTINGS, 'settings', unit], { timeoutMs: LIMITS.read.ms });
+  const out = await patiently(command, attempt => sharedOutput(probe, 'setup', attempt));
   const settings = parseSettings(scriptOutput(out, `the settings of etcd on ${probe.name}`), unit, isStartedByUnit);
   if (settings) return settings;
   throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {

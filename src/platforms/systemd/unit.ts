@@ -1,16 +1,16 @@
 // The parts of a platform that are the same wherever the unit `etcd` of systemd runs the member.
+
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
-import { EXAMINATION_MS, EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
+import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { sharedOutput } from '../../host/shared-reads.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
 import type { Platform } from '../platform.ts';
 import { readUnitSettings } from './read-settings.ts';
-
-const SCRIPT_LIMIT_MS = 10_000;
 
 export const etcdAsUnit = {
   etcd: systemdUnit('etcd'),
@@ -19,7 +19,7 @@ export const etcdAsUnit = {
 
   async readMemberData(host, { dataDir, walDir }) {
     const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
-    return scriptOutput(await sharedOutput(host, 'data', readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS })), dataDir);
+    return scriptOutput(await sharedOutput(host, 'data', readCommand(argv, { timeoutMs: LIMITS.read.ms })), dataDir);
   },
 
   async findEtcdctl(host, program) {
@@ -30,7 +30,10 @@ export const etcdAsUnit = {
 
   async examine(host, paths) {
     const argv = ['sh', '-c', EXAMINE_NODE, 'examine', ...paths];
-    return scriptOutput(await host.read(readCommand(argv, { timeoutMs: EXAMINATION_MS })), `the state of ${host.name}`);
+    return scriptOutput(
+      await host.read(readCommand(argv, { timeoutMs: LIMITS.examination.ms })),
+      `the state of ${host.name}`,
+    );
   },
 
   async findEtcd(host, { containerLauncher, nextStart }) {

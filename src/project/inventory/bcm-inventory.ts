@@ -1,6 +1,6 @@
 import type { EtcdCluster } from '../../core/cluster.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
-import { INPUT_FILE } from '../../core/host.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Connection } from '../../core/transport.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { inventoryFromDevices } from '../../language/inventory/devices.ts';
@@ -9,10 +9,8 @@ import { bcmClusters } from '../../platforms/bcm/cluster.ts';
 import { type Device, type EffectiveRole, hostQuestions, winningRole } from '../../platforms/bcm/devices.ts';
 import { etcdClusterNamesQuestion, etcdClusterQuestion } from '../../platforms/bcm/etcd-role.ts';
 import { activeHead, CMHA_PATHS } from '../../platforms/bcm/head-nodes.ts';
+import { cmshRead } from '../../platforms/bcm/read-cmsh.ts';
 import { answerTo, type RunCmsh, readSiteRoles } from '../../platforms/bcm/roles/site-roles.ts';
-import { invocation, scriptText } from '../../platforms/bcm/script.ts';
-
-const TIMEOUT_MS = 30_000;
 
 export interface BcmInventoryOptions {
   /** The path of cmsh on this machine. */
@@ -39,7 +37,7 @@ export async function readBcmInventory(
   const signal = new AbortController().signal;
   let jobs = 0;
   const run: RunCmsh = commands => {
-    const command = readCommand(invocation(INPUT_FILE, cmsh), { input: scriptText(commands), timeoutMs: TIMEOUT_MS });
+    const command = cmshRead(cmsh, commands);
     jobs += 1;
     return connection.execute({ ...command, id: `cmsh-${jobs}`, signal });
   };
@@ -112,7 +110,7 @@ async function findActiveHead(
   const own = heads.find(name => isSameHost(name, local));
   if (heads.length < 2 || own === undefined) return undefined;
   for (const [i, cmha] of CMHA_PATHS.entries()) {
-    const command = readCommand([cmha, 'status'], { timeoutMs: TIMEOUT_MS });
+    const command = readCommand([cmha, 'status'], { timeoutMs: LIMITS.cmsh.ms });
     const out = await connection.execute({ ...command, id: `head-nodes-${i}`, signal });
     const active = activeHead(out.stdout, own, heads);
     if (active !== undefined) return active;

@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Login } from '../../core/inventory.ts';
 import type { HeldLock } from '../../core/lock.ts';
+import { NotMeasured } from '../../host/timeouts.ts';
 import type { Connections } from '../interpreter/hosts/connections.ts';
 import { hostOf, withoutGateways } from '../interpreter/hosts/host.ts';
 import { loginOfGuards } from '../interpreter/hosts/login.ts';
@@ -44,7 +45,8 @@ export class Locks {
         if (lock.note !== undefined) this.#warnOnce(lock.note);
       }
     } catch (error) {
-      if (!(error instanceof Failure) || !errorsWithoutLock.has(error.code)) throw error;
+      if (!(error instanceof Failure) || !(errorsWithoutLock.has(error.code) || error instanceof NotMeasured))
+        throw error;
       this.#warnOnce(
         `the membership lock cannot be stored in etcd (${error.message}): only runs that use the same state directory are blocked`,
       );

@@ -3,7 +3,7 @@ import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../
 import { INPUT_FILE } from '../../core/host.ts';
 import { computeOnce, newClusterCache } from '../../core/survey/cluster-cache.ts';
 import type { TestedProbe } from '../../etcd/client/tested-probe.ts';
-import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
+import { CLUSTER_LOOK, CONNECTING, FILE_BYTES, MODULE_ENVIRONMENT, PORT_OPEN } from '../../host/read-command.ts';
 import { withoutScriptNames } from '../../host/scripts/named-script.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
@@ -52,7 +52,8 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     const first: Answer = typeof scripted === 'string' ? { stdout: scripted } : scripted;
     if (first.lost) throw new AnswerLost(host, `\`${text}\``, 'it does not answer');
     const next = first.later?.[Math.min(times, first.later.length) - 1];
-    const { code = 0, stdout = '', stderr = '', durationMs = 1 } = times === 0 ? first : (next ?? first);
+    const usualOutput = text.includes(PORT_OPEN) ? CONNECTING : '';
+    const { code = 0, stdout = usualOutput, stderr = '', durationMs = 1 } = times === 0 ? first : (next ?? first);
     return { code, stdout, stderr, durationMs };
   };
 

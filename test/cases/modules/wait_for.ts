@@ -1,4 +1,4 @@
-import { PORT_OPEN, PORT_TEXT } from '../../../src/host/read-command.ts';
+import { PORT_TEXT } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const PORT = 'timeout 5 bash -c exec 3<>"/dev/tcp/$1/$2" port 127.0.0.1 2379';
@@ -95,7 +95,9 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'what a port sends by itself, with a pattern as Python writes it',
     params: { port: 2379, search_regex: '(?i)openssh_(?P<version>[\\d.]+)' },
-    hosts: on({ [PORT.replace(PORT_OPEN, PORT_TEXT)]: { code: 1, later: [{ stdout: 'SSH-2.0-OpenSSH_9.2\n' }] } }),
+    hosts: on({
+      [`timeout 5 bash -c ${PORT_TEXT} port 127.0.0.1 2379`]: { code: 1, later: [{ stdout: 'SSH-2.0-OpenSSH_9.2\n' }] },
+    }),
     expect: {
       result: { elapsed: 1, match_groupdict: { version: '9.2' }, search_regex: '(?i)openssh_(?P<version>[\\d.]+)' },
     },

@@ -10,7 +10,7 @@ import { platformOf } from '../../../platforms/registry.ts';
 import { afterRefusal, etcdCommands, runCommand } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { type ClusterEvidence, type ExaminedNode, labelOf, nodeOfMember } from '../check.ts';
+import { answersOtherClients, type ClusterEvidence, type ExaminedNode, labelOf, nodeOfMember } from '../check.ts';
 import { leadsOf } from '../clues/leads.ts';
 import { loadOn, REDUCE_LOAD, starvation } from '../service/load.ts';
 import { MANY_FAILURES } from '../threats.ts';
@@ -106,6 +106,14 @@ export function whyStuck(member: PlacedMember, node: ExaminedNode, evidence: Clu
       hint:
         starved ??
         `A restart alone is unlikely to help. Its log may show the cause: ${onNode(node, etcdCommands(site).log)}. Once that is removed: ${restartCommand(node, site)}`,
+    };
+  }
+  if (!isSuspended && answersOtherClients(member, evidence)) {
+    return {
+      kind: 'etcd-stalled',
+      text: `etcd on ${name} answers at its client URL, but etcdctl has got no status from it`,
+      evidence: quotes,
+      hint: `Run quorate status again. If that stays so, its log may show why: ${onNode(node, etcdCommands(site).log)}`,
     };
   }
   // Without a member list, suggest a direct restart: the start-member playbook restarts only a member that the others

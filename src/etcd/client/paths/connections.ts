@@ -105,6 +105,15 @@ function connectionTo(target: string, paths: readonly Path[]): readonly Connecti
   const { user, from, url, end, message } = path;
   const connection = { kind: user === 'peer' ? 'peer' : 'client', subjects: [from, target], end } as const;
   if (end === 'open') return [{ ...connection, result: 'passed', why: '' }];
+  if (path.isLate)
+    return [
+      {
+        ...connection,
+        result: 'untested',
+        isLate: true,
+        why: `the test of new connections from ${from} does not end in time`,
+      },
+    ];
   // Without the caller's certificate, a rejection proves nothing. Both ends have just served a read, so a connection
   // that opens and gets no answer in time is only slow.
   const lacksCertificate = end === 'client-rejected' && path.files === undefined;

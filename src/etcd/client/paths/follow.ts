@@ -1,10 +1,12 @@
 // Tries the connections that members and clients make, from their own hosts and with their own certificates.
 
 import type { Probe } from '../../../core/host.ts';
-import { orNothing } from '../../../core/limits/or-nothing.ts';
+import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { CertificateFiles } from '../../../core/platform/settings.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { FOLLOW_PATHS } from '../../../host/scripts/follow-paths.ts';
+import { isTimeout } from '../../../host/timeouts.ts';
 /**
  * The first stage at which a connection fails, as seen from the source host. `unknown` means that it could not be
  * tested, and `own-files` that the caller's certificate, key or authority cannot be loaded.
@@ -37,6 +39,8 @@ interface PageRequest extends Route {
 }
 
 export interface Path extends Route {
+  /** Set if the test has timed out on its host, so that the connection is not measured. */
+  readonly isLate?: true;
   readonly from: string;
   readonly end: PathEnd;
   /** The error message from curl and the kernel. */
@@ -69,8 +73,8 @@ export const isUndelivered = ({ end, reason = '', message }: Path): boolean =>
 
 export const isHttp = (url: string): boolean => /^https?:$/.test(URL.parse(url)?.protocol ?? '');
 
-/** Returns the lines that `FOLLOW_PATHS` prints, or none if it cannot be run. */
-async function runScript(host: Probe, routes: readonly PageRequest[]): Promise<readonly string[]> {
+/** Returns the lines that `FOLLOW_PATHS` prints: none if it cannot be run, and undefined if it times out. */
+async function runScript(host: Probe, routes: readonly PageRequest[]): Promise<readonly string[] | undefined> {
   if (routes.length === 0) return [];
   const words = routes.flatMap(({ url, files, pages }) => [
     new URL(url).origin + (pages ? `#${pages.join(',')}` : ''),
@@ -78,8 +82,13 @@ async function runScript(host: Probe, routes: readonly PageRequest[]): Promise<r
     files?.cert ?? '',
     files?.key ?? '',
   ]);
-  const command = readCommand(['sh', '-c', FOLLOW_PATHS, 'paths', ...words], { timeoutMs: 10_000 });
-  return (await orNothing(() => host.read(command)))?.stdout.split('\n') ?? [];
+  const command = readCommand(['sh', '-c', FOLLOW_PATHS, 'paths', ...words], { timeoutMs: LIMITS.read.ms });
+  try {
+    return (await host.read(command)).stdout.split('\n');
+  } catch (error) {
+    rethrowUnlessFailure(error);
+    return isTimeout(error) ? undefined : [];
+  }
 }
 
 /**
@@ -87,7 +96,7 @@ async function runScript(host: Probe, routes: readonly PageRequest[]): Promise<r
  * route's pages as one text, which lacks those of a page that did not arrive.
  */
 export async function requestPages(host: Probe, requests: readonly PageRequest[]): Promise<readonly string[]> {
-  const pages = (await runScript(host, requests)).map(line => line.split(' | '));
+  const pages = ((await runScript(host, requests)) ?? []).map(line => line.split(' | '));
   return requests.map((_, i) => pages.flatMap(([number, ...lines]) => (number === String(i) ? lines : [])).join('\n'));
 }
 
@@ -98,7 +107,8 @@ export async function followRoutes(host: Probe, given: readonly Route[]): Promis
   return routes.map((route, i) => ({
     ...route,
     from: host.name,
-    ...parseAttempt(lines.find(line => line.startsWith(`${i} `)) ?? '', route.url),
+    ...parseAttempt(lines?.find(line => line.startsWith(`${i} `)) ?? '', route.url),
+    ...(lines ? {} : { isLate: true }),
   }));
 }
 

@@ -1,6 +1,7 @@
 // Finds out whether a member would come back from a restart. The guard and `status` share this.
 
 import type { Probe } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { CertificateFiles, EtcdSettings, HostSettings } from '../../../core/platform/settings.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { scriptOutput } from '../../../host/script-output.ts';
@@ -54,7 +55,7 @@ function runsWith({ values }: EtcdSettings, { running }: HostSettings, facts: St
 
 export async function inspectStart(probe: Probe, host: HostSettings): Promise<ValueOrReason<StartFacts>> {
   const argv = ['sh', '-c', INSPECT_START, 'inspect', ...inspectionArguments(host)];
-  const out = await probe.read(readCommand(argv, { timeoutMs: 10_000 }));
+  const out = await probe.read(readCommand(argv, { timeoutMs: LIMITS.read.ms }));
   const value = parseStartFacts(scriptOutput(out, 'the files that etcd needs'));
   return value ? { value } : { why: 'only root can inspect its files' };
 }

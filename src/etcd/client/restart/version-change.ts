@@ -1,6 +1,7 @@
 // Starting a member with a different etcd version is an update, so it is checked like one, whichever task starts it.
 
 import type { DataPaths, Probe } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { HostSettings } from '../../../core/platform/settings.ts';
 import { readerOn } from '../../../host/read-bytes.ts';
 import { readCommand } from '../../../host/read-command.ts';
@@ -18,7 +19,7 @@ export async function readInstalledVersion(probe: Probe, host: HostSettings): Pr
   const answer = await attempt(async () => {
     const program = await probe.platform.findEtcd(probe, host);
     if (program === undefined) return { why: 'no etcd is set up' };
-    const { stdout } = await probe.read(readCommand([program, '--version'], { timeoutMs: 10_000 }));
+    const { stdout } = await probe.read(readCommand([program, '--version'], { timeoutMs: LIMITS.read.ms }));
     return { value: /^etcd Version: (\S+)/m.exec(stdout)?.[1] };
   });
   return valueIfRead(answer);

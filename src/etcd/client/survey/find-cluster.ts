@@ -3,6 +3,7 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
+import { NotMeasured } from '../../../host/timeouts.ts';
 import { valueIfRead } from '../../model/answer.ts';
 import type { Cluster, MemberStatus } from '../../model/cluster.ts';
 import { isStarted } from '../../model/cluster.ts';
@@ -110,12 +111,21 @@ async function isKnown(probe: Probe, access: ClusterAccess, { id, members }: Clu
 
 async function findWithoutQuorum(probe: Probe, access: ClusterAccess, attempts: Attempts): Promise<ClusterView> {
   const ends = await settleWithin(0, attempts, [...attempts.keys()], probe);
+  requireEvidence(ends);
   const clusterIds = new Set(ends.flatMap(end => (end.kind === 'no-read' ? (end.status?.clusterId ?? []) : [])));
   if (clusterIds.size > 1)
     return await readChosen(probe, access, await surveyCluster(probe, access, { attempts }), attempts);
   const view = await observeWithoutQuorum(ends);
   if (view) return view;
   throw noneAnswers(probe, ends, whereToAsk(probe, access));
+}
+
+/** Throws `NotMeasured` if the members that were not measured outnumber those that have failed to serve. */
+function requireEvidence(ends: readonly Attempt[]): void {
+  const unmeasured = ends.filter(end => end.kind === 'no-client').filter(({ isUnmeasured }) => isUnmeasured);
+  const failing = ends.filter(end => end.kind === 'no-read' && !end.client.isSpare);
+  const isAnyReached = ends.some(end => end.kind !== 'no-client' || !end.unreachable);
+  if (isAnyReached && unmeasured.length > failing.length) throw new NotMeasured(unmeasured);
 }
 
 /** Reads the cluster that a survey has chosen, through its own hosts. */

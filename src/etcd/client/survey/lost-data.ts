@@ -1,5 +1,6 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
 import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
@@ -21,7 +22,6 @@ import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { readKnownCluster } from './evidence.ts';
 import { readPeersWithoutData } from './last-write.ts';
 import { readInstallation, startSettings } from './member-data.ts';
-import { SURVEY_MS } from './survey.ts';
 
 /** Extracts the history of a cluster from this machine's record. */
 export function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownCluster): Past {
@@ -52,7 +52,7 @@ export async function readLostData(
   const reads = new Map(hosts.map(host => [host, justRead.get(host) ?? readInstallation(otherHost(probe, host))]));
   const [known, answers] = await Promise.all([
     readKnownCluster(probe, access),
-    valuesWithin(probe, SURVEY_MS, reads, reachableHosts(probe, hosts)),
+    valuesWithin(probe, LIMITS.examination.ms, reads, reachableHosts(probe, hosts)),
   ]);
   const installations = new Map([...answers].flatMap(([name, one]) => ('value' in one ? [[name, one.value]] : [])));
   const voters =

@@ -1,10 +1,11 @@
 // Reads the state of whichever cluster a given client is connected to.
+
 import { Failure } from '../../../core/failure.ts';
 import type { ValueOrReason } from '../../model/answer.ts';
 import type { Alarm, Cluster, Health, Member, MemberStatus, ObservedMember } from '../../model/cluster.ts';
 import { isStarted, votersOf } from '../../model/cluster.ts';
 import type { Client } from '../client.ts';
-import { listMembers, readAlarms, readHealth, readStatus } from '../reads.ts';
+import { listMembers, readAlarms, readHealth, readStatus, requireMeasured } from '../reads.ts';
 
 /** A cluster, and a client whose own endpoint answered. */
 export interface ClusterView {
@@ -15,10 +16,11 @@ export interface ClusterView {
 /**
  * Lists the members through a client and reads their state. Pass the status of the client's own member as `own` if that
  * member has just served a linearizable read. Throws Failure `no-quorum` if the members cannot be listed, and
- * `unknown-state` if the alarms cannot.
+ * `unknown-state` if the alarms cannot, or if a read times out on the client's host.
  */
 export async function observeCluster(client: Client, own?: MemberStatus): Promise<ClusterView> {
   const listed = await listMembers(client);
+  requireMeasured(client, listed);
   if ('why' in listed)
     throw new Failure('no-quorum', `${client.probe.name}: the members of etcd cannot be listed: ${listed.why}`, {
       hint: 'bring the voters that do not answer back first',
@@ -69,6 +71,7 @@ async function observeMembers(
     return own?.memberId === m.id ? { value: own } : await readStatus(client, m.clientUrls);
   };
   const answers = await Promise.all(members.map(ask));
+  for (const answer of answers) requireMeasured(client, answer);
   const statuses = answers.map(answer => (answer && 'value' in answer ? answer.value : undefined));
   // Skip voters that returned no status, because they would only time out again.
   const voters = members.filter((m, i) => m.role === 'voter' && statuses[i] !== undefined);

@@ -2,6 +2,7 @@
 
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { addressesIn, hostsAt } from '../../../core/survey/placement.ts';
 import { readCommand } from '../../../host/read-command.ts';
@@ -96,7 +97,7 @@ function isPlaced(via: Probe, { id, peerUrls, clientUrls }: Member): boolean {
 async function resolveName(via: Probe, host: string): Promise<void> {
   const resolved = await attempt(async () => {
     const name = otherHost(via, host).setting('ansible_host') ?? host;
-    return { value: await via.read(readCommand(['getent', 'ahosts', '--', name], { timeoutMs: 10_000 })) };
+    return { value: await via.read(readCommand(['getent', 'ahosts', '--', name], { timeoutMs: LIMITS.read.ms })) };
   });
   const lines = valueIfRead(resolved)?.stdout.split('\n') ?? [];
   // The third field of getent's first line is the fully qualified name, which member URLs often use.

@@ -6,6 +6,7 @@ import { type Caller, formatCommand, STATUS } from '../../../core/commands/next-
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { sharedRead } from '../../../host/shared-reads.ts';
 import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
@@ -21,9 +22,6 @@ import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { readEarlierLook, readRestores } from './evidence.ts';
 import { readInstallation } from './member-data.ts';
 import { noteHost } from './placement.ts';
-
-/** The deadline for all hosts: about as long as ssh takes to give up. */
-export const SURVEY_MS = 12_000;
 
 export interface Survey {
   readonly hosts: readonly SurveyedHost[];
@@ -91,7 +89,7 @@ export async function surveyHosts(
       return [host, surveyHost(otherHost(probe, host), asking, installations?.get(host))];
     }),
   );
-  const found = await valuesWithin(probe, SURVEY_MS, surveys, awaited);
+  const found = await valuesWithin(probe, LIMITS.examination.ms, surveys, awaited);
   return hosts.map(name => found.get(name) ?? silentHost(name));
 }
 

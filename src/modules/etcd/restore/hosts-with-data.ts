@@ -1,4 +1,5 @@
 import type { Probe } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { hostOfMember } from '../../../core/survey/placement.ts';
 import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
@@ -6,7 +7,7 @@ import { otherHost } from '../../../etcd/client/client.ts';
 import { attempt } from '../../../etcd/client/reads.ts';
 import { databaseIn, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
 import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
-import { SURVEY_MS, surveyHosts } from '../../../etcd/client/survey/survey.ts';
+import { surveyHosts } from '../../../etcd/client/survey/survey.ts';
 import { isUnconfigured, ownerOn } from '../../../etcd/model/survey/host.ts';
 import { modifiedAt } from '../written-at.ts';
 
@@ -36,7 +37,7 @@ export async function hostsWithData(
     return surveyed !== undefined && !isUnconfigured(surveyed) && (hasFile || ownerOn(surveyed) !== undefined);
   };
   const reads = new Map(candidates.map(name => [name, attempt(async () => ({ value: await holdsData(name) }))]));
-  const answers = await valuesWithin(probe, SURVEY_MS, reads, reachableHosts(probe, candidates));
+  const answers = await valuesWithin(probe, LIMITS.examination.ms, reads, reachableHosts(probe, candidates));
   return [...answers].flatMap(([name, answer]) => ('value' in answer && answer.value ? [name] : [])).toSorted();
 }
 

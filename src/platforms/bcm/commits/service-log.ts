@@ -1,6 +1,8 @@
 // Reads from CMDaemon's events what it has done to the services of etcd and Kubernetes.
+
 import { Failure } from '../../../core/failure.ts';
 import { INPUT_FILE, type Probe } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { ServiceEvent } from '../../../core/platform/provisioning.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { problemIn } from '../output.ts';
@@ -8,7 +10,6 @@ import { invocation, scriptText } from '../script.ts';
 import { pathOf } from '../session.ts';
 
 const MOST_EVENTS = 2000;
-const LIMIT_MS = 10_000;
 
 /** Events have the head node's local time without a zone, so they are compared with its clock in the same form. */
 export const LOCAL_TIME: readonly string[] = ['date', '+%a %b %e %T %Y'];
@@ -19,10 +20,12 @@ const OF_SERVICE = /^Service ((?:etcd|kube)[\w@.-]*) (?:was (started|restarted|s
 /** Returns the events since a time, oldest first. Throws Failure `unknown-state` if cmsh does not show all of them. */
 export async function readServiceLog(head: Probe, sinceMs: number): Promise<readonly ServiceEvent[]> {
   const argv = invocation(INPUT_FILE, await pathOf(head, 'cmsh')).filter(word => word !== '--hide-events');
-  const out = await head.read(readCommand(argv, { input: scriptText([`events ${MOST_EVENTS}`]), timeoutMs: LIMIT_MS }));
+  const out = await head.read(
+    readCommand(argv, { input: scriptText([`events ${MOST_EVENTS}`]), timeoutMs: LIMITS.cmsh.ms }),
+  );
   const problem = problemIn(out);
   if (problem) throw new Failure('unknown-state', `cmsh on ${head.name}: ${problem.message}`);
-  const date = await head.read(readCommand(LOCAL_TIME, { environment: { LC_ALL: 'C' }, timeoutMs: LIMIT_MS }));
+  const date = await head.read(readCommand(LOCAL_TIME, { environment: { LC_ALL: 'C' }, timeoutMs: LIMITS.cmsh.ms }));
   return parseServiceLog(out.stdout, { localTime: date.stdout, nowMs: head.clock.now(), sinceMs });
 }
 

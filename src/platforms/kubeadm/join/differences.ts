@@ -1,9 +1,11 @@
 // Compares the control plane that kubeadm would set up on a new node with the one that the other nodes run. kubeadm
 // writes the manifests from `kubeadm-config`, which knows nothing of edits by hand, and copies no files but its own.
+
 import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readCommand } from '../../../host/read-command.ts';
@@ -71,7 +73,7 @@ export async function compareWithOthers(
 const manifestsIn = (output: string): Manifests => new Map(parseSections(output).map(({ name, text }) => [name, text]));
 
 async function readManifests(host: Probe): Promise<Manifests> {
-  const out = await host.read(readCommand(['sh', '-c', READ_MANIFESTS], { timeoutMs: 10_000 }));
+  const out = await host.read(readCommand(['sh', '-c', READ_MANIFESTS], { timeoutMs: LIMITS.read.ms }));
   return manifestsIn(scriptOutput(out, `the manifests on ${host.name}`));
 }
 

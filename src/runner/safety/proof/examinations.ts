@@ -107,7 +107,7 @@ export function recordExamination(
   emit({ type: 'examined', access, passed: [...passed], unproven: [...touches].map(([on, cause]) => ({ on, cause })) });
 }
 
-/** Returns the checks that fail although they passed before, except those of members that the run has stopped. */
+/** Returns the checks that fail or time out although they passed before, except those of members that the run has stopped. */
 export function worseAmong(
   checks: readonly Measurement[],
   access: ClusterAccess,
@@ -120,7 +120,8 @@ export function worseAmong(
     return rows.length > 0 && rows.every(isOutOfService);
   };
   return checks.filter(
-    check => check.result === 'failed' && passed.has(checkKey(check)) && !check.subjects.some(isExcused),
+    check =>
+      (check.result === 'failed' || check.isLate) && passed.has(checkKey(check)) && !check.subjects.some(isExcused),
   );
 }
 
@@ -132,10 +133,14 @@ export async function examine(
 ): Promise<readonly Measurement[] | undefined> {
   const { deps, examinations } = safety;
   const [host] = clusterAt(access, safety).hosts;
-  const checks = host === undefined ? undefined : await deps.guard.examine(hostForRun(host, safety), access, scope);
+  if (host === undefined) return undefined;
+  const measure = () => deps.guard.examine(hostForRun(host, safety), access, scope);
+  const first = await measure();
+  const checks = first?.some(({ isLate }) => isLate) ? await measure() : first;
   if (checks && scope.connections && !scope.linksOf)
     examinations.latest.set(clusterKey(access), { checks, atMs: deps.clock.now() });
-  for (const { kind, result, why } of checks ?? []) {
+  const worse = worseAmong(checks ?? [], access, safety);
+  for (const { kind, result, why } of checks?.filter(check => !worse.includes(check)) ?? []) {
     const group = kind === 'client' ? 'peer' : kind;
     if (result !== 'untested' || examinations.untestedKinds.has(group)) continue;
     examinations.untestedKinds.add(group);

@@ -1,6 +1,8 @@
 // Tests trust the in-memory cluster, so it is checked here: the same steps are played on it and on the practice cluster, and after each
 // the two must have answered alike and be in the same state.
+
 import { expect, test } from 'vitest';
+import { PORT_OPEN } from '../../../../src/host/read-command.ts';
 import { CERTIFICATE_DIR } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { type MemoryCluster, memoryCluster, NODES } from '../../../../src/memory-cluster/cluster.ts';
 import type { Exit } from '../../../../src/memory-cluster/commands/program.ts';
@@ -170,7 +172,7 @@ function playbook(name: string, inputs: Inputs, ...allow: readonly string[]): St
 async function stateOf(stage: Stage): Promise<object> {
   const members: readonly { ID?: number }[] = JSON.parse((await memberList(stage)) || '{}').members ?? [];
   const nodes = NODES.map(async node => {
-    const port = ['timeout', '1', 'bash', '-c', 'exec 3<>"/dev/tcp/$1/$2"', 'port', addressOf(node), '2379'];
+    const port = ['timeout', '1', 'bash', '-c', PORT_OPEN, 'port', addressOf(node), '2379'];
     const isOpen = (await stage.exec('node001', port)).code === 0;
     const status = isOpen ? (await ask(stage, node, 'endpoint status --write-out=json')).stdout : '';
     const log = status

@@ -1,0 +1,78 @@
+// A time limit of quorate's own that has passed says nothing about a host: the value is not measured.
+
+import { posix } from 'node:path';
+import { Failure, Unreachable } from '../core/failure.ts';
+import type { Out, Probe, ReadCommand } from '../core/host.ts';
+import { LIMITS } from '../core/limits/site-limits.ts';
+import { nameOfScript } from './scripts/named-script.ts';
+
+/** etcd could not be asked in time, so nothing is known of the cluster. */
+export class NotMeasured extends Failure {
+  constructor(reads: readonly { readonly host: string; readonly why: string }[]) {
+    const whys = reads.map(({ host, why }) => `${host}: ${why}`).join('; ');
+    super('unknown-state', `etcd could not be asked in time, so its state is not known: ${whys}`, {
+      hint: `find out what is slow there: time ssh ${reads[0]?.host} bash -lc uptime`,
+    });
+  }
+}
+
+/** True if a command, or the login before it, did not end in time on a host that is up. */
+export function isTimeout(error: unknown): boolean {
+  if (error instanceof Unreachable) return error.presence === 'busy';
+  return error instanceof Failure && error.code === 'timed-out';
+}
+
+/** Runs a read on which a verdict depends. If it times out, it is tried once more with twice the limit. */
+export async function patiently(command: ReadCommand, read: (command: ReadCommand) => Promise<Out>): Promise<Out> {
+  try {
+    return await read(command);
+  } catch (error) {
+    if (error instanceof Unreachable || !isTimeout(error) || command.timeoutMs === undefined) throw error;
+    return await read({ ...command, timeoutMs: 2 * command.timeoutMs });
+  }
+}
+
+export const readPatiently = (probe: Probe, command: ReadCommand): Promise<Out> =>
+  patiently(command, attempt => probe.read(attempt));
+
+/** A read that did not end in time. */
+export interface LateRead {
+  readonly node: string;
+  /** The name of the program, or of quorate's script. */
+  readonly program: string;
+}
+
+export const describeLateRead = ({ node, program }: LateRead): string => `${program} on ${node} did not end in time`;
+
+/** Collects the reads that time out on any host, even if their callers go on without them. */
+export class LateReads {
+  readonly #reads = new Map<string, LateRead>();
+
+  get all(): readonly LateRead[] {
+    return [...this.#reads.values()];
+  }
+
+  /** Returns a probe whose reads are followed, as are those of its peers. None of them is without a limit. */
+  follow(probe: Probe): Probe {
+    return {
+      ...probe,
+      peer: (name, options) => this.follow(probe.peer(name, options)),
+      read: command => this.#read(probe, { timeoutMs: LIMITS.otherRead.ms, ...command }),
+    };
+  }
+
+  async #read(probe: Probe, command: ReadCommand): Promise<Out> {
+    const { argv, input, timeoutMs = 0 } = command;
+    const keyWith = (limitMs: number): string => JSON.stringify([probe.name, argv, input, limitMs]);
+    try {
+      const out = await probe.read(command);
+      // A patient second attempt has closed the gap that the first one left.
+      if (this.#reads.size > 0 && timeoutMs > 0) this.#reads.delete(keyWith(timeoutMs / 2));
+      return out;
+    } catch (error) {
+      const program = nameOfScript(argv[2] ?? '') ?? posix.basename(argv[0] ?? '');
+      if (isTimeout(error)) this.#reads.set(keyWith(timeoutMs), { node: probe.name, program });
+      throw error;
+    }
+  }
+}
