@@ -57,6 +57,8 @@ export function adviseInstead(reason: RefusalReason, { cluster, step }: Assessed
     case 'no-snapshot':
       return 'take a snapshot with the etcd_snapshot module right before the restart';
     case 'voters-down':
+      if (step.kind === 'restart' && step.together && step.ids.length > 1)
+        return `bring ${down} back first, or use \`--allow voters-down\` if this task is what brings it back: quorate status`;
       return step.kind === 'add-learner' || step.kind === 'add-voter'
         ? `bring ${down} back, or remove it before you add another: quorate status`
         : `bring ${down} back first: quorate status`;

@@ -56,7 +56,7 @@ function* checkHost(step: ProcedureStep, steps: readonly ProcedureStep[]): Findi
     yield {
       ...found,
       message: 'this task runs on the head node, not on the node of the member',
-      hint: `add \`delegate_to: ${meant?.label}\``,
+      hint: `add \`delegate_to: ${JSON.stringify(meant?.label)}\``,
     };
     return;
   }

@@ -21,7 +21,7 @@ export function* snapshot(state: ClusterState, step: ProcedureStep<'snapshot'>):
       code: 'late-snapshot',
       occurrence,
       message: 'the first snapshot is taken only after a membership change',
-      hint: 'take it before the change, so that you can restore it if the change fails',
+      hint: 'add `etcd_snapshot` before the change too, so that you can restore it if the change fails',
       related: { occurrence: change.at, message: 'the membership change' },
     };
   }

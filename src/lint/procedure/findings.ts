@@ -60,3 +60,8 @@ export function advice(step: string, playbook: Shipped, node: Node | undefined):
 export function because(fact: Fact<unknown> | undefined, message: string): RuleFinding['related'] {
   return fact?.by && { occurrence: fact.by, message };
 }
+
+/** Ends the message of a warning about a change that the guard permits only if the user accepts these risks. */
+export function needsAllow(...risks: readonly string[]): string {
+  return `so the run is refused unless it has \`${risks.map(risk => `--allow ${risk}`).join(' ')}\``;
+}

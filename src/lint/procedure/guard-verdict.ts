@@ -1,7 +1,7 @@
 import { assessChange, type MemberChange, type RefusalReason } from '../../etcd/model/quorum-impact.ts';
 import type { MemberState } from '../../etcd/model/quorum-status.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { advice, because, type Findings } from './findings.ts';
+import { advice, because, type Findings, needsAllow } from './findings.ts';
 import { isItem, type Node } from './nodes.ts';
 import type { ProcedureStep } from './steps.ts';
 
@@ -14,15 +14,15 @@ const SIZES = [7, 6, 5, 4, 3, 2, 1];
 type Change = (id: string, others: readonly string[]) => MemberChange;
 
 /**
- * Returns the reason why the guard would refuse a change. It applies the guard's rules to every cluster size that fits
+ * Returns the reasons why the guard would refuse a change. It applies the guard's rules to every cluster size that fits
  * the playbook, with all other voters healthy. Risks listed in the task's `allow` are ignored.
  */
-function reasonToRefuse(
+function reasonsToRefuse(
   state: ClusterState,
   step: ProcedureStep,
   subject: Node,
   change: Change,
-): RefusalReason | undefined {
+): readonly RefusalReason[] {
   const named = state.nodes.flatMap((node, index): MemberState | [] => {
     const role = state.get(node, 'membership', step);
     if (role === undefined || role === 'none') return [];
@@ -42,10 +42,10 @@ function reasonToRefuse(
       const members = [...named, ...others];
       const ids = members.map(member => member.id).filter(other => other !== id);
       const { refusals } = assessChange(members, change(id, ids), { snapshotFresh });
-      return refusals.find(reason => !step.at.task.allow.includes(reason));
+      return refusals.filter(reason => !step.at.task.allow.includes(reason));
     },
   );
-  return reasons.includes(undefined) ? undefined : reasons[0];
+  return reasons.some(({ length }) => length === 0) ? [] : (reasons[0] ?? []);
 }
 
 /** Reports a change that the guard would refuse. `what` describes the step for the message. */
@@ -56,9 +56,11 @@ export function* checkWithGuard(
   what: string,
   change: Change,
 ): Findings {
-  const reason = reasonToRefuse(state, step, node, change);
+  const reasons = reasonsToRefuse(state, step, node, change);
+  const [reason] = reasons;
   if (reason === undefined) return;
   const occurrence = step.at;
+  const isVoter = (other: Node): boolean => state.get(other, 'membership', step) === 'voter';
   if (reason === 'no-snapshot') {
     const snapshot = state.shared.last('snapshot');
     const lacking =
@@ -68,28 +70,37 @@ export function* checkWithGuard(
     yield {
       code: 'missing-snapshot',
       occurrence,
-      message: `${what}, and ${lacking}, so the guard refuses it`,
-      hint: advice('add `etcd_snapshot` right before this task', 'add-member', node),
+      message: `${what}, and ${lacking}, ${needsAllow(reason)}`,
+      hint: advice(snapshotRemedy(state, step), isVoter(node) ? 'restore-member' : 'add-member', node),
       related: because(snapshot, 'the membership changes here'),
     };
     return;
   }
-  const isVoter = (other: Node): boolean => state.get(other, 'membership', step) === 'voter';
   const down = state.nodes.find(other => isVoter(other) && state.isDown(other, step));
   const unchecked = state.nodes.find(other => isVoter(other) && state.get(other, 'service', step) === 'starting');
   const cause = down ?? unchecked;
   const service = cause && state.of(cause).last('service');
   const [condition, remedy] = explanation(reason, { node, down, unchecked });
+  // A loop item gives only a warning, because an unknown list may have just one item.
+  const isError = state.isCertain && !isItem(node) && (cause === undefined || (down !== undefined && down !== node));
+  // An error keeps the run from starting, whatever it allows.
+  const consequence = isError ? `so the guard refuses it (${reason})` : needsAllow(...reasons);
   yield {
     code: 'refused-change',
     occurrence,
     node,
-    // A loop item gives only a warning, because an unknown list may have just one item.
-    isError: state.isCertain && !isItem(node) && (cause === undefined || (down !== undefined && down !== node)),
-    message: `${what} ${condition}, so the guard refuses it (${reason})`,
-    hint: remedy,
+    isError,
+    message: `${what} ${condition}, ${consequence}`,
+    hint: reasons.includes('no-snapshot') ? `${snapshotRemedy(state, step)}, and ${remedy}` : remedy,
     related: because(service, down ? 'it is stopped here' : 'it is started here'),
   };
+}
+
+/** A first snapshot that follows a membership change would be reported as `late-snapshot`, so two are needed then. */
+function snapshotRemedy(state: ClusterState, step: ProcedureStep): string {
+  const earlier = new Set(state.before(step).map(({ kind }) => kind));
+  if (earlier.has('snapshot') || !earlier.has('membership')) return 'add `etcd_snapshot` right before this task';
+  return 'add `etcd_snapshot` twice: before the first membership change, and right before this task';
 }
 
 interface Involved {
@@ -105,7 +116,11 @@ function explanation(
   if (down === node)
     return [
       `while ${node.label} is still down`,
-      advice('accept this with `allow: [voters-down]` on the task', 'restore-member', node),
+      advice(
+        'run it with `--allow voters-down`; `allow: [voters-down]` on the task only tells lint that you will',
+        'restore-member',
+        node,
+      ),
     ];
   if (down && isItem(down) && isItem(node))
     return [

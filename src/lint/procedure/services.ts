@@ -1,6 +1,6 @@
 // Checks the steps that start and stop etcd, through systemd or BCM.
 import type { ClusterState } from './cluster-state.ts';
-import { advice, because, type Findings } from './findings.ts';
+import { advice, because, type Findings, needsAllow } from './findings.ts';
 import { checkWithGuard } from './guard-verdict.ts';
 import type { Node } from './nodes.ts';
 import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
@@ -37,7 +37,7 @@ function* checkStop(state: ClusterState, step: ProcedureStep, node: Node, kind: 
     code: 'refused-change',
     occurrence: step.at,
     node,
-    message: `${what} while it leads, so the guard refuses it (leader)`,
+    message: `${what} while it leads, ${needsAllow('leader')}`,
     hint: advice('move leadership with `away_from`, not `to`', 'remove-member', node),
     related: because(leader, 'leadership is moved to it here'),
   };

@@ -29,7 +29,7 @@ export const parallelChange: Rule = {
         hint:
           risk.kind === 'membership'
             ? 'run it on one host, with `hosts: headnode` or `run_once: true`, or on one host after the other, with `serial: 1`'
-            : 'add `serial: 1` to the play, and an `etcd_health` task after this one',
+            : 'add `serial: 1` to the play, and an `etcd_health` task after etcd is started again',
       };
     }
   },

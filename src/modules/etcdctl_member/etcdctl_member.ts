@@ -94,7 +94,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
     if (name === undefined && peer_url === undefined)
       return [{ at: [], severity: 'error', message: 'etcdctl_member needs `name` or `peer_url`' }];
     if (state === 'learner' && (name === undefined || peer_url === undefined))
-      return [{ at: ['state'], severity: 'warning', message: 'adding a member needs both `name` and `peer_url`' }];
+      return [{ at: [], severity: 'warning', message: 'adding a member needs both `name` and `peer_url`' }];
     return [];
   },
   async observe(probe, p) {
