@@ -41,7 +41,8 @@ export function withoutUnregisteredOutput({ plays }: Plan): (event: StampedEvent
 }
 
 function emptied(result: Json): Json {
-  if (!isMap(result)) return result;
+  // A needless copy would compute the facts that the journal has as patches.
+  if (!isMap(result) || ![...STREAMS, 'results'].some(name => name in result)) return result;
   const empty = { ...result };
   for (const name of STREAMS) {
     if (name in result) empty[name] = '';

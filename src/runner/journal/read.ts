@@ -5,6 +5,7 @@ import { currentEvent } from '../../compatibility/journal.ts';
 import type { StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
+import { factUnpacker, type JournalLine } from './growing-facts.ts';
 
 /** The contents of a journal. */
 export interface JournalContents {
@@ -26,13 +27,14 @@ export async function readJournal(state: string, run: string, abridge?: Abridge)
   const path = join(state, 'runs', run, JOURNAL_FILE);
   let header: Header | undefined;
   const events: StampedEvent[] = [];
+  const unpack = factUnpacker();
   const takeLine = (line: string): void => {
     if (!header) {
       header = headerIn(line, path);
       return;
     }
     const sequence = events.length + 1;
-    const event = eventOf(line, path, sequence + 1);
+    const event = unpack(eventOf(line, path, sequence + 1));
     if (event.sequence !== sequence)
       throw damaged(path, sequence + 1, `it is event ${event.sequence} instead of ${sequence}`);
     events.push(abridge ? abridge(event) : event);
@@ -83,7 +85,7 @@ export function headerIn(line: string, path: string): Header {
   );
 }
 
-function eventOf(line: string, path: string, number: number): StampedEvent {
+function eventOf(line: string, path: string, number: number): JournalLine {
   const written = parse(line, path, number);
   const value = isFields(written) ? currentEvent(written) : written;
   if (isEvent(value)) return value;
@@ -110,7 +112,7 @@ function isHeader(value: unknown): value is Header {
 }
 
 /** Complete lines were written by quorate, so the event's other fields need no check. */
-function isEvent(value: unknown): value is StampedEvent {
+function isEvent(value: unknown): value is JournalLine {
   if (typeof value !== 'object' || value === null) return false;
   return 'type' in value && 'sequence' in value && typeof value.sequence === 'number';
 }

@@ -55,8 +55,21 @@ const header = object(
 
 const line = { sequence: Type.Integer({ minimum: 1 }), atMs: moment('The time of the event') };
 
-/** A line of a journal. `quorate run --json` prints the same lines without the first one. */
+const patches = byName(
+  anything(),
+  [
+    'Only in a journal, for long values of `set_fact`. Each key is the path of a field that is null in this line, such as `facts.nodes`.',
+    'Its patch applies to the last value that `set_fact` had at that path for this host: `value` replaces it, `append` extends a string,',
+    '`start`, `remove` and `insert` splice a list, `index` and `item` patch one item, and `fields` patches a map.',
+  ].join(' '),
+);
+const storedEvents = { ...events, ended: { ...events.ended, patches: optional(patches) } };
+
+/** A line of a journal. `quorate run --json` prints the same lines, without the first one and without patches. */
 export const journalSchema = Type.Union(
-  [header, ...Object.entries(events).map(([type, fields]) => object({ type: Type.Literal(type), ...fields, ...line }))],
+  [
+    header,
+    ...Object.entries(storedEvents).map(([type, fields]) => object({ type: Type.Literal(type), ...fields, ...line })),
+  ],
   { title: 'A line of the journal of a run' },
 );
