@@ -106,7 +106,9 @@ async function converge(
     if (wanted.changes !== undefined) same(first.kind, expectsNone ? 'same' : wanted.changes, 'what is found');
     return first.kind === 'same' ? asResult(first.result) : undefined;
   }
-  same(first.changes, wanted.changes ?? 'changes are to be given', 'what differs');
+  if (wanted.changes === undefined)
+    assert.fail(`the module finds a difference, so \`expect\` needs \`changes\`: ${JSON.stringify(first.changes)}`);
+  same(first.changes, wanted.changes, 'what differs');
   const risks = module.risks(params, first.state);
   if (wanted.risks) same(risks, wanted.risks, 'risks');
   if (wanted.byHand)
