@@ -119,7 +119,8 @@ export class Connections {
   nextJob(host: string, task: string, changes = false): string {
     const count = (this.#jobs.get(host) ?? 0) + 1;
     this.#jobs.set(host, count);
-    return `${task}${changes ? '.do' : ''}-${this.#process}-${count}`;
+    // The ID of a task grows with each include around it, and a file name has at most 255 bytes.
+    return `${task.slice(0, 150)}${changes ? '.do' : ''}-${this.#process}-${count}`;
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { Play, RoleScope } from '../../../core/plan.ts';
-import { byLevel, insertLayer, type Level } from '../../../core/precedence.ts';
+import { byLevel, type Level } from '../../../core/precedence.ts';
 import type { Derived, Machine, Scope, Template } from '../../../core/template.ts';
 import { isMap, mergedMaps, type Value } from '../../../core/value.ts';
 
@@ -41,7 +41,7 @@ export class Names implements Scope {
     this.#options = options;
     this.derived = options.derived;
     this.machine = options.machine;
-    this.#layers = layers.reduce<readonly Layer[]>(insertLayer, []);
+    this.#layers = layers.toReversed().sort((a, b) => byLevel(b.level, a.level));
   }
 
   get(name: string): Value | undefined {
