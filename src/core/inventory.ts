@@ -77,9 +77,17 @@ export interface InventoryHost extends SshSettings {
   readonly isImplicit?: true;
 }
 
+/** One of several files that make up an inventory, with the hosts that it names. */
+export interface InventorySource {
+  readonly origin: string;
+  readonly hosts: ReadonlyMap<string, unknown>;
+}
+
 export interface Inventory {
   /** The source of the inventory, for messages: a path, or `cmsh on headnode`. */
   readonly origin: string;
+  /** Set if the inventory was read from several files. */
+  readonly sources?: readonly InventorySource[] | undefined;
   /** The hosts by name, in inventory order. */
   readonly hosts: ReadonlyMap<string, InventoryHost>;
   /** Maps each group to its host names, in order. The group `all` is always present. */

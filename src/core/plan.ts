@@ -162,6 +162,8 @@ export const ownSettings = [
   { name: 'delay', keyword: 'delay', type: 'number' },
   /** The factor by which each wait grows; default 1. */
   { name: 'backoff', keyword: 'backoff', type: 'number' },
+  /** A time limit in seconds that replaces `timeout`, unless it is 0. */
+  { name: 'async', keyword: 'async', type: 'number' },
 ] as const satisfies readonly TaskSetting[];
 
 /** An entry of `inheritedSettings` or `ownSettings`. */

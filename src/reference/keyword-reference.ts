@@ -64,9 +64,9 @@ export function keywordMeanings(): ReadonlyMap<string, readonly Meaning[]> {
     found.set(name, [...known.filter((_, i) => i !== same), { ...meaning, owners: owned }]);
   };
   for (const [owner, keywords] of owners) {
-    for (const [name, { shape, about }] of Object.entries(keywords)) {
-      const [example] = shapeExamples[shape] ?? [];
-      const shown = example === undefined ? {} : { example: stringify({ [name]: example }).trim() };
+    for (const [name, { shape, about, example: own }] of Object.entries(keywords)) {
+      const example = own ?? shapeExamples[shape]?.map(value => ({ [name]: value }))[0];
+      const shown = example === undefined ? {} : { example: stringify(example).trim() };
       add(name, { about, takes: describeType(shapes[shape]), ...shown, owners: [owner] });
     }
   }

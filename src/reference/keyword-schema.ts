@@ -1,7 +1,16 @@
 // The JSON Schemas of the values that keywords accept.
 import type { Json } from '../core/value.ts';
 import type { Schema } from '../language/schemas/schema-walk.ts';
-import { type Keywords, metaActions, type Shape, withoutEffect } from '../language/syntax/keywords.ts';
+import {
+  becomeMethods,
+  connectionTypes,
+  hostOrders,
+  type Keywords,
+  metaActions,
+  type Shape,
+  strategies,
+  withoutEffect,
+} from '../language/syntax/keywords.ts';
 import { orExpression, ref } from './module-schema.ts';
 
 const identifier: Schema = { type: 'string', pattern: '^[A-Za-z_][A-Za-z0-9_]*$' };
@@ -18,7 +27,7 @@ export const shapes: Readonly<Record<Shape, Schema>> = {
   seconds: orExpression({ type: 'number', minimum: 0 }),
   percentage: orExpression({ type: 'number', minimum: 0, maximum: 100 }),
   serial: { type: ['integer', 'string', 'array'], items: { type: ['integer', 'string'] } },
-  order: { enum: ['inventory', 'reverse_inventory', 'sorted', 'reverse_sorted'] },
+  order: { enum: hostOrders },
   count: orExpression({ type: 'integer', minimum: 0 }),
   conditions: { type: ['string', 'boolean', 'array'], items: { type: ['string', 'boolean'] } },
   template: {},
@@ -37,14 +46,14 @@ export const shapes: Readonly<Record<Shape, Schema>> = {
   steps: { type: 'array', items: { $ref: '#/$defs/step' } },
   loop: orExpression({ type: 'array' }),
   'loop-control': { $ref: '#/$defs/loopControl' },
-  'become-method': { enum: ['sudo'] },
+  'become-method': { enum: becomeMethods },
   args: { type: 'object' },
-  strategy: orExpression({ enum: ['linear', 'free', 'host_pinned'] }),
+  strategy: orExpression({ enum: strategies }),
   roles: { type: 'array', items: { anyOf: [{ $ref: '#/$defs/roleEntry' }, { type: 'string' }] } },
   role: { $ref: '#/$defs/roleFile' },
   'included-role': { $ref: '#/$defs/includedRole' },
   apply: { $ref: '#/$defs/apply' },
-  connection: { enum: ['ssh', 'local'] },
+  connection: { enum: connectionTypes },
   'module-defaults': { type: 'object', additionalProperties: { type: ['object', 'null'] } },
   environment: orExpression({ type: ['object', 'array'] }),
   include: { anyOf: [{ $ref: '#/$defs/importedFile' }, { type: 'string' }] },
@@ -52,21 +61,22 @@ export const shapes: Readonly<Record<Shape, Schema>> = {
 };
 
 export const text: Schema = { type: 'string' };
+const otherBooleans: readonly Schema[] = [ref('booleanText'), { type: 'integer', minimum: 0, maximum: 1 }];
 const scalars: Schema = { type: 'array', items: ref('scalar') };
 
 /**
  * Additional forms that the language accepts, mostly for compatibility with Ansible. The reference does not list them.
  */
 const alsoAccepted: Partial<Readonly<Record<Shape, readonly Schema[]>>> = {
-  boolean: [ref('booleanText')],
-  'boolean-or-expression': [ref('booleanText')],
-  'cautious-boolean': [ref('booleanText')],
+  boolean: otherBooleans,
+  'boolean-or-expression': otherBooleans,
+  'cautious-boolean': otherBooleans,
   count: [ref('numberText')],
   seconds: [ref('numberText')],
   percentage: [ref('numberText')],
   'vars-prompt': [ref('varsPrompt')],
   args: [ref('expression')],
-  conditions: [{ type: 'array' }],
+  conditions: [{ type: 'array' }, ...otherBooleans],
   names: [ref('scalar'), scalars],
   tags: [ref('scalar'), { type: 'array' }],
   hosts: [ref('scalar'), scalars],

@@ -27,7 +27,7 @@ const unsupported: readonly [string, Files][] = [
   ['invalid-value', playbook('connection: winrm', 'ping:')],
   ['invalid-value', playbook('module_defaults: { group/aws: { region: a } }', 'ping:')],
   ['invalid-value', playbook('roles: ["{{ which }}"]', 'ping:')],
-  ['invalid-value', playbook('serial: 0', 'ping:')],
+  ['invalid-value', playbook('serial: []', 'ping:')],
   ['invalid-value', playbook('', '{ set_fact: , args: "{{ {} }}" }')],
   ['invalid-value', playbook('', `debug: { msg: "{{ lookup('file', '{{ playbook_dir }}/a') }}" }`)],
   ['unknown-parameter', playbook('', 'reboot: { search_paths: [/sbin] }')],
@@ -272,7 +272,7 @@ describe('accepting findings', () => {
       expect(await lint('site.yml')).toEqual({ findings: ['warning unsupported'], exitCode: 0 });
       expect((await quorate('lint', 'site.yml')).stderr).toContain('the limit leaves out 1 warning');
       await lint('site.yml', '--write-baseline');
-      await write('site.yml', play('connection: winrm\n  serial: 0', 'ping:'));
+      await write('site.yml', play('connection: winrm\n  serial: []', 'ping:'));
       expect(await lint('site.yml')).toEqual({ findings: ['warning unsupported'], exitCode: 3 });
     });
 

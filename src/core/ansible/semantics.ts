@@ -99,6 +99,21 @@ export const meanings = {
     ansible: 'counts only the retries',
     signs: [/\.attempts\b/],
   },
+  timeouts: {
+    subject: 'a task that is ended at its `timeout`',
+    quorate: 'fails like any other: it can be retried, be `changed`, and be accepted by `failed_when`',
+    ansible: 'fails at once, and is not `changed`',
+  },
+  'no-retries': {
+    subject: '`until` with `retries: 0`',
+    quorate: 'fails the task if it is false',
+    ansible: 'is not evaluated',
+  },
+  'failed-loops': {
+    subject: 'a loop in which one item fails and another makes a change',
+    quorate: 'notifies its handlers',
+    ansible: 'does not',
+  },
   managed: {
     subject: '`ansible_managed`',
     quorate: 'reads "Managed by quorate: …" unless ansible.cfg sets it',

@@ -161,7 +161,7 @@ export const refusedSettings: readonly RefusedSetting[] = [
   {
     ...at('defaults.fact_path'),
     accepted: /^\/etc\/ansible\/facts\.d\/?$/,
-    why: 'local facts are read from /etc/ansible/facts.d',
+    why: 'local facts are read from /etc/ansible/facts.d, or from the `fact_path` of a play',
   },
   { ...at('defaults.private_role_vars'), accepted: OFF, why: 'the whole play sees the variables of its roles' },
   {

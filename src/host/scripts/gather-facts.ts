@@ -1,9 +1,11 @@
 import { namedScript } from './named-script.ts';
 
+export const FACTS_FOLDER = '/etc/ansible/facts.d';
+
 /**
  * Prints what Ansible's `setup` reports about the host on which it runs, as raw text: sections that begin with `==
  * NAME`. It changes nothing, runs the host's own programs in `facts.d` as Ansible does, and needs neither Python nor
- * root. `parse-facts.ts` parses the output.
+ * root. An argument names another folder of local facts. `parse-facts.ts` parses the output.
  */
 export const GATHER_FACTS = namedScript(
   'gather-facts',
@@ -52,7 +54,12 @@ for key in /etc/ssh/ssh_host_*_key.pub; do [ -r "$key" ] && cut -d ' ' -f 1-2 "$
 section python; command -v python3; python3 --version
 section managers; for name in apt-get dnf5 dnf yum zypper apk pacman; do command -v "$name"; done
 section local
-for file in /etc/ansible/facts.d/*.fact; do
+case $1 in
+  '') folder=${FACTS_FOLDER} ;;
+  [~]/*) folder=$HOME/$(printf %s "$1" | cut -c 3-) ;;
+  *) folder=$1 ;;
+esac
+for file in "$folder"/*.fact; do
   [ -r "$file" ] && printf '\n-- %s\n' "$(basename "$file" .fact)" || continue
   if [ ! -x "$file" ]; then cat "$file"
   else

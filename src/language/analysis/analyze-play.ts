@@ -26,7 +26,7 @@ import { type Analysis, FACTS_MODULE } from './analysis.ts';
 import { analyzeHandlers } from './analyze-handlers.ts';
 import { analyzeSteps } from './analyze-steps.ts';
 import type { CheckedPlay } from './checked-play.ts';
-import { type Context, checkTemplate, outermostContext, tagsOf } from './context.ts';
+import { type Context, checkKeyword, checkTemplate, outermostContext, tagsOf } from './context.ts';
 import { type HandlerList, handlersOf, withImportedHandlers } from './handlers.ts';
 import { collectRegisters, IncludeWalker, literalText, type ReachedRole } from './include-walker.ts';
 import { inherit } from './inherited.ts';
@@ -171,6 +171,7 @@ export function analyzePlay(
     vars,
     fileVars: fileVars.vars,
     lateFiles: fileVars.late,
+    factPath: checkTemplate(context, values.fact_path),
     inherited: context.inherited,
     when: imported.when,
     tasks,
@@ -303,14 +304,14 @@ function settingsOf(context: Context, { values }: PlaySyntax) {
     anyErrorsFatal: values.any_errors_fatal?.value === true,
     gathersFacts: values.gather_facts && values.gather_facts.value !== false,
     ...withoutUndefined({
-      forceHandlers: checkTemplate(context, values.force_handlers, booleanType, '`force_handlers`'),
-      strategy: checkTemplate(context, values.strategy, stringType, '`strategy`'),
+      forceHandlers: checkKeyword(context, values.force_handlers, booleanType, 'force_handlers'),
+      strategy: checkKeyword(context, values.strategy, stringType, 'strategy'),
       name: checkTemplate(context, values.name),
-      expectHosts: checkTemplate(context, values.expect_hosts, integerType, '`expect_hosts`'),
-      forks: checkTemplate(context, values.forks, integerType, '`forks`'),
-      order: checkTemplate(context, values.order, stringType, '`order`'),
-      serial: checkTemplate(context, values.serial, union(sizes, listOf(sizes)), '`serial`'),
-      maxFailPercentage: checkTemplate(context, values.max_fail_percentage, numberType, '`max_fail_percentage`'),
+      expectHosts: checkKeyword(context, values.expect_hosts, integerType, 'expect_hosts'),
+      forks: checkKeyword(context, values.forks, integerType, 'forks'),
+      order: checkKeyword(context, values.order, stringType, 'order'),
+      serial: checkKeyword(context, values.serial, union(sizes, listOf(sizes)), 'serial'),
+      maxFailPercentage: checkKeyword(context, values.max_fail_percentage, numberType, 'max_fail_percentage'),
     }),
   };
 }

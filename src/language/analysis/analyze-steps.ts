@@ -4,7 +4,7 @@ import { type Block, type Include, type LateSteps, type Step, tasksOf } from '..
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { entry, isEmpty } from '../syntax/document.ts';
 import { includedTasksPaths } from '../syntax/files.ts';
-import { metaActions } from '../syntax/keywords.ts';
+import { DEEPEST_INCLUDE, metaActions } from '../syntax/keywords.ts';
 import { type ParsedTree, stepsIn } from '../syntax/parsed-files.ts';
 import type { BlockSyntax, MetaSyntax, StepSyntax, TaskSyntax, TasksInclude } from '../syntax/tree.ts';
 import { anything } from '../types/types.ts';
@@ -341,9 +341,6 @@ function warnOfNamesake(
   });
 }
 
-/** The maximum depth of a conditional recursive include. */
-const DEEPEST_INCLUDE = 1000;
-
 /** Opens the tasks file of an include. If that fails, reports why and returns undefined. */
 function openTasksFile(
   context: Context,
@@ -360,7 +357,13 @@ function openTasksFile(
   }
   const found = tasksPath(context, name);
   warnOfNamesake(context, name, found, include);
-  if (path.includes(found) && (!mayRecur || path.length > DEEPEST_INCLUDE)) {
+  if (path.length > DEEPEST_INCLUDE) {
+    analysis.error('include-loop', span, `${found} cannot be included again: the limit is ${DEEPEST_INCLUDE} levels`, {
+      hint: 'end the repetition with a condition, or repeat a single task with `retries` and `until`',
+    });
+    return undefined;
+  }
+  if (path.includes(found) && !mayRecur) {
     const cycle = [...path.slice(path.lastIndexOf(found)), found].join(' → ');
     // A handler runs only if it is notified, so it can include the tasks of its own role.
     const doubt = /(?:^|\/)handlers\//.test(span.source.name) ? 'unsupported' : analysis.doubtOfTask;

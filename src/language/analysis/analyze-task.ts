@@ -23,7 +23,7 @@ import { onceFor } from '../types/once-for.ts';
 import { anyMap, anything, booleanType, numberType, stringType, type Type } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
 import type { Inherited } from './checked-play.ts';
-import { type Context, checkTemplate, tagsOf, withLoop } from './context.ts';
+import { type Context, checkKeyword, tagsOf, withLoop } from './context.ts';
 import { handledErrors } from './handled-failures.ts';
 import { analyzeIncludedVars } from './included-vars.ts';
 import { inherit, settingsOf } from './inherited.ts';
@@ -87,7 +87,7 @@ function analyzeCall(context: Context, task: TaskSyntax, id: string, call: Modul
             ...withoutUndefined({
               loop,
               included: call && args && includedVarsOf(context, call.module, args, folders),
-              ...asyncTimeout(context, values.async, values.poll),
+              poll: pollOf(context, values),
             }),
             ...settingsOf(context, values, ownSettings),
           };
@@ -169,8 +169,9 @@ function checkResultConditions({ names }: Context, { values, loopControl }: Task
   const { break_when: breakWhen } = loopControl?.values ?? {};
   if (!until && !changed_when && !failed_when && !breakWhen) return;
   names.within('handed', new Map(register ? [[register.value, resultOf()]] : []), () => {
-    for (const conditions of [until, changed_when, failed_when, breakWhen])
-      if (conditions) names.checkConditions(conditions);
+    const hint = register ? undefined : 'to test the result of this task, give it this name with `register`';
+    if (until) names.withHint(hint, () => names.checkConditions(until));
+    for (const conditions of [changed_when, failed_when, breakWhen]) if (conditions) names.checkConditions(conditions);
   });
 }
 
@@ -231,36 +232,11 @@ function checkBecomeUser(analysis: Analysis, { login }: Inherited, user: TypedTe
   });
 }
 
-/**
- * Converts `async` and `poll` to task settings. `async` is a timeout and is ignored if it is 0. With `poll: 0`, the
- * next task does not wait for this one.
- */
-function asyncTimeout(
-  context: Context,
-  seconds: TypedTemplate | undefined,
-  every: TypedTemplate | undefined,
-): Pick<Task, 'timeout' | 'poll'> {
-  const timeout = checkTemplate(context, seconds, numberType, '`async`');
-  const poll = checkTemplate(context, every, numberType, '`poll`');
-  if (!timeout || literalValue(timeout) === 0) return {};
-  return poll && (!poll.literal || literalValue(poll) === 0)
-    ? { timeout: atLeastFiveSeconds(timeout), poll }
-    : { timeout };
-}
-
-/**
- * Raises an `async` timeout to at least five seconds. Ansible checks the timeout only every five seconds, so `async: 1`
- * is enough there for `sleep 2 && reboot`.
- */
-function atLeastFiveSeconds(timeout: TypedTemplate): TypedTemplate {
-  return {
-    ...timeout,
-    literal: false,
-    render: scope => {
-      const seconds = timeout.render(scope);
-      return typeof seconds === 'number' ? Math.max(5, seconds) : seconds;
-    },
-  };
+/** Returns `poll` if it can send the task to the background, which needs `async` and `poll: 0`. */
+function pollOf(context: Context, values: TaskSyntax['values']): TypedTemplate | undefined {
+  const poll = checkKeyword(context, values.poll, numberType, 'poll');
+  if (!poll || !values.async || literalValue(values.async) === 0) return undefined;
+  return !poll.literal || literalValue(poll) === 0 ? poll : undefined;
 }
 
 const literalValue = (template: TypedTemplate): Value =>

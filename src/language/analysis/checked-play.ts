@@ -66,6 +66,7 @@ export interface CheckedPlay {
   readonly lowersFaultTolerance: boolean;
   /** Whether the play gathers facts. Undefined if it does not set `gather_facts`. */
   readonly gathersFacts: boolean | undefined;
+  readonly factPath: TypedTemplate | undefined;
   readonly strategy?: TypedTemplate;
   readonly params: readonly Param[];
   /** The values of `-e`; undefined if the playbook declares params. */

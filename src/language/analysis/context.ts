@@ -1,6 +1,6 @@
 import type { LateSteps, Loop, RoleScope, Step } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
-import type { Scope } from '../../core/template.ts';
+import type { Scope, Template } from '../../core/template.ts';
 import { isList, type Value } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
@@ -10,6 +10,7 @@ import type { Keyworded } from '../syntax/parse-keywords.ts';
 import type { Vars } from '../syntax/parse-values.ts';
 import type { RoleUse } from '../syntax/role-use.ts';
 import type { Looping, PlaySyntax, StepSyntax } from '../syntax/tree.ts';
+import { asKeywordValue, refusingEmpty } from '../templates/keyword-value.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import { isConvertible } from '../types/conversions.ts';
 import {
@@ -113,6 +114,26 @@ export function checkTemplate<T extends TypedTemplate | undefined>(
   return template;
 }
 
+/** Checks the value of a keyword, and returns a template that converts it to the `wanted` type. */
+export function checkKeyword(
+  { analysis, names }: Context,
+  template: TypedTemplate | undefined,
+  wanted: Type,
+  keyword: string,
+  inherited?: Template,
+): TypedTemplate | undefined {
+  if (!template) return undefined;
+  const type = names.check(template);
+  // A playbook with `params` can declare the right type, so there only strings with known values are converted.
+  const converts = !names.isStrict || (type.kind === 'string' && type.values !== undefined);
+  if (!(converts ? isConvertible : fits)(type, wanted)) {
+    const message = `\`${keyword}\` must be ${describe(wanted)}; this is ${describe(type)}`;
+    const doubt = isConvertible(type, wanted) ? 'unsupported' : analysis.doubtOfTask;
+    analysis.error('type-mismatch', template.span, message, { doubt });
+  }
+  return asKeywordValue(names.isStrict ? refusingEmpty(template, keyword) : template, wanted, inherited);
+}
+
 /**
  * Analyzes a loop, and calls `inside` with the loop's variables in scope. `itemType` is undefined without a loop. The
  * loop's list need not be defined if the `when` conditions are false.
@@ -154,7 +175,7 @@ export function withLoop<T>(
       computedVariable,
       indexVariable,
       label: checkTemplate(context, label),
-      pause: checkTemplate(context, pause, numberType, '`pause`'),
+      pause: checkKeyword(context, pause, numberType, 'pause'),
       breakWhen: break_when,
       isParallel: parallel?.value,
       extended: extended?.value ? extension : undefined,

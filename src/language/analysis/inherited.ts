@@ -1,11 +1,11 @@
-import { type Include, inheritedSettings, type LoginTemplates, type SettingRow } from '../../core/plan.ts';
+import { type Include, inheritedSettings, type LoginTemplates, type SettingRow, type Task } from '../../core/plan.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import type { applyKeywords } from '../syntax/keywords.ts';
 import type { Values } from '../syntax/parse-keywords.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import { anyList, anyMap, booleanType, integerType, numberType, stringType, union } from '../types/types.ts';
 import type { Inherited } from './checked-play.ts';
-import { type Context, checkTemplate } from './context.ts';
+import { type Context, checkKeyword, checkTemplate } from './context.ts';
 
 /** The keywords whose settings are inherited by nested tasks. */
 type InheritedKeywords = Omit<typeof applyKeywords, 'name' | 'tags' | 'vars' | 'when'>;
@@ -59,25 +59,25 @@ export function settingsOf(
   rows: readonly SettingRow[],
 ): { readonly [Name in SettingRow['name']]?: TypedTemplate } {
   const found: { [Name in SettingRow['name']]?: TypedTemplate } = {};
+  const inherited: Pick<Task, SettingRow['name']> = context.inherited;
   for (const { name, keyword, type } of rows) {
-    const template = values[keyword];
-    if (template) found[name] = checkTemplate(context, template, types[type], `\`${keyword}\``);
+    const template = checkKeyword(context, values[keyword], types[type], keyword, inherited[name]);
+    if (template) found[name] = template;
   }
   return found;
 }
 
 /** Returns the settings that determine how tasks log in and as which user, or undefined if none is set. */
 function loginOf(context: Context, values: Values<InheritedKeywords>): LoginTemplates | undefined {
-  const text = (template: TypedTemplate | undefined, keyword: string) =>
-    checkTemplate(context, template, stringType, `\`${keyword}\``);
+  const { login: outer = {} } = context.inherited;
   const login = {
-    ...context.inherited.login,
+    ...outer,
     ...withoutUndefined({
-      become: checkTemplate(context, values.become, booleanType, '`become`'),
-      becomeUser: text(values.become_user, 'become_user'),
-      becomeFlags: text(values.become_flags, 'become_flags'),
-      user: text(values.remote_user, 'remote_user'),
-      port: checkTemplate(context, values.port, integerType, '`port`'),
+      become: checkKeyword(context, values.become, booleanType, 'become', outer.become),
+      becomeUser: checkKeyword(context, values.become_user, stringType, 'become_user', outer.becomeUser),
+      becomeFlags: checkKeyword(context, values.become_flags, stringType, 'become_flags', outer.becomeFlags),
+      user: checkKeyword(context, values.remote_user, stringType, 'remote_user', outer.user),
+      port: checkKeyword(context, values.port, integerType, 'port', outer.port),
       connection: values.connection,
     }),
   };

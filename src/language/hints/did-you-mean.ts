@@ -12,7 +12,8 @@ export function didYouMean(word: string, known: Iterable<string>): string | unde
   const words = comparable(known).filter(w => w !== word);
   const folded = words.find(w => w.toLowerCase() === word.toLowerCase());
   const maxDistance = Math.max(1, Math.floor(word.length / 3));
-  const near = folded ?? swapped(word, words)[0] ?? closestMatch(word, words, { maxDistance });
+  const plural = words.find(w => w === word.replace(/y$/, 'ies'));
+  const near = folded ?? plural ?? swapped(word, words)[0] ?? closestMatch(word, words, { maxDistance });
   return near === undefined ? undefined : `did you mean \`${near}\`?`;
 }
 

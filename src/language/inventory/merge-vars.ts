@@ -83,6 +83,7 @@ export function mergeVars(
   const order = new Set(['all', ...written.groups.keys(), ...byName.keys()]);
   return {
     origin: written.origin,
+    sources: written.sources,
     hosts: new Map(hosts),
     groups: new Map([...order].map(name => [name, [...(byName.get(name) ?? [])]])),
     varsOfGroup: group => {

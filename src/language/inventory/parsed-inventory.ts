@@ -1,4 +1,4 @@
-import type { ConnectionVars } from '../../core/inventory.ts';
+import type { ConnectionVars, InventorySource } from '../../core/inventory.ts';
 import type { Span } from '../../core/source.ts';
 import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
@@ -28,6 +28,7 @@ export interface ParsedGroup {
 /** A format-independent inventory before variables are merged. Both maps keep their source order. */
 export interface ParsedInventory {
   readonly origin: string;
+  readonly sources?: readonly InventorySource[];
   readonly hosts: ReadonlyMap<string, ParsedHost>;
   readonly groups: ReadonlyMap<string, ParsedGroup>;
 }
@@ -52,7 +53,7 @@ export function combineInventories(all: readonly ParsedInventory[]): ParsedInven
       });
     }
   }
-  return { origin: all.map(({ origin }) => origin).join(', '), hosts, groups };
+  return { origin: all.map(({ origin }) => origin).join(', '), sources: all, hosts, groups };
 }
 
 interface Group {

@@ -9,6 +9,7 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import { type Play, type Step, stepsOf } from '../../core/plan.ts';
 import type { Source } from '../../core/source.ts';
 import { ambiguousBackslashes } from './backslashes.ts';
+import { failureUses } from './failure-notices.ts';
 import { jsonStringNotices } from './json-strings.ts';
 import { ambiguousLineBreaks } from './line-breaks.ts';
 import { writtenStrings } from './written-strings.ts';
@@ -57,6 +58,7 @@ function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
     ...(/\{[{%]/.test(JSON.stringify(play.extraVars ?? {})) ? [['extra-vars', play.span] as const] : []),
     ...steps.flatMap(({ step }) => (copiesFolderOnHost(step) ? [['copied-folders', step.span] as const] : [])),
     ...rolesWithOtherKeywords(steps.map(({ step }) => step)).map(({ span }) => ['roles', span] as const),
+    ...failureUses(play),
     ...flushes.map(({ step }) => ['handlers', step.span] as const),
     ...ends.map(({ step }) => ['handlers', step.span] as const),
     // If a play's hosts are chosen only when it begins, assume that their order may differ from Ansible's. A play

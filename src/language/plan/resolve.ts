@@ -23,7 +23,7 @@ import { type Inputs, inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from
 import { ansibleValues, type PlayFacts } from '../analysis/names/ansible-names.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { type Selected, selectHosts } from '../inventory/host-patterns.ts';
-import { hostOrders } from '../syntax/parse-keywords.ts';
+import { hostOrders } from '../syntax/keywords.ts';
 import { batchSizes, serialWanted } from '../syntax/serial.ts';
 import { inOrderOf, needsMembers, withMembers } from './members.ts';
 import { startingAt } from './start-at.ts';
@@ -184,7 +184,7 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
     if (!template) return undefined;
     try {
       const value = template.render(scope);
-      return value === OMIT ? undefined : value;
+      return value === OMIT || value === null ? undefined : value;
     } catch (e) {
       if (!(e instanceof Failure)) throw e;
       diagnostics.push({ code: e.code, severity: 'error', message: e.message, span: e.span ?? template.span });
@@ -213,7 +213,7 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
   );
   const serial = serialOf(render(play.serial), play.serial, diagnostics);
   const maxFailPercentage = render(play.maxFailPercentage);
-  const strategy = render(play.strategy) ?? 'linear';
+  const strategy = render(play.strategy) || 'linear';
   const tasks = selectSteps(play.tasks, selection);
   diagnostics.push(...unknownDelegates([...tasks, ...play.handlers], inventory));
   if (hosts.length > 0) diagnostics.push(...misplacedCalls(tasks, hosts, inventory));
@@ -257,7 +257,7 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
       when: play.when.length > 0 ? play.when : undefined,
       free: strategy === 'linear' ? undefined : true,
       lowersFaultTolerance: play.lowersFaultTolerance || undefined,
-      forceHandlers: isYes(render(play.forceHandlers)) || undefined,
+      forceHandlers: render(play.forceHandlers) === true || undefined,
       anyErrorsFatal: play.anyErrorsFatal || undefined,
       maxFailPercentage: typeof maxFailPercentage === 'number' ? maxFailPercentage : undefined,
     }),
@@ -292,23 +292,17 @@ function scopeOfPlay(play: CheckedPlay, options: ResolveOptions): Scope {
   return scope;
 }
 
-/** Tests for true, including words such as `yes`, because command-line variables can be strings. */
-function isYes(value: Value | undefined): boolean {
-  return value === true || value === 1 || (typeof value === 'string' && /^(?:yes|true|on|1)$/i.test(value));
-}
-
 function ansibleNamesOf(
   { span }: CheckedPlay,
   ofPlay: Pick<PlayFacts, 'hosts' | 'playName'>,
-  { inventory: { origin }, selection, folder = '/' }: ResolveOptions,
+  { inventory, selection, folder = '/' }: ResolveOptions,
 ): ReadonlyMap<string, Template> {
-  const inventoryFile = posix.resolve(folder, origin);
+  const { sources = [inventory] } = inventory;
   return ansibleValues({
     span,
     ...ofPlay,
     playbookDir: posix.resolve(folder, posix.dirname(span.source.name)),
-    inventoryFile,
-    inventoryDir: posix.dirname(inventoryFile),
+    inventories: sources.map(({ origin, hosts }) => ({ origin: posix.resolve(folder, origin), hosts })),
     tags: selection.tags,
     skipTags: selection.skip,
   });
@@ -392,7 +386,7 @@ function unknownDelegates(steps: readonly Step[], inventory: Inventory): readonl
   return [...tasksOf(steps)].flatMap((task): readonly Diagnostic[] => {
     if (!task.delegateTo?.literal) return [];
     const host = String(task.delegateTo.render(scopeOf(new Map())));
-    if (inventory.hosts.has(host)) return [];
+    if (host === '' || inventory.hosts.has(host)) return [];
     const hint = didYouMean(host, inventory.hosts.keys());
     return [
       {

@@ -53,9 +53,16 @@ export type Shape =
 interface Keyword {
   readonly shape: Shape;
   readonly about: string;
+  /** Keywords with values that show a typical use, if the shape alone does not. */
+  readonly example?: Readonly<Record<string, string | number>>;
 }
 
 export type Keywords = Readonly<Record<string, Keyword>>;
+
+export const hostOrders = ['inventory', 'reverse_inventory', 'sorted', 'reverse_sorted', 'leader_last'] as const;
+export const strategies: readonly string[] = ['linear', 'free', 'host_pinned'];
+export const connectionTypes = ['ssh', 'local'] as const;
+export const becomeMethods: readonly string[] = ['sudo'];
 
 const common = {
   name: { shape: 'label', about: 'The displayed name; may use expressions.' },
@@ -114,7 +121,7 @@ const everywhere = {
 /** Keywords of plays, blocks, imports and tasks that concern neither the login nor the module. */
 const boundKeywords = {
   ...everywhere,
-  timeout: { shape: 'seconds', about: 'Seconds that one attempt may take.' },
+  timeout: { shape: 'seconds', about: 'Seconds that one attempt may take; 0 sets no limit.' },
   run_once: {
     shape: 'boolean-or-expression',
     about: 'Runs on the first host whose conditions are true; all hosts get its result.',
@@ -165,7 +172,7 @@ export const playKeywords = {
   },
   serial: {
     shape: 'serial',
-    about: 'The number of hosts in each batch of the play: a number, `30%`, or a list of these.',
+    about: 'The number of hosts in each batch of the play: a number, `30%`, or a list of these; 0 takes all.',
   },
   max_fail_percentage: {
     shape: 'percentage',
@@ -181,7 +188,7 @@ export const playKeywords = {
   },
   gather_subset: { shape: 'template', about: 'Accepted for Ansible: all facts are read with one command.' },
   gather_timeout: { shape: 'seconds', about: 'Accepted for Ansible.' },
-  fact_path: { shape: 'text', about: 'Accepted for Ansible, with `/etc/ansible/facts.d`.' },
+  fact_path: { shape: 'label', about: 'The folder of local facts; `/etc/ansible/facts.d` by default.' },
   pre_tasks: { shape: 'steps', about: 'Tasks that run, with their handlers, before `tasks`.' },
   roles: { shape: 'roles', about: 'Roles that run after `pre_tasks` and before `tasks`.' },
   tasks: { shape: 'steps', about: 'The tasks, which run in order.' },
@@ -210,7 +217,7 @@ const handedOnKeywords = {
 } as const satisfies Keywords;
 
 const notifying = {
-  notify: { shape: 'notify', about: 'The handlers or topics to notify after a change.' },
+  notify: { shape: 'notify', about: 'The handlers or topics to notify if the task succeeds with a change.' },
 } as const satisfies Keywords;
 
 const registering = {
@@ -222,8 +229,17 @@ export const taskKeywords = {
   ...looping,
   ...inheritedKeywords,
   ...registering,
-  until: { shape: 'conditions', about: 'Retries the task until this expression is true.' },
-  retries: { shape: 'count', about: 'The number of attempts after the first; 3 if only `until` is given.' },
+  until: {
+    shape: 'conditions',
+    about: 'Retries the task until this expression is true.',
+    example: { register: 'state', until: "state.stdout == 'active'", retries: 10 },
+  },
+  retries: {
+    shape: 'count',
+    about:
+      'The number of attempts after the first; 3 if only `until` is given. Without `until`, the task is repeated until it succeeds.',
+    example: { retries: 5, delay: 2, backoff: 2 },
+  },
   delay: { shape: 'seconds', about: 'Seconds between attempts; 5 by default.' },
   backoff: { shape: 'seconds', about: 'The factor by which each delay grows; 1 by default.' },
   async: { shape: 'seconds', about: 'A time limit, like `timeout`.' },
@@ -305,12 +321,17 @@ const includePassesOn = {
   no_log: inheritedKeywords.no_log,
 } as const satisfies Keywords;
 
+export const DEEPEST_INCLUDE = 1000;
+
 export const includeKeywords = {
   ...everyStep,
   ...looping,
   ...includePassesOn,
   ...listening,
-  include_tasks: { shape: 'included', about: 'A file of tasks, included at run time.' },
+  include_tasks: {
+    shape: 'included',
+    about: `A file of tasks, included at run time. A file can include itself, up to ${DEEPEST_INCLUDE} levels deep.`,
+  },
 } as const satisfies Keywords;
 
 export const procedureKeywords = {

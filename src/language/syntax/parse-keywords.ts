@@ -2,7 +2,7 @@ import { surelyMeant } from '../hints/did-you-mean.ts';
 import { invalidTemplate, literalTemplate, type TypedTemplate } from '../templates/typed-template.ts';
 import { holdsExpression, type Located, type MapNode, type Node, textsIn } from './document.ts';
 import { parseEnvironment } from './environment.ts';
-import type { Keywords, Shape } from './keywords.ts';
+import { becomeMethods, connectionTypes, hostOrders, type Keywords, type Shape, strategies } from './keywords.ts';
 import {
   type Parser,
   parseAmount,
@@ -158,8 +158,6 @@ function parseTags(parser: Parser, node: Node, what: string): readonly string[] 
   );
 }
 
-export const hostOrders = ['inventory', 'reverse_inventory', 'sorted', 'reverse_sorted', 'leader_last'] as const;
-
 function parseOrder(parser: Parser, node: Node, what: string): TypedTemplate | undefined {
   if (holdsExpression(node)) return parseTemplate(parser, node);
   if (node.kind === 'scalar' && node.value === 'shuffle') {
@@ -176,8 +174,8 @@ function parseStrategy(parser: Parser, node: Node, what: string): TypedTemplate 
   const name = node.kind === 'scalar' ? withoutPrefix(String(node.value)) : '';
   // Ansible's `debug` strategy runs tasks in the same order as `linear`.
   if (name === 'debug') return literalTemplate('linear', node.span);
-  if (['linear', 'free', 'host_pinned'].includes(name)) return literalTemplate(name, node.span);
-  parser.unusable(node, what, 'one of linear, free, host_pinned', mayBePlugin(name, ['linear', 'free', 'host_pinned']));
+  if (strategies.includes(name)) return literalTemplate(name, node.span);
+  parser.unusable(node, what, `one of ${strategies.join(', ')}`, mayBePlugin(name, strategies));
   return undefined;
 }
 
@@ -189,16 +187,17 @@ const mayBePlugin = (name: string, known: readonly string[]): boolean =>
   name !== '' && surelyMeant(name, known) === undefined;
 
 /** Parses a connection type. Ansible's `smart` and `paramiko` are treated as ssh. */
-function parseConnection(parser: Parser, node: Node, what: string): 'ssh' | 'local' | undefined {
+function parseConnection(parser: Parser, node: Node, what: string): (typeof connectionTypes)[number] | undefined {
   const name = node.kind === 'scalar' ? withoutPrefix(String(node.value)) : '';
-  if (['ssh', 'smart', 'paramiko', 'paramiko_ssh'].includes(name)) return 'ssh';
-  if (name === 'local') return 'local';
-  parser.unusable(node, what, 'one of ssh, local', mayBePlugin(name, ['ssh', 'local']));
-  return undefined;
+  if (['smart', 'paramiko', 'paramiko_ssh'].includes(name)) return 'ssh';
+  const known = connectionTypes.find(type => type === name);
+  if (!known) parser.unusable(node, what, `one of ${connectionTypes.join(', ')}`, mayBePlugin(name, connectionTypes));
+  return known;
 }
 
 function parseBecomeMethod(parser: Parser, node: Node, what: string): undefined {
-  if (holdsExpression(node) || (node.kind === 'scalar' && withoutPrefix(String(node.value)) === 'sudo')) return;
+  if (holdsExpression(node) || (node.kind === 'scalar' && becomeMethods.includes(withoutPrefix(String(node.value)))))
+    return;
   const hint = 'allow the login user to use sudo without a password';
   parser.warning('invalid-value', node.span, `${what} has no effect: users are always changed with \`sudo\``, { hint });
 }

@@ -1,3 +1,4 @@
+import { switchOf } from '../../core/ansible/connection-vars.ts';
 import { type Outcome, withDoubt } from '../../core/diagnostic.ts';
 import type { Machine, Scope } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
@@ -160,12 +161,13 @@ export function parseConditions(parser: Parser, node: Node, what: string): reado
   if (node.kind === 'list') return node.items.flatMap(item => parseConditions(parser, item, what));
   const word = parseBooleanWord(parser, node);
   if (word !== undefined) return [literalTemplate(word, node.span)];
-  if (node.kind === 'scalar' && typeof node.value === 'boolean') return [literalTemplate(node.value, node.span)];
+  if (node.kind === 'scalar' && (typeof node.value === 'boolean' || node.value === 0 || node.value === 1))
+    return [literalTemplate(Boolean(node.value), node.span)];
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     return [compiled(parser, node, compileCondition(node.value, node.locate))];
   }
   if (node.kind === 'map') reportMapAsCondition(parser, node, what);
-  // Ansible accepts a number as a truth value and skips an empty item.
+  // Ansible accepts any number as a truth value and skips an empty item.
   else parser.unusable(node, what, CONDITIONS, true);
   return [];
 }
@@ -213,9 +215,9 @@ export function parseIdentifier(parser: Parser, node: Node, what: string): Locat
 }
 
 export function parseBoolean(parser: Parser, node: Node, what: string): Located<boolean> | undefined {
-  const value = parseBooleanWord(parser, node) ?? (node.kind === 'scalar' ? node.value : undefined);
-  if (typeof value === 'boolean') return { value, span: node.span };
-  parser.unusable(node, what, 'true or false', holdsExpression(node) || /^[ynft01]$/i.test(String(value)));
+  const value = parseBooleanWord(parser, node) ?? (node.kind === 'scalar' ? switchOf(node.value) : undefined);
+  if (value !== undefined) return { value, span: node.span };
+  parser.unusable(node, what, 'true or false', holdsExpression(node));
   return undefined;
 }
 

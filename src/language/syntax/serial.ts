@@ -4,7 +4,7 @@ import type { TypedTemplate } from '../templates/template.ts';
 import { holdsExpression, isEmpty, type Node } from './document.ts';
 import { type Parser, parseTemplate } from './parse-values.ts';
 
-export const serialWanted = 'a number of hosts from 1 on, a percentage such as "30%", or a list of these';
+export const serialWanted = 'a number of hosts, a percentage such as "30%", or a list of these';
 
 /** Parses batch sizes such as `2`, `"30%"` or a list of these. Returns undefined for anything else. */
 export function batchSizes(value: Value): readonly BatchSize[] | undefined {
@@ -14,8 +14,9 @@ export function batchSizes(value: Value): readonly BatchSize[] | undefined {
 }
 
 function sizeOf(value: Value): BatchSize | undefined {
-  if (typeof value === 'number') return Number.isInteger(value) && value > 0 ? { hosts: value } : undefined;
-  if (typeof value === 'string' && /^\d+$/.test(value)) return sizeOf(Number(value));
+  // As in Ansible, zero or a negative number takes all the hosts that are left.
+  if (typeof value === 'number' && Number.isInteger(value)) return value > 0 ? { hosts: value } : { percent: 100 };
+  if (typeof value === 'string' && /^-?\d+$/.test(value)) return sizeOf(Number(value));
   const [, percent] = typeof value === 'string' ? (/^(\d+(?:\.\d+)?)%$/.exec(value) ?? []) : [];
   return Number(percent) > 0 && Number(percent) <= 100 ? { percent: Number(percent) } : undefined;
 }
@@ -29,9 +30,9 @@ export function parseSerial(parser: Parser, node: Node, what: string): TypedTemp
 }
 
 /**
- * True for a `serial` value that only Ansible accepts. There, zero, a negative number or an empty value puts all hosts
- * into one batch, and booleans count as numbers.
+ * True for a `serial` value that only Ansible accepts. There, an empty value puts all hosts into one batch, and
+ * booleans count as numbers.
  */
 function isValidInAnsible(node: Node): boolean {
-  return isEmpty(node) || (node.kind === 'scalar' && /^(?:true|false|0|-\d+)$/.test(String(node.value)));
+  return isEmpty(node) || (node.kind === 'scalar' && /^(?:true|false)$/.test(String(node.value)));
 }

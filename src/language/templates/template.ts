@@ -2,7 +2,7 @@ import type { Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
-import { mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
+import { mapFrom, OMIT, Unknown, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
 import { checkedAs } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
@@ -11,7 +11,7 @@ import { type Evaluate, needInText } from '../runtime/missing.ts';
 import { keepsTypes } from '../runtime/numbers.ts';
 import { durationText, isDuration } from '../runtime/python/duration.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
-import { textOf } from '../runtime/text.ts';
+import { textOf, truthy } from '../runtime/text.ts';
 import { filterNamed } from '../runtime/vocabulary.ts';
 import { tokenizeBraced } from '../syntax/expressions/braced-condition.ts';
 import { parseExpression } from '../syntax/expressions/parser.ts';
@@ -223,13 +223,26 @@ function compileBare(text: string, locate: Locate, condition: boolean): Outcome<
     // Ansible evaluates a condition in `{% if %}`, and any other bare expression in `{{ }}`.
     const node = parseExpression(condition ? tokens : withVerbatimStrings(tokens));
     const value = expressionTemplate(node, locate(0, text.length), locate, condition ? 'condition' : 'expression');
+    const isAllBraced = condition && /^\{\{[^{}]*\}\}$/.test(text.trim());
+    const render = isAllBraced
+      ? bracedCondition(expressionTemplate(node, value.span, locate, 'expression'))
+      : value.render;
     return {
-      value: condition ? { ...value, conjuncts: conjunctsOf(node, text) } : value,
+      value: condition ? { ...value, render, conjuncts: conjunctsOf(node, text) } : value,
       diagnostics: braces < 0 ? [] : [needlessBraces(locate(braces, braces + 2))],
     };
   } catch (error) {
     return syntaxErrors(error, locate);
   }
+}
+
+/** Ansible evaluates what the braces give once more, so `when: "{{ wipe }}"` is false after `-e wipe=false`. */
+function bracedCondition(expression: Template): Template['render'] {
+  return scope => {
+    const value = expression.render(scope);
+    if (typeof value === 'string') return !['', 'false', 'False', '0'].includes(value);
+    return value instanceof Unknown ? value : truthy(value);
+  };
 }
 
 const needlessBraces = (span: Span) => ({

@@ -21,6 +21,7 @@ export const setFact = control({
     'Each parameter is the name of a variable. Values keep their type: `{{ members | length }}` is a number. The strings `yes`, `no`, `true` and',
     '`false` become booleans, as in Ansible.',
     'Later plays of the same run can use these variables too.',
+    'A loop can build a long list. Avoid `register` there, because it keeps a copy of the list for each item.',
   ].join('\n'),
   params: Type.Object(
     {

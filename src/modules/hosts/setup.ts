@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { GATHER_FACTS } from '../../host/scripts/gather-facts.ts';
+import { FACTS_FOLDER, GATHER_FACTS } from '../../host/scripts/gather-facts.ts';
 import { factsSchema } from './facts/facts-schema.ts';
 import { parseFacts } from './facts/parse-facts.ts';
 
@@ -18,7 +18,10 @@ const params = Type.Object(
       description: 'Accepted for Ansible; all facts are read with one command in any case.',
     }),
     gather_timeout: Type.Integer({ default: 10, description: 'Accepted for Ansible; use `timeout` at the task.' }),
-    fact_path: Type.String({ default: '/etc/ansible/facts.d', description: 'Accepted for Ansible, with this value.' }),
+    fact_path: Type.String({
+      default: FACTS_FOLDER,
+      description: 'The folder whose `*.fact` files become `ansible_local`.',
+    }),
   },
   { additionalProperties: false },
 );
@@ -64,14 +67,15 @@ export const setup = observe<typeof params, typeof returns>({
     },
   ],
   foresees: true,
-  async observe(probe, { filter, gather_subset }) {
+  async observe(probe, { filter, gather_subset, fact_path }) {
     const names = [gather_subset].flat().flatMap(name => name.split(','));
     const unknown = names.map(name => name.trim()).find(name => !SUBSETS.has(name.replace(/^!/, '')));
     if (unknown !== undefined) {
       const msg = `Bad subset '${unknown}' given to Ansible. gather_subset options allowed: ${[...SUBSETS].join(', ')}`;
       throw new Failure('invalid-value', `there is no subset \`${unknown}\` of facts`, { result: { msg } });
     }
-    const { code, stdout, stderr } = await probe.read(readCommand(['sh', '-c', GATHER_FACTS]));
+    const otherFolder = fact_path === FACTS_FOLDER ? [] : ['sh', fact_path];
+    const { code, stdout, stderr } = await probe.read(readCommand(['sh', '-c', GATHER_FACTS, ...otherFolder]));
     if (code !== 0) throw new Failure('task-failed', `the facts of ${probe.name} cannot be read: ${stderr.trim()}`);
     const facts = parseFacts(stdout, isAsInAnsible(probe) ? 'ansible' : 'quorate');
     return { ansible_facts: selected(facts, [filter].flat()) };

@@ -3,6 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Module } from '../../core/module.ts';
 import type { ValueMap } from '../../core/value.ts';
+import { FACTS_FOLDER } from '../../host/scripts/gather-facts.ts';
 import type { FindModule } from '../../language/analysis/modules/own-modules.ts';
 import { factsOfAnsible } from '../../modules/hosts/facts/facts-schema.ts';
 import { resultMap } from '../../runner/interpreter/variables/values.ts';
@@ -50,14 +51,14 @@ export function withAnsibleFacts(
 async function factsFrom(
   setup: Awaited<ReturnType<FindModule>>,
   probe: Probe,
-  { filter = [], gather_subset = 'all' }: ValueMap,
+  { filter = [], gather_subset = 'all', fact_path = FACTS_FOLDER }: ValueMap,
   needed: readonly string[],
 ): Promise<ValueMap> {
   if (!setup || 'why' in setup || setup.kind !== 'observe') {
     const message = `the playbook uses the fact \`${needed[0]}\`, which needs ansible-core on this machine`;
     throw new Failure('task-failed', message, setup && 'why' in setup ? { hint: setup.hint } : {});
   }
-  const { ansible_facts } = resultMap(await setup.observe(probe, { filter, gather_subset }));
+  const { ansible_facts } = resultMap(await setup.observe(probe, { filter, gather_subset, fact_path }));
   return Object.fromEntries(
     Object.entries(resultMap(ansible_facts)).map(([name, value]) => [name.replace(/^ansible_/, ''), value]),
   );

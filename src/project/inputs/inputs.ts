@@ -76,7 +76,8 @@ async function readInput(io: Pick<Io, 'cwd' | 'vault'>, text: string): Promise<G
       : objectIn(io, opened, path);
   }
   if (text.startsWith('{')) return objectIn(io, text, 'the JSON of -e');
-  const pairs = pairsIn(text);
+  // As in Ansible, `-e "$MORE"` sets nothing if that variable is empty.
+  const pairs = text.trim() === '' ? [] : pairsIn(text);
   return pairs ? { values: Object.fromEntries(pairs), text } : `-e ${text} gives no value`;
 }
 

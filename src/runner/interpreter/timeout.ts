@@ -3,6 +3,9 @@ import type { Clock } from '../../core/host.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Json } from '../../core/value.ts';
 
+/** The work was ended at its time limit. A module that gives up waiting by itself throws a plain `Failure`. */
+export class TimedOut extends Failure {}
+
 /** Limits the time of some work, which must stop when `signal` fires. */
 export interface Timeout {
   readonly signal: AbortSignal;
@@ -32,7 +35,7 @@ export function startTimeout(
     signal: AbortSignal.any([signal, over.signal]),
     explain: error =>
       over.signal.aborted && !signal.aborted && error instanceof Cancelled
-        ? new Failure('timed-out', `it did not finish within the task's timeout of ${limitMs / 1000} s`, {
+        ? new TimedOut('timed-out', `it did not finish within the task's timeout of ${limitMs / 1000} s`, {
             cause: error,
             result,
           })

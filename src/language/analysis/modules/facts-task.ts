@@ -2,7 +2,7 @@ import { isLoginVariable } from '../../../core/ansible/connection-vars.ts';
 import type { Module } from '../../../core/module.ts';
 import { CURRENT_FACTS, type Task } from '../../../core/plan.ts';
 import type { Scope } from '../../../core/template.ts';
-import { literalTemplate } from '../../templates/template.ts';
+import { literalTemplate, mapTemplate } from '../../templates/template.ts';
 import type { CheckedPlay } from '../checked-play.ts';
 
 /** When facts are gathered: in every play, once per host, or only if a play asks for them. */
@@ -10,7 +10,7 @@ export type Gathering = 'implicit' | 'smart' | 'explicit';
 
 /** Prepends a task to the play that gathers facts, unless the host's facts are up to date. */
 export function withFactsTask(play: CheckedPlay, module: Module, gathering: Gathering): CheckedPlay {
-  const { span } = play;
+  const { span, factPath } = play;
   // Drop `run_once`, because each host gathers its own facts, as in Ansible.
   const { runOnce: _, ...inherited } = play.inherited;
   // The fact `ansible_env` depends on the play's `environment`.
@@ -20,7 +20,7 @@ export function withFactsTask(play: CheckedPlay, module: Module, gathering: Gath
   const isNeeded = (scope: Scope) =>
     gathering === 'smart'
       ? scope.get('ansible_hostname') === undefined
-      : hasEnvironment || hasOwnLogin || scope.get(CURRENT_FACTS) !== true;
+      : hasEnvironment || hasOwnLogin || factPath !== undefined || scope.get(CURRENT_FACTS) !== true;
   // This text is shown as the reason when the task is skipped.
   const condition = 'facts are missing or outdated';
   const source = { ...span.source, text: span.source.text.slice(0, span.start) + condition };
@@ -35,7 +35,7 @@ export function withFactsTask(play: CheckedPlay, module: Module, gathering: Gath
     vars: new Map(),
     tags: ['always'],
     module,
-    args: literalTemplate({}, span),
+    args: mapTemplate(factPath ? [['fact_path', factPath]] : [], span),
     until: [],
     noLog: inherited.noLog ?? false,
     notify: [],

@@ -1,4 +1,6 @@
+import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
+import type { InventorySource } from '../../../core/inventory.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import type { Json, Value } from '../../../core/value.ts';
 import {
@@ -64,8 +66,7 @@ const VERSION = { full: '2.19.0', string: '2.19.0', major: 2, minor: 19, revisio
 export interface PlayFacts {
   readonly span: Template['span'];
   readonly playbookDir: string;
-  readonly inventoryDir: string;
-  readonly inventoryFile: string;
+  readonly inventories: readonly InventorySource[];
   readonly playName: string;
   readonly hosts: readonly string[];
   readonly tags: readonly string[];
@@ -101,8 +102,8 @@ export function ansibleValues(play: PlayFacts): ReadonlyMap<string, Template> {
   const constant = (value: Json): Template => template(() => value);
   const values: Readonly<Record<keyof typeof playNames, Template>> = {
     playbook_dir: constant(play.playbookDir),
-    inventory_dir: constant(play.inventoryDir),
-    inventory_file: constant(play.inventoryFile),
+    inventory_dir: template(scope => posix.dirname(inventoryFileOf(play, scope))),
+    inventory_file: template(scope => inventoryFileOf(play, scope)),
     inventory_hostname_short: template(scope => String(scope.get('inventory_hostname') ?? '').replace(/\..*/, '')),
     // This is the fallback if the inventory gives no address.
     ansible_host: template(scope => scope.get('inventory_hostname') ?? ''),
@@ -113,10 +114,16 @@ export function ansibleValues(play: PlayFacts): ReadonlyMap<string, Template> {
     ansible_skip_tags: constant(play.skipTags),
     ansible_version: constant(VERSION),
     ansible_search_path: constant([play.playbookDir]),
-    ansible_inventory_sources: constant([play.inventoryFile]),
+    ansible_inventory_sources: constant(play.inventories.map(({ origin }) => origin)),
     ansible_playbook_python: constant('/usr/bin/python3'),
     ansible_config_file: constant(null),
     vars: template(allVariables),
   };
   return new Map(Object.entries(values));
+}
+
+/** As in Ansible, a host belongs to the first inventory that names it. */
+function inventoryFileOf({ inventories }: PlayFacts, scope: Scope): string {
+  const host = String(scope.get('inventory_hostname'));
+  return (inventories.find(({ hosts }) => hosts.has(host)) ?? inventories[0])?.origin ?? '';
 }

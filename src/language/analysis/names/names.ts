@@ -30,6 +30,7 @@ export class Names implements TypeScope {
   private readonly start: NamesStart;
   readonly variables: VariableTypes = new VariableTypes(this);
   readonly results: TaskResults;
+  #ownHint: string | undefined;
 
   constructor(analysis: Analysis, start: NamesStart) {
     this.analysis = analysis;
@@ -117,7 +118,14 @@ export class Names implements TypeScope {
   }
 
   get hint(): string | undefined {
-    return this.analysis.hosts === 'unknown' ? NAME_INVENTORY : undefined;
+    return this.#ownHint ?? (this.analysis.hosts === 'unknown' ? NAME_INVENTORY : undefined);
+  }
+
+  /** Runs `check`, and gives this hint for the undefined names that it finds. */
+  withHint(hint: string | undefined, check: () => void): void {
+    this.#ownHint = hint;
+    check();
+    this.#ownHint = undefined;
   }
 
   /** Checks a template in the current scope, reports its problems and returns its type. */

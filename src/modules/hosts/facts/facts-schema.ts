@@ -57,7 +57,9 @@ export const factsSchema = Type.Object(
     kernel: text(),
     kernel_version: text(),
     loadavg: map('`1m`, `5m` and `15m`.'),
-    local: map('The facts in `/etc/ansible/facts.d`, by file; of a program, what it prints within 10 s.'),
+    local: map(
+      'The facts in `/etc/ansible/facts.d` or in `fact_path`, by file; of a program, what it prints within 10 s.',
+    ),
     lsb: map('`id`, `codename`, `description`, `release` and `major_release`.'),
     machine: text(),
     machine_id: text(),

@@ -43,7 +43,7 @@ export function loginOf(
   const templates = { ...ofTask, ...becomeOfHost(span, ofHost) };
   const isBecoming = templates.become ? allHold([templates.become], scope) : false;
   const user = nameIn(templates.user, scope, 'remote_user');
-  const port = numberIfKnown(templates.port, scope, 'port');
+  const port = numberIfKnown(templates.port, scope, 'port') || undefined;
   for (const value of [isBecoming, user]) if (value instanceof Unknown) return value;
   const become = isBecoming === true ? becomeOf(templates, scope) : undefined;
   if (become instanceof Unknown) return become;
@@ -122,7 +122,7 @@ function becomeOfHost(span: Span, scope: Scope): LoginTemplates {
 
 function becomeOf({ becomeUser, becomeFlags }: LoginTemplates, scope: Scope): Become | Unknown {
   const user = nameIn(becomeUser, scope, 'become_user') ?? ROOT;
-  const flags = becomeFlags ? becomeFlags.render(scope) : '-H';
+  const flags = becomeFlags?.render(scope) ?? '-H';
   if (user instanceof Unknown) return user;
   if (flags instanceof Unknown) return flags;
   return { user, flags: textOf(flags).split(/\s+/).filter(Boolean) };
@@ -130,7 +130,8 @@ function becomeOf({ becomeUser, becomeFlags }: LoginTemplates, scope: Scope): Be
 
 function nameIn(template: Template | undefined, scope: Scope, keyword: string): string | undefined | Unknown {
   const value = template?.render(scope);
-  if (value === undefined || value instanceof Unknown) return value;
+  if (value === undefined || value === null || value === '') return undefined;
+  if (value instanceof Unknown) return value;
   if (typeof value === 'string' && /^[\w.][\w.@\\-]*\$?$/.test(value)) return value;
   throw new Failure('invalid-value', `${keyword} needs the name of a user, not ${textOf(value)}`, {
     span: template?.span,

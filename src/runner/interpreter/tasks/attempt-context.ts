@@ -6,11 +6,12 @@ import { withAbsolutePaths } from '../../../host/host-path.ts';
 import { reusingReads } from '../../../host/shared-reads.ts';
 import { type ConnectionOptions, type Environment, probeOf, withoutGateways } from '../hosts/host.ts';
 import type { Attempt } from '../parts.ts';
-import { isSurelyTrue } from '../variables/values.ts';
+import { ownDiff } from '../variables/values.ts';
 import { adoptStartLimit, isChosenByUser } from './chosen-limits.ts';
 import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
 import type { Mode } from './mode.ts';
+import { delegateOf } from './target.ts';
 
 type Params = Readonly<Record<string, Json>>;
 
@@ -45,7 +46,7 @@ export async function attemptContext(
   const { deps, connections } = pass;
   adoptStartLimit(execution);
   const environment = moduleVariables(task, variables);
-  const showsDiff = task.diff ? isSurelyTrue(task.diff, execution.names) : deps.options.diff;
+  const showsDiff = ownDiff(task, execution.names) ?? deps.options.diff;
   const options: ConnectionOptions = {
     connections,
     task: where.task,
@@ -100,10 +101,10 @@ function localFolder({ play, names, where, pass }: Execution): Pick<ConnectionOp
  * Returns the task's own host with the task's login applied. With `delegate_to`, that login belongs to the delegate, so
  * only `become` is applied.
  */
-function taskHostOf({ task, where, pass }: Execution): TaskHost {
+function taskHostOf({ task, names, where, pass }: Execution): TaskHost {
   const host = pass.connections.inventoryHost(where.host);
   const { as = {} } = where;
-  return { ...host, ...(task.delegateTo ? { become: as.become, isDelegated: true } : as) };
+  return { ...host, ...(delegateOf(task, names) ? { become: as.become, isDelegated: true } : as) };
 }
 
 async function readLocalFiles({ task, pass }: Execution, params: Params): Promise<LocalFiles> {

@@ -1,6 +1,7 @@
 // Builds the result of an execution that is skipped or fails, and reports the end of every execution.
+
 import { formOf } from '../../../core/ansible/forms.ts';
-import type { Task } from '../../../core/plan.ts';
+import { saysNoChange } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, Unknown, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
@@ -9,11 +10,11 @@ import { faultOf, isCatchable, reportOf } from '../fault.ts';
 import { type ExecutionResult, failedRegister, skippedRegister, statusOf, withReachability } from '../result.ts';
 import { hiddenFault } from '../state/no-log.ts';
 import { reportTaskEnd } from '../state/report.ts';
-import type { Names } from '../variables/scope.ts';
-import { allHold, isSurelyTrue, jsonOf, withRegister } from '../variables/values.ts';
+import { isSurelyTrue, jsonOf } from '../variables/values.ts';
 import { describeCondition } from './condition.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
+import { countsAsChange, hasActed } from './failures/failed-attempt.ts';
 import { forgetIncludedVars } from './included-vars.ts';
 import { recordLeftFiles } from './left-files.ts';
 import { handlerName, notifiedBy } from './notify.ts';
@@ -59,7 +60,10 @@ function recordedFacts(facts: ValueMap) {
 function failedPartway({ task, pass, where }: Execution, { fault, register }: ExecutionResult): boolean {
   if (fault?.kind !== 'failed' || fault.failure.code === 'answer-lost' || !pass.progress.isChanging(where))
     return false;
-  return task.module.kind !== 'act' || (!(register instanceof Unknown) && isMap(register) && register.changed === true);
+  if (task.module.kind !== 'act') return true;
+  // With Ansible's semantics, a command that was ended at its timeout is not `changed`, whatever it has done.
+  const wasCutShort = fault.failure.code === 'timed-out' && !saysNoChange(task);
+  return wasCutShort || (isMap(register) && register.changed === true);
 }
 
 function notifiedNames(execution: Execution, result: ExecutionResult): { readonly notified?: readonly string[] } {
@@ -99,7 +103,8 @@ export function unknownResult(execution: Execution, unknown: Unknown): Execution
  * Builds the result of a failed task. `ignore_errors` and `rescue` apply only if the fault is one that playbooks may
  * handle.
  */
-export function failedResult({ task, names, where, rescued, pass }: Execution, error: unknown): ExecutionResult {
+export function failedResult(execution: Execution, error: unknown): ExecutionResult {
+  const { task, names, where, rescued, pass } = execution;
   const thrown = faultOf(error);
   const fault = { ...(task.noLog ? hiddenFault(thrown) : thrown), task: where.name, module: where.module };
   pass.halt(fault);
@@ -107,20 +112,7 @@ export function failedResult({ task, names, where, rescued, pass }: Execution, e
   const ignoring = fault.kind === 'unreachable' ? task.ignoreUnreachable : ignoresError;
   const ignored = isSurelyTrue(ignoring, names);
   const status = statusOf(fault, { ignored, rescued });
-  const { result: knownResult } = thrown.failure;
-  const hasStarted = knownResult.changed === undefined && (pass.progress.isChanging(where) || 'rc' in knownResult);
-  const result = hasStarted ? countAsChange(task, names, failedRegister(thrown)) : failedRegister(thrown);
+  const { changed = hasActed(execution, thrown) && countsAsChange(execution, thrown) } = thrown.failure.result;
+  const result = { ...failedRegister(thrown), changed: changed === true };
   return { status, fault, changes: [], register: withReachability(task, result, fault.kind === 'unreachable') };
-}
-
-/** A failed command has run, so it counts as a change, as in Ansible, unless `changed_when` is false. */
-function countAsChange(task: Task, names: Names, result: ValueMap): ValueMap {
-  if (task.module.kind !== 'act') return result;
-  const changed = { ...result, changed: true };
-  try {
-    const declared = task.changedWhen && allHold(task.changedWhen, withRegister(task, names, changed));
-    return declared === false ? result : changed;
-  } catch {
-    return changed;
-  }
 }

@@ -16,7 +16,7 @@ export function environmentOf({ environment = [], module }: Task, scope: Scope):
   const render = module.setsFacts === true ? whereDefined : (template: Template) => template.render(scope);
   for (const template of environment) {
     const value = withoutOmitted(render(template, scope));
-    if (value === OMIT) continue;
+    if (value === OMIT || !value) continue;
     for (const map of isList(value) ? value : [value]) {
       if (map instanceof Unknown) return map;
       if (!isMap(map)) throw invalid(`environment must be a map of variables, not ${textOf(map)}`, template.span);

@@ -9,7 +9,7 @@ import { type AttemptContext, attemptContext } from './attempt-context.ts';
 import { environmentOf } from './environment.ts';
 import { conditionsOf, type Execution } from './execution.ts';
 import { modeOf } from './mode.ts';
-import { targetOn } from './target.ts';
+import { delegateOf, targetOn } from './target.ts';
 
 /** The maximum number of attempts that start early for one host. */
 export const MOST_AHEAD = 100;
@@ -38,7 +38,7 @@ async function foreseeAttempt(execution: Execution): Promise<AttemptContext | un
   if (allHold(conditionsOf(execution), names) !== true) return undefined;
   const args = withoutOmitted(task.args.render(names));
   const variables = environmentOf(task, names);
-  const on = task.delegateTo ? task.delegateTo.render(names) : execution.where.host;
+  const on = delegateOf(task, names) ?? execution.where.host;
   if (typeof on !== 'string') return undefined;
   const target = targetOn(execution, on);
   if (unknownIn(args) || variables instanceof Unknown || target instanceof Unknown) return undefined;

@@ -4,8 +4,10 @@ import { Unknown, unknownIn } from '../../../core/value.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import type { Pass } from '../state/pass.ts';
 import { iterationsOf } from '../variables/loop.ts';
+import { varsLayer } from '../variables/scope.ts';
 import { jsonOf, withoutOmitted } from '../variables/values.ts';
 import { isInstant } from './ahead/read-ahead.ts';
+import { delegateOf } from './target.ts';
 
 /** The hosts on which a task runs in parallel, and those on which it then runs one by one, in this order. */
 interface HostOrder {
@@ -39,16 +41,14 @@ export async function orderOfHosts(
 }
 
 /** Returns the risks that the known parameters show for the task's own host. */
-function foreseenRisks(
-  { module, args, loop, delegateTo }: Task,
-  { host, names }: HostContext,
-  { deps }: Pass,
-): readonly Risk[] {
-  if (delegateTo || (module.kind !== 'act' && module.kind !== 'converge')) return [];
+function foreseenRisks(task: Task, { host, names }: HostContext, { deps }: Pass): readonly Risk[] {
+  const { module, args, loop } = task;
+  if (module.kind !== 'act' && module.kind !== 'converge') return [];
   const risks: Risk[] = [];
   try {
     const iterations = loop ? iterationsOf(loop, names) : [{ names }];
     for (const iteration of iterations instanceof Unknown ? [] : iterations) {
+      if (delegateOf(task, iteration.names.with(...varsLayer('task', task.vars)))) continue;
       const given = withoutOmitted(args.render(iteration.names));
       if (unknownIn(given)) continue;
       const params = deps.validate(module, jsonOf(given));

@@ -1,6 +1,6 @@
 import { saysNoChange, type Task } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
-import { allHold, valueIfKnown } from '../variables/values.ts';
+import { switchIfKnown } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 
 /**
@@ -13,7 +13,7 @@ type Params = Readonly<Record<string, Json>>;
 
 /** The mode of a task in a pass. `check_mode: false` only counts if the task is known to change nothing. */
 export function modeOf({ task, names, pass }: Execution, params: Params): Mode {
-  const ownMode = task.checkMode && valueIfKnown(allHold([task.checkMode], names));
+  const ownMode = switchIfKnown(task.checkMode, names);
   if (ownMode === true) return 'alone';
   // When a resume repeats its checks, read-only commands really run too.
   const mayRun = ownMode === false || (pass.resume.isRechecking && !pass.dryRun.hasSkippedChanges);

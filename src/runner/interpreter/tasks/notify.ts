@@ -1,6 +1,6 @@
-import type { Handler, Task } from '../../../core/plan.ts';
+import type { Handler, Play, Task } from '../../../core/plan.ts';
 import type { Scope } from '../../../core/template.ts';
-import { isList, isMap, Unknown } from '../../../core/value.ts';
+import { isList, isMap, OMIT, Unknown } from '../../../core/value.ts';
 import type { ExecutionResult } from '../result.ts';
 import type { StepContext } from '../state/host-context.ts';
 import { stepName } from '../variables/step-name.ts';
@@ -13,13 +13,12 @@ import { textOf } from '../variables/values.ts';
  */
 export function notifiedBy(
   { notify, notifyLate = [], loop }: Task,
-  { register, itemNames }: ExecutionResult,
+  result: ExecutionResult,
   { play }: StepContext,
   names: Scope,
 ): readonly Handler[] {
-  if (notify.length + notifyLate.length === 0) return [];
-  const changed = register instanceof Unknown || (isMap(register) && isTrueOrUnknown(register.changed));
-  if (!changed) return [];
+  if (notify.length + notifyLate.length === 0 || !notifies(result, play)) return [];
+  const { itemNames } = result;
   // As in Ansible, if one item of a loop makes a change, all items that ran notify their handlers.
   const scopes = itemNames ?? [names];
   const late = notifyLate.flatMap(({ names: template, idsOf }) => {
@@ -29,11 +28,19 @@ export function notifiedBy(
     return scopes.flatMap(scope => {
       const named = template.render(scope);
       if (named instanceof Unknown) return [];
-      return (isList(named) ? named : [named]).flatMap(name => idsOf(textOf(name), names));
+      return (isList(named) ? named : [named])
+        .filter(name => name !== OMIT)
+        .flatMap(name => idsOf(textOf(name), names));
     });
   });
   const ids = new Set([...notify, ...late]);
   return play.handlers.filter(handler => ids.has(handler.id));
+}
+
+/** A failure notifies nothing, even if it is ignored or rescued. In Ansible, one failed item silences its whole loop. */
+function notifies({ register, fault, status, hasChangedItem = false }: ExecutionResult, { semantics }: Play): boolean {
+  if (fault || status === 'ignored') return hasChangedItem && semantics !== 'ansible';
+  return register instanceof Unknown || (isMap(register) && isTrueOrUnknown(register.changed));
 }
 
 /** Renders a handler's name with a host's variables. */

@@ -4,20 +4,14 @@ import { withPathsBeside } from '../../../core/parameters/local-path.ts';
 import type { Template } from '../../../core/template.ts';
 import { type Json, Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import { faultOf, isCatchable } from '../fault.ts';
-import {
-  commonFields,
-  type Done,
-  failedRegister,
-  type ModuleOutcome,
-  type OpenConditions,
-  secretsOf,
-} from '../result.ts';
-import { startTimeout, type Timeout } from '../timeout.ts';
+import { commonFields, type Done, type ModuleOutcome, type OpenConditions, secretsOf } from '../result.ts';
 import { allHold, jsonOf, numberIfKnown, valueIfKnown, withoutOmitted, withRegister } from '../variables/values.ts';
 import { type AttemptContext, attemptContext, describeResult, type Retry } from './attempt-context.ts';
 import { environmentOf } from './environment.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
+import { acceptedFailure } from './failures/failed-attempt.ts';
+import { startTaskTimeout } from './failures/time-limit.ts';
 import { applyModule } from './kinds/apply-module.ts';
 import { noteManualCheck } from './manual-steps.ts';
 import { isOutOfSight, modeOf } from './mode.ts';
@@ -65,7 +59,7 @@ export async function runAttempt(
     );
     outcome = await applyModule(attempt).catch(error => repeatIfDisturbed(error, attempt, once));
   } catch (error) {
-    outcome = acceptedFailure(execution, timeout.explain(error));
+    outcome = acceptedFailure(execution, timeout.explain(error), attemptCount);
     isAccepted = true;
   } finally {
     await timeout.end();
@@ -86,32 +80,6 @@ async function repeatIfDisturbed(error: unknown, attempt: AttemptContext, once: 
 }
 
 /**
- * Starts the task's `timeout`. A read-only task is also cancelled by a stop request, because it leaves nothing half
- * done.
- */
-function startTaskTimeout({ task, names, cleaning, pass }: Execution): Timeout {
-  const { clock, abort } = pass.deps;
-  const limitS = numberIfKnown(task.timeout, names, 'timeout');
-  const onlyReads = task.module.kind === 'observe' || task.module.kind === 'control';
-  const signal = onlyReads ? pass.waitSignal(cleaning) : abort;
-  // Use Ansible's wording, because playbooks match on this message.
-  const msg = `The ${task.module.name} action failed to execute in the expected time frame (${limitS}) and was terminated`;
-  return startTimeout(limitS === undefined ? undefined : limitS * 1000, clock, signal, { msg });
-}
-
-/** Converts a failure to a result if `failed_when` is false. Throws otherwise. */
-function acceptedFailure({ task, names, pass }: Execution, error: unknown): Done {
-  const fault = faultOf(error);
-  const { result } = fault.failure;
-  for (const secret of secretsOf(task.module, result)) pass.deps.hide(jsonOf(secret));
-  if (!task.failedWhen || !isCatchable(fault)) throw error;
-  const fails = valueIfKnown(allHold(task.failedWhen, withRegister(task, names, failedRegister(fault))));
-  if (fails !== false) throw fault.failure.withResult({ failed_when_result: true });
-  const changed = result.changed !== false && task.module.kind === 'act';
-  return withVerdict({ kind: 'done', changed, changes: [], result, answer: 'no' }, false);
-}
-
-/**
  * Evaluates the task's conditions on its result. `isAccepted` means that `failed_when` has already accepted the
  * module's failure. Throws Failure `condition-not-met`.
  */
@@ -124,7 +92,7 @@ function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly,
     task.failedWhen && !isAccepted && evaluateFor('failed_when_result', task.failedWhen, execution, done);
   const judged = typeof hasFailed === 'boolean' ? withVerdict(done, hasFailed) : done;
   if (task.failedWhen && hasFailed === true) throw conditionFailure('its failed_when is true', task.failedWhen, judged);
-  const stops = evaluate(task.until, execution, judged);
+  const stops = ignoresUntil(execution) || evaluate(task.until, execution, judged);
   // As in Ansible, `failed_when` alone decides after the last attempt.
   if (stops === false && task.failedWhen && once.isLast()) return { ...judged, isExhausted: true };
   if (stops === false) {
@@ -133,6 +101,11 @@ function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly,
   }
   const open = openConditions({ changes, hasFailed, stops });
   return open ? { ...judged, open } : judged;
+}
+
+/** Ansible evaluates `until` only for a task that it may retry. */
+function ignoresUntil({ task, names, play }: Execution): boolean {
+  return play.semantics === 'ansible' && numberIfKnown(task.retries, names, 'retries') === 0;
 }
 
 /** Adds `failed_when_result` to the result, as Ansible does. */

@@ -5,10 +5,12 @@ import { commonFields, type ExecutionResult, failedRegister } from '../result.ts
 import { numberIfKnown } from '../variables/values.ts';
 import { failedResult, reportEnd } from './end-execution.ts';
 import type { Execution } from './execution.ts';
+import { asyncLimitS } from './failures/time-limit.ts';
 
 /** True for a task that runs in the background (`poll: 0`). That never happens in check mode. */
-export function isDetached({ task, names, pass }: Execution): boolean {
-  return !pass.check && task.poll !== undefined && numberIfKnown(task.poll, names, 'poll') === 0;
+export function isDetached(execution: Execution): boolean {
+  const { task, names, pass } = execution;
+  return !pass.check && numberIfKnown(task.poll, names, 'poll') === 0 && asyncLimitS(execution) !== undefined;
 }
 
 /**

@@ -1,4 +1,3 @@
-import { Failure } from '../../../core/failure.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
@@ -12,14 +11,14 @@ import {
   withReachability,
 } from '../result.ts';
 import { type Names, valuesLayer } from '../variables/scope.ts';
-import { firstFailing, textOf } from '../variables/values.ts';
+import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive } from './execution.ts';
 import { recordLeftFiles } from './left-files.ts';
 import { restoreResult } from './restore-result.ts';
 import { isDetached, startDetached } from './run-detached.ts';
 import { runWithRetries } from './run-with-retries.ts';
-import { type Target, targetOn } from './target.ts';
+import { delegateOf, type Target, targetOn } from './target.ts';
 
 /**
  * Runs a task for one host and item, or restores the result that an earlier process recorded. It emits the end event
@@ -46,9 +45,9 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
     else {
       on = target.on;
       const where = { ...execution.where, ...target };
-      const names = execution.task.delegateTo
-        ? withDelegatedVars(execution.names, where.host, String(delegateOf(execution)))
-        : execution.names;
+      const delegate = delegateOf(execution.task, execution.names);
+      const names =
+        typeof delegate === 'string' ? withDelegatedVars(execution.names, where.host, delegate) : execution.names;
       const run = async (inside: Execution) => ({
         ...resultOf(execution.task, await runWithRetries(inside)),
         ...target,
@@ -87,11 +86,11 @@ function withDelegatedVars(names: Names, host: string, delegate: string): Names 
  * Returns the host and user for the task, or its final result if a condition or an unknown value keeps it from running.
  */
 function targetOf(execution: Execution): Target | ExecutionResult {
-  const { names } = execution;
+  const { task, names, where } = execution;
   const failing = firstFailing(conditionsOf(execution), names);
   if (failing instanceof Unknown) return unknownResult(execution, failing);
   if (failing) return skippedResult(execution, failing);
-  const delegate = delegateOf(execution);
+  const delegate = delegateOf(task, names) ?? where.host;
   if (delegate instanceof Unknown) return unknownResult(execution, delegate);
   const target = targetOn(execution, delegate);
   return target instanceof Unknown ? unknownResult(execution, target) : target;
@@ -126,14 +125,4 @@ function resultOf(task: Task, outcome: ModuleOutcome): ExecutionResult {
 function answerOf({ answer }: Module, { answer: knownAnswer, result }: Done): Pick<Done, 'answer'> {
   if (knownAnswer) return { answer: knownAnswer };
   return answer ? { answer: answer(result) ? 'yes' : 'no' } : {};
-}
-
-/** The host of `delegate_to`, or the task's own. */
-function delegateOf({ task, names, where }: Execution): string | Unknown {
-  if (!task.delegateTo) return where.host;
-  const value = task.delegateTo.render(names);
-  if (typeof value === 'string' || value instanceof Unknown) return value;
-  throw new Failure('invalid-value', `delegate_to needs the name of a host, not ${textOf(value)}`, {
-    span: task.delegateTo.span,
-  });
 }

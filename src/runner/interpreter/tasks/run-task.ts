@@ -8,13 +8,13 @@ import type { HostContext, StepContext } from '../state/host-context.ts';
 import type { Pass } from '../state/pass.ts';
 import { varsLayer } from '../variables/scope.ts';
 import { taskName } from '../variables/step-name.ts';
-import { isSurelyTrue, numberIfKnown } from '../variables/values.ts';
+import { numberIfKnown, ownDiff } from '../variables/values.ts';
 import { startChecksAhead } from './ahead/check-ahead.ts';
 import { isInstant, startReadAhead } from './ahead/read-ahead.ts';
 import { failedResult } from './end-execution.ts';
 import type { Execution } from './execution.ts';
 import { orderOfHosts } from './host-order.ts';
-import { runLoopItems } from './loop-items.ts';
+import { runLoopItems } from './loop/loop-items.ts';
 import { handlerName, notifiedBy } from './notify.ts';
 import { isOnce } from './once.ts';
 import { phaseOf } from './phase.ts';
@@ -52,7 +52,7 @@ function announceTask(task: Task, contexts: readonly HostContext[], stepContext:
   const namesOf = ({ names }: HostContext) => names.with(...varsLayer('task', task.vars));
   const name = taskName(task, contexts[0] && namesOf(contexts[0]));
   if (task.noLog) pass.hiddenTasks.noLog.add(task.id);
-  if (task.diff && !contexts.every(context => isSurelyTrue(task.diff, namesOf(context))))
+  if (task.diff && contexts.some(context => ownDiff(task, namesOf(context)) === false))
     pass.hiddenTasks.noDiff.add(task.id);
   pass.emit({
     type: 'task-started',

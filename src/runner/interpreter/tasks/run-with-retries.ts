@@ -7,6 +7,7 @@ import { waiterOf } from '../run-context.ts';
 import { allHold, numberIfKnown, withRegister } from '../variables/values.ts';
 import type { Retry } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
+import { isFinalTimeout } from './failures/time-limit.ts';
 import { type OnceOnly, runAttempt } from './run-attempt.ts';
 
 /** Ansible's defaults for a task with `until` but without `retries`. */
@@ -60,7 +61,7 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
     if (outcome.kind !== 'done' || !outcome.isExhausted || current < attempts) return outcome;
     return { ...outcome, result: { ...outcome.result, ...exhausted } };
   } catch (error) {
-    if (!(error instanceof Failure)) throw error;
+    if (!(error instanceof Failure) || isFinalTimeout(execution, error)) throw error;
     const hasRunOut = current === attempts && mayRepeat(error);
     throw error.withResult((hasRunOut && exhausted) || count);
   }
@@ -79,7 +80,9 @@ function attemptsOf({ task, names, pass }: Execution): number {
  * True if the task may be retried after this fault. A lost answer may be retried, because the next attempt checks the
  * state first. As in Ansible, a failure that makes `until` true is not.
  */
-function isRepeatable({ task, names }: Execution, fault: TaskFault): boolean {
+function isRepeatable(execution: Execution, fault: TaskFault): boolean {
+  const { task, names } = execution;
+  if (isFinalTimeout(execution, fault.failure)) return false;
   if (!isCatchable(fault) && fault.failure.code !== 'answer-lost') return false;
   return task.until.length === 0 || !allSurelyTrue(task.until, withRegister(task, names, failedRegister(fault)));
 }

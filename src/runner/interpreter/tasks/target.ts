@@ -1,6 +1,10 @@
+import { Failure } from '../../../core/failure.ts';
+import type { Task } from '../../../core/plan.ts';
+import type { Scope } from '../../../core/template.ts';
 import { Unknown } from '../../../core/value.ts';
 import { executionHost, loginOf } from '../hosts/login.ts';
 import { namesOfDelegate } from '../state/host-context.ts';
+import { textOf } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 
 export type Target = ReturnType<typeof executionHost>;
@@ -23,4 +27,15 @@ export function targetOn(execution: Execution, name: string): Target | Unknown {
     pass.connections.becomePasswords.set(target.on, reached.becomePassword);
   }
   return target;
+}
+
+/** Returns the host of `delegate_to`, or undefined if that is omitted or empty. Throws Failure `invalid-value`. */
+export function delegateOf({ delegateTo }: Task, names: Scope): string | Unknown | undefined {
+  if (!delegateTo) return undefined;
+  const value = delegateTo.render(names);
+  if (value === null || value === '') return undefined;
+  if (typeof value === 'string' || value instanceof Unknown) return value;
+  throw new Failure('invalid-value', `delegate_to needs the name of a host, not ${textOf(value)}`, {
+    span: delegateTo.span,
+  });
 }

@@ -1,7 +1,7 @@
 import { Failure } from '../../../core/failure.ts';
 import { VARIABLE_NAME } from '../../../core/host.ts';
 import type { Loop } from '../../../core/plan.ts';
-import { isList, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
+import { isList, OMIT, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { type Names, valuesLayer } from './scope.ts';
 import { textOf } from './values.ts';
@@ -55,6 +55,7 @@ export function iterationsOf(loop: Loop, names: Names): readonly Iteration[] | U
 function variableOf({ variable, computedVariable }: Loop, names: Names): string | Unknown {
   if (!computedVariable) return variable;
   const name = computedVariable.render(names);
+  if (name === OMIT || name === '') return variable;
   if (name instanceof Unknown || (typeof name === 'string' && VARIABLE_NAME.test(name))) return name;
   throw new Failure('invalid-value', `\`loop_var\` must be the name of a variable, not ${textOf(name)}`, {
     span: computedVariable.span,

@@ -72,13 +72,20 @@ export function textOf(value: Value): string {
 export function numberIfKnown(template: Template | undefined, scope: Scope, keyword: string): number | undefined {
   if (template === undefined) return undefined;
   const rendered = template.render(scope);
-  if (rendered instanceof Unknown) return undefined;
+  if (rendered === null || rendered instanceof Unknown) return undefined;
   const value = jsonOf(rendered);
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
   if (typeof number === 'number' && Number.isFinite(number) && number >= 0) return number;
   throw new Failure('invalid-value', `${keyword} must be a number of at least 0, not ${textOf(value)}`, {
     span: template.span,
   });
+}
+
+/** The boolean in a keyword such as `check_mode`; `undefined` if it is not set, or unknown in check mode. */
+export function switchIfKnown(template: Template | undefined, scope: Scope): boolean | undefined {
+  if (template === undefined) return undefined;
+  const value = template.render(scope);
+  return value === null || value instanceof Unknown ? undefined : holds(value, template.span);
 }
 
 /** The value, or `undefined` if it is unknown. */
@@ -128,6 +135,15 @@ function holds(value: Value, span: Span): boolean {
 export function isSurelyTrue(condition: Template | undefined, names: Names): boolean {
   try {
     return condition !== undefined && allHold([condition], names) === true;
+  } catch {
+    return false;
+  }
+}
+
+/** The task's own `diff`, if it is set. A value that cannot be determined hides the content, which may be secret. */
+export function ownDiff({ diff }: Task, names: Names): boolean | undefined {
+  try {
+    return diff === undefined || diff.render(names) === null ? undefined : isSurelyTrue(diff, names);
   } catch {
     return false;
   }

@@ -58,8 +58,8 @@ export function observeOrTakeAnswer(module: ObserveModule, attempt: AttemptConte
  * its execution.
  */
 export function isInstant(task: Task): boolean {
-  const { module, until, retries, timeout, poll, throttle, runOnce, delegateTo, loop } = task;
-  const settings = [until[0], retries, timeout, poll, throttle, runOnce, delegateTo, loop?.pause, loop?.breakWhen];
+  const { module, until, retries, timeout, async, throttle, runOnce, delegateTo, loop } = task;
+  const settings = [until[0], retries, timeout, async, throttle, runOnce, delegateTo, loop?.pause, loop?.breakWhen];
   return 'isInstant' in module && settings.every(setting => setting === undefined);
 }
 

@@ -1,18 +1,19 @@
-import type { Loop } from '../../../core/plan.ts';
-import { isMap, Unknown } from '../../../core/value.ts';
-import { pause } from '../../../host/retry.ts';
-import { isCatchable, type TaskFault, worstOf } from '../fault.ts';
-import { Semaphore, valuesOf } from '../parallel.ts';
-import { type ExecutionResult, loopResult, loopStatus, withItem } from '../result.ts';
-import { waiterOf } from '../run-context.ts';
-import { hiddenLabel } from '../state/no-log.ts';
-import { reportRecollection } from '../state/report.ts';
-import { type Iteration, iterationsOf } from '../variables/loop.ts';
-import { stepName } from '../variables/step-name.ts';
-import { allHold, firstFailing, numberIfKnown, withRegister } from '../variables/values.ts';
-import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
-import { conditionsOf, type Execution, isLive } from './execution.ts';
-import { runTaskOnHost } from './run-task-on-host.ts';
+import type { Loop } from '../../../../core/plan.ts';
+import { isMap, Unknown } from '../../../../core/value.ts';
+import { pause } from '../../../../host/retry.ts';
+import { isCatchable, type TaskFault, worstOf } from '../../fault.ts';
+import { Semaphore, valuesOf } from '../../parallel.ts';
+import { type ExecutionResult, loopResult, loopStatus, withItem } from '../../result.ts';
+import { waiterOf } from '../../run-context.ts';
+import { hiddenLabel } from '../../state/no-log.ts';
+import { reportRecollection } from '../../state/report.ts';
+import { type Iteration, iterationsOf } from '../../variables/loop.ts';
+import { stepName } from '../../variables/step-name.ts';
+import { allHold, firstFailing, numberIfKnown, withRegister } from '../../variables/values.ts';
+import { failedResult, reportEnd, skippedResult, unknownResult } from '../end-execution.ts';
+import { conditionsOf, type Execution, isLive } from '../execution.ts';
+import { runTaskOnHost } from '../run-task-on-host.ts';
+import { itemResultToKeep, loopResultToReport } from './loop-facts.ts';
 
 /**
  * Runs a task for all items of its loop. Never throws. Only the items are restored from an earlier process,
@@ -34,7 +35,7 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   }
   const recollection = pass.resume.recall(where);
   if (recollection) reportRecollection(recollection, where, pass);
-  else reportEnd(execution, result, startMs);
+  else reportEnd(execution, loopResultToReport(execution.task, result), startMs);
   return result;
 }
 
@@ -60,6 +61,7 @@ async function runIterations(
     changes: results.flatMap(result => result.changes),
     register: loopResult(results.map(result => result.register)),
     itemNames: iterations.filter((_, i) => results[i] && results[i].status !== 'skipped').map(({ names }) => names),
+    hasChangedItem: results.some(({ status }) => status === 'changed' || status === 'unknown'),
     ...(fault === undefined ? {} : { fault }),
   };
 }
@@ -93,7 +95,7 @@ async function runInOrder(
     const halted = pass.halted(cleaning);
     if (halted) return { results, halted };
     const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
-    results.push(withItemOf(iteration, result));
+    results.push(withItemOf(iteration, itemResultToKeep(execution.task, index, result)));
     if (breaksAfter(execution, iteration, result) || endsLoop(result)) break;
   }
   return { results, halted: undefined };
@@ -112,7 +114,7 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
       if (isEnded || halted) return [];
       const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
       isEnded ||= endsLoop(result);
-      return [withItemOf(iteration, result)];
+      return [withItemOf(iteration, itemResultToKeep(execution.task, index, result))];
     } finally {
       turn.release();
     }

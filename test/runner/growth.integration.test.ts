@@ -1,0 +1,66 @@
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { runLocalPlay } from '../support/local-playbook.ts';
+
+async function buildList(length: number, keywords = {}, that = 'true') {
+  const grow = {
+    set_fact: { nodes: "{{ nodes | default([]) + [{'number': item}] }}" },
+    loop: `{{ range(${length}) | list }}`,
+  };
+  const check = { assert: { that: [`nodes | map(attribute='number') | list == range(${length}) | list`, that] } };
+  const { here, exitCode, said } = await runLocalPlay({ tasks: [{ ...grow, ...keywords }, check] });
+  expect(exitCode, said).toBe(0);
+  const [path] = globSync(`${here.folder}/state/runs/*/journal.jsonl`);
+  return { here, path, journal: readFileSync(path, 'utf8') };
+}
+
+const firstLines = (text: string, count: number) => `${text.split('\n').slice(0, count).join('\n')}\n`;
+
+test('the journal of a list that `set_fact` builds grows with its length', async () => {
+  const [short, long] = [await buildList(120), await buildList(240)];
+  expect(long.journal.length / short.journal.length).toBeLessThan(2);
+});
+
+test('a run that is killed twice in that loop is resumed with the whole list, and with what it registers', async () => {
+  const { here, path } = await buildList(
+    120,
+    { register: 'built' },
+    'built.results[59].ansible_facts.nodes | length == 60',
+  );
+  for (const lines of [70, 160]) {
+    const left = firstLines(readFileSync(path, 'utf8'), lines);
+    expect(left.trim().split('\n').at(-1)).toContain('"patches"');
+    writeFileSync(path, `${left}{"type":"end`);
+    const { exitCode, said } = await here.quorate('resume', 'last', '-y');
+    expect(exitCode, said).toBe(0);
+  }
+});
+
+test('a journal of an earlier format is continued without patches', async () => {
+  const { here, path, journal } = await buildList(80);
+  writeFileSync(path, firstLines(journal, 10).replace(/"journal":\d+/, '"journal":8'));
+  expect((await here.quorate('resume', 'last', '-y')).exitCode).toBe(0);
+  expect(readFileSync(path, 'utf8')).not.toContain('"patches"');
+});
+
+const includeRound = (round: string) =>
+  runLocalPlay({ tasks: [{ include_tasks: 'round.yml' }] }, { 'round.yml': round });
+
+test('a file that includes itself to retry can run commands in a late round', async () => {
+  const { exitCode, said } = await includeRound(`
+- block:
+    - set_fact: { round: "{{ round | default(0) + 1 }}" }
+    - assert: { that: round >= 60 }
+    - shell: echo done > last-round
+  rescue:
+    - { include_tasks: round.yml, when: round < 60 }
+`);
+  expect(exitCode, said).toBe(0);
+  expect(said).toMatch(/changed.*shell/);
+});
+
+test('a file that includes itself without end is refused with the limit', async () => {
+  const { exitCode, said } = await includeRound('- { include_tasks: round.yml, when: absent is undefined }\n');
+  expect(said.slice(-2000)).toContain('the limit is 1000 levels');
+  expect(exitCode).not.toBe(0);
+});
