@@ -227,6 +227,8 @@ async function runIteration(
     within,
     hosts: contexts.map(({ host }) => host),
   });
+  // Continue on an empty stack, which a file that does nothing but include itself would otherwise overflow.
+  if (include.late) await Promise.resolve();
   const inside = { ...stepContext, within };
   const [first] = include.body;
   const nested = first?.kind === 'block' && first.play ? { ...first.play, tasks: first.body } : undefined;
