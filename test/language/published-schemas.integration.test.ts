@@ -35,13 +35,13 @@ const dialects = [
 ];
 await here.remove();
 
-// The pages about lint show faulty playbooks.
+// The pages about lint show faulty playbooks, as does the README's add.yml, and keys.yml needs a custom module.
 const documented = pages
   .filter(page => !/\blint\b/.test(page))
   .flatMap(name =>
     [...textOf(name).matchAll(/^```yaml\n((?:#.*\n)*- [\s\S]*?)^```/gm)].map(([, yaml]) => ({ name, yaml })),
   )
-  .filter(({ yaml }) => /^[- ] hosts:/m.test(yaml))
+  .filter(({ yaml }) => /^[- ] hosts:/m.test(yaml) && !/^# (add|keys)\.yml/.test(yaml))
   .map(({ name, yaml }) => ({ name, value: parse(yaml, { logLevel: 'error' }) }));
 
 const allowedValues = [
