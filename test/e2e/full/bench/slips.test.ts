@@ -1,5 +1,5 @@
-// The trials of slips trust the in-memory cluster. So each kind of slip is typed on it and on the practice cluster, and
-// after each command the two must be in the same state.
+// The trials of slips trust the in-memory cluster. So a slip of each section is typed on it and on the practice cluster,
+// and after each command the two must be in the same state. recorded-slips.ts has the other kinds.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../../src/memory-cluster/cluster.ts';
 import { etcdctl, serves } from '../../../../src/stage/by-hand.ts';
@@ -24,28 +24,19 @@ const SECTIONS: readonly Section[] = [
     title: 'section 5',
     procedure: 'remove one of 3',
     node: 'node003',
-    slips: ['stop after 5.1', 'skip 5.1', 'swap 5.1', 'name node001 in 5.1', 'name node001 in 5.2'],
+    slips: ['name node001 in 5.2'],
   },
   {
     title: 'section 6',
     procedure: 'extend 1',
     node: 'node002',
-    slips: [
-      'stop after 6.2',
-      'skip 6.2',
-      'swap 6.2',
-      'name node001 in 6.3',
-      'forget --learner in 6.2',
-      'forget the priority in 6.3',
-      'forget the clearing in 6.3',
-      'forget existing in 6.3',
-    ],
+    slips: ['forget --learner in 6.2'],
   },
   {
     title: 'section 7',
     procedure: 'back up one of 3',
     node: 'node003',
-    slips: ['stop after the reinstallation', 'skip the copy of 7.2', 'swap the copy of 7.2', 'name node001 in 7.1'],
+    slips: ['swap the copy of 7.2'],
   },
 ];
 
