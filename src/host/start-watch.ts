@@ -68,7 +68,8 @@ export class StartWatch {
   /** Names the members that the wait is held up by, if there are any. */
   get progress(): Progress | undefined {
     const { starting } = this;
-    return starting.length > 0 ? { text: `etcd is still starting on ${starting.join(', ')}` } : undefined;
+    if (starting.length === 0) return undefined;
+    return { text: `etcd is still starting on ${starting.join(', ')}`, limitMs: this.#limitMs };
   }
 
   /** Completes the message of a wait that has failed with the starts that have not ended. */

@@ -129,7 +129,10 @@ export const waitForLearner = observe<typeof params, typeof returns>({
       const receiving = look.kind === 'found' && progress?.replicating !== true;
       const shown =
         (receiving && (await followSnapshot(probe, look.found, p, wait))) || describeProgress(look, p, wait);
-      probe.progress(look.kind === 'blind' ? { text: starts.explain(shown.text) } : shown);
+      const explained = look.kind === 'blind' ? { text: starts.explain(shown.text) } : shown;
+      // Each bit of progress moves the limit for a stall.
+      const limitS = Math.min(Math.round((wait.movedMs - startMs) / 1000) + p.stall, p.timeout || Infinity);
+      probe.progress({ ...explained, limitMs: limitS * 1000 });
       await failIfStuck(probe, look, p, { wait, starts });
       const node = look.kind === 'found' && !look.found.member.status ? nodeOf(probe, look.found.member) : undefined;
       if (look.kind === 'found' && node !== undefined)

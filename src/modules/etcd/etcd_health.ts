@@ -144,7 +144,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
       }
       healthy = undefined;
       const { code, message, hint, next } = look.wrong;
-      probe.progress(starts.progress ?? { text: message });
+      probe.progress(starts.progress ?? { text: message, limitMs: p.timeout * 1000 });
       if (look.final || probe.assumed.length > 0) throw look.wrong;
       if (await isOverdue()) throw new Failure(code, starts.explain(message), { hint, next });
       return AGAIN;

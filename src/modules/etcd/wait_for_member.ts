@@ -119,6 +119,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
           arriving ||
             starts.progress || {
               text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}`,
+              limitMs: (runs ? p.timeout : Math.min(p.timeout, p.tolerate_for)) * 1000,
             },
         );
       }

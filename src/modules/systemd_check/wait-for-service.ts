@@ -132,7 +132,7 @@ export async function waitForService(
 /** Names the members that are starting, because a new member cannot join until the voters are back. */
 async function describeStarts(probe: Probe, { starting, progress }: StartWatch): Promise<Progress | undefined> {
   const isCutOff = starting.some(host => host !== probe.name) && (await lacksQuorum(probe, probe.cluster.access));
-  return progress && isCutOff ? { text: `no voter serves: ${progress.text}` } : progress;
+  return progress && isCutOff ? { ...progress, text: `no voter serves: ${progress.text}` } : progress;
 }
 
 export function waitByHand(
@@ -219,16 +219,22 @@ function progressOf(probe: Probe, unit: Unit, given: Params, missing: string | u
     const text = `${given.unit} is ${unit.state}, steady for ${Math.round(stableMs / 1000)} of ${given.stable_for} s`;
     return { text, fraction: Math.min(stableMs / (given.stable_for * 1000), 1) };
   }
-  if (mayRecover(unit, given)) return { text: describeFailed(probe, given) };
+  if (mayRecover(unit, given))
+    return { text: describeFailed(probe, given), limitMs: Math.min(given.timeout, given.tolerate_for) * 1000 };
   if (given.restart_within !== undefined && unit.main_pid === given.other_than_pid)
     return { text: `waiting up to ${given.restart_within} s for the restart of ${given.unit}` };
-  return { text: `the unit ${given.unit} ${missing}` };
+  const limitMs = given.timeout * 1000;
+  if (given.state !== 'active' || unit.state !== 'inactive')
+    return { text: `the unit ${given.unit} ${missing}`, limitMs };
+  // The unit of a new member does not even exist until the platform has written it.
+  const { provisioner, starter } = platformOf(probe.cluster);
+  const event = provisioner && isEtcdUnit(given.unit) ? `${starter} starts etcd` : `${given.unit} is started`;
+  return { text: `waiting until ${event}`, limitMs };
 }
 
-function describeFailed({ cluster }: Probe, { unit, db_size, tolerate_for }: Params): string {
+function describeFailed({ cluster }: Probe, { unit, db_size }: Params): string {
   const { provisioner, starter } = platformOf(cluster);
-  if (!provisioner || !isEtcdUnit(unit))
-    return `${unit} has failed; waiting up to ${tolerate_for} s in case it is started again`;
+  if (!provisioner || !isEtcdUnit(unit)) return `${unit} has failed; waiting in case it is started again`;
   // BCM starts a new member before it has issued its certificates (section 6.3 of the vendor's article).
   if (db_size !== undefined) return `${unit} is not up yet; ${starter} needs several attempts to start a new member`;
   return `${unit} has failed; waiting until ${starter} starts it again`;

@@ -97,7 +97,7 @@ export async function waitForMembers(
   const look = async () => {
     const view = await readMembers();
     if ((view && isBack(view)) || signal.aborted || (await starts.hasPassed(LIMITS.effect.ms))) return view;
-    progress(starts.progress ?? { text: 'waiting until the members are healthy again' });
+    progress(starts.progress ?? { text: 'waiting until the members are healthy again', limitMs: LIMITS.effect.ms });
     return AGAIN;
   };
   // The change is already made, so a stop request takes effect only at the next poll.

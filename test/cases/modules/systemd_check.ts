@@ -84,7 +84,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       failure: { code: 'timed-out', message: /^etcd on node003 is not active after 2 s: the unit does not exist$/ },
       sleptMs: 2000,
-      progress: [/^the unit etcd does not exist$/],
+      progress: [/^waiting until BCM starts etcd$/],
     },
   },
   {

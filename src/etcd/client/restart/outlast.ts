@@ -30,7 +30,10 @@ export async function outlastRestart(
     const down = restart.voters().filter(({ id }) => isDown(id, reading));
     if (down.length > 0 && !(await starts.hasPassed(LIMITS.effect.ms, { sinceMs: restart.dueByMs }))) {
       const hosts = down.map(({ host }) => host).toSorted();
-      probe.progress({ text: `waiting for etcd on ${hosts.join(', ')}, which ${restart.by} may be restarting` });
+      probe.progress({
+        text: `waiting for etcd on ${hosts.join(', ')}, which ${restart.by} may be restarting`,
+        limitMs: restart.dueByMs - restart.committedAtMs + LIMITS.effect.ms,
+      });
       return AGAIN;
     }
     if (overdueMs >= 0 && restarts.get(clusterKey(access)) === restart) restarts.delete(clusterKey(access));
