@@ -132,7 +132,7 @@ export const cases: readonly ModuleCase[] = [
   },
   ...[
     ['etcd.service', /waiting until BCM starts it again$/],
-    ['backup', /^backup has failed; waiting up to 90 s/],
+    ['backup', /^backup has failed; waiting in case it is started again/],
   ].map(([unit, progress]) => ({
     name: `the progress says who may start ${unit} again`,
     params: { unit },

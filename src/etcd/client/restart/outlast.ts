@@ -23,6 +23,7 @@ export async function outlastRestart(
   const restarts = storeIn(probe.clusterCache, possibleRestarts);
   const restart = restarts.get(clusterKey(access));
   if (!restart) return await read();
+  const limitMs = restart.dueByMs + LIMITS.effect.ms - probe.clock.now();
   const starts = new StartWatch(probe);
   return await poll(probe, POLL_MS, async () => {
     const overdueMs = probe.clock.now() - restart.dueByMs;
@@ -32,7 +33,7 @@ export async function outlastRestart(
       const hosts = down.map(({ host }) => host).toSorted();
       probe.progress({
         text: `waiting for etcd on ${hosts.join(', ')}, which ${restart.by} may be restarting`,
-        limitMs: restart.dueByMs - restart.committedAtMs + LIMITS.effect.ms,
+        limitMs,
       });
       return AGAIN;
     }
