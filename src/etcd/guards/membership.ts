@@ -35,6 +35,7 @@ import { clustersFoundedSince, rivalClusters, strangerRefusals, touchesOnlyEmpty
 import { quickRound } from './quick-round.ts';
 import { findRefusals, quorumElsewhere, restoredClusterRefusal } from './refusals.ts';
 import { startRefusals } from './start.ts';
+import { awaitStartingVoters, readLongestStartMs } from './starting-voters.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
 import { viewOf } from './view.ts';
 import { connectedLongEnough } from './wait-for-members.ts';
@@ -78,7 +79,7 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       if (risk.kind === 'service' && risk.ifRunning && !(await mayRunEtcd(context.probe, risk.hosts))) {
         return safe(`no etcd runs on ${risk.hosts.join(', ')}`);
       }
-      return await withStartRefusals(await judgeEvenUnseen(risk, context), context);
+      return await withStartRefusals(await judgeAfterStarts(risk, context), context);
   }
 }
 
@@ -88,6 +89,12 @@ async function withStartRefusals({ verdict, ...rest }: Judgement, context: Guard
     ...rest,
     verdict: refusals.length > 0 ? withRefusals(verdict, [...refusals, ...refusalsOf(verdict)]) : verdict,
   };
+}
+
+async function judgeAfterStarts(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
+  const first = await judgeEvenUnseen(risk, context);
+  if (!(await awaitStartingVoters(risk, first.verdict, context))) return first;
+  return await judgeEvenUnseen(risk, { ...context, nowMs: context.probe.clock.now() });
 }
 
 async function judgeEvenUnseen(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
@@ -154,7 +161,9 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   const assessment = assessChange(members, step, { snapshotFresh });
   const change = { cluster, step, assessment, keepsProcess: risk.kind === 'service' && risk.keepsProcess === true };
   const { kind, reason, before, after } = assessment;
-  const verdict = { kind, risk, reason: explainReason(reason, change), before, after };
+  const pausesForStart = reason === 'heals-by-itself' && risk.kind === 'service' && !change.keepsProcess;
+  const lastStartMs = pausesForStart ? await readLongestStartMs(probe, risk.hosts) : undefined;
+  const verdict = { kind, risk, reason: explainReason(reason, { ...change, lastStartMs }), before, after };
   const found = await Promise.all([
     findRefusals(risk, change, { probe, client }),
     risk.kind === 'service' ? comeBackRefusals(risk, change, context) : [],

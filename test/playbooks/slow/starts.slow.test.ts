@@ -50,6 +50,13 @@ test('a start that never ends fails the wait when its own limit has passed', asy
   expect(cluster.clock.now() - beganMs).toBeLessThan(330_000);
 });
 
+test('a guard waits for the voter that a change needs', async () => {
+  const cluster = await slowCluster(100, ['node002'], 'systemd');
+  const { error } = await runOn(cluster, playOf('systemd_service: { name: etcd, state: restarted }'));
+  expect(error).toBeUndefined();
+  expect(cluster.healthyVoters).toHaveLength(3);
+});
+
 test('start_timeout lets a migration outlast longer starts, and its wait says that no voter serves', async () => {
   const cluster = await slowCluster(400, []);
   const { error, events } = await runOn(cluster, 'migrate-member', { ...MIGRATION, start_timeout: 600 });
@@ -62,4 +69,12 @@ test('a migration that start_timeout ends names the voters', async () => {
   expect(error?.message).toMatch(
     /still starting on node001, node002, node003|node001, node002, node003 has not finished/,
   );
+});
+
+test('the plan takes the pause from the last starts', async () => {
+  const cluster = await slowCluster(40, ['node002']);
+  await cluster.pass(60);
+  const { events } = await runOn(cluster, 'migrate-member', MIGRATION);
+  const plan = events.find(({ type }) => type === 'planned-changes');
+  expect(JSON.stringify(plan)).toContain('writes pause until etcd is back; its last start took 40 s');
 });

@@ -1,0 +1,50 @@
+// The time that the starts of voters take: before a change that needs them, and during one that restarts them.
+import {
+  type GuardContext,
+  type MembershipRisk,
+  refusalsOf,
+  type ServiceRisk,
+  type Verdict,
+} from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
+import { readStartOn, StartWatch } from '../../host/start-watch.ts';
+import { etcdctlHosts } from '../client/client.ts';
+import { quorumOf } from '../model/quorum-status.ts';
+
+const POLL_MS = 1000;
+
+/** The refusals that can end by themselves when voters come back. */
+const FOR_MISSING_VOTERS: readonly string[] = ['voters-down', 'voter-down', 'quorum-lost', 'unseen'];
+
+/**
+ * If a change is refused because of voters that are all starting, waits for the end of their starts and returns true.
+ * A member that the change itself is about is not waited for, because it may need that change.
+ */
+export async function awaitStartingVoters(
+  risk: MembershipRisk | ServiceRisk,
+  verdict: Verdict,
+  { probe, allows }: GuardContext,
+): Promise<boolean> {
+  const isHeldUp = refusalsOf(verdict).some(({ name }) => FOR_MISSING_VOTERS.includes(name) && !allows?.(name));
+  const hosts = etcdctlHosts(probe, risk.access);
+  const missing = verdict.before ? verdict.before.voters - verdict.before.healthy : quorumOf(hosts.length);
+  if (!isHeldUp || missing === 0 || probe.frozen) return false;
+  const others = hosts.filter(host => risk.kind !== 'service' || !risk.hosts.includes(host));
+  const starts = new StartWatch(probe, others);
+  await starts.look();
+  if (starts.starting.length < missing) return false;
+  return await poll(probe, POLL_MS, async () => {
+    await starts.look();
+    if (!starts.progress) return true;
+    probe.progress(starts.progress);
+    return AGAIN;
+  });
+}
+
+/** Returns how long the slowest of these members took for its last start, or undefined if none has a record of that. */
+export async function readLongestStartMs(probe: Probe, hosts: readonly string[]): Promise<number | undefined> {
+  const starts = await Promise.all(hosts.map(host => readStartOn(probe, host)));
+  const times = starts.flatMap(start => start?.tookMs ?? []);
+  return times.length > 0 ? Math.max(...times) : undefined;
+}
