@@ -1,6 +1,7 @@
 import { Cancelled } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { otherHost } from '../etcd/client/client.ts';
+import { describeLateRead, LateReads } from '../host/timeouts.ts';
 import type { CmshOutput } from '../platforms/bcm/output.ts';
 import type { PlatformNodes } from '../platforms/platform.ts';
 
@@ -62,7 +63,7 @@ export async function onEachMember(
 }
 
 /** Runs a check, and turns an exception into a result with the cause. */
-export async function checkOrExplain(
+async function checkOrExplain(
   { head }: ExaminedSite,
   check: () => Promise<AssumptionResult>,
 ): Promise<AssumptionResult> {
@@ -73,4 +74,14 @@ export async function checkOrExplain(
     const cause = error instanceof Error ? error.message : String(error);
     return { asExpected: false, isUnread: true, said: `could not be checked: ${cause}` };
   }
+}
+
+/** Checks an assumption. If one of its reads has timed out, the result says that nothing is known. */
+export async function checkAssumption({ check }: Assumption, site: ExaminedSite): Promise<AssumptionResult> {
+  const lateReads = new LateReads();
+  const result = await checkOrExplain(site, () => check({ ...site, head: lateReads.follow(site.head) }));
+  const gaps = new Set(lateReads.all.map(describeLateRead));
+  if (site.bcm.isIncomplete && !result.asExpected) gaps.add('cmsh did not describe the nodes in time');
+  if (gaps.size === 0 || result.isUnread) return result;
+  return { asExpected: false, isUnread: true, said: `could not be checked: ${[...gaps].join('; ')}\n${result.said}` };
 }

@@ -1,6 +1,6 @@
 import { Cancelled } from '../core/failure.ts';
 import { countOf } from '../core/units/count-of.ts';
-import { type Assumption, checkOrExplain, type ExaminedSite } from './assumption.ts';
+import { type Assumption, checkAssumption, type ExaminedSite } from './assumption.ts';
 import { aboutCmsh } from './cmsh.ts';
 import { aboutEtcd } from './etcd.ts';
 import { aboutKubernetes } from './kubernetes.ts';
@@ -50,7 +50,7 @@ export async function examineSite(
     for (const assumption of assumptions) {
       if (site.head.signal.aborted) throw new Cancelled('doctor was interrupted');
       site.head.progress({ text: `checking ${checked.length + 1} of ${total}: ${assumption.text}` });
-      const answer = await checkOrExplain(site, () => assumption.check(site));
+      const answer = await checkAssumption(assumption, site);
       checked.push({ ...assumption, ...answer });
       const knownVerdict = answer.asExpected ? ('expected' as const) : ('unexpected' as const);
       const verdict = answer.asExpected === undefined ? 'untold' : knownVerdict;

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { Cancelled } from '../../core/failure.ts';
-import { INPUT_FILE, type Probe, type Progress } from '../../core/host.ts';
+import type { Probe, Progress } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { anonymizer } from '../../doctor/anonymous.ts';
 import type { ExaminedSite } from '../../doctor/assumption.ts';
@@ -9,12 +9,11 @@ import { objectNamesIn } from '../../doctor/object-names.ts';
 import { CHAPTERS, type Chapter, disguisedAnswers, examineSite, type Report } from '../../doctor/report.ts';
 import { Transcript } from '../../doctor/transcript.ts';
 import { REMOVE_BY_HAND, TRIAL_OVERLAY, Trial } from '../../doctor/trial.ts';
-import { readCommand } from '../../host/read-command.ts';
 import { askYesNo } from '../../io/ask-yes-no.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { packageVersion } from '../../io/package.ts';
 import { replaceFile } from '../../io/replace-file.ts';
-import { invocation, scriptText } from '../../platforms/bcm/script.ts';
+import { cmshRead } from '../../platforms/bcm/read-cmsh.ts';
 import { readBcmSite } from '../../platforms/bcm/site.ts';
 import { clustersOf } from '../../platforms/clusters.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -32,8 +31,6 @@ export interface DoctorOptions {
   readonly tryWrites?: true;
   readonly yes?: true;
 }
-
-const LIMIT_MS = 30_000;
 
 /**
  * Implements `quorate doctor`: checks quorate's assumptions about BCM, etcd and Kubernetes from this head node. It
@@ -107,8 +104,7 @@ async function readSite(
     nodes: hosts.filter(name => name !== head.name),
     bcm: await readBcmSite(head, cmsh, hosts, roles),
     whyNoInventory: value ? undefined : causes.join('\n'),
-    ask: commands =>
-      head.read(readCommand(invocation(INPUT_FILE, cmsh), { input: scriptText(commands), timeoutMs: LIMIT_MS })),
+    ask: commands => head.read(cmshRead(cmsh, commands)),
   };
 }
 
