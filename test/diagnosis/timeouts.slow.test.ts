@@ -10,8 +10,21 @@ import { sweepSize } from '../support/full.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { SLOW_SITES } from '../support/memory-cluster/slow-sites.ts';
 
+/** The model has no packages and no files of the system, about which only doctor asks. */
+function answerAboutSystem([program, ...words]: readonly string[]): string | undefined {
+  if (program === 'rpm') return `${words.at(-1)}-10.0-1.x86_64\n`;
+  if (program === 'printenv' && words[0] === 'PATH') return '/usr/bin\n';
+  if (program === 'ls' && words[0] === '-dL') return words.join('\n');
+  return words.at(-1) === '/cm/shared' ? 'inode 2\n' : undefined;
+}
+
 async function clusterWith(options: Partial<ClusterOptions>, dead?: string): Promise<MemoryCluster> {
   const cluster = await memoryCluster({ voters: 3, ...options });
+  const { findCommand } = cluster.platform;
+  cluster.platform.findCommand = (argv, machine) => {
+    const answer = answerAboutSystem(argv);
+    return answer === undefined ? findCommand?.(argv, machine) : () => answer;
+  };
   // A snapshot of 15 minutes would cost much and change nothing here.
   if (!options.site) await runOn(cluster, 'snapshot');
   cluster.clock.skip(3_600_000);
@@ -33,7 +46,7 @@ async function doctorOn(cluster: MemoryCluster): Promise<string> {
   return (await examining).text;
 }
 
-const EVERY = sweepSize({ ci: 5, full: 1, exhaustive: 1 });
+const EVERY = sweepSize({ ci: 9, full: 1, exhaustive: 1 });
 
 /** Returns the undisturbed result, and one for each read, which hangs however often it is tried. */
 async function withEachReadHanging<T>(cluster: MemoryCluster, look: (cluster: MemoryCluster) => Promise<T>) {

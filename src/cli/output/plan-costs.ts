@@ -42,7 +42,7 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
 export function describePossibleRestart(risk: Risk): string | undefined {
   if (risk.kind !== 'service' || !risk.mayRestart) return undefined;
   const { by, hosts, withinMs } = risk.mayRestart;
-  return `${by} may restart etcd on ${hosts.join(', ')} within ${withinMs / 1000} s: writes would pause for a time that depends on the database`;
+  return `${by} may restart etcd on ${hosts.join(', ')} within ${withinMs / 1000} s: writes would pause until it is back`;
 }
 
 /** Describes how long a change is expected to interrupt writes. Returns undefined if writes continue. */

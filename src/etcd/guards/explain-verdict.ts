@@ -98,8 +98,8 @@ function namesIn(step: MemberChange, cluster: Cluster): string {
 const restarts = (names: string): string => (names.includes(', ') ? `${names} restart together` : `${names} restarts`);
 
 function describePause(lastStartMs: number | undefined): string {
-  if (lastStartMs === undefined) return 'writes pause for a time that depends on the database';
-  return `writes pause until etcd is back; its last start took ${Math.max(1, Math.round(lastStartMs / 1000))} s`;
+  if (lastStartMs === undefined) return 'writes pause (depends on database size)';
+  return `writes pause (last start took ${Math.max(1, Math.round(lastStartMs / 1000))} s)`;
 }
 
 function describeTolerance(before: QuorumStatus, after: QuorumStatus): string {

@@ -280,7 +280,7 @@ describe('a stop', () => {
       evidence: [snapshot(OF_ONE)],
     });
     expect(verdict).toMatchObject({ kind: 'interrupts', before: { spareVoters: 0 }, after: { spareVoters: -1 } });
-    expect(verdict.reason).toBe('node001 restarts: writes pause for a time that depends on the database');
+    expect(verdict.reason).toBe('node001 restarts: writes pause (depends on database size)');
   });
 
   test('that would cost the quorum is refused, and it says who is down already', async () => {

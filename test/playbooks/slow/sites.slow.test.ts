@@ -32,9 +32,9 @@ const all = INSTALLATIONS.flatMap(({ platform = 'bcm', bcm }) =>
     scenarios.filter(one => runsOn(one, platform)).map(scenario => ({ scenario, platform, bcm, site })),
   ),
 );
-const slowInAllWays = all.filter(({ bcm, site }) => bcm === '9' && site.length > 1);
+const sample = all.filter(({ bcm, site }) => bcm === '9' && site.length > 1).filter((_, row) => row % 3 === 0);
 
-for (const { scenario, ...options } of sweepSize({ ci: slowInAllWays, full: all, exhaustive: all }))
+for (const { scenario, ...options } of sweepSize({ ci: sample, full: all, exhaustive: all }))
   test(`${scenario.playbook} on ${options.platform}${options.bcm ?? ''} with ${options.site}`, async () => {
     const cluster = await clusterFor(scenario, options);
     const inputs = await prepare(stageOn(cluster), scenario);

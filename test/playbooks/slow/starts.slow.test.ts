@@ -18,7 +18,7 @@ async function slowCluster(seconds: number, restarted: readonly string[], platfo
   return cluster;
 }
 
-const playOf = (tasks: string): string => `- hosts: node001\n  tasks: [${tasks}]\n`;
+const playOf = (tasks: string): string => `- hosts: node003\n  tasks: [${tasks}]\n`;
 const MIGRATION = { from: 'node003', to: 'node004' };
 
 describe.each(['bcm', 'systemd', 'kubeadm', 'local'] as const)('on %s', platform => {
@@ -76,5 +76,5 @@ test('the plan takes the pause from the last starts', async () => {
   await cluster.pass(60);
   const { events } = await runOn(cluster, 'migrate-member', MIGRATION);
   const plan = events.find(({ type }) => type === 'planned-changes');
-  expect(JSON.stringify(plan)).toContain('writes pause until etcd is back; its last start took 40 s');
+  expect(JSON.stringify(plan)).toContain('writes pause (last start took 40 s)');
 });
