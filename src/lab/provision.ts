@@ -10,6 +10,7 @@ import { bashrc, CURRENT_ETCD, etcdConfigDirectory } from './image/files.ts';
 import { kubeadmHeadFiles, kubeadmNodeFiles } from './kubeadm/host-files.ts';
 import { CONTROL_PLANE_NAME, type KubeadmInstallation } from './kubeadm/layout.ts';
 import { type HostName, isHeadNode } from './names.ts';
+import { delayFiles } from './site/delays.ts';
 import { loginSettings, proxySettings } from './site/files.ts';
 import type { HostFile } from './site/host-file.ts';
 import { systemFiles } from './site/systems.ts';
@@ -48,6 +49,7 @@ export function hostFiles(plan: HostPlan): HostFile[] {
     { path: '/etc/hosts', text: hostsFile(plan) },
     ...(lacksEtcd(plan, host) ? [] : [{ path: CURRENT_ETCD, linkTo: plan.etcdVersion }]),
     ...systemFiles(plan.site),
+    ...delayFiles(plan.site),
     // Dozens of etcd processes share a few cores. Without this limit, each would keep one thread per core spinning for
     // work.
     { path: '/etc/systemd/system.conf.d/practice.conf', text: '[Manager]\nDefaultEnvironment=GOMAXPROCS=1\n' },

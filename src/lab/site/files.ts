@@ -1,4 +1,5 @@
 // The settings that a site's traits add to root's shell on every host.
+import { slowLogin } from './delays.ts';
 import type { SiteTraits } from './traits.ts';
 
 /**
@@ -16,6 +17,7 @@ const LOAD_MODULE = '. /etc/profile.d/modules.sh; module load etcd 2>/dev/null |
 export const loginSettings = (site: SiteTraits): string =>
   [
     proxySettings(site),
+    slowLogin(site),
     site.includes('module-loaded') ? `${LOAD_MODULE}\n` : '',
     site.includes('noisy-login') ? `${GREETING}\n` : '',
   ].join('');

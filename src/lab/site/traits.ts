@@ -35,7 +35,7 @@ export const traits = {
   'other-ports': 'etcd listens on the ports 5001 and 5002',
   'slow-shell': `root's \`.bashrc\` takes ${DELAYS_S['slow-shell']} s in each session of ssh`,
   'slow-cmsh': `each call of cmsh takes ${DELAYS_S['slow-cmsh']} s longer`,
-  'slow-start': `etcd needs ${DELAYS_S['slow-start']} s to open an existing database`,
+  'slow-start': `the unit of etcd needs ${DELAYS_S['slow-start']} s to open an existing database`,
   'slow-storage': 'a snapshot takes half a minute, and 15 minutes in memory',
 } as const;
 

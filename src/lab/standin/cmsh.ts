@@ -1,8 +1,11 @@
 // The entry point of the practice cluster's `cmsh`. It runs as a separate program, so it may use `process`.
+
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { text as readAll } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
+import { delayOf } from '../site/traits.ts';
 import { NOT_CONNECTED, type Output, runBatch } from './cmsh/batch.ts';
 import { execute } from './cmsh/execute.ts';
 import { runInteractive } from './cmsh/interactive.ts';
@@ -54,7 +57,10 @@ async function main(argv: readonly string[]): Promise<number> {
 async function connect(invocation: Invocation, interactive: boolean): Promise<Session> {
   const store = openStore(join(invocation.spool, 'state.json'));
   const here = invocation.host === undefined || /^(localhost|127\.0\.0\.1|master)(:\d+)?$/.test(invocation.host);
-  const state: State | undefined = await store.load().catch(() => undefined);
+  const load = (): Promise<State | undefined> => store.load().catch(() => undefined);
+  const first = await load();
+  const delayS = delayOf(first?.site ?? [], 'slow-cmsh');
+  const state = delayS > 0 ? await setTimeout(delayS * 1000).then(load) : first;
   const connected = here && state !== undefined && !state.faults.notConnected && !invocation.noConnect;
   if (!connected && !invocation.noConnect) output.out(NOT_CONNECTED.text);
   const without = { ...store, load: async () => state ?? NO_STATE };
