@@ -5,6 +5,7 @@ import { packageVersion } from '../io/package.ts';
 import { groupCommands, helpLayout } from './help/command-groups.ts';
 import { missingPlaybookHelp, shippedPlaybooksHelp } from './help/playbooks-help.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
+import { guardingState } from './state-commands.ts';
 
 const { inventory, modules } = playbookOptions;
 const RUN = 'the name of a run, the end of its name, or `last`';
@@ -33,7 +34,8 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
     const { showPlaybookHelp } = await import('./commands/doc.ts');
     if (await showPlaybookHelp(io, command, playbook)) return exit.done;
   }
-  return await createProgram(argv, io).run();
+  const { run } = createProgram(argv, io);
+  return await (wantsHelp ? run() : guardingState(argv, io, run));
 }
 
 /** Defines all commands and their options, together with a function that runs the command in `argv`. */

@@ -10,6 +10,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   strangers: 'the other clusters on the hosts',
   undecided: 'the choice among the clusters',
   failedScripts: 'the failures of scripts',
+  hangingStorage: 'the state of the shared storage',
   lateReads: 'the reads that did not end in time',
   cannotAsk: 'the access to the members',
   lastHosts: 'the hosts at the last check',

@@ -167,6 +167,7 @@ export const KINDS = {
   'requests-slow': warning('relieve etcd on NODES', { isSymptom, mayBeNetwork }),
   'leader-unstable': warning('find the cause of the elections', { isSymptom, mayBeNetwork }),
   'etcd-unsteady': warning('find out what terminates etcd on NODES', { isMalfunction: true }),
+  'storage-hangs': warning('bring the shared storage back', { outlastsRestore }),
   'storage-not-shared': warning('mount the shared storage', { outlastsRestore }),
   'snapshot-failed': warning('repeat the scheduled snapshot', { outlastsRestore }),
   'snapshot-missed': warning('start the schedule of snapshots', { outlastsRestore }),

@@ -232,6 +232,8 @@ export interface ApiServerReport {
  * it, and it can be recorded. An absent field was not examined, or has nothing to report.
  */
 export interface Situation {
+  /** The storage that does not answer. An entry without a node is about this machine. */
+  readonly hangingStorage?: readonly { readonly path: string; readonly node?: string }[] | undefined;
   readonly lateReads?: readonly LateRead[] | undefined;
   readonly failedScripts?: readonly FailedScript[] | undefined;
   /** The live cluster. Absent if no member returned a member list. */

@@ -20,6 +20,7 @@ import { isDead } from './lock-owner.ts';
 import { earlierRuns } from './recorded-runs.ts';
 import { snapshotStore } from './snapshot-store.ts';
 import { isAbandoned, runningRun, stateDirectory } from './state.ts';
+import type { LocalStorage } from './storage/local-storage.ts';
 
 const RECENT_RUNS = 10;
 
@@ -42,17 +43,23 @@ export function snapshotFolders(cluster: EtcdCluster, runs: readonly EarlierRun[
 
 export async function readRecords(
   io: Io,
-  subject: Subject & { readonly isHeadNode: boolean; readonly furtherFolders?: readonly string[] },
+  subject: Subject & {
+    readonly isHeadNode: boolean;
+    readonly furtherFolders?: readonly string[];
+    readonly storage: LocalStorage;
+  },
   runs: readonly EarlierRun[],
   memory: Memory,
 ): Promise<Records> {
   const state = stateDirectory(io);
-  const { furtherFolders = [] } = subject;
-  const folders = [
-    ...furtherFolders,
-    ...(subject.isHeadNode ? [directoriesOf(subject.cluster).backup_dir] : []),
-    ...foldersGiven(runs, 'backup_dir').filter(existsSync),
-  ];
+  const { furtherFolders = [], storage } = subject;
+  const { backup_dir, copies_dir } = directoriesOf(subject.cluster);
+  const [usual, given, copies] = await Promise.all([
+    storage.use([...furtherFolders, ...(subject.isHeadNode ? [backup_dir] : [])]),
+    storage.use(foldersGiven(runs, 'backup_dir')),
+    storage.use([copies_dir, ...foldersGiven(runs, 'copies_dir')]),
+  ]);
+  const folders = [...usual, ...given.filter(existsSync)];
   const views = runs.flatMap(({ run, events }) => {
     const seen = events.findLast(event => event.type === 'membership');
     const isRestore = events.some(
@@ -67,10 +74,8 @@ export async function readRecords(
   return {
     memory,
     failedRun: lastRun && failedRunIn(lastRun, io.clock.now()),
-    exposedKeys: await foldersWithKeys([
-      directoriesOf(subject.cluster).copies_dir,
-      ...foldersGiven(runs, 'copies_dir'),
-    ]),
+    exposedKeys: await foldersWithKeys(copies),
+    storage,
     views,
     restores: [
       ...recorded.flat(),

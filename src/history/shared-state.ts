@@ -4,7 +4,7 @@ import { geteuid } from 'node:process';
 import type { Inventory } from '../core/inventory.ts';
 import type { Io } from '../io/io.ts';
 import { whyDistrusted } from '../io/trust.ts';
-import { isLocked, SHARED_STATE, stateDirectory } from './state.ts';
+import { forgetStateDirectory, isLocked, SHARED_STATE, stateDirectory } from './state.ts';
 
 /**
  * Moves root's journals to shared storage if there are two head nodes. BCM mounts it on the active one, so that this
@@ -17,6 +17,7 @@ export async function shareState(io: Io, { groups }: Inventory): Promise<void> {
   if (other === undefined || io.env.QUORATE_STATE_DIR !== undefined || geteuid?.() !== 0 || own === SHARED_STATE)
     return;
   const why = (await isLocked(own)) ? 'another run is active' : await moveTo(SHARED_STATE, own);
+  forgetStateDirectory();
   if (why === undefined)
     io.err.write(`quorate: runs are now recorded in ${SHARED_STATE}, so that ${other} can resume them too\n`);
   else

@@ -21,8 +21,22 @@ export const SHARED_STATE = '/cm/shared/quorate/state';
  */
 export function stateDirectory({ env }: Pick<Io, 'env'>): string {
   if (env.QUORATE_STATE_DIR) return env.QUORATE_STATE_DIR;
-  if (geteuid?.() === 0 && existsSync(SHARED_STATE) && whyDistrusted(SHARED_STATE, 'folder') === undefined)
-    return SHARED_STATE;
+  if (!mayShareState({ env })) return ownStateDirectory({ env });
+  isShared ??= existsSync(SHARED_STATE) && whyDistrusted(SHARED_STATE, 'folder') === undefined;
+  return isShared ? SHARED_STATE : ownStateDirectory({ env });
+}
+
+/** This is looked up only once, because the storage may stop answering while a command runs that does not need it. */
+let isShared: boolean | undefined;
+
+/** Call this when the shared state directory may have been created. */
+export function forgetStateDirectory(): void {
+  isShared = undefined;
+}
+
+export const mayShareState = ({ env }: Pick<Io, 'env'>): boolean => !env.QUORATE_STATE_DIR && geteuid?.() === 0;
+
+export function ownStateDirectory({ env }: Pick<Io, 'env'>): string {
   const absolute = (path: string | undefined) => (path !== undefined && isAbsolute(path) ? path : undefined);
   const home = () => absolute(env.HOME) ?? homeOfUser();
   return join(absolute(env.XDG_STATE_HOME) ?? join(home(), '.local', 'state'), 'quorate');

@@ -1,19 +1,18 @@
-// Long transfers have no time limit. They report their progress, and fail only if they stall.
 import prettyMilliseconds from 'pretty-ms';
-import { Cancelled, Failure } from '../core/failure.ts';
+import { Failure } from '../core/failure.ts';
 import type { Probe, Progress } from '../core/host.ts';
+import { LIMITS } from '../core/limits/site-limits.ts';
 import { readCommand } from './read-command.ts';
 
 const LOOK_EVERY_MS = 1000;
 const FIRST_BYTES_MS = 3000;
-const STALL_MS = 5 * 60_000;
 
 export interface Transfer {
   /** The label shown with the progress, such as `taking a snapshot on node001`. */
   readonly what: string;
   /** The expected bytes; 0 if unknown. */
   readonly total: number;
-  /** Returns the number of bytes that have arrived so far. */
+  /** Returns the number of bytes that have arrived so far. It must have a time limit of its own. */
   measure(): Promise<number>;
   /** Called once if nothing has arrived after a few seconds. Returns the failure if nothing ever will. */
   findObstacle?(): Promise<Failure | undefined>;
@@ -34,7 +33,7 @@ export function transferProgress(
 
 /**
  * Runs `work` and reports its progress. `work` must stop when its signal fires. Throws Failure `stalled` if expected
- * data fail to arrive for five minutes. If measuring fails, the work continues unmonitored.
+ * data fail to arrive for five minutes. A measurement that fails counts as no progress.
  */
 export async function watchTransfer<T>(
   probe: Probe,
@@ -50,9 +49,9 @@ export async function watchTransfer<T>(
   try {
     return await work(stalled.signal);
   } catch (error) {
-    if (!(stalled.signal.aborted && error instanceof Cancelled)) throw error;
+    if (!(stalled.signal.aborted && error instanceof Failure)) throw error;
     if (stalled.signal.reason instanceof Failure) throw stalled.signal.reason;
-    throw new Failure('stalled', `${transfer.what} has made no progress for ${STALL_MS / 1000} s`, {
+    throw new Failure('stalled', `${transfer.what} has made no progress for ${LIMITS.stall.ms / 1000} s`, {
       hint: `check the storage and the network of ${probe.name}, then run the playbook again`,
     });
   } finally {
@@ -69,17 +68,18 @@ async function untilStalled(
   const startMs = clock.now();
   let [most, movedMs] = [0, startMs];
   let hasLooked = false;
-  for (let waitMs = 0; clock.now() - movedMs < STALL_MS; waitMs = LOOK_EVERY_MS) {
+  for (let waitMs = 0; clock.now() - movedMs < LIMITS.stall.ms; waitMs = LOOK_EVERY_MS) {
     await clock.sleep(waitMs, ended);
-    const bytes = await transfer.measure();
+    const bytes = await transfer.measure().catch(() => undefined);
     ended.throwIfAborted();
+    if (bytes === undefined) continue;
     // Work after the last byte, such as computing a checksum, shows no progress.
     if (bytes > most || most >= transfer.total) movedMs = clock.now();
     most = Math.max(most, bytes);
     progress(transferProgress(transfer, most, clock.now() - startMs));
     if (hasLooked || most > 0 || clock.now() - startMs < FIRST_BYTES_MS) continue;
     hasLooked = true;
-    const obstacle = await transfer.findObstacle?.();
+    const obstacle = await transfer.findObstacle?.().catch(() => undefined);
     ended.throwIfAborted();
     if (obstacle) return obstacle;
   }
@@ -88,7 +88,9 @@ async function untilStalled(
 
 /** Returns the total size of the files in a directory whose names begin with `prefix`, or 0 if there are none. */
 export async function bytesIn(probe: Probe, directory: string, prefix: string): Promise<number> {
-  const { stdout } = await probe.read(readCommand(['ls', '-A', '-n', '--', directory], { timeoutMs: 60_000 }));
+  const { stdout } = await probe.read(
+    readCommand(['ls', '-A', '-n', '--', directory], { timeoutMs: LIMITS.otherRead.ms }),
+  );
   const files = stdout.split('\n').map(line => line.split(/ +/));
   return files.reduce((sum, [, , , , size, , , , name]) => sum + (name?.startsWith(prefix) ? Number(size) : 0), 0);
 }

@@ -47,7 +47,12 @@ test('what follows the last byte has no limit', async () => {
   expect(await play(() => 8e9, 1000).outcome).toBe('done');
 });
 
-test('a transfer that cannot be measured goes on', async () => {
+test('the watchdog stays on if its measurements time out', async () => {
+  const { outcome } = play(() => Promise.reject(new Failure('timed-out', 'ls took too long')), 8000);
+  await expect(outcome).rejects.toMatchObject({ code: 'stalled' });
+});
+
+test('a transfer goes on after a measurement has failed', async () => {
   const { host } = hostWith();
   const { promise: measured, resolve } = Promise.withResolvers();
   const measure = () => {

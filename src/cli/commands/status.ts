@@ -16,6 +16,8 @@ import { describeActiveRun } from '../../history/active-run.ts';
 import { changeMemory, readMemory } from '../../history/cluster-memory.ts';
 import { readRecords, recentRuns } from '../../history/records.ts';
 import { runningRun, stateDirectory } from '../../history/state.ts';
+import { LocalStorage } from '../../history/storage/local-storage.ts';
+import { withStateIfAnswering } from '../../history/storage/state-storage.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { printDiagnostics, printFailure } from '../../io/print-diagnostics.ts';
@@ -106,10 +108,12 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
   const { format = 'text' } = options;
   const withoutReport = (why: string): number =>
     format === 'nagios' ? print(caller, nagiosResult('UNKNOWN', withVisibleText(why))) : exit.invalid;
-  const io = await withLogin(caller, options);
-  if (!io) return withoutReport('the login options cannot be used');
-  const stop = AbortSignal.any([io.catchInterrupts().stop, over].filter(signal => signal !== undefined));
+  const loggedIn = await withLogin(caller, options);
+  if (!loggedIn) return withoutReport('the login options cannot be used');
+  const stop = AbortSignal.any([loggedIn.catchInterrupts().stop, over].filter(signal => signal !== undefined));
+  const storage = new LocalStorage({ clock: caller.clock, signal: stop });
   try {
+    const io = await withStateIfAnswering(loggedIn, storage);
     const { site, diagnostics } = await loadSite(io, options, stop);
     await printDiagnostics(io, diagnostics);
     if (!site) return withoutReport(diagnostics[0]?.message ?? 'there is no inventory');
@@ -117,8 +121,12 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
     const accepted = options.accept === undefined ? undefined : await acceptedMemory(io, site, stop, options.accept);
     const siteToRead = accepted ? { ...site, memory: readOnly(async () => accepted) } : site;
     return await withProbe(io, siteToRead, stop, async (probe, connections) => {
-      const lookFromHere = async (from: StatusSite, onQuorum?: Surroundings['onQuorum']): Promise<Look> => {
-        const looked = look(io, probe, { ...from, onQuorum, accepted }, options);
+      const lookFromHere = async (
+        withState: Io,
+        from: StatusSite,
+        onQuorum?: Surroundings['onQuorum'],
+      ): Promise<Look> => {
+        const looked = look(withState, probe, { ...from, onQuorum, accepted, storage }, options);
         return active === undefined ? await looked : await onPassiveHead(looked, active, connections.to(active));
       };
       let begun = '';
@@ -128,9 +136,10 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
         io.out.write(begun);
       };
       const hosts = [...site.inventory.hosts.keys()];
-      if (!options.watch) return await recordAndShow(io, options, await lookFromHere(site, begin), hosts, begun);
+      if (!options.watch) return await recordAndShow(io, options, await lookFromHere(io, site, begin), hosts, begun);
       for (;;) {
-        const looked = await lookFromHere({ ...site, roles: undefined });
+        const looked = await lookFromHere(await withStateIfAnswering(loggedIn, storage), { ...site, roles: undefined });
+        storage.close();
         if (io.out.isTTY && format !== 'json') io.out.write(CLEAR);
         show(io, options, looked);
         await io.clock.sleep(REDRAW_MS, stop);
@@ -139,8 +148,10 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
   } catch (error) {
     if (error instanceof Cancelled) return options.watch ? exit.done : exit.interrupted;
     if (!(error instanceof Failure) || !['no-hosts', 'journal-failed'].includes(error.code)) throw error;
-    printFailure(io, error);
+    printFailure(loggedIn, error);
     return withoutReport(error.message);
+  } finally {
+    storage.close();
   }
 }
 
@@ -153,7 +164,8 @@ async function acceptedMemory(io: Io, site: StatusSite, stop: AbortSignal, host:
 async function look(
   io: Io,
   probe: Probe,
-  site: StatusSite & Pick<Surroundings, 'onQuorum'> & { readonly accepted: Memory | undefined },
+  site: StatusSite &
+    Pick<Surroundings, 'onQuorum'> & { readonly accepted: Memory | undefined; readonly storage: LocalStorage },
   options: StatusOptions,
 ): Promise<Look> {
   const { inventory, roles, platformProblem, onQuorum } = site;
@@ -169,7 +181,9 @@ async function look(
   const runs = recentRuns(stateDirectory(io));
   const memory = site.accepted ?? (await readMemory(io, subject));
   const furtherFolders = (options.snapshotsIn ?? []).map(folder => resolve(io.cwd, folder));
-  const records = inBackground(runs.then(found => readRecords(io, { ...subject, furtherFolders }, found, memory)));
+  const records = inBackground(
+    runs.then(found => readRecords(io, { ...subject, furtherFolders, storage: site.storage }, found, memory)),
+  );
   const takesConnections = async (name: string): Promise<boolean> => {
     const host = inventory.hosts.get(name);
     return host === undefined || (await takesSshConnections(host, { environment: io.env }));

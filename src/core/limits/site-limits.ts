@@ -61,7 +61,7 @@ export const LIMITS = {
   },
   otherRead: {
     ms: 30_000,
-    subject: 'any other read of `status` or `doctor`',
+    subject: 'a listing of snapshots; any other read of `status` or `doctor`',
     meaning: 'The value is not measured, and the report names the gap.',
   },
   examination: {
@@ -93,6 +93,22 @@ export const LIMITS = {
     ms: 60_000,
     subject: "the hash of a member's data",
     meaning: 'The data are not compared, and do not count as equal or as different.',
+  },
+  storage: {
+    ms: 10_000,
+    subject: 'the answer of shared storage before a command uses it',
+    meaning:
+      '`status` names the storage, and goes on without it. A command that needs its state directory there fails.',
+  },
+  storageInTask: {
+    ms: 45_000,
+    subject: "the answer of shared storage on a host, while one of quorate's commands uses it",
+    meaning: 'The task fails with `stalled`, and the run prints a command that uses a local directory.',
+  },
+  storageInUse: {
+    ms: 120_000,
+    subject: 'the answer of shared storage that this process has begun to use, such as that of its journal',
+    meaning: 'The process names the storage, and is killed. Its run can be resumed when the storage is back.',
   },
   stall: {
     ms: 300_000,

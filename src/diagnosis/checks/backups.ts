@@ -33,7 +33,7 @@ export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {
       kind: 'snapshot-unusable',
       text: `the newest snapshot, ${unusable.path}, can't be restored: ${unusable.why}. ${newest ? `The last usable one was taken at ${timeOf(newest.takenMs)}` : 'There is no usable one'}`,
     };
-  if (newest || unsearched(evidence).length > 0) return undefined;
+  if (newest || unsearched(evidence).length > 0 || evidence.hangingStorage?.length) return undefined;
   const text = `there is no snapshot of this cluster in ${folders.join(' or ')}`;
   return { kind: 'backup-missing', text, hint: howToTake(evidence) };
 }
@@ -41,6 +41,20 @@ export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {
 function howToTake({ site }: ClusterEvidence): string {
   if (!supports(site.cluster, 'schedule-snapshots')) return `To take one: ${runCommand(site, 'snapshot')}`;
   return `To take them regularly: ${runCommand(site, 'schedule-snapshots')}`;
+}
+
+export function storageHangs({ hangingStorage = [] }: ClusterEvidence): Finding | undefined {
+  if (hangingStorage.length === 0) return undefined;
+  const places = [...Map.groupBy(hangingStorage, ({ path }) => path)].map(([path, all]) => {
+    const hosts = all.map(({ node = 'this machine' }) => node).toSorted();
+    return `${path} does not answer on ${hosts.join(', ')}`;
+  });
+  const isHere = hangingStorage.some(({ node }) => node === undefined);
+  return {
+    kind: 'storage-hangs',
+    text: `the storage of ${places.join(', and ')}${isHere ? ', so no snapshots and no records were read there' : ''}`,
+    hint: 'Check its server and its mount. A run that needs it stops, and prints a command that works without it',
+  };
 }
 
 /**

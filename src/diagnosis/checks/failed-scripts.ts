@@ -24,6 +24,7 @@ const PROGRAMS: Partial<Record<CheckName, readonly [program: string, subject: st
 const CHECKS_OF_PROGRAMS: Readonly<Record<string, readonly CheckName[]>> = {
   cmsh: ['membership', 'api-servers'],
   find: ['backups'],
+  stat: ['backups'],
   'snapshot-sums': ['backups'],
 };
 

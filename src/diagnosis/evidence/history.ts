@@ -24,6 +24,11 @@ export interface RecordedView {
 /** The records kept on the machine that runs quorate. */
 export interface Records extends Pick<Situation, 'failedRun' | 'exposedKeys'> {
   readonly memory: Memory;
+  /** The storage of this machine. `use` leaves out the folders that do not answer, and `hanging` has their mounts. */
+  readonly storage?: {
+    readonly hanging: readonly string[];
+    use(folders: readonly string[]): Promise<readonly string[]>;
+  };
   readonly views: readonly RecordedView[];
   /** The IDs of the clusters that were created by restores, each with the time of the restore. */
   readonly restores: readonly { readonly clusterId: string; readonly atMs: number }[];
@@ -61,8 +66,9 @@ export async function readHistory(
   records: Records,
   { name, cluster, nodes, schedule, disks, askedMs }: Present,
 ): Promise<History> {
-  const { memory, views, restores } = records;
-  const snapshots = records.snapshots(typeof schedule === 'object' ? [schedule.directory] : [], disks);
+  const { memory, views, restores, storage } = records;
+  const scheduled = typeof schedule === 'object' ? [schedule.directory] : [];
+  const snapshots = records.snapshots(disks || !storage ? scheduled : await storage.use(scheduled), disks);
   const members = cluster?.members ?? [];
   const owners = nodes.flatMap(({ report }) => report?.data.owner ?? []);
   const clusterIds = cluster ? [cluster.id] : owners.map(({ clusterId }) => clusterId);

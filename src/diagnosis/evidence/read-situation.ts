@@ -54,6 +54,7 @@ import { readOlderData, withStoppedCompared } from './older-data.ts';
 import { compareData, readContents, readLocks } from './read-data.ts';
 import { type ClusterReading, lastKnownMembers, placed, readAgreedMembers, readMembers } from './read-members.ts';
 import { checkSpares } from './spares.ts';
+import { findHangingStorage } from './storage.ts';
 import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
 import { readSurvivorSnapshots } from './survivor-snapshots.ts';
 import { watchMembers } from './watch-members.ts';
@@ -179,6 +180,7 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
   const versionOn = (host: Probe) => cluster?.members.find(({ node }) => node === host.name)?.status?.version;
   const voters = nodesOf(measured.members).filter(node => states.some(one => one.name === node && one.report));
   const provisions = inBackground(nodes.onEach(voters, host => readProvisions(host, versionOn(host))));
+  const hangingOnVoters = inBackground(nodes.onEach(voters, findHangingStorage));
   const lock = locks?.lock ?? records.runningRun;
   const keepers = states.filter(node => node.report && ownNodes.includes(node.name)).map(node => node.name);
   const readOnMember = async (host: Probe) => [host.name, await readSchedule(host, name)] as const;
@@ -221,6 +223,7 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
     strangers,
     undecided,
     failedScripts,
+    hangingStorage: [...(records.storage?.hanging ?? []).map(path => ({ path })), ...(await hangingOnVoters)],
     identity,
     nodes: inspected.map(node => ({ ...node, report: node.report && withoutSecrets(node.report) })),
     paths,

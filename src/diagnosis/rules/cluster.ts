@@ -295,6 +295,14 @@ const UPKEEP: readonly ClusterRule[] = [
     find: backups.aboutSchedule,
   },
   {
+    id: 'backups/hanging-storage',
+    check: 'backups',
+    kinds: ['storage-hangs'],
+    when: "The storage of the snapshots or of the state directory does not answer, on this machine or on a voter's host.",
+    needs: [],
+    find: backups.storageHangs,
+  },
+  {
     id: 'backups/storage',
     check: 'backups',
     kinds: ['storage-not-shared'],

@@ -18,6 +18,7 @@ import { readStatus } from '../../etcd/client/reads.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
 import { type Cluster, displayName, fingerprint, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
+import { StorageHangs } from '../../host/storage.ts';
 import { bytesIn } from '../../host/transfer.ts';
 import { applyRetention, describeRetention, NOTHING_DELETED, type Retention } from '../common/retention.ts';
 import { params, returns } from './snapshots/snapshot-schema.ts';
@@ -166,7 +167,8 @@ async function take(host: Host, p: Static<typeof params>, failed: readonly strin
     };
   } catch (error) {
     rethrowUnlessFailure(error);
-    if (p.member !== undefined) throw error;
+    // The other voters would write to the same storage.
+    if (p.member !== undefined || error instanceof StorageHangs) throw error;
     const isAway = error instanceof Unreachable || error instanceof AnswerLost;
     const tried = [...failed, member.id];
     if (!isAway && healthyVoters(cluster, tried).length === 0) throw error;

@@ -1,16 +1,15 @@
 import { statfs } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import { resolve } from 'node:path';
 import type { Trouble } from '../../core/failure.ts';
 import type { Clock } from '../../core/host.ts';
-import { within } from '../../core/limits/within.ts';
+import { LocalStorage } from '../../history/storage/local-storage.ts';
 
 /**
  * Directories that a change needs to write to: CMDaemon's state, the storage that all nodes mount, and the job records
  * (`transports/driver`).
  */
 const PLACES = ['/var', '/cm/shared', '/run'];
-/** A network file system that does not answer in time is ignored. */
-const PATIENCE_MS = 2000;
 
 /**
  * Reports a full file system on this machine that a run needs, if there is one. `state` is the state directory. Never
@@ -28,7 +27,7 @@ export async function fullDisk(state: string, clock: Clock): Promise<Trouble | u
 }
 
 async function isFull(place: string, clock: Clock): Promise<boolean> {
-  const reading = statfs(place).catch(() => undefined);
-  const found = await within({ clock }, PATIENCE_MS, reading);
+  if (!(await new LocalStorage({ clock }).answers(resolve(place)))) return false;
+  const found = await statfs(place).catch(() => undefined);
   return found !== undefined && found.blocks > 0 && (found.bavail === 0 || (found.files > 0 && found.ffree === 0));
 }

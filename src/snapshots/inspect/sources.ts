@@ -1,4 +1,5 @@
 // Decides what an argument of `quorate inspect` means, and reads it. Only a snapshot on a host needs an inventory.
+
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Caller, completeCommands } from '../../core/commands/next-command.ts';
@@ -9,6 +10,8 @@ import { findCopy, isOffsite, mayBeRemote, openCopy } from '../../etcd/client/of
 import { withUnpacked } from '../../etcd/client/snapshot/compressed.ts';
 import { unlessDamaged } from '../../etcd/client/snapshot/pages.ts';
 import { withScratch } from '../../etcd/client/snapshot/scratch.ts';
+import { LocalStorage } from '../../history/storage/local-storage.ts';
+import { StorageHangs } from '../../host/storage.ts';
 import { callerOf } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
 import type { StatusSite, Wanted } from '../../project/site.ts';
@@ -59,6 +62,7 @@ export class Sources {
   async #open<T>(source: string, read: Reader<T>): Promise<T> {
     const [io, watcher] = [this.#io, this.#watcher];
     const path = resolve(io.cwd, source);
+    if (!(await new LocalStorage(io).answers(path))) throw new StorageHangs('localhost', { path });
     const isHere = source !== LIVE && existsSync(path);
     const named = isHere ? path : source;
     if (isOffsite(named, this.#options.offsiteKey ?? '')) return await this.#openCopy(named, read);

@@ -20,6 +20,7 @@ import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import type { Reach } from '../../../host/freshness.ts';
 import { noteChange } from '../../../host/shared-reads.ts';
+import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
 
@@ -63,6 +64,8 @@ export interface ConnectionOptions {
   readonly environment?: Environment | undefined;
   /** The working directory of the task's commands on one host. */
   readonly folder?: { readonly host: string; readonly path: string };
+  /** The directories whose storage is watched during a job that names them. By default, it is the platform's. */
+  readonly storage?: readonly StorageFolder[];
   /** The local files that the task refers to, if any. */
   readonly files?: LocalFiles;
   readonly paramsForm?: Form | undefined;
@@ -102,8 +105,10 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
         id: connections.nextJob(name, connectionOptions.task),
         signal,
       }),
-    readFile: async path =>
-      await (await connectionTo(name, routeFor([path], connectionOptions))).readFile(path, signal),
+    readFile: async path => {
+      const connection = await connectionTo(name, routeFor([path], connectionOptions));
+      return await watchingStorage(name, connectionOptions, [path], stop => connection.readFile(path, stop));
+    },
     peer: (peer, options) => probeOf(peer, forPeers(connectionOptions, options)),
     group: group => connections.inventory.groups.get(group) ?? [],
     hostAt: nameOrAddress => connections.hostAt(nameOrAddress),
@@ -157,7 +162,8 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
       await connectionOptions.beforeChange?.(name);
       changed();
       const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
-      await connection.writeFile(path, bytes, mode, signal).finally(changed);
+      const write = (stop: AbortSignal) => connection.writeFile(path, bytes, mode, stop);
+      await watchingStorage(name, connectionOptions, [path], write).finally(changed);
     },
     peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
   };
@@ -166,7 +172,30 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
 async function execute(name: string, connectionOptions: ConnectionOptions, job: Job): Promise<Out> {
   const { argv, input = '', cwd = '', environment = {} } = job;
   const route = routeFor([argv.join(' '), input, cwd, ...Object.values(environment)], connectionOptions);
-  return await (await connectionTo(name, route)).execute(job);
+  const connection = await connectionTo(name, route);
+  if (job.timeoutMs !== undefined) return await connection.execute(job);
+  const options = { ...connectionOptions, signal: job.signal };
+  return await watchingStorage(name, options, argv, signal => connection.execute({ ...job, signal }));
+}
+
+/** Ends work without a time limit if one of its `words` is a path on storage that stops answering. */
+function watchingStorage<T>(
+  name: string,
+  connectionOptions: ConnectionOptions,
+  words: readonly string[],
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const { isPipelined: _, storage, ...options } = connectionOptions;
+  const { signal, connections } = options;
+  const { sharedStorage } = connections.platform;
+  const folders = storage ?? (sharedStorage === undefined ? [] : [{ path: sharedStorage }]);
+  for (const folder of connections.frozen ? [] : folders) {
+    const used = words.find(word => `${word}/`.startsWith(folder.path.replace(/\/?$/, '/')));
+    if (used === undefined) continue;
+    const watched = { ...folder, path: used };
+    return whileStorageAnswers(probeOf(name, options), watched, stop => work(AbortSignal.any([signal, stop])));
+  }
+  return work(signal);
 }
 
 /**

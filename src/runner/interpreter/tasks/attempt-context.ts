@@ -11,6 +11,7 @@ import { adoptStartLimit, isChosenByUser } from './chosen-limits.ts';
 import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
 import type { Mode } from './mode.ts';
+import { storageFolders } from './storage-folders.ts';
 import { delegateOf } from './target.ts';
 
 type Params = Readonly<Record<string, Json>>;
@@ -57,6 +58,7 @@ export async function attemptContext(
     takesRecentReadings: true,
     assumed: pass.dryRun.assumed,
     evidence: pass.evidence,
+    storage: storageFolders(execution),
     ofTask: {
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),

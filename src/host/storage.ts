@@ -1,0 +1,76 @@
+// Storage whose server is gone blocks every access for ever, so a second command has to find out that it hangs.
+import { Failure } from '../core/failure.ts';
+import type { Probe } from '../core/host.ts';
+import { rethrowUnlessFailure } from '../core/limits/or-nothing.ts';
+import { LIMITS } from '../core/limits/site-limits.ts';
+import { within } from '../core/limits/within.ts';
+import { shellCommand } from '../core/manual-steps.ts';
+import { NOT_NEEDED } from '../core/timer.ts';
+import { readCommand } from './read-command.ts';
+
+const CHECK_EVERY_MS = 5000;
+
+/** The place on a host's own disk that is suggested instead of storage that hangs. */
+const LOCAL_PARENT = '/var/spool/quorate';
+
+/** A directory that may be on shared storage. */
+export interface StorageFolder {
+  readonly path: string;
+  /** The input of the playbook that chooses it. */
+  readonly input?: string;
+}
+
+export class StorageHangs extends Failure {
+  constructor(host: string, { path, input }: StorageFolder) {
+    const check = `check its server and its mount: ${shellCommand(['ssh', host, 'findmnt'])}`;
+    const local = `To go on without it, give ${input} a directory on the nodes' own disks, and copy its files elsewhere afterwards`;
+    super('stalled', `the storage of ${path} does not answer on ${host}`, {
+      hint: input === undefined ? check : `${check}. ${local}`,
+      againWith: input && `-e ${input}=${LOCAL_PARENT}/${input.replace(/_dir$/, '')}`,
+    });
+  }
+}
+
+/** Unlike a file's attributes, the figures of a file system never come from the cache of its client. */
+export const storageTest = (...paths: readonly string[]): readonly string[] => [
+  'stat',
+  '--file-system',
+  '--format=%T',
+  '--',
+  ...paths,
+];
+
+/** True if a host answers, but its storage of `path` does not within `limitMs`. The path need not exist. */
+export async function doesStorageHang(host: Probe, path: string, limitMs: number): Promise<boolean> {
+  const isAnswered = async (argv: readonly string[]): Promise<boolean> => {
+    // A process that waits for its storage may survive its own time limit.
+    const reading = host.read(readCommand(argv, { timeoutMs: limitMs })).catch(rethrowUnlessFailure);
+    return (await within(host, limitMs + LIMITS.read.ms, reading)) !== undefined;
+  };
+  const askedMs = host.clock.now();
+  if (await isAnswered(storageTest(path))) return false;
+  return host.clock.now() - askedMs >= limitMs && (await isAnswered(['true']));
+}
+
+/** Runs `work`, which must stop when its signal fires. Throws `StorageHangs` if the folder stops answering meanwhile. */
+export async function whileStorageAnswers<T>(
+  host: Probe,
+  folder: StorageFolder,
+  work: (stop: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const [ended, givenUp] = [new AbortController(), new AbortController()];
+  const watch = async (): Promise<void> => {
+    do await host.clock.sleep(CHECK_EVERY_MS, ended.signal);
+    while (!(await doesStorageHang(host, folder.path, LIMITS.storageInTask.ms)));
+    givenUp.abort();
+  };
+  // The watch is cancelled when the work ends, and the work reports an interruption itself.
+  watch().catch(() => undefined);
+  try {
+    return await work(givenUp.signal);
+  } catch (error) {
+    throw givenUp.signal.aborted && error instanceof Failure ? new StorageHangs(host.name, folder) : error;
+  } finally {
+    ended.abort(NOT_NEEDED);
+  }
+}
