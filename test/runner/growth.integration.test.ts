@@ -36,6 +36,17 @@ test('a run that is killed twice in that loop is resumed with the whole list, an
   }
 });
 
+test('with --json, the result of the whole loop has the facts of every item', async () => {
+  const { here, path, journal } = await buildList(60);
+  writeFileSync(path, firstLines(journal, 5));
+  const { stdout } = await here.quorate('resume', 'last', '-y', '--json');
+  const loop = stdout
+    .split('\n')
+    .map(line => JSON.parse(line))
+    .find(event => event.result?.results);
+  expect(loop.result.results[59].ansible_facts.nodes).toHaveLength(60);
+});
+
 test('a journal of an earlier format is continued without patches', async () => {
   const { here, path, journal } = await buildList(80);
   writeFileSync(path, firstLines(journal, 10).replace(/"journal":\d+/, '"journal":8'));

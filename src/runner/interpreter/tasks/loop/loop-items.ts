@@ -35,7 +35,7 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   }
   const recollection = pass.resume.recall(where);
   if (recollection) reportRecollection(recollection, where, pass);
-  else reportEnd(execution, loopResultToReport(execution.task, result), startMs);
+  else reportEnd(execution, loopResultToReport(execution, result), startMs);
   return result;
 }
 
@@ -95,7 +95,7 @@ async function runInOrder(
     const halted = pass.halted(cleaning);
     if (halted) return { results, halted };
     const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
-    results.push(withItemOf(iteration, itemResultToKeep(execution.task, index, result)));
+    results.push(withItemOf(iteration, itemResultToKeep(execution, index, result)));
     if (breaksAfter(execution, iteration, result) || endsLoop(result)) break;
   }
   return { results, halted: undefined };
@@ -114,7 +114,7 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
       if (isEnded || halted) return [];
       const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
       isEnded ||= endsLoop(result);
-      return [withItemOf(iteration, itemResultToKeep(execution.task, index, result))];
+      return [withItemOf(iteration, itemResultToKeep(execution, index, result))];
     } finally {
       turn.release();
     }
