@@ -1,18 +1,43 @@
-// The chain of CI on an etcd 3.5 that systemd runs as kubespray sets it up. It has no stand-in.
+// The chain of CI on an etcd 3.5 that systemd runs as kubespray sets it up. It has no stand-in. The extension and the
+// restore are run by a user who logs in under that name, and uses sudo with a password.
 
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { ListedSnapshot } from '../../src/snapshots/listing.ts';
 import { withChain } from '../support/chain.ts';
 import { describeOnLab, succeeded } from '../support/lab.ts';
-import { disturb, inputs, quickly, resumeNewest, runPlaybook } from '../support/runs.ts';
+import { disturb, inputs, quickly, runPlaybook } from '../support/runs.ts';
 import { etcdctlAt, mustRun, newestSnapshot, votersAt, whileWriting } from '../support/systemd-lab.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 const EXTEND = ['extend-to-three', '-e', `nodes=${THREE.join(',')}`];
 const KEY = '/etc/ssl/etcd/ssl/ca-key.pem';
+const PASSWORD = 'battery-staple';
+const WITH_SUDO = '-i hosts --become-password-file password';
+const LOCK_ROOT_OUT = `echo 'admin ALL=(ALL) ALL' > /etc/sudoers.d/admin
+echo admin:${PASSWORD} | chpasswd
+mv /root/.ssh /root/.ssh.away`;
+
+const asUser = (commands: string) => ['su', '--login', 'admin', '--command', commands];
 
 describeOnLab('etcd under systemd', () => {
   const lab = withChain('e2e-systemd', '--platform', 'systemd', '--etcd', '3.5', '--nodes', '4');
+  const userTypes = (commands: string) => lab.exec('headnode', asUser(commands));
+
+  async function moveKey(from: string, to: string): Promise<void> {
+    await lab.must(to, ['sh', '-c', `umask 077; cat > ${KEY}`], await lab.must(from, ['cat', KEY]));
+    await lab.must(from, ['rm', KEY]);
+  }
+
+  /** Until the test ends, root cannot log in, and the authority's key is on a member, as with kubespray. */
+  async function requireSudo(hostWithKey: string): Promise<void> {
+    const hosts = ['headnode', ...THREE];
+    for (const host of hosts) await lab.must(host, ['sh', '-ec', LOCK_ROOT_OUT]);
+    await moveKey('headnode', hostWithKey);
+    onTestFinished(async () => {
+      for (const host of hosts) await lab.must(host, ['mv', '-T', '/root/.ssh.away', '/root/.ssh']);
+      await moveKey(hostWithKey, 'headnode');
+    });
+  }
 
   test("without the authority's key, the files to provide are named before any change", async () => {
     await lab.must('headnode', ['mv', KEY, `${KEY}.away`]);
@@ -22,20 +47,36 @@ describeOnLab('etcd under systemd', () => {
     expect(run.said).toContain('/etc/ssl/etcd/ssl/member-node002.pem for 10.141.0.2');
   });
 
-  test('one member becomes three, although the run is killed', async () => {
+  test('without sudo, and without its password, the remedy is named', async () => {
+    await requireSudo('node001');
+    succeeded(await userTypes(`printf '[etcd]\\nnode00[1:3]\\n' > hosts; umask 077; echo ${PASSWORD} > password`));
+    const withoutSudo = await userTypes('quorate run snapshot -i hosts --yes');
+    expect(withoutSudo.stdout + withoutSudo.stderr).toContain('ansible_become=true');
+    succeeded(await userTypes("printf '[etcd:vars]\\nansible_become=true\\n' >> hosts"));
+    const withoutPassword = await userTypes('quorate run snapshot -i hosts --yes');
+    expect(withoutPassword.stdout + withoutPassword.stderr).toMatch(/wants\s+a\s+password.*-K/s);
+  });
+
+  test('one member becomes three through sudo, although the run is killed', async () => {
+    await requireSudo('node001');
     await whileWriting(lab, async () => {
       const killed = await disturb(
         lab,
-        ['sh', '-c', 'echo $$ > run.pid; exec "$@"', 'sh', 'quorate', 'run', ...quickly(EXTEND), '--yes', '--json'],
+        asUser(`echo $$ > run.pid; exec quorate run ${quickly(EXTEND).join(' ')} ${WITH_SUDO} --yes --json`),
         event => event.type === 'changing' && event.where.name.startsWith('Set up and start etcd on node003'),
-        () => lab.must('headnode', ['sh', '-c', 'kill -KILL "$(cat run.pid)"']),
+        () => lab.must('headnode', asUser('kill -KILL "$(cat run.pid)"')),
       );
       expect(killed.happened, killed.said).toBe(true);
-      await resumeNewest(lab);
+      succeeded(await userTypes('quorate resume last --yes'));
     });
     expect(await votersAt(lab, 'node003')).toEqual(THREE);
     expect(await lab.must('node003', ['ps', '-C', 'etcd', '-o', 'user='])).toBe('etcd');
     expect((await lab.exec('node003', ['test', '-e', KEY])).exitCode).toBe(1);
+    const { stdout } = succeeded(await userTypes(`quorate status --json ${WITH_SUDO}`));
+    expect(JSON.parse(stdout).members).toContainEqual(expect.objectContaining({ name: 'etcd1', health: 'healthy' }));
+  });
+
+  test('for root, the same playbook then changes nothing, and all is well', async () => {
     expect((await mustRun(lab, ...EXTEND)).changes).toEqual([]);
     expect(await lab.must('headnode', ['quorate', 'status'])).toMatch(/all is well/i);
   });
@@ -92,7 +133,7 @@ describeOnLab('etcd under systemd', () => {
     expect(await lab.must('node004', ['systemctl', 'is-active', 'etcd-snapshot-etcd.timer'])).toBe('active');
   });
 
-  test('after the loss of the majority, a snapshot on one host restores three', async () => {
+  test('after the loss of the majority, a snapshot that only root on one host can read restores three', async () => {
     succeeded(await lab.lab('fault', 'wipe', 'node001'));
     succeeded(await lab.lab('fault', 'power-on', 'node001'));
     await etcdctlAt(lab, 'node002', 'put', 'kept', 'yes');
@@ -101,8 +142,12 @@ describeOnLab('etcd under systemd', () => {
     for (const fault of ['wipe', 'power-on']) succeeded(await lab.lab('fault', fault, 'node003'));
     succeeded(await lab.lab('fault', 'power-off', 'node004'));
     const given = inputs(`nodes=${THREE}`, `snapshot=${snapshot}`, 'lost=node004');
+    await requireSudo('node002');
+    succeeded(await userTypes('sed -i s/1:3/1:4/ hosts'));
     // Without a quorum, etcd 3.5 does not list the members.
-    await mustRun(lab, 'restore-cluster', ...given, '--allow', 'newer-data,quorum-lost,unseen');
+    const restore = quickly(['restore-cluster', ...given, '--allow', 'newer-data,quorum-lost,unseen']);
+    succeeded(await userTypes(`quorate run ${restore.join(' ')} ${WITH_SUDO} --yes`));
+    expect((await userTypes(`grep -rl ${PASSWORD} .local`)).stdout).toBe('');
     expect(await votersAt(lab, 'node001')).toEqual(THREE);
     expect(await etcdctlAt(lab, 'node003', 'get', 'kept', '--print-value-only')).toBe('yes');
   });
