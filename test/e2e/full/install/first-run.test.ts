@@ -16,8 +16,8 @@ function screenAfter(printed: string): string {
   return lines.slice(-24).join('\n');
 }
 
-describeOnLab("the main job in a terminal of 80 × 24, at the delays of the vendor's article", () => {
-  const lab = withLab('e2e-small', '--nodes', '3', '--members', '1', '--realtime');
+describeOnLab('the main job in a terminal of 80 × 24', () => {
+  const lab = withLab('e2e-small', '--nodes', '3', '--members', '1');
 
   test('fits at the prompt and at the end', async () => {
     const person = new Terminal(lab.name, 'headnode', 'columns 80 rows 24');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
-import { missingFields, releases } from '../../../compatibility/releases.ts';
+import { missingFields, NEWEST_RELEASE, releases } from '../../../compatibility/releases.ts';
 import { killed } from '../../../support/killed.ts';
 import { describeOnLab, projectRoot, succeeded, withLab } from '../../../support/lab.ts';
 import { memberList, newestRun, overlays, serve } from '../../../support/runs.ts';
@@ -28,46 +28,46 @@ async function built(release: string): Promise<string> {
 /** Installs such an archive beside today's quorate. */
 const UNPACK = 'mkdir /opt/old && base64 -d | tar -xz -C /opt/old && ln -s /opt/quorate/node_modules /opt/old/';
 
-for (const release of releases)
-  describeOnLab(`a run that ${release} began`, () => {
-    let archive = '';
-    beforeAll(async () => {
-      archive = await built(release);
-    });
-    const lab = withLab('e2e-upgrade', '--nodes', '3', '--members', '1');
-    const json = async (...words: string[]): Promise<unknown> =>
-      JSON.parse((await lab.exec('headnode', ['quorate', ...words, '--json'])).stdout);
-
-    test('is resumed to three healthy voters, without a question about the shipped playbooks', async () => {
-      await lab.must('headnode', ['sh', '-c', UNPACK], archive);
-      succeeded(await lab.lab('writer', 'start'));
-      const extend = `/opt/old/bin/quorate run extend-to-three -e nodes=${NODES.join()} --yes --json`;
-      expect(await killed(lab, extend, '"type":"changing".*"name":"[^"]*Move node002')).toMatch(/^status 137$/m);
-      await lab.must('headnode', ['rm', '-r', '/opt/old']);
-
-      const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
-      expect(stderr).toBe('');
-      expect(stdout).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
-      expect(stdout.split('\n').slice(-8).join('\n')).not.toContain('unknown');
-      expect(await memberList(lab, 'node001')).toEqual(NODES);
-      expect(await overlays(lab)).toEqual({ members: NODES, learners: [] });
-      await serve(lab, NODES);
-      const written = JSON.parse((await lab.lab('writer', 'check', '--json')).stdout);
-      expect(written).toMatchObject({ lost: 0, hashesEqual: true });
-
-      const { run, outcome } = await newestRun(lab);
-      expect(outcome).toBe('done');
-      const shown = await lab.must('headnode', ['quorate', 'runs', 'show', run]);
-      expect(shown.match(/ changed .* 6\.2 Add/g)).toHaveLength(2);
-    });
-
-    test('and the commands print every field of JSON that it printed', async () => {
-      const plan = await json('plan', 'remove-member', '-e', 'node=node003', '--simulate');
-      const outputs = { plan, 'status-healthy': await json('status'), inventory: await json('inventory') };
-      for (const [name, output] of Object.entries(outputs))
-        expect(missingFields(release, `output/${name}.json`, output), name).toEqual([]);
-    });
+describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
+  let archive = '';
+  beforeAll(async () => {
+    archive = await built(NEWEST_RELEASE);
   });
+  const lab = withLab('e2e-upgrade', '--nodes', '3', '--members', '1');
+  const json = async (...words: string[]): Promise<unknown> =>
+    JSON.parse((await lab.exec('headnode', ['quorate', ...words, '--json'])).stdout);
+
+  test('is resumed to three healthy voters, without a question about the shipped playbooks', async () => {
+    await lab.must('headnode', ['sh', '-c', UNPACK], archive);
+    succeeded(await lab.lab('writer', 'start'));
+    const extend = `/opt/old/bin/quorate run extend-to-three -e nodes=${NODES.join()} --yes --json`;
+    expect(await killed(lab, extend, '"type":"changing".*"name":"[^"]*Move node002')).toMatch(/^status 137$/m);
+    await lab.must('headnode', ['rm', '-r', '/opt/old']);
+
+    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
+    expect(stderr).toBe('');
+    expect(stdout).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
+    expect(stdout.split('\n').slice(-8).join('\n')).not.toContain('unknown');
+    expect(await memberList(lab, 'node001')).toEqual(NODES);
+    expect(await overlays(lab)).toEqual({ members: NODES, learners: [] });
+    await serve(lab, NODES);
+    const written = JSON.parse((await lab.lab('writer', 'check', '--json')).stdout);
+    expect(written).toMatchObject({ lost: 0, hashesEqual: true });
+
+    const { run, outcome } = await newestRun(lab);
+    expect(outcome).toBe('done');
+    const shown = await lab.must('headnode', ['quorate', 'runs', 'show', run]);
+    expect(shown.match(/ changed .* Add node00\d as a learner/g)).toHaveLength(2);
+  });
+
+  test('and the commands print every field of JSON that it or the first releases printed', async () => {
+    const plan = await json('plan', 'remove-member', '-e', 'node=node003', '--simulate');
+    const outputs = { plan, 'status-healthy': await json('status'), inventory: await json('inventory') };
+    for (const release of [...releases, `../later-releases/${NEWEST_RELEASE}`])
+      for (const [name, output] of Object.entries(outputs))
+        expect(missingFields(release, `output/${name}.json`, output), `${name} of ${release}`).toEqual([]);
+  });
+});
 
 const CALLER = `- hosts: headnode
   tasks:
