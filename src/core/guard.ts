@@ -73,6 +73,8 @@ export interface GuardContext {
   readonly leavingHosts?: ReadonlySet<string>;
   /** True if the user has accepted this risk, so that there is no point in waiting for it to pass. */
   allows?(risk: string): boolean;
+  /** The changes that the run has made so far. */
+  readonly ownChanges?: readonly OwnChange[];
   /** True if the change takes an earlier one back. */
   readonly isUndo?: boolean;
   /** True if the run has just seen the member on this host connect anew with each of its peers. */

@@ -20,8 +20,9 @@ import { announceIdentity } from './safety/announce-identity.ts';
 import { predictLoss } from './safety/fault-tolerance.ts';
 import { holdLocks } from './safety/guards/check-guards.ts';
 import { prepareHandOver } from './safety/hand-over.ts';
-import { clusterAt, watchMembership } from './safety/membership.ts';
+import { clusterAt, ownCluster, watchMembership } from './safety/membership.ts';
 import { changesMembers, recordApiServers } from './safety/proof/api-servers.ts';
+import { awaitStarts } from './safety/proof/pending-effects.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 import { showMembership } from './safety/show-membership.ts';
 
@@ -38,6 +39,8 @@ export async function planChanges(
   const { safety } = real;
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;
   if (safety.check || !needsDryRun || safety.halted(false)) return undefined;
+  // A resume must not plan with a member down that is only starting.
+  await awaitStarts(ownCluster(safety), [], safety);
   const handOver = prepareHandOver(safety, before);
   const result = await runDry(plan, safety.deps, dryRunsOf(plan, safety));
   const { checked, events, refusal } = result;
@@ -74,6 +77,8 @@ function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): 
       allowed: consent.allowed,
     });
     const [{ access }] = deps.clusters;
+    const stopped = history.at(access)?.members.filter(({ state }) => state === 'stopped') ?? [];
+    checked.dryRun.inheritStops(stopped.map(({ host }) => host));
     const before = history.lastReading(access);
     if (before) checked.safety.history.noteReading(access, before);
     if (before?.view) checked.pass.emit({ type: 'membership', moment: 'before', view: before.view });
@@ -97,7 +102,7 @@ async function confirmPlannedChanges(
   const writesIdentity = await announceIdentity(changes, safety);
   showPlannedChanges(plan, changes, safety);
   // The doubts come last, so that they stand right above the prompt.
-  for (const message of dryRun.failures.doubts.concat(doubt ?? [])) safety.emit({ type: 'warning', message });
+  for (const message of dryRun.doubts.concat(doubt ?? [])) safety.emit({ type: 'warning', message });
   if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) {
     if (hasFailedCall) await confirmDespiteFailure(safety);
     return;

@@ -132,11 +132,12 @@ async function finishJobs({ jobs, emit }: Pass): Promise<void> {
 async function checkResult(plan: Plan, safety: SafetyState, before: MembershipView | undefined): Promise<void> {
   await safety.commandWatch.compare();
   if (safety.check) {
-    const { warnings, failures, plannedChanges } = safety.dryRun;
-    for (const message of [...warnings, ...failures.doubts]) safety.emit({ type: 'warning', message });
+    const { warnings, plannedChanges } = safety.dryRun;
+    for (const message of warnings) safety.emit({ type: 'warning', message });
     await announceIdentity(plannedChanges, safety);
     showPlannedChanges(plan, plannedChanges, safety);
     await predictLoss(plan, safety, before);
+    for (const message of safety.dryRun.doubts) safety.emit({ type: 'warning', message });
   } else if (!safety.deps.abort.aborted) {
     await showMembership(plan, safety, 'after');
     await checkFinalState(plan, safety);

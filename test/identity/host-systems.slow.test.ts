@@ -177,6 +177,14 @@ test.each([
   ['systemd', { command: 'systemctl restart etcd' }],
   ['systemd', { systemd_service: { name: 'etcd', state: 'restarted' } }],
   ['systemd', { reboot: {} }],
+  ['bcm', { command: 'cmsh -c "device use node001; services; start etcd"' }],
+  ['kubeadm', { command: 'mv /etc/kubernetes/etcd.yaml.stopped /etc/kubernetes/manifests/etcd.yaml' }],
+  [
+    'kubeadm',
+    {
+      copy: { src: '/etc/kubernetes/etcd.yaml.stopped', dest: '/etc/kubernetes/manifests/etcd.yaml', remote_src: true },
+    },
+  ],
   ['kubeadm', { etcd_pod: { state: 'restarted' } }],
 ])('under %s, %j does not start the survivor', async (platform, task) => {
   const cluster = await clusterWithout([], { platform });

@@ -19,7 +19,7 @@ import type { StartObstacle } from '../model/restart/obstacles.ts';
 import type { AssessedChange } from './explain-verdict.ts';
 import { unreadRefusals } from './hosts.ts';
 import { connectionRefusals } from './reconnects.ts';
-export type StartContext = Pick<GuardContext, 'probe' | 'hasSkippedChanges' | 'restoredClusters'>;
+export type StartContext = Pick<GuardContext, 'probe' | 'hasSkippedChanges' | 'restoredClusters' | 'ownChanges'>;
 
 /** Returns refusals for the healthy members that a change would stop or restart and that could not start again. */
 export async function comeBackRefusals(

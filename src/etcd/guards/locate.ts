@@ -73,8 +73,8 @@ function accessThrough(host: string, { clientUrls, serverCertificate, program }:
 }
 
 /** True if a path resembles a member's data directory, but etcd on that host keeps its data elsewhere. */
-async function isCopy({ path, hosts: [host = ''] }: ServiceRisk, probe: Probe): Promise<boolean> {
-  if (path === undefined || touchesDataDirectory(path)) return false;
+async function isCopy({ effect, path, hosts: [host = ''] }: ServiceRisk, probe: Probe): Promise<boolean> {
+  if (effect === 'stop' || path === undefined || touchesDataDirectory(path)) return false;
   const found = await settingsOn(host, probe);
   const launches = [found?.running, found?.nextStart, found?.afterReload].filter(settings => settings !== undefined);
   if (launches.length === 0 || found?.unreadable.length !== 0) return false;

@@ -4,6 +4,8 @@
 import { posix } from 'node:path';
 import type { Refusal, Risk, Verdict } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
+import { isStopped } from '../../core/platform/service.ts';
 import { assumedData, awaitsFirstStart } from '../client/assumed.ts';
 import { otherHost } from '../client/client.ts';
 import { readSettings } from '../client/read-settings.ts';
@@ -41,7 +43,9 @@ export async function startRefusals(
   const { probe, hasSkippedChanges } = context;
   const roleOptions = 'roleOptions' in risk ? risk.roleOptions : undefined;
   const isKeptRunning = risk.kind === 'service' && roleOptions !== undefined;
-  const hosts = startedHosts(risk, probe);
+  const named = startedHosts(risk, probe);
+  const areSpared = await Promise.all(named.map(host => 'reboots' in risk && staysDownAtBoot(host, context)));
+  const hosts = named.filter((_, i) => !areSpared[i]);
   const startOn = (host: string): Start => ({
     host,
     roleOptions: roleOptions?.[host],
@@ -61,6 +65,23 @@ function startedHosts(risk: Risk, probe: Probe): readonly string[] {
   if (risk.kind === 'configuration') return risk.starts ?? [];
   if (risk.kind !== 'service' || risk.effect !== 'restart' || risk.keepsProcess) return [];
   return risk.anyHost ? probe.group('etcd') : risk.hosts;
+}
+
+/** True only if the host shows that a reboot would not start etcd there. */
+async function staysDownAtBoot(host: string, { probe, ownChanges = [] }: StartContext): Promise<boolean> {
+  const { etcd, provisioner } = probe.platform;
+  if (probe.hostAt(host) !== host) return false;
+  if (provisioner) {
+    // The inventory has the roles from before the run.
+    const commits = ownChanges.filter(({ module }) => provisioner.serviceLog?.modules.includes(module));
+    const stopsHost = (risk: Risk): boolean =>
+      risk.kind === 'service' && risk.effect === 'stop' && risk.hosts.includes(host);
+    const last = commits.findLast(({ risks, starts }) => starts.includes(host) || risks.some(stopsHost));
+    const hadRole = probe.clusters.some(({ group }) => probe.group(group).includes(host));
+    if (last ? last.starts.includes(host) : hadRole) return false;
+  }
+  const found = await orNothing(() => etcd.readProcess(otherHost(probe, host)));
+  return found?.exists === true && !found.isEnabled && isStopped(found.state);
 }
 
 async function refusalsOn(context: StartContext, start: Start): Promise<readonly Refusal[]> {

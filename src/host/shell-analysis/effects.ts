@@ -26,6 +26,8 @@ export interface ServiceEffect {
   readonly together?: true;
   /** True for a restart of the whole host. */
   readonly reboots?: true;
+  /** For a stop: the manifest that the command writes. If there is none yet, that starts etcd instead. */
+  readonly path?: string;
 }
 
 /** A stopped etcd is started. */

@@ -1,6 +1,8 @@
 import { DEFAULT_DATA_DIRECTORY, normalizePath, overlapsDirectory } from './data-directory.ts';
 import { alternatives, couldBe, isOpen } from './shell-words.ts';
 
+export const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
+
 /**
  * Directories of etcd's certificates: BCM's, kubeadm's, and common ones of manual installations. Without its
  * certificates, or without kubeadm's manifest, etcd cannot serve clients.
@@ -8,7 +10,7 @@ import { alternatives, couldBe, isOpen } from './shell-words.ts';
 const CERTIFICATES = [
   '/cm/local/apps/etcd/var/etc',
   '/etc/kubernetes/pki/etcd',
-  '/etc/kubernetes/manifests/etcd.yaml',
+  MANIFEST,
   '/etc/etcd/pki',
   '/etc/etcd/ssl',
   '/etc/ssl/etcd',
@@ -47,6 +49,12 @@ export function writtenAt(word: string, folder: string | undefined): Holding | u
       `${towards(path, directory)}/`.startsWith(`${directory}/`),
     );
   return pathsIn(word, folder).some(path => isInside(path) || isMemberData(path)) ? held : undefined;
+}
+
+/** True if copying or moving `sources` to `target`, which may be a folder, writes the manifest of etcd. */
+export function placesManifest(sources: readonly string[], target: string, folder: string | undefined): boolean {
+  const candidates = [target, ...sources.map(source => `${target}/${source.split('/').at(-1)}`)];
+  return candidates.some(word => pathsIn(word, folder).some(path => path === MANIFEST));
 }
 
 /** Recognizes member data in any location by the subdirectories `member/wal` and `member/snap`. */

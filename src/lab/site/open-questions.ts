@@ -52,6 +52,12 @@ const table = [
     },
   },
   {
+    question: 'What happens to a member that CMDaemon has found dead, if somebody else starts it first?',
+    releases: ALL,
+    usual: 'it keeps running',
+    answers: { 'restarts-revived-etcd': 'it is restarted all the same, 8 s after it was found dead' },
+  },
+  {
     question: 'Can etcd use a data directory that root has made?',
     releases: ALL,
     usual: 'yes, because it runs as root',

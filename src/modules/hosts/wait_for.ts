@@ -96,6 +96,7 @@ export const waitFor = observe<typeof params, typeof returns>({
   ],
   lint: findings,
   foresees: false,
+  awaitsOthers: true,
   async observe(probe, given) {
     const [wrong] = findings(given);
     if (wrong !== undefined) throw new Failure('invalid-value', wrong.message);

@@ -52,7 +52,7 @@ export async function confirmVerdict(
   const differences = confirming.consent.allows(CLUSTER_CHANGED) ? [] : outsideChanges;
   if (differences.length === 0) {
     if (verdict.kind === 'safe' || verdict.kind === 'refused') return false;
-    if (confirmed.some(({ kind }) => kind === verdict.kind)) return false;
+    if (confirmed.some(other => other.kind === verdict.kind || isMilder(verdict, other))) return false;
     if (confirmed.length === 0 && options.yes) return await confirmChanges([change], confirming).then(() => false);
   }
   if (verdict.kind === 'safe' && !costsHealthyVoter(verdict)) return false;
@@ -63,6 +63,9 @@ export async function confirmVerdict(
   confirming.emit({ type: 'confirmed', how: 'typed', to: [describeChange(change)] });
   return true;
 }
+
+/** True if a change keeps the quorum after all, although the plan had the user accept its loss. */
+const isMilder = (now: Verdict, planned: Verdict): boolean => now.kind === 'fragile' && (planned.after?.spareVoters ?? 0) < 0;
 
 function isSameSituation(a: Verdict, b: Verdict): boolean {
   const situation = ({ kind, before, after }: Verdict) =>

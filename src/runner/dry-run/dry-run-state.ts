@@ -13,6 +13,7 @@ import { FailureForecast } from './failure-forecast.ts';
 import { backupsOf, KeptFiles } from './kept-files.ts';
 import { ProofForecast } from './proof-forecast.ts';
 import { reachOf, type SkippedEffect } from './skipped-effects.ts';
+import type { PossibleStart } from './stopped-hosts.ts';
 
 export interface DryRunSurroundings {
   readonly check: boolean;
@@ -39,6 +40,8 @@ export class DryRunState implements DryRun {
   readonly expectedOverlays = new ExpectedOverlays();
   readonly proofForecast = new ProofForecast();
   readonly guardWarnings = new Set<string>();
+  /** The hosts whose members the plan takes for started again, each with the task that may do that. */
+  readonly assumedReturns = new Map<string, string>();
   readonly #keptFiles = new KeptFiles();
   /** Only in a simulation: the changes that BCM will make by itself before the next change. */
   readonly #pendingEffects: Risk[] = [];
@@ -61,6 +64,15 @@ export class DryRunState implements DryRun {
   /** The warnings that belong to the plan as a whole. */
   get warnings(): readonly string[] {
     return [...this.guardWarnings, ...this.#keptFiles.warnings, ...this.proofForecast.warnings];
+  }
+
+  /** The warnings about what may go otherwise than planned. */
+  get doubts(): readonly string[] {
+    const returns = [...Map.groupBy(this.assumedReturns.keys(), host => this.assumedReturns.get(host))].map(
+      ([task, hosts]) =>
+        `the dry run cannot tell whether etcd is back on ${hosts.join(', ')} after “${task}”. The plan assumes so, and the run stops if it is not`,
+    );
+    return [...returns, ...this.failures.doubts];
   }
 
   get allowed(): readonly string[] {
@@ -91,6 +103,7 @@ export class DryRunState implements DryRun {
 
   adopt(dryRun: DryRunState): void {
     for (const [execution, task] of dryRun.#manualTasks) this.#manualTasks.set(execution, task);
+    for (const [host, task] of dryRun.assumedReturns) this.assumedReturns.set(host, task);
     this.expectedOverlays.merge(dryRun.expectedOverlays);
   }
 
@@ -101,6 +114,24 @@ export class DryRunState implements DryRun {
     this.assumedAt.push(change.where);
     this.effects.push({ where: change.where, risks: change.risks, reach: reachOf(change.risks, change.paths) });
     this.#surroundings.recorder?.changeSkipped(change);
+  }
+
+  /** Notes the members that an earlier process of the run has stopped, which the remaining tasks may start. */
+  inheritStops(hosts: readonly string[]): void {
+    if (hosts.length > 0)
+      this.effects.push({
+        risks: [{ kind: 'service', effect: 'stop', hosts, together: false, access: {} }],
+        reach: [],
+      });
+  }
+
+  assumeReturns(starts: readonly PossibleStart[]): void {
+    for (const { host, task } of starts) {
+      const start: Risk = { kind: 'start', hosts: [host] };
+      this.assumed.push(start);
+      this.effects.push({ risks: [start], reach: [] });
+      this.assumedReturns.set(host, task);
+    }
   }
 
   assumeWrites(where: Where, paths: readonly string[]): void {
@@ -139,8 +170,9 @@ export class DryRunState implements DryRun {
 
   taskEnded(where: Where, status: Status): readonly ManualStep[] | undefined {
     if (this.#surroundings.check) {
-      if (this.#hasUnplannedEffect(where, status))
-        this.effects.push({ where, risks: [], reach: 'all', isUndecided: status === 'unknown' });
+      const isUndecided = status === 'unknown' && this.#isUnplannedChange(where);
+      if (isUndecided || this.#dependsOnOthers(where, status))
+        this.effects.push({ where, risks: [], reach: 'all', isUndecided });
       if (this.effects.length > 0 && (status === 'rescued' || status === 'ignored')) this.noteDivergence();
       return this.#manualTasks.get(executionKey(where))?.steps;
     }
@@ -149,14 +181,16 @@ export class DryRunState implements DryRun {
     return undefined;
   }
 
-  /** True if something may happen during this task of which the dry run knows nothing. */
-  #hasUnplannedEffect(where: Where, status: Status): boolean {
+  /** True if the site or the inventory may change during this task in a way that the dry run cannot see. */
+  #dependsOnOthers(where: Where, status: Status): boolean {
     const { module, until = [] } = this.tasks.get(where.task) ?? {};
     if (module?.awaitsOthers) return status !== 'skipped';
-    if (status !== 'unknown') return false;
-    if (until.length > 0) return true;
-    if (module?.kind === 'control') return module.addsHosts === true;
-    if (module?.kind === 'observe') return false;
+    return status === 'unknown' && (until.length > 0 || (module?.kind === 'control' && module.addsHosts === true));
+  }
+
+  #isUnplannedChange(where: Where): boolean {
+    const kind = this.tasks.get(where.task)?.module.kind;
+    if (kind === 'observe' || kind === 'control') return false;
     return !this.effects.findLast(effect => effect.where && executionKey(effect.where) === executionKey(where));
   }
 

@@ -8,7 +8,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { normalizePath, overlapsDirectory } from '../../host/shell-analysis/data-directory.ts';
 
 export interface SkippedEffect {
-  /** Undefined for the past of a simulation. */
+  /** Undefined for an assumption that belongs to no task. */
   readonly where?: Where;
   readonly risks: readonly Risk[];
   /** What the change may affect besides its risks: these paths, anything but the members, or anything at all. */

@@ -1,7 +1,7 @@
 import type { SkippedEffect } from './skipped-effects.ts';
 
 /** Returns the hosts on which the skipped changes leave etcd stopped, each with the changes from its stop on. */
-export function stoppedHosts(effects: readonly SkippedEffect[]): ReadonlyMap<string, readonly SkippedEffect[]> {
+function stoppedHosts(effects: readonly SkippedEffect[]): ReadonlyMap<string, readonly SkippedEffect[]> {
   const stoppedAt = new Map<string, number>();
   for (const [index, { risks }] of effects.entries()) {
     for (const risk of risks) {
@@ -19,6 +19,24 @@ export function stoppedHosts(effects: readonly SkippedEffect[]): ReadonlyMap<str
 /** Returns the hosts that the playbook is meant to leave stopped: no start follows, not even a conditional one. */
 export function leftStopped(effects: readonly SkippedEffect[]): readonly string[] {
   return [...stoppedHosts(effects)]
-    .filter(([, since]) => !since.some(({ isUndecided }) => isUndecided))
+    .filter(([, since]) => since[0]?.where && !since.some(({ isUndecided }) => isUndecided))
     .map(([host]) => host);
 }
+
+/** A task that may start the stopped member on a host. */
+export interface PossibleStart {
+  readonly host: string;
+  readonly task: string;
+}
+
+/** Returns the stopped members that a task of unknown effect may have started. */
+export function possibleStarts(effects: readonly SkippedEffect[]): readonly PossibleStart[] {
+  return [...stoppedHosts(effects)].flatMap(([host, since]) => {
+    const { where } = since.slice(1).findLast(mayStartEtcd) ?? {};
+    return where ? [{ host, task: where.name }] : [];
+  });
+}
+
+/** Only shipped steps have a phase, and they declare their starts. */
+const mayStartEtcd = ({ where, risks, isUndecided = false }: SkippedEffect): boolean =>
+  where?.phase === undefined && (isUndecided || risks.some(({ kind }) => kind === 'opaque'));

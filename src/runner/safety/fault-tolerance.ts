@@ -1,6 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
+import { possibleStarts } from '../dry-run/stopped-hosts.ts';
 import { votersOf } from './life-cycle/cluster-record.ts';
 import type { ListedMember } from './life-cycle/member.ts';
 import { readMembership } from './membership.ts';
@@ -23,6 +24,11 @@ export async function predictLoss(plan: Plan, safety: SafetyState, before?: Memb
   if (safety.dryRun.plannedChanges.some(({ verdict }) => verdict.kind === 'refused')) return;
   const after = await readMembership(safety, safety.dryRun.assumed);
   if (!after || !isLower(after, before)) return;
+  const starts = possibleStarts(safety.dryRun.effects);
+  if (starts.length > 0) {
+    safety.dryRun.assumeReturns(starts);
+    return await predictLoss(plan, safety, before);
+  }
   throw new Failure('fault-tolerance-lost', `the run would lower ${describeLoss(before, after)}; nothing was changed`, {
     hint: 'to remove a member: quorate run remove-member; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',
   });

@@ -1,3 +1,4 @@
+import type { ServiceRisk } from '../../core/guard.ts';
 import type { Consent } from '../dry-run/consent.ts';
 import type { DryRunState } from '../dry-run/dry-run-state.ts';
 import { Semaphore } from '../interpreter/parallel.ts';
@@ -26,6 +27,8 @@ export interface SafetyState extends Examining {
   readonly leavingHosts: Set<string>;
   /** The hosts on which the accepted plan leaves etcd stopped. */
   readonly plannedStops: Set<string>;
+  /** By host: the stop or restart after which the run has already waited for the member without success. */
+  readonly awaitedInVain: Map<string, ServiceRisk | undefined>;
 }
 
 /** An attempt whose change is in the charge of the run's safety. */
@@ -58,5 +61,6 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
     restoredClusters: new Set(),
     leavingHosts: new Set(),
     plannedStops: new Set(),
+    awaitedInVain: new Map(),
   };
 }

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { MACHINES } from '../../../src/stage/stage.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { said } from '../maintenance/watch.ts';
+import { said, watch } from '../maintenance/watch.ts';
 import { TUNE, withHiddenEffects } from './hidden-effects.ts';
 
 const PATCH = { name: 'Patch', command: `${TUNE} harmless`, register: 'patch' };
@@ -45,3 +45,81 @@ test('an allowed stop excuses the voter only if the plan has no start', async ()
   expect(await outcomeWith(() => [])).toBe('done');
   expect(await outcomeWith(start => [{ ...start, when: 'patch.rc != 0' }])).toBe('failed');
 });
+
+const IN_TURN = { hosts: 'etcd_members', order: 'leader_last', serial: 1 };
+const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
+const MOVE_AWAY = [{ command: `mv ${MANIFEST} /tmp/etcd.yaml` }, { wait_for_etcd: { state: 'inactive' } }];
+
+/** The ways to bring a member back, with the platforms that have them. */
+const WAYS = [
+  ['a reboot', ['systemd', 'bcm'], ({ stop }) => [stop, PATCH, { reboot: {} }]],
+  ['a conditional start', MACHINES, ({ stop, start }) => [stop, PATCH, { ...start, when: 'patch.rc == 0' }]],
+  ['a script', ['systemd'], ({ stop }) => [stop, BREAK, { command: `${TUNE} revert` }]],
+  ['a restart that does not wait', ['systemd'], ({ stop }) => [stop, { command: 'systemctl restart --no-block etcd' }]],
+  ['a moved manifest', ['kubeadm'], () => [...MOVE_AWAY, PATCH, { command: `mv /tmp/etcd.yaml ${MANIFEST}` }]],
+  [
+    'a manifest that is copied into its folder',
+    ['kubeadm'],
+    () => [...MOVE_AWAY, { command: 'cp /tmp/etcd.yaml /etc/kubernetes/manifests' }],
+  ],
+  [
+    'the module copy',
+    ['kubeadm'],
+    () => [...MOVE_AWAY, { copy: { src: '/tmp/etcd.yaml', dest: MANIFEST, remote_src: true } }],
+  ],
+];
+
+for (const [way, platforms, tasksOf] of WAYS)
+  test.each(platforms)(`a member that comes back by ${way} is waited for on %s`, async platform => {
+    const { cluster, run, ...switches } = await site(platform);
+    cluster.etcd.delayStart = finish => cluster.clock.after(4000, finish);
+    const watched = watch(cluster);
+    expect(said(await run({ ...IN_TURN, tasks: tasksOf(switches) }, watched))).toBe('');
+    expect([watched.fewestVoters, cluster.healthyVoters.length]).toEqual([2, 3]);
+  });
+
+test('if the start that the plan has assumed does not come, the next stop is refused', async () => {
+  const { cluster, stop, start, run } = await site('systemd');
+  const ended = await run({ ...IN_TURN, tasks: [stop, PATCH, { ...start, when: 'patch.rc != 0' }] });
+  expect(JSON.stringify(ended.events)).toContain('cannot tell whether etcd is back on node002, node003, node001');
+  expect([said(ended), cluster.healthyVoters.length]).toEqual([expect.stringContaining('(quorum-lost'), 2]);
+});
+
+test('a stop that turns out milder than allowed needs no new confirmation', async () => {
+  const { stop, start, run } = await site('systemd');
+  const tasks = [stop, PATCH, { ...start, when: 'patch.rc == 0' }];
+  expect(said(await run({ ...IN_TURN, tasks }, { allow: ['quorum-lost'] }))).toBe('');
+});
+
+test('a stop that has not taken effect does not pass for a return', async () => {
+  const { effects, run } = await site('systemd');
+  const { outcome } = await run({ ...IN_TURN, tasks: [{ command: 'systemctl disable etcd' }, PATCH] });
+  expect([outcome, effects.ranOn]).toEqual(['refused', ['node002']]);
+});
+
+test('after the reboot of a member that was down, a script on the next one waits for it', async () => {
+  const { cluster, run } = await site('systemd');
+  cluster.machine('node003').stop();
+  cluster.etcd.delayStart = finish => cluster.clock.after(9000, finish);
+  expect(said(await run({ tasks: [{ reboot: {} }, { ...PATCH, delegate_to: 'node002' }] }))).toBe('');
+});
+
+test.each(MACHINES)('a node that has left etcd can be rebooted on %s', async platform => {
+  const { run } = await site(platform, { voters: 4 });
+  const tasks = [
+    { include_procedure: 'remove-member', inputs: { node: 'node004' } },
+    { reboot: {}, delegate_to: 'node004' },
+  ];
+  expect(said(await run({ hosts: 'headnode', tasks }))).toBe('');
+});
+
+test.each([[[]], [['restarts-revived-etcd']]])(
+  'a stop behind the back of BCM keeps the quorum at the site %j',
+  async traits => {
+    const { cluster, stop, run } = await site('bcm', { site: traits });
+    const watched = watch(cluster);
+    const tasks = [stop, { pause: { seconds: 3 } }, { command: 'systemctl restart etcd' }];
+    expect([said(await run({ ...IN_TURN, tasks }, watched)), watched.fewestVoters]).toEqual(['', 2]);
+    expect(watched.starts.filter(host => host === 'node002')).toHaveLength(1 + traits.length);
+  },
+);

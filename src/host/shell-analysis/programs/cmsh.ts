@@ -60,6 +60,7 @@ function effectOf(verb: string, words: readonly string[], at: readonly string[])
   if (verb === 'shutdown') return on(stops, nodes);
   if (words[0] !== 'etcd') return undefined;
   if (verb === 'stop') return on(stops, nodes);
+  if (verb === 'start') return [{ kind: 'start', hosts: readHosts(nodes) }];
   return verb === 'restart' ? on(restarts, nodes) : undefined;
 }
 

@@ -1,7 +1,7 @@
 import { type Effect, type Judge, type Meaning, stops, wipes } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
-import { type Holding, heldBy, writtenAt } from '../paths.ts';
+import { type Holding, heldBy, MANIFEST, placesManifest, writtenAt } from '../paths.ts';
 
 /**
  * The effects of losing etcd's data or certificates. Losing the certificates counts as a stop, because etcd keeps
@@ -15,6 +15,8 @@ function lost(held: readonly (Holding | undefined)[]): Meaning {
   return held.includes('certificates') ? LOST.certificates : 'changes';
 }
 
+const WRITES_MANIFEST: readonly Effect[] = [{ kind: 'service', effect: 'stop', path: MANIFEST }];
+
 const plain = (args: readonly string[]): readonly string[] => args.filter(word => !word.startsWith('-'));
 
 /** rm, rmdir, unlink, shred, truncate, umount, wipefs and mkfs remove the named paths and everything inside them. */
@@ -27,6 +29,7 @@ export const move: Judge = ({ args, folder }) => {
     'anywhere',
   );
   const target = given.get('-t')?.at(-1) ?? given.get('--target-directory')?.at(-1) ?? operands.at(-1) ?? '';
+  if (placesManifest(operands, target, folder)) return WRITES_MANIFEST;
   return lost([
     ...operands.filter(path => path !== target).map(path => heldBy(path, folder)),
     writtenAt(target, folder),
@@ -38,7 +41,7 @@ export const copyTo: Judge = ({ args, folder }) => {
   const { operands, given } = readOptions(args, '-t: --target-directory: -m: --mode: -o: -g: -S: -d', 'anywhere');
   const named = given.get('-t') ?? given.get('--target-directory');
   const targets = given.has('-d') ? operands : (named ?? operands.slice(-1));
-  return written(targets, folder);
+  return targets.some(target => placesManifest(operands, target, folder)) ? WRITES_MANIFEST : written(targets, folder);
 };
 
 /** Mounting over a directory hides its contents, so it is treated like removing them. */
@@ -78,7 +81,10 @@ function written(targets: readonly string[], folder: string | undefined): Meanin
 }
 
 /** Analyses programs that overwrite the named files: tee, `sed -i` and `perl -i`. */
-export const overwrite: Judge = ({ args, folder }) => lost(plain(args).map(path => writtenAt(path, folder)));
+export const overwrite: Judge = ({ args, folder }) => {
+  const found = lost(plain(args).map(path => writtenAt(path, folder)));
+  return found === stops && plain(args).some(path => placesManifest([], path, folder)) ? WRITES_MANIFEST : found;
+};
 
 export const sed: Judge = call => {
   const isInPlace = call.args.some(word => /^(-[nErszu]*i.*|--in-place.*)$/.test(word));

@@ -140,6 +140,7 @@ export const containers: Judge = ({ args }) => {
   const [verb = '', ...names] = words;
   const isMeant = names.some(name => /etcd/.test(name));
   if (/^(stop|kill|rm|pause|stopp|rmp)$/.test(verb)) return isMeant ? stops : 'changes';
+  if (/^(start|unpause)$/.test(verb) && names.some(namesEtcd)) return starts;
   if (verb === 'restart') return isMeant ? restarts : 'changes';
   return /^(ps|images|version|info|inspect|logs|top|stats)$/.test(verb) ? 'looks' : undefined;
 };

@@ -303,9 +303,18 @@ export class Reconciler {
     }
     record.pending = 'retry';
     const again = async () => {
-      if (!(await this.#lacksCertificate(record))) await this.#start(record);
+      if (await this.#lacksCertificate(record)) return;
+      if (!(await this.#isRevived(record))) return await this.#start(record);
+      record.pending = undefined;
+      await this.stateChanged();
     };
     this.#after(record, RETRY_S, again, SHORTEST_RETRY_MS);
+  }
+
+  /** True if somebody else has started etcd before CMDaemon's first attempt, and this site then leaves it alone. */
+  async #isRevived({ node, attempts }: NodeRecord): Promise<boolean> {
+    if (attempts > 0 || (await this.#store.load()).site.includes('restarts-revived-etcd')) return false;
+    return (await node.inspect())?.running === true;
   }
 
   /** Brings the node's unit up to date, starts etcd and logs how that went. */

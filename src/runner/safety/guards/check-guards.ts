@@ -19,6 +19,8 @@ import { reportMembers, reportView } from '../membership.ts';
 import { concernsEtcd, hasProvenConnections, touchesOf } from '../proof/touches.ts';
 import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../rolling-restart.ts';
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
+import { assumeReturnsFor } from './assumed-returns.ts';
+import { withImpliedStarts } from './implied-starts.ts';
 import { refuseIfManagedElsewhere } from './managed-elsewhere.ts';
 import { isPermittedUndo } from './waived-risks.ts';
 
@@ -84,7 +86,8 @@ export async function locateRisks(declared: readonly Risk[], attempt: GuardedAtt
   const { safety, where, connectionOptions } = attempt;
   for (const risk of declared) await refuseIfManagedElsewhere(risk, attempt.probe);
   const risks: Risk[] = [];
-  for (const risk of declared) if (risk.kind !== 'file' || (await concernsEtcd(risk, attempt))) risks.push(risk);
+  for (const risk of await withImpliedStarts(declared, attempt))
+    if (risk.kind !== 'file' || (await concernsEtcd(risk, attempt))) risks.push(risk);
   if (!needsGuard(risks)) return risks;
   const probe = probeOf(where.on, withoutTaskOptions(connectionOptions));
   const located = risks.map(risk => safety.deps.guard.locate(risk, probe));
@@ -104,6 +107,7 @@ export async function holdLocks(at: LockClient, risks: readonly Risk[], safety: 
 /** Check mode: assesses a change against the cluster as it would be by then. Refuses nothing. */
 export async function predictVerdicts(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
   const { safety, where } = attempt;
+  await assumeReturnsFor(risks, attempt);
   const transfer = await planLeadershipTransfer(risks, attempt);
   if (transfer) {
     safety.dryRun.assumed.push(transfer.risk);
@@ -140,6 +144,7 @@ async function assessRisks(risks: readonly Risk[], attempt: GuardedAttempt): Pro
       isUndo: attempt.isUndo === true,
       hasProvenConnections: (host: string) => hasProvenConnections(host, safety),
       hasSkippedChanges,
+      ownChanges: safety.history.changes,
       allows: (name: string) => safety.consent.allows(name),
       restoredClusters,
       leavingHosts,

@@ -9,9 +9,9 @@ import { faultOf } from '../../interpreter/fault.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import type { Turn } from '../../interpreter/parallel.ts';
 import type { Changing } from '../../interpreter/parts.ts';
-import { clusterOn, memberOn, readMembership, reportView } from '../membership.ts';
+import { clusterOn, memberOn, readMembership, reportView, watchMembership } from '../membership.ts';
 import { healthyVoters } from '../proof/command-watch.ts';
-import { awaitStarts } from '../proof/pending-effects.ts';
+import { awaitAssumedStops, awaitStarts } from '../proof/pending-effects.ts';
 import { proveQuickly } from '../proof/prove-quickly.ts';
 import {
   proveBeforeMembershipChange,
@@ -58,7 +58,10 @@ const touchesIn = (risks: readonly Risk[], attempt: GuardedAttempt): readonly To
 async function awaitEarlierMembers(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
   const isGuarded = needsGuard(risks);
   const endangered = endangeredCluster(risks, attempt);
-  for (const { cluster, hosts } of touchesIn(risks, attempt)) await awaitStarts(cluster, hosts, attempt.safety);
+  for (const { cluster, hosts } of touchesIn(risks, attempt)) {
+    await awaitAssumedStops(cluster, hosts, attempt.safety);
+    await awaitStarts(cluster, hosts, attempt.safety);
+  }
   if (endangered) await guardCommand(risks, endangered, attempt);
   for (const touch of touchesIn(risks, attempt)) {
     if (!isGuarded && !endangered) await attempt.safety.commandWatch.recentView(touch.cluster);
@@ -106,7 +109,10 @@ async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attem
   if (stopped) return await guardNextStop(stopped, cluster, attempt);
   // After the last member has stopped, the latest view is still the one in which it served.
   const rows = safety.history.at(cluster.access)?.members ?? [];
-  if (rows.some(({ host, state }) => host === where.on && state === 'stopped')) return;
+  const own = rows.find(({ host, state }) => host === where.on && state === 'stopped');
+  // The command may start the member, which shows only if it was seen down before.
+  if (own?.serves) await watchMembership(safety, cluster);
+  if (own) return;
   const verdict = verdictOnCommand(risks, await safety.commandWatch.recentView(cluster), attempt);
   if (!verdict) return;
   safety.emit({ type: 'judged', where, verdict });

@@ -138,7 +138,8 @@ function withRisk(cluster: ClusterRecord, risk: Risk, task: string, site: Site):
   if (risk.kind === 'membership') return { ...cluster, memberChanges: [...cluster.memberChanges, risk] };
   if (risk.kind !== 'service') return cluster;
   const hosts = risk.anyHost ? [...site.hostsOf(risk.access), ...cluster.members.map(({ host }) => host)] : risk.hosts;
-  if (risk.effect === 'restart') return onHosts(cluster, hosts, { kind: 'disturb', task });
+  if (risk.effect === 'restart')
+    return onHosts(cluster, hosts, { kind: 'disturb', task, isRestart: !risk.keepsProcess });
   const isRestoring = cluster.isRestoring || risk.effect === 'restore';
   return { ...onHosts(cluster, hosts, { kind: 'stop', task }), isRestoring };
 }

@@ -61,7 +61,7 @@ export type Transition =
   | { readonly kind: 'stop'; readonly task: string }
   | { readonly kind: 'start' }
   /** A restart, or a command of unknown effect: etcd may go down, come up, or both. */
-  | { readonly kind: 'disturb'; readonly task: string }
+  | { readonly kind: 'disturb'; readonly task: string; readonly isRestart?: boolean }
   /** The run has measured the cluster. `touchedBy` is absent if the member needs no further proof. */
   | { readonly kind: 'examined'; readonly passed: readonly string[]; readonly touchedBy: string | undefined }
   | Reading
@@ -88,7 +88,9 @@ export function nextRow(row: MemberRow, transition: Transition): MemberRow {
       return { ...row, isStarting: !row.serves, mayStart: true };
     case 'disturb': {
       const touchedBy = row.state === 'stopped' ? transition.task : row.touchedBy;
-      return { ...row, touchedBy, mayStop: true, mayStart: true };
+      // A restart completes a stop that has not shown yet.
+      const serves = row.serves && !(row.state === 'stopped' && transition.isRestart);
+      return { ...row, touchedBy, serves, mayStop: true, mayStart: true };
     }
     case 'examined': {
       // Releases up to 0.8.0 left the checks of a stopped member out of the event.

@@ -23,7 +23,7 @@ import { clusterAt, ownCluster, watchMembership, watchStarts } from '../membersh
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
 import { examine, worseAmong } from './examinations.ts';
-import { awaitStop } from './pending-effects.ts';
+import { awaitAssumedStops, awaitStop, effectLimitMs } from './pending-effects.ts';
 import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
 const POLL_MS = 1_000;
@@ -64,14 +64,15 @@ async function compareVoters(
     safety.emit({ type: 'warning', message });
   }
   if (!known?.baseline) return;
+  await awaitAssumedStops(cluster, [], safety);
   const stopped = unexcusedStops(known, plan, safety);
   for (const { id = '' } of stopped) await awaitStop(id, cluster, safety);
   const isStarting = stopped.length > 0 || expectedVoters(known).some(row => row.isStarting);
-  const limit = isStarting ? LIMITS.effect : LIMITS.finalComparison;
+  const limitMs = isStarting ? effectLimitMs(safety) : LIMITS.finalComparison.ms;
   const starts = watchStarts(cluster, safety);
   const findLoss = (): Loss | undefined => lossIn(history.at(cluster.access) ?? known, plan, safety);
   if (!isJustRead) await watchMembership(safety, cluster);
-  while (findLoss() && !(await starts.hasPassed(limit.ms))) {
+  while (findLoss() && !(await starts.hasPassed(limitMs))) {
     await pause(waiterOf(safety), POLL_MS);
     await watchMembership(safety, cluster);
   }

@@ -2,36 +2,140 @@
 // so the run waits for it before the next change is judged.
 
 import type { ClusterHosts } from '../../../core/cluster.ts';
+import { Refused } from '../../../core/failure.ts';
+import type { Risk, ServiceRisk } from '../../../core/guard.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { AGAIN, poll } from '../../../host/retry.ts';
+import { AGAIN, pause, poll } from '../../../host/retry.ts';
+import { withoutReuse } from '../../../host/shared-reads.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
 import type { ClusterContext } from '../cluster-context.ts';
 import { areQuorum, type ClusterRecord, expectedVoters, hasQuorum } from '../life-cycle/cluster-record.ts';
 import type { MemberRow } from '../life-cycle/member.ts';
-import { watchMembership, watchStarts } from '../membership.ts';
+import { probeForRun, watchMembership, watchStarts } from '../membership.ts';
+import type { SafetyState } from '../safety-state.ts';
 
 const POLL_MS = 1_000;
 
+/** Before the kubelet starts etcd, it may try twice to reach the node's API server, which is waiting for that etcd. */
+const KUBELET_DELAY_MS = 120_000;
+
+/** Returns how long a stop or a start may take to show. */
+export const effectLimitMs = ({ connections }: ClusterContext): number =>
+  LIMITS.effect.ms + (connections.platform.etcd.supervisor === undefined ? 0 : KUBELET_DELAY_MS);
+
 /**
- * Reads the members again if the run may have started one, and waits for those that it has stopped and started again.
- * `nextHosts` are about to be changed, which may be what their members need in order to start.
+ * Reads the members again if the run may have started one, and waits for those that are on their way back. `nextHosts` are
+ * about to be changed, which may be what their members need in order to start.
  */
 export async function awaitStarts(
   cluster: ClusterHosts,
   nextHosts: readonly string[],
-  safety: ClusterContext,
+  safety: SafetyState,
 ): Promise<void> {
+  const isOther = ({ host }: MemberRow): boolean => !nextHosts.includes(host);
   const record = safety.history.at(cluster.access);
-  const isNext = ({ host }: MemberRow): boolean => nextHosts.includes(host);
   const mayHaveStarted = (row: MemberRow): boolean => {
-    if (row.state !== 'stopped') return row.isStarting && row.role === 'voter';
+    if (row.state !== 'stopped') return (row.isStarting && row.role === 'voter') || mayReturn(row, safety);
     // A reading without a quorum takes seconds, so it needs a reason.
-    return !isNext(row) && (row.mayStart || hasQuorum(record?.latest));
+    return isOther(row) && (row.mayStart || hasQuorum(record?.latest));
   };
-  if (!record?.members.some(mayHaveStarted)) return;
-  const isAwaited = (row: MemberRow): boolean =>
-    row.state === 'touched' && row.isStarting && row.passed.length > 0 && !isNext(row);
-  await readWhile(now => now.members.some(isAwaited) && areQuorum(expectedVoters(now), now), cluster, safety);
+  if (record?.members.some(mayHaveStarted)) await awaitReturns(cluster, isOther, safety);
+  for (const row of safety.history.at(cluster.access)?.members.filter(isOther) ?? [])
+    await outwaitRevival(row, cluster, safety);
+}
+
+async function awaitReturns(
+  cluster: ClusterHosts,
+  isWanted: (row: MemberRow) => boolean,
+  safety: SafetyState,
+): Promise<void> {
+  let returning: readonly MemberRow[] = [];
+  const isPending = async (now: ClusterRecord): Promise<boolean> => {
+    const rows = now.members.filter(isWanted);
+    const areOnTheirWay = await Promise.all(rows.map(row => mayReturn(row, safety) && isOnItsWay(row, safety)));
+    returning = rows.filter((_, i) => areOnTheirWay[i]);
+    const isStarted = rows.some(row => row.state === 'touched' && row.isStarting && row.passed.length > 0);
+    return (isStarted || returning.length > 0) && areQuorum([...expectedVoters(now), ...returning], now);
+  };
+  await readWhile(isPending, cluster, safety);
+  for (const { host } of returning) safety.awaitedInVain.set(host, lastSwitch(host, safety));
+}
+
+/** True for a voter that is down, and that something other than a declared start may be bringing back. */
+function mayReturn({ host, role, state, serves, mustServe }: MemberRow, safety: SafetyState): boolean {
+  if (role !== 'voter' || serves || mustServe || state === 'removed' || safety.leavingHosts.has(host)) return false;
+  const last = lastSwitch(host, safety);
+  return safety.awaitedInVain.get(host) !== last && (state === 'stopped' || isOwnRestart(last));
+}
+
+/** After a reboot, it can take a while until anything starts etcd. In any other case the host shows the start at once. */
+async function isOnItsWay({ host }: MemberRow, safety: SafetyState): Promise<boolean> {
+  if (isOwnRestart(lastSwitch(host, safety))) return true;
+  const probe = withoutReuse(probeForRun(host, safety));
+  const state = await orNothing(() => probe.platform.etcd.readState(probe));
+  return state === 'active' || state === 'activating';
+}
+
+/** Returns the run's last stop or restart of etcd on a host. */
+function lastSwitch(host: string, { history }: SafetyState): ServiceRisk | undefined {
+  const risks = history.changes.flatMap(change => change.risks).filter(risk => risk.kind === 'service');
+  return risks.findLast(({ hosts }) => hosts.includes(host));
+}
+
+const isOwnRestart = (risk: ServiceRisk | undefined): boolean =>
+  risk?.effect === 'restart' && risk.hosts.length === 1 && !risk.keepsProcess;
+
+/** In the vendor's transcript, BCM restarts etcd 8 s after it has found it dead. */
+const REVIVAL_MS = 10_000;
+
+/** BCM takes a stop that it has not made for a crash. It may then restart a member that is running again by that time. */
+async function outwaitRevival(
+  { host, state, serves, wasServing }: MemberRow,
+  cluster: ClusterHosts,
+  safety: SafetyState,
+): Promise<void> {
+  if (state !== 'touched' || !serves || !wasServing) return;
+  const probe = probeForRun(host, safety);
+  const { provisioner, etcd } = probe.platform;
+  const stopsHost = (risk: Risk): boolean =>
+    risk.kind === 'service' && risk.effect === 'stop' && risk.hosts.includes(host);
+  const stop = safety.history.changes.findLast(({ risks }) => risks.some(stopsHost));
+  if (!stop || provisioner?.serviceLog?.modules.includes(stop.module) !== false) return;
+  const ageMs = (await orNothing(() => etcd.readAgeMs(probe))) ?? 0;
+  if (ageMs >= REVIVAL_MS) return;
+  await pause(waiterOf(safety), REVIVAL_MS - ageMs);
+  await readWhile(({ members }) => members.some(row => row.host === host && !row.serves), cluster, safety);
+}
+
+/**
+ * Throws `Refused` if the plan relies on the return of a member whose stop has not shown yet. That member cannot be
+ * proven, and may still go down together with the next one.
+ */
+export async function awaitAssumedStops(
+  cluster: ClusterHosts,
+  nextHosts: readonly string[],
+  safety: SafetyState,
+): Promise<void> {
+  const findStopping = (): MemberRow | undefined =>
+    safety.history
+      .at(cluster.access)
+      ?.members.find(
+        row =>
+          row.state === 'stopped' &&
+          row.serves &&
+          safety.dryRun.assumedReturns.has(row.host) &&
+          !nextHosts.includes(row.host),
+      );
+  if (findStopping()) await readWhile(() => findStopping() !== undefined, cluster, safety);
+  const row = findStopping();
+  if (!row) return;
+  const hint = 'wait for the stop with `wait_for_etcd`, or restart etcd in a task of its own';
+  throw new Refused(
+    `a task counts as a stop of etcd on ${row.host}, but the member was not seen to stop and start again`,
+    hint,
+    [],
+  );
 }
 
 /** Waits until a member that the run has stopped no longer serves. */
@@ -43,7 +147,7 @@ export async function awaitStop(id: string, cluster: ClusterHosts, safety: Clust
 }
 
 async function readWhile(
-  isPending: (record: ClusterRecord) => boolean,
+  isPending: (record: ClusterRecord) => boolean | Promise<boolean>,
   cluster: ClusterHosts,
   safety: ClusterContext,
 ): Promise<void> {
@@ -51,6 +155,6 @@ async function readWhile(
   await poll(waiterOf(safety), POLL_MS, async () => {
     await watchMembership(safety, cluster);
     const record = safety.history.at(cluster.access);
-    return record && isPending(record) && !(await starts.hasPassed(LIMITS.effect.ms)) ? AGAIN : undefined;
+    return record && (await isPending(record)) && !(await starts.hasPassed(effectLimitMs(safety))) ? AGAIN : undefined;
   });
 }

@@ -15,7 +15,7 @@ import { awaitStarts } from './pending-effects.ts';
 export const MEMBER_HARMED = 'member-harmed';
 
 /** The risks whose `--allow` accepts that a voter is down. */
-const VOTER_DOWN_RISKS = ['voters-down', 'voter-down', 'quorum-lost'];
+export const VOTER_DOWN_RISKS: readonly string[] = ['voters-down', 'voter-down', 'quorum-lost'];
 
 export const allowsVotersDown = ({ consent }: SafetyState): boolean =>
   VOTER_DOWN_RISKS.some(risk => consent.allows(risk));
