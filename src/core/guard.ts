@@ -132,6 +132,8 @@ export interface Guard {
   locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>;
   /** Measures a cluster without changing a key. Returns undefined if it has no quorum or cannot be read. */
   examine(host: Host, access: ClusterAccess, scope: ExaminationScope): Promise<readonly Measurement[] | undefined>;
+  /** Measures whether the running member on a host has its data, and would start again. */
+  examineStart?(probe: Probe): Promise<readonly Measurement[]>;
   /**
    * Confirms at little cost that a cluster is as it was last read, and that the member on the host `on` passes its
    * checks. Returns undefined after any other answer, which does not mean harm.

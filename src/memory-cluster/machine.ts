@@ -259,7 +259,7 @@ export class Machine implements EtcdHost {
 
   save(data: Data): void {
     // A process whose files were removed keeps writing to the open files, so those writes are lost.
-    if (this.#openPaths && !this.disk.find(this.#openPaths.snap)) return;
+    if (this.#openPaths && !this.disk.find(`${this.#openPaths.snap}/db`)) return;
     this.#openPaths ??= this.dataPaths;
     writeData(this.disk, this.#openPaths, data, this.unit(this.etcdUnit)?.user);
   }

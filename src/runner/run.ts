@@ -73,6 +73,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
 /** Plans the changes, makes them and checks the result. Returns the pass that did the work. */
 async function runPhases(plan: Plan, own: Assembly): Promise<Assembly> {
   const { pass, safety } = own;
+  safety.writeWatch.follow(plan);
   await settleInterruptedChanges(pass);
   const wasSeen = safety.history.clusters.length > 0;
   const before = await showMembership(plan, safety, 'before');

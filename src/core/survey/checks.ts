@@ -7,8 +7,10 @@ export interface Measurement {
    * - `client`, `peer`: a member accepts a new connection.
    * - `write`: a member commits a request, and has room for more data.
    * - `alarm`: an alarm is not raised.
+   * - `data`: the data that a member has open are still in their place.
+   * - `starts`: nothing is known that would keep a member from starting again.
    */
-  readonly kind: 'serves' | 'client' | 'peer' | 'write' | 'alarm';
+  readonly kind: 'serves' | 'client' | 'peer' | 'write' | 'alarm' | 'data' | 'starts';
   /** The member's host; for a connection, its source and then its target; for an alarm, its name. */
   readonly subjects: readonly string[];
   readonly result: 'passed' | 'failed' | 'untested';

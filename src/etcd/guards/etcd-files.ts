@@ -6,7 +6,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { readSettings } from '../client/read-settings.ts';
 
 /**
- * Lists the files and folders that a host's etcd reads: its program, unit, settings, keys, certificates and
+ * Lists the files and folders that a host's etcd reads: its program, unit, settings, data, keys, certificates and
  * authorities, each also by its real path. Returns undefined if they cannot be determined.
  */
 export async function filesOfEtcd(probe: Probe): Promise<readonly string[] | undefined> {
@@ -30,6 +30,11 @@ export async function filesOfEtcd(probe: Probe): Promise<readonly string[] | und
   return real && [...new Set([...paths, ...real.stdout.split('\n').filter(Boolean)])];
 }
 
-function filesIn({ program, values }: EtcdSettings): readonly (string | undefined)[] {
-  return [program, ...[...values].filter(([name]) => name.endsWith('-file')).map(([, { value }]) => value)];
+function filesIn({ program, dataDir, walDir, values }: EtcdSettings): readonly (string | undefined)[] {
+  return [
+    program,
+    `${dataDir}/member`,
+    walDir,
+    ...[...values].filter(([name]) => name.endsWith('-file')).map(([, { value }]) => value),
+  ];
 }

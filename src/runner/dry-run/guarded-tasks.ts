@@ -30,6 +30,13 @@ function mayAffectCluster({ module, args }: Task): boolean {
   }
 }
 
+/** Returns the last task or handler that may change anything, or undefined if not all tasks are known yet. */
+export function lastChangingTask({ plays }: Plan): Task | undefined {
+  if (plays.some(play => readsLateSteps(play.tasks))) return undefined;
+  const tasks = plays.flatMap(play => [...tasksOfPlay(play)]);
+  return tasks.findLast(({ module }) => module.kind === 'converge' || module.kind === 'act');
+}
+
 /** Returns the IDs of the tasks that are known to leave the cluster alone. */
 export function harmlessTasks({ plays }: Plan): ReadonlySet<string> {
   const tasks = plays.flatMap(play => [...tasksOfPlay(play)]);

@@ -10,12 +10,14 @@ import { clusterToProve, hostOfViewMember } from './membership.ts';
 import { CommandWatch } from './proof/command-watch.ts';
 import { Examinations, type Examining } from './proof/examinations.ts';
 import { PossibleRestarts } from './proof/possible-restarts.ts';
+import { WriteWatch } from './proof/write-watch.ts';
 
 /** The state of the run's safety in one pass. */
 export interface SafetyState extends Examining {
   readonly dryRun: DryRunState;
   readonly locks: Locks;
   readonly commandWatch: CommandWatch;
+  readonly writeWatch: WriteWatch;
   readonly possibleRestarts: PossibleRestarts;
   /** Each change that could harm a cluster is checked, made and settled before the next one is checked. */
   readonly changeTurns: Semaphore;
@@ -46,7 +48,7 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
     hostsOf: access => clusterToProve(access, run).hosts,
   });
   for (const event of earlier?.history ?? []) history.add(event);
-  const context = { ...run, history, consent };
+  const context = { ...run, history, consent, examinations: new Examinations() };
   const possibleRestarts = new PossibleRestarts(context);
   for (const event of earlier?.history ?? []) possibleRestarts.add(event, event.atMs);
   return {
@@ -54,7 +56,7 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
     possibleRestarts,
     dryRun,
     locks: new Locks(deps, connections),
-    examinations: new Examinations(),
+    writeWatch: new WriteWatch(context),
     commandWatch: new CommandWatch(context),
     changeTurns: new Semaphore(1),
     rollingRestarts: new Set(),

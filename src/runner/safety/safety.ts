@@ -91,7 +91,10 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt): Guarded
         // A cluster is examined before the first change on any of its hosts, whichever host the module reaches.
         async beforeWrite(host) {
           const cluster = safety.check ? undefined : clusterOn(host, safety);
-          if (cluster) await examineBeforeChange(cluster, safety);
+          if (!cluster) return;
+          // Only shipped steps have a phase, and they check their own goals.
+          if (attempt.where.phase === undefined) await safety.writeWatch.beforeWrite(host, cluster, attempt);
+          else await examineBeforeChange(cluster, safety);
         },
         end: async () => await endWatch?.(),
       };

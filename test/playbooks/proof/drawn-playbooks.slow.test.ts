@@ -7,7 +7,7 @@ import { sweepSize } from '../../support/full.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { pathOf } from '../maintenance/certificate-site.ts';
 import { said } from '../maintenance/watch.ts';
-import { drawnCases, HARMFUL_LINE, playbookOf } from './drawn-playbooks.ts';
+import { drawnCases, forgetsStart, isSpoiled, playbookOf, spoilsFile } from './drawn-playbooks.ts';
 import { withHiddenEffects } from './hidden-effects.ts';
 
 /** Follows the model, gives a harmful file its effect, and notes the most members that were harmed at one time. */
@@ -26,7 +26,7 @@ function observe(cluster, effect, file) {
     harmed: () => observer.members.filter(name => isHarmed(cluster.machine(name))),
     look() {
       for (const { name, disk } of cluster.nodes) {
-        if (spoiled.has(name) || !disk.text(file)?.includes(HARMFUL_LINE)) continue;
+        if (spoiled.has(name) || !isSpoiled(disk, file)) continue;
         spoiled.add(name);
         effects.apply(name, effect);
       }
@@ -73,10 +73,10 @@ test.each([...cases.entries()])('drawn playbook %d', async (_, drawn) => {
     expect([serving, observer.harmed()], `exit code 0 is false: ${story}`).toEqual([members, []]);
   }
   // A guard may refuse the plan of a harmless playbook, as when it stops all members at once. Once begun, it must finish.
-  const isHarmless = effect === 'harmless' || !(text.includes(effect) || text.includes(HARMFUL_LINE));
+  const isHarmless = effect === 'harmless' || !(text.includes(effect) || spoilsFile(text));
   // The plan lacks the stop of a member that the run adds, so the guard refuses that only when it is reached.
   const isOnNewMember = ({ type, verdict, where }) =>
     type === 'judged' && verdict.kind === 'refused' && Number(where.on.at(-1)) > voters;
-  if (isHarmless && edges > 0 && !run.events.some(isOnNewMember))
+  if (isHarmless && !drawn.plays.some(forgetsStart) && edges > 0 && !run.events.some(isOnNewMember))
     expect(run.outcome, `a harmless playbook is blamed: ${story}`).toBe('done');
 });

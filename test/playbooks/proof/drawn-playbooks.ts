@@ -1,20 +1,43 @@
 // Draws playbooks that nobody wrote: any order of stops, starts, scripts, files and changes of the membership.
+import { basename, dirname } from 'node:path';
 import fc from 'fast-check';
 import { MACHINES } from '../../../src/stage/stage.ts';
 import { EFFECTS, TUNE } from './hidden-effects.ts';
 
-/** A test gives this text in etcd's file of authorities the harmful effect of its case. */
-export const HARMFUL_LINE = '# harmful';
+const HARMFUL_LINE = '# harmful';
+const HARMFUL_MODE = '0745';
+
+/** True if a task has marked etcd's file of authorities. A test then gives it the harmful effect of its case. */
+export const isSpoiled = (disk, file) =>
+  disk.text(file)?.includes(HARMFUL_LINE) ||
+  [file, dirname(file)].some(path => disk.find(path)?.mode === Number.parseInt(HARMFUL_MODE, 8));
+
+export const spoilsFile = text => text.includes(HARMFUL_LINE) || text.includes(HARMFUL_MODE);
+
+/** The tasks with which each module gives a file a new text, or else gives it or its folder a new mode. */
+const WRITERS = {
+  copy: (dest, content) => [{ copy: { dest, content } }],
+  template: (dest, text) => [{ template: { src: `${import.meta.dirname}/text.j2`, dest }, vars: { text } }],
+  file: (path, _, mode) => [{ file: { path, mode } }],
+  directory: (path, _, mode) => [{ directory: { path: dirname(path), mode } }],
+  rsync_dir: (path, content) => [
+    { rsync_dir: { src: dirname(path), dest: '/srv/staged' } },
+    { copy: { dest: `/srv/staged/${basename(path)}`, content } },
+    { rsync_dir: { src: '/srv/staged', dest: dirname(path) } },
+  ],
+};
 
 const step = fc.record({
-  action: fc.constantFrom('stop', 'stop', 'start', 'restart', 'reboot', 'script', 'script', 'file', 'pause'),
+  action: fc.constantFrom('stop', 'stop', 'start', 'restart', 'reboot', 'script', 'script', 'file', 'file', 'pause'),
   isHarmful: fc.boolean(),
+  writer: fc.constantFrom(...Object.keys(WRITERS)),
   place: fc.constantFrom('task', 'task', 'task', 'handler', 'block with rescue', 'rescue'),
 });
 
 const playOnMembers = fc.record({
   hosts: fc.constantFrom('one at a time', 'one at a time', 'all at once', 'the first', 'the newest'),
   steps: fc.array(step, { minLength: 1, maxLength: 4 }),
+  lastStart: fc.constantFrom('plain', 'plain', 'if true', 'if false', 'left out'),
 });
 
 const playOnHead = fc.record({
@@ -30,23 +53,40 @@ export const drawnCases = fc.record({
   killedAfter: fc.option(fc.nat(14), { freq: 2, nil: undefined }),
 });
 
-function moduleOf({ action, isHarmful }, { platform, effect, file }) {
+/** Returns the tasks of a step. Those before the last one only prepare it. */
+function tasksOf({ action, isHarmful, writer, when }, { platform, effect, file }) {
   const state = { stop: 'stopped', start: 'started', restart: 'restarted' }[action];
-  if (state) return platform === 'kubeadm' ? { etcd_pod: { state } } : { systemd_service: { name: 'etcd', state } };
-  if (action === 'reboot') return { reboot: {} };
-  if (action === 'pause') return { pause: { seconds: 8 } };
-  if (action === 'file')
-    return { copy: { dest: file.path, content: `${file.text}\n${isHarmful ? HARMFUL_LINE : '# harmless'}\n` } };
-  return { command: { cmd: `${TUNE} ${isHarmful ? effect : 'harmless'}`, repeatable: true } };
+  const switching = platform === 'kubeadm' ? { etcd_pod: { state } } : { systemd_service: { name: 'etcd', state } };
+  if (when)
+    return [
+      { command: 'test -e /tmp', register: 'tested' },
+      { ...switching, when },
+    ];
+  if (state) return [switching];
+  if (action === 'reboot') return [{ reboot: {} }];
+  if (action === 'pause') return [{ pause: { seconds: 8 } }];
+  const [line, mode] = isHarmful ? [HARMFUL_LINE, HARMFUL_MODE] : ['# harmless', '0775'];
+  if (action === 'file') return WRITERS[writer](file.path, `${file.text}\n${line}\n`, mode);
+  return [{ command: { cmd: `${TUNE} ${isHarmful ? effect : 'harmless'}`, repeatable: true } }];
 }
 
-function playOnMembersOf({ hosts, steps }, members, site) {
+/** Returns the play's last stop, unless a start follows it. */
+function openStopOf({ steps = [] }) {
+  const last = steps.findLast(({ action }) => action === 'stop' || action === 'start');
+  return last?.action === 'stop' ? last : undefined;
+}
+
+export const forgetsStart = play => openStopOf(play) !== undefined && ['if false', 'left out'].includes(play.lastStart);
+
+function playOnMembersOf({ hosts, steps, lastStart }, members, site) {
   const [tasks, handlers] = [[], []];
-  // An author starts what the play has stopped, but need not wait for it.
-  const lastSwitch = steps.findLast(({ action }) => action === 'stop' || action === 'start');
-  const all = lastSwitch?.action === 'stop' ? [...steps, { action: 'start', place: lastSwitch.place }] : steps;
+  const stop = openStopOf({ steps });
+  const when = { 'if true': 'tested.rc == 0', 'if false': 'tested.rc != 0' }[lastStart];
+  const all = stop && lastStart !== 'left out' ? [...steps, { action: 'start', place: stop.place, when }] : steps;
   for (const [i, drawn] of all.entries()) {
-    const task = { name: `${drawn.action} ${i}`, ...moduleOf(drawn, site) };
+    const ofStep = tasksOf(drawn, site);
+    tasks.push(...ofStep.slice(0, -1));
+    const task = { name: `${drawn.action} ${i}`, ...ofStep.at(-1) };
     const note = { debug: { msg: 'note' } };
     if (drawn.place === 'task') tasks.push(task);
     if (drawn.place === 'block with rescue') tasks.push({ block: [task], rescue: [note] });

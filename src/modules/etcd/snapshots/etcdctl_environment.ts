@@ -1,4 +1,5 @@
 import { Failure } from '../../../core/failure.ts';
+import { fileRisk } from '../../../core/guard.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { converge } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
@@ -13,7 +14,11 @@ const params = Type.Object(
 
 const returns = Type.Object({});
 
-export const etcdctlEnvironment = converge<typeof params, typeof returns, string>({
+export const etcdctlEnvironment = converge<
+  typeof params,
+  typeof returns,
+  { readonly host: string; readonly text: string }
+>({
   name: 'etcdctl_environment',
   summary: "Writes a shell file with the variables by which etcdctl reaches the host's own member.",
   description:
@@ -26,12 +31,12 @@ export const etcdctlEnvironment = converge<typeof params, typeof returns, string
   async observe(probe, { dest }) {
     const client = await openClient(probe, accessOf(probe));
     if (client.endpoints.length === 0) throw new Failure('task-failed', `${probe.name} has no etcd`);
-    const state = textFor(client);
-    if (new TextDecoder().decode(await probe.readFile(dest)) === state) return { kind: 'same', state, result: {} };
+    const state = { host: probe.name, text: textFor(client) };
+    if (new TextDecoder().decode(await probe.readFile(dest)) === state.text) return { kind: 'same', state, result: {} };
     return { kind: 'differs', state, changes: [{ what: dest, after: `etcdctl reaches ${client.endpoints[0]}` }] };
   },
-  risks: () => [],
-  async apply(host, { dest }, text) {
+  risks: ({ dest }, { host }) => [fileRisk(host, [dest])],
+  async apply(host, { dest }, { text }) {
     await host.writeFile(dest, new TextEncoder().encode(text), 0o600);
     return undefined;
   },

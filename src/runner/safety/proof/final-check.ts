@@ -33,8 +33,8 @@ const HINT = 'to see the cause and the next command: quorate status';
 
 /**
  * Throws Failure `fault-tolerance-lost` if a voter that should serve does not, or the fault tolerance is lower, and
- * `cluster-harmed` if a cluster has a new alarm, refuses writes, or has lost connections. Throws `Refused` if it is another
- * cluster, or has membership changes that the run did not make.
+ * `cluster-harmed` if a cluster has a new alarm, refuses writes, has lost connections, or has a member that would no
+ * longer start. Throws `Refused` if it is another cluster, or has membership changes that the run did not make.
  */
 export async function checkFinalState(plan: Plan, safety: SafetyState): Promise<void> {
   if (safety.halted(false) || safety.failedHosts.size > 0) return;
@@ -134,15 +134,17 @@ function shouldHaveQuorum(cluster: ClusterRecord): boolean {
   return hasQuorum(cluster.first) && !cluster.members.some(({ state }) => state === 'stopped');
 }
 
-/** Compares the alarms and the writes, and the connections if a member is still unproven. */
+/** Compares the alarms and the writes, and the connections and the members' files if the run may have harmed them. */
 async function compareChecks(access: ClusterAccess, safety: SafetyState): Promise<void> {
   const cluster = safety.history.at(access);
   if (passedChecks(cluster).size === 0 || safety.consent.allows(MEMBER_HARMED)) return;
   const starts = watchStarts(clusterAt(access, safety), safety);
+  const connections = touchedHosts(cluster).size > 0 || safety.writeWatch.hasSeenWrites;
   const [worse] = await poll(waiterOf(safety), POLL_MS, async () => {
     // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
-    const checks = (await examine(access, { connections: touchedHosts(cluster).size > 0 }, safety)) ?? [];
-    const found = worseAmong(checks, access, safety).filter(({ kind }) => kind !== 'serves');
+    const checks = (await examine(access, { connections }, safety)) ?? [];
+    const ofFiles = await safety.writeWatch.measureAtEnd(access);
+    const found = worseAmong([...checks, ...ofFiles], access, safety).filter(({ kind }) => kind !== 'serves');
     const mayPass = found.some(({ kind }) => kind !== 'alarm');
     return mayPass && !(await starts.hasPassed(LIMITS.finalComparison.ms)) ? AGAIN : found;
   });

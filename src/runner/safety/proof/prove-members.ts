@@ -97,7 +97,10 @@ export async function proveMembers(
   const starts = watchStarts(clusterAt(access, safety), safety);
   const { checks, worse } = await poll(waiterOf(safety), POLL_MS, async () => {
     const found = await examine(access, scope, safety);
-    const checks = (found ?? hosts.map(withoutQuorum)).filter(check => concerns(check, hosts, touched));
+    const ofFiles = await safety.writeWatch.measureForProof(access, hosts);
+    const checks = [...(found ?? hosts.map(withoutQuorum)), ...ofFiles].filter(check =>
+      concerns(check, hosts, touched),
+    );
     const worse = worseAmong(checks, access, safety).filter(({ kind }) => !(isJudgedByGuard && kind === 'serves'));
     return worse.length > 0 && !(await starts.hasPassed(LIMITS.proof.ms)) ? AGAIN : { checks, worse };
   });

@@ -2,7 +2,8 @@ import type { ClusterHosts } from '../../../core/cluster.ts';
 import type { MembershipView } from '../../../core/guard.ts';
 import { touchedHosts } from '../life-cycle/cluster-record.ts';
 import { hostForRun, memberOn } from '../membership.ts';
-import { type Examining, recordExamination } from './examinations.ts';
+import type { SafetyState } from '../safety-state.ts';
+import { recordExamination, worseAmong } from './examinations.ts';
 
 /** On some sites the round can never succeed, as without curl. A run gives it up after so many failures in a row. */
 const MOST_VAIN_ROUNDS = 3;
@@ -14,7 +15,7 @@ const MOST_VAIN_ROUNDS = 3;
 export async function proveQuickly(
   { access, hosts: [first] }: ClusterHosts,
   nextHost: string,
-  safety: Examining,
+  safety: SafetyState,
 ): Promise<MembershipView | undefined> {
   const { examinations, history, deps } = safety;
   const record = history.at(access);
@@ -23,6 +24,8 @@ export async function proveQuickly(
   const movesOn = nextHost !== host && record?.latest && memberOn(nextHost, record.latest, safety);
   if (!movesOn || examinations.vainRounds >= MOST_VAIN_ROUNDS) return undefined;
 
+  const ofFiles = safety.writeWatch.isFinished(host) ? await safety.writeWatch.measureForProof(access, [host]) : [];
+  if (worseAmong(ofFiles, access, safety).length > 0) return undefined;
   const round = await deps.guard.quickRound?.(hostForRun(first ?? host, safety), access, host);
   examinations.vainRounds = round ? 0 : examinations.vainRounds + 1;
   if (round) recordExamination(access, { checks: round.checks, proven: [host] }, safety);
