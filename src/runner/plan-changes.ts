@@ -54,8 +54,6 @@ export async function planChanges(
   // A guard's refusal comes first, because it is more precise and may be the cause of the failure.
   if (refusal && refusedChanges(plannedChanges, safety.consent.allowed).length === 0) throw refusal;
   await predictLoss(plan, checked.safety, before);
-  if (checked.pass.failedHosts.size === 0)
-    for (const host of leftStopped(checked.dryRun.effects)) safety.plannedStops.add(host);
   if (!safety.halted(false)) await confirmPlannedChanges(plan, result, safety);
   const memberChange = plannedChanges.find(({ verdict }) => changesMembers(verdict.risk));
   if (memberChange && !safety.halted(false)) await recordApiServers(memberChange.host, safety);
@@ -88,7 +86,7 @@ function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): 
 
 async function confirmPlannedChanges(
   plan: Plan,
-  { checked: { dryRun }, doubt, hasFailedCall }: DryRunResult<Assembly>,
+  { checked: { dryRun, pass }, doubt, hasFailedCall }: DryRunResult<Assembly>,
   safety: SafetyState,
 ): Promise<void> {
   const changes = dryRun.plannedChanges;
@@ -100,7 +98,7 @@ async function confirmPlannedChanges(
       safety,
     );
   const writesIdentity = await announceIdentity(changes, safety);
-  showPlannedChanges(plan, changes, safety);
+  showPlannedChanges(plan, changes, safety, pass.failedHosts.size === 0 ? leftStopped(dryRun.effects) : []);
   // The doubts come last, so that they stand right above the prompt.
   for (const message of dryRun.doubts.concat(doubt ?? [])) safety.emit({ type: 'warning', message });
   if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) {

@@ -90,7 +90,10 @@ export const events = {
     holds: Type.Boolean(),
     revision: optional(integer('If a restore is still to come: the highest revision that was found.')),
   },
-  'planned-changes': { steps: list(plannedChange) },
+  'planned-changes': {
+    steps: list(plannedChange),
+    leavesStopped: optional(texts('The hosts on which the plan stops etcd, and has no start for it.')),
+  },
   confirmed: { how: words(['--yes', 'typed', '--allow']), to: texts() },
   /** The user has answered no. The run then ends as `interrupted`, and is resumed only by its name. */
   declined: { to: texts() },
@@ -159,6 +162,9 @@ export const events = {
   /** Precedes a run's first change of the members. */
   'api-servers': {
     ready: texts('The hosts whose API server of Kubernetes is ready, and must be ready at the end of the run.'),
+    unasked: optional(
+      texts('The hosts whose API server cannot be asked whether it is ready. It must not be gone at the end.'),
+    ),
   },
   /** Records the state of a block's `undo` section. The tasks between `started` and the next stage belong to it. */
   undo: {

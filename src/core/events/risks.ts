@@ -63,7 +63,9 @@ const risks = {
     lost: optional(texts('For a restore: hosts that are unreachable, but known not to run etcd any more.')),
     replaced: onlyIf<true>('For a wipe: data of the same member replace the old ones, so it can be started again.'),
     path: optional(
-      text('For a wipe on one host: the path that looks like the data of a member. It may be a mere copy.'),
+      text(
+        'For a wipe on one host: the path that looks like the data of a member. It may be a mere copy. For a stop: the manifest that is written.',
+      ),
     ),
     reinstalls: mark('For a wipe on one host: its whole disk is erased, with everything else that runs there.'),
     wipesDisks: mark(

@@ -65,7 +65,8 @@ export async function confirmVerdict(
 }
 
 /** True if a change keeps the quorum after all, although the plan had the user accept its loss. */
-const isMilder = (now: Verdict, planned: Verdict): boolean => now.kind === 'fragile' && (planned.after?.spareVoters ?? 0) < 0;
+const isMilder = (now: Verdict, planned: Verdict): boolean =>
+  now.kind === 'fragile' && (planned.after?.spareVoters ?? 0) < 0;
 
 function isSameSituation(a: Verdict, b: Verdict): boolean {
   const situation = ({ kind, before, after }: Verdict) =>
@@ -103,8 +104,14 @@ async function ask(changes: readonly PlannedChange[], { deps: { prompts }, emit 
 }
 
 /** Shows the planned changes, and throws `Refused` if a guard refuses one of them. */
-export function showPlannedChanges(plan: Plan, changes: readonly PlannedChange[], { emit, consent }: Confirming): void {
-  if (changes.length > 0) emit({ type: 'planned-changes', steps: changes });
+export function showPlannedChanges(
+  plan: Plan,
+  changes: readonly PlannedChange[],
+  { emit, consent }: Confirming,
+  leavesStopped: readonly string[] = [],
+): void {
+  if (changes.length > 0)
+    emit({ type: 'planned-changes', steps: changes, ...(leavesStopped.length > 0 && { leavesStopped }) });
   const tasks = plan.plays.flatMap(play => [...tasksOfPlay(play)]);
   const causes = refusedChanges(changes, consent.allowed).map(({ task, name, within, verdict }) => {
     const foreseen = tasks.find(({ id }) => id === task)?.allow ?? [];

@@ -46,8 +46,12 @@ export class ClusterHistory {
   }
 
   /** Undefined until the run is about to change the members. */
-  get readyApiServers(): readonly string[] | undefined {
-    return this.#record.readyApiServers;
+  get apiServers(): RunRecord['apiServers'] {
+    return this.#record.apiServers;
+  }
+
+  get plannedStops(): readonly string[] {
+    return this.#record.plannedStops;
   }
 
   get harmedVoters(): readonly WatchedVoter[] {

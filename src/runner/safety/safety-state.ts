@@ -27,8 +27,6 @@ export interface SafetyState extends Examining {
   readonly restoredClusters: Set<string>;
   /** The hosts whose members the run is going to remove. */
   readonly leavingHosts: Set<string>;
-  /** The hosts on which the accepted plan leaves etcd stopped. */
-  readonly plannedStops: Set<string>;
   /** By host: the stop or restart after which the run has already waited for the member without success. */
   readonly awaitedInVain: Map<string, ServiceRisk | undefined>;
 }
@@ -62,7 +60,6 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
     rollingRestarts: new Set(),
     restoredClusters: new Set(),
     leavingHosts: new Set(),
-    plannedStops: new Set(),
     awaitedInVain: new Map(),
   };
 }

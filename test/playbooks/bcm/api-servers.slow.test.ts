@@ -82,6 +82,11 @@ describe('the reinstallation of a node of the control plane', () => {
     expect([run.outcome, run.error?.message]).toEqual(['refused', expect.stringContaining('last-api-server')]);
   });
 
+  test('fails if it costs the one API server that wants a login', async () => {
+    const run = await reinstall(withLoginOn(['node003'], await stacked()), 'node003');
+    expect(run.error?.code).toBe('api-server-lost');
+  });
+
   test('is refused before any change for the last ready API server, unless that is allowed', async () => {
     const cluster = await stacked('rejoins-control-plane');
     cluster.hungApiServerPid = cluster.machine('node001').pids.get(API_SERVER_UNIT);

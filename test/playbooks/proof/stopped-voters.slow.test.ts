@@ -46,6 +46,13 @@ test('an allowed stop excuses the voter only if the plan has no start', async ()
   expect(await outcomeWith(start => [{ ...start, when: 'patch.rc != 0' }])).toBe('failed');
 });
 
+test('a resume knows that the plan had no start', async () => {
+  const { stop, run } = await site('systemd');
+  const at = ({ event }) => (event?.type === 'task-started' && event.name === 'Patch' ? 'kill' : undefined);
+  const killed = await run({ hosts: 'node001', tasks: [stop, PATCH] }, { allow: ['leader'], at });
+  expect([killed.outcome, (await killed.resume()).outcome]).toEqual(['killed', 'done']);
+});
+
 const IN_TURN = { hosts: 'etcd_members', order: 'leader_last', serial: 1 };
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 const MOVE_AWAY = [{ command: `mv ${MANIFEST} /tmp/etcd.yaml` }, { wait_for_etcd: { state: 'inactive' } }];

@@ -21,8 +21,10 @@ export interface RunRecord {
   readonly watched: readonly WatchedVoter[];
   /** False until a `seen` event arrives. Journals of format 2 have none, so their `membership` events are used. */
   readonly hasSeen: boolean;
-  /** The hosts whose API server was ready before the first change of members. */
-  readonly readyApiServers?: readonly string[];
+  /** The API servers before the first change of members. */
+  readonly apiServers?: EventOf<'api-servers'>;
+  /** The hosts that the plans of the run leave stopped. */
+  readonly plannedStops: readonly string[];
 }
 
 export const emptyRecord = (own: ClusterAccess): RunRecord => ({
@@ -31,6 +33,7 @@ export const emptyRecord = (own: ClusterAccess): RunRecord => ({
   judged: [],
   watched: [],
   hasSeen: false,
+  plannedStops: [],
 });
 
 /** Returns the record after an event, or the same object if the event concerns no cluster. */
@@ -50,7 +53,9 @@ export function advance(record: RunRecord, event: RunEvent, site: Site): RunReco
     case 'examined':
       return update(record, findCluster(record, event.access), cluster => withExamination(cluster, event));
     case 'api-servers':
-      return { ...record, readyApiServers: event.ready };
+      return { ...record, apiServers: event };
+    case 'planned-changes':
+      return { ...record, plannedStops: record.plannedStops.concat(event.leavesStopped ?? []) };
     case 'watching':
       return { ...record, watched: event.voters };
     case 'resumed':

@@ -28,14 +28,19 @@ export const changesMembers = (risk: Risk): boolean =>
 /** Writes to the journal which API servers are ready, unless the run has done so. `from` is the host of the change. */
 export async function recordApiServers(from: string, safety: SafetyState): Promise<void> {
   const { apiServers } = safety.deps.guard;
-  if (!apiServers || safety.history.readyApiServers) return;
+  if (!apiServers || safety.history.apiServers) return;
   const probe = probeForRun(from, safety);
   const readings = await apiServers.read(probe, await apiServers.findHosts(probe));
-  for (const reading of readings.filter(({ state }) => state === 'unknown'))
-    safety.emit({ type: 'warning', message: `${describe(reading)}, so the run does not check it at its end` });
+  const unasked = readings.filter(({ state }) => state === 'unknown');
+  for (const reading of unasked)
+    safety.emit({
+      type: 'warning',
+      message: `${describe(reading)}, so the run only checks at its end that it still runs`,
+    });
   safety.emit({
     type: 'api-servers',
     ready: readings.filter(({ state }) => state === 'ready').map(({ host }) => host),
+    ...(unasked.length > 0 && { unasked: unasked.map(({ host }) => host) }),
   });
 }
 
@@ -45,7 +50,8 @@ export async function compareApiServers(safety: SafetyState): Promise<void> {
   const { apiServers } = deps.guard;
   if (!apiServers) return;
   const members = history.at(ownCluster(safety).access)?.members ?? [];
-  const recorded = history.readyApiServers ?? [];
+  const { ready = [], unasked = [] } = history.apiServers ?? {};
+  const recorded = [...ready, ...unasked];
   const formerHead = recorded.find(host => hasFailedOver(host, safety));
   if (formerHead !== undefined) {
     const message = `${formerHead} is no longer the active head node, so its API server was not checked again`;
@@ -59,7 +65,9 @@ export async function compareApiServers(safety: SafetyState): Promise<void> {
   const [first] = due;
   if (first === undefined) return;
   const probe = probeForRun(first, safety);
-  const findLost = async () => (await apiServers.read(probe, due)).filter(({ state }) => state !== 'ready');
+  const isLost = ({ host, state }: ApiServerReading): boolean =>
+    state !== 'ready' && !(state === 'unknown' && unasked.includes(host));
+  const findLost = async () => (await apiServers.read(probe, due)).filter(isLost);
 
   const startMs = deps.clock.now();
   let isAnnounced = false;

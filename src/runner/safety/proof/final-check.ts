@@ -124,7 +124,7 @@ function lossIn(cluster: ClusterRecord, plan: Plan, safety: SafetyState): Loss |
 function unexcusedStops({ members }: ClusterRecord, plan: Plan, safety: SafetyState): readonly MemberRow[] {
   if (mayLower(plan) || allowsVotersDown(safety)) return [];
   return members.filter(
-    ({ host, state, wasServing }) => state === 'stopped' && wasServing && !safety.plannedStops.has(host),
+    ({ host, state, wasServing }) => state === 'stopped' && wasServing && !safety.history.plannedStops.includes(host),
   );
 }
 
