@@ -255,7 +255,9 @@ function analyzeSections(context: Context, sections: readonly Section[], id: str
     const prefix = `${id}.${letters[section.keyword]}`;
     if (section.kind === 'roles') return analyzeRoles(context, section.roles, prefix);
     const steps = analyzeSteps(context, section.steps, prefix);
-    return i < sections.length - 1 ? [...steps, flushAfter(section, `${id}.f${i}`)] : steps;
+    if (i === sections.length - 1) return steps;
+    context.handlers.declareResults(context.names);
+    return [...steps, flushAfter(section, `${id}.f${i}`)];
   });
 }
 

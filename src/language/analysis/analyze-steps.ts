@@ -170,6 +170,7 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
           isMinor: true,
         });
       }
+      context.handlers.declareResults(names);
       return { kind: 'flush', ...base };
     case 'refresh_inventory':
       // The refreshed inventory may contain hosts and variables that do not exist yet.

@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { LateNotification } from '../../core/plan.ts';
+import type { Span } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
@@ -11,8 +12,10 @@ import type { Vars } from '../syntax/parse-values.ts';
 import { stepsIn } from '../syntax/parsed-files.ts';
 import type { BlockSyntax, StepSyntax, TasksInclude } from '../syntax/tree.ts';
 import { literalTemplate, type TypedTemplate } from '../templates/template.ts';
+import { anything } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
-import { literalText } from './include-walker.ts';
+import { collectRegisters, literalText } from './include-walker.ts';
+import type { Names } from './names/names.ts';
 
 /** The maximum number of handlers that a hint lists. */
 const MAX_LISTED = 20;
@@ -38,6 +41,8 @@ interface HandlerIndex {
   >;
   /** Handlers of roles whose `include_role` has not been reached yet. They match only if no other handler does. */
   readonly waiting: Set<string>;
+  /** The results that the handlers register. */
+  readonly registers: ReadonlyMap<string, Span>;
 }
 
 const noHandlers = (): HandlerIndex => ({
@@ -45,6 +50,7 @@ const noHandlers = (): HandlerIndex => ({
   listening: new Map(),
   included: new Map(),
   waiting: new Set(),
+  registers: new Map(),
 });
 
 interface HandlersOptions {
@@ -142,6 +148,11 @@ export class Handlers {
 
   get #topics(): readonly string[] {
     return [...new Set([...this.#index.named.keys(), ...this.#index.listening.keys()])];
+  }
+
+  /** Declares the handlers' results for the tasks after a flush. Their types are not known yet. */
+  declareResults(names: Pick<Names, 'set'>): void {
+    for (const [name, span] of this.#index.registers) names.set(name, anything, span);
   }
 
   isNotified(id: string): boolean {
@@ -252,6 +263,7 @@ export function handlersOf(lists: readonly HandlerList[]): Handlers {
   const listening = new Map<string, string[]>();
   const included = new Map<string, { names: Map<string, string>; ids: readonly string[] }>();
   const waiting = new Set<string>();
+  const registers = new Map<string, Span>();
   const order: string[] = [];
   const late: LateHandler[] = [];
   for (const { steps, prefix, role, dir, isIncluded = false } of lists) {
@@ -259,6 +271,7 @@ export function handlersOf(lists: readonly HandlerList[]): Handlers {
     for (const [i, step] of steps.entries()) {
       const id = `${prefix}${i}`;
       order.push(id);
+      collectRegisters(registers)(step);
       const name = step.values.name && literalText(step.values.name);
       if (name !== undefined && !inList.has(name)) {
         inList.set(name, id);
@@ -274,5 +287,5 @@ export function handlersOf(lists: readonly HandlerList[]): Handlers {
     included.set(dir, { names: inList, ids });
     for (const id of ids) waiting.add(id);
   }
-  return new Handlers({ order, late }, { named, listening, included, waiting });
+  return new Handlers({ order, late }, { named, listening, included, waiting, registers });
 }
