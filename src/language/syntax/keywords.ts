@@ -121,7 +121,10 @@ const everywhere = {
 /** Keywords of plays, blocks, imports and tasks that concern neither the login nor the module. */
 const boundKeywords = {
   ...everywhere,
-  timeout: { shape: 'seconds', about: 'Seconds that one attempt may take; 0 sets no limit.' },
+  timeout: {
+    shape: 'seconds',
+    about: 'Seconds that one attempt may take, not counting guards and proofs; 0 sets no limit.',
+  },
   run_once: {
     shape: 'boolean-or-expression',
     about: 'Runs on the first host whose conditions are true; all hosts get its result.',
@@ -242,7 +245,7 @@ export const taskKeywords = {
   },
   delay: { shape: 'seconds', about: 'Seconds between attempts; 5 by default.' },
   backoff: { shape: 'seconds', about: 'The factor by which each delay grows; 1 by default.' },
-  async: { shape: 'seconds', about: 'A time limit, like `timeout`.' },
+  async: { shape: 'seconds', about: 'A time limit, like `timeout`. With `poll: 0`, it is at least 10 s.' },
   poll: {
     shape: 'seconds',
     about:

@@ -14,6 +14,7 @@ import type { InterruptedChange, RecordedResult } from '../../core/recorded-run.
 import type { Json, Value } from '../../core/value.ts';
 import type { Faults, TaskFault } from './fault.ts';
 import type { ConnectionOptions } from './hosts/host.ts';
+import type { Timeout } from './timeout.ts';
 
 /** One attempt of a task on one host, with valid parameters. */
 export interface Attempt {
@@ -23,6 +24,8 @@ export interface Attempt {
   readonly params: Readonly<Record<string, Json>>;
   readonly probe: Probe;
   readonly connectionOptions: ConnectionOptions;
+  /** The task's time limit. An attempt that is only foreseen has none. */
+  readonly timeout?: Timeout;
   /** True in an `always` section, which runs even when the run is being stopped. */
   readonly cleaning: boolean;
   /** True in an `undo` section. */

@@ -11,6 +11,8 @@ export interface Timeout {
   readonly signal: AbortSignal;
   /** Converts an error thrown by the work to Failure `timed-out` if the time limit has expired. */
   explain(error: unknown): unknown;
+  /** Holds the timer until the returned function is called. */
+  hold(): () => void;
   /** Stops the timer. Call it in a `finally`. */
   end(): Promise<void>;
 }
@@ -24,13 +26,28 @@ export function startTimeout(
   signal: AbortSignal,
   result: { readonly [key: string]: Json } = {},
 ): Timeout {
-  if (limitMs === undefined) return { signal, explain: error => error, end: async () => {} };
+  if (limitMs === undefined) return { signal, explain: error => error, hold: () => () => {}, end: async () => {} };
   const over = new AbortController();
-  const ended = new AbortController();
-  const alarm = clock.sleep(limitMs, ended.signal).then(
-    () => over.abort(),
-    () => {},
-  );
+  const startTimer = (ms: number) => {
+    const ended = new AbortController();
+    const alarm = clock.sleep(ms, ended.signal).then(
+      () => over.abort(),
+      () => {},
+    );
+    return { ended, alarm, dueMs: clock.now() + ms };
+  };
+  let timer = startTimer(limitMs);
+  let leftMs = limitMs;
+  const holds = new Set<symbol>();
+  const hold = () => {
+    if (holds.size === 0) leftMs = Math.max(0, timer.dueMs - clock.now());
+    timer.ended.abort(NOT_NEEDED);
+    const token = Symbol();
+    holds.add(token);
+    return (): void => {
+      if (holds.delete(token) && holds.size === 0) timer = startTimer(leftMs);
+    };
+  };
   return {
     signal: AbortSignal.any([signal, over.signal]),
     explain: error =>
@@ -40,9 +57,10 @@ export function startTimeout(
             result,
           })
         : error,
+    hold,
     end: async () => {
-      ended.abort(NOT_NEEDED);
-      await alarm;
+      hold();
+      await timer.alarm;
     },
   };
 }

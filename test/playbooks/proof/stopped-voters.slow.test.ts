@@ -130,3 +130,26 @@ test.each([[[]], [['restarts-revived-etcd']]])(
     expect(watched.starts.filter(host => host === 'node002')).toHaveLength(1 + traits.length);
   },
 );
+
+test("a task's time limit does not include the wait for its member", async () => {
+  const { cluster, run } = await site('systemd');
+  cluster.etcd.delayStart = finish => cluster.clock.after(20_000, finish);
+  const tasks = [{ command: 'systemctl restart --no-block etcd', async: 1, poll: 0 }, { wait_for_connection: {} }];
+  const watched = watch(cluster);
+  expect([said(await run({ ...IN_TURN, tasks }, watched)), watched.starts.length, watched.fewestVoters]).toEqual([
+    '',
+    3,
+    2,
+  ]);
+});
+
+test("a handler's result can decide on the start after a flush, but not before", async () => {
+  const { stop, start, run } = await site('systemd');
+  const [first, last] = [
+    { ...stop, notify: PATCH.name },
+    { ...start, when: 'patch.rc == 0' },
+  ];
+  expect(said(await run({ tasks: [first, { meta: 'flush_handlers' }, last], handlers: [PATCH] }))).toBe('');
+  expect(said(await run({ tasks: [first], post_tasks: [last], handlers: [PATCH] }))).toBe('');
+  await expect(run({ tasks: [first, last], handlers: [PATCH] })).rejects.toThrow('is used before');
+});

@@ -13,7 +13,7 @@ import { assumeFacts } from './facts.ts';
 import { acceptedFailure } from './failures/failed-attempt.ts';
 import { startTaskTimeout } from './failures/time-limit.ts';
 import { applyModule } from './kinds/apply-module.ts';
-import { noteManualCheck } from './manual-steps.ts';
+import { checkKnownParameters } from './known-parameters.ts';
 import { isOutOfSight, modeOf } from './mode.ts';
 
 /** Records whether an action that must run only once has started. */
@@ -38,9 +38,9 @@ export async function runAttempt(
   const { task, names, pass } = execution;
   const args = withoutOmitted(task.args.render(names));
   const unknown = unknownIn(args);
-  if (unknown) return unknownOutcome(execution, args, unknown);
+  if (unknown) return await unknownOutcome(execution, args, unknown);
   const variables = environmentOf(task, names);
-  if (variables instanceof Unknown) return unknownOutcome(execution, args, variables);
+  if (variables instanceof Unknown) return await unknownOutcome(execution, args, variables);
 
   const valid = pass.deps.validate(task.module, jsonOf(args));
   const params = withPathsBeside(String(names.get('playbook_dir') ?? ''), task.module, valid);
@@ -51,12 +51,13 @@ export async function runAttempt(
   let outcome: ModuleOutcome;
   let isAccepted = false;
   try {
-    const attempt = await attemptContext(
+    const context = await attemptContext(
       execution,
       { params, form: formOf(args), variables, mode },
       timeout.signal,
       once.begin,
     );
+    const attempt = { ...context, timeout };
     outcome = await applyModule(attempt).catch(error => repeatIfDisturbed(error, attempt, once));
   } catch (error) {
     outcome = acceptedFailure(execution, timeout.explain(error), attemptCount);
@@ -149,9 +150,9 @@ const unseenOutcome = ({ where }: Execution): ModuleOutcome => ({
 });
 
 /** Check mode: the outcome if parameters are unknown. */
-function unknownOutcome(execution: Execution, args: Value, because: Unknown): ModuleOutcome {
+async function unknownOutcome(execution: Execution, args: Value, because: Unknown): Promise<ModuleOutcome> {
   assumeFacts(execution, args);
-  noteManualCheck(execution, args);
+  await checkKnownParameters(execution, args);
   return { kind: 'unknown', because, changes: [], text: `depends on ${because.dependsOn}` };
 }
 

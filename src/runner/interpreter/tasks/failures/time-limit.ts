@@ -13,6 +13,9 @@ export function asyncLimitS({ task, names }: Execution): number | undefined {
   return task.poll ? Math.max(SHORTEST_BACKGROUND_S, seconds) : seconds;
 }
 
+/** Ansible ends no background job sooner, and `sleep 2 && reboot` with `async: 1` relies on that. */
+const SHORTEST_JOB_S = 10;
+
 /**
  * Starts the task's time limit; 0 means that there is none. A read-only task is also cancelled by a stop request,
  * because it leaves nothing half done.
@@ -20,7 +23,11 @@ export function asyncLimitS({ task, names }: Execution): number | undefined {
 export function startTaskTimeout(execution: Execution): Timeout {
   const { task, names, cleaning, pass } = execution;
   const { clock, abort } = pass.deps;
-  const limitS = asyncLimitS(execution) ?? numberIfKnown(task.timeout, names, 'timeout');
+  const asyncS = asyncLimitS(execution);
+  const isDetached = asyncS !== undefined && numberIfKnown(task.poll, names, 'poll') === 0;
+  const limitS = isDetached
+    ? Math.max(asyncS, SHORTEST_JOB_S)
+    : (asyncS ?? numberIfKnown(task.timeout, names, 'timeout'));
   const onlyReads = task.module.kind === 'observe' || task.module.kind === 'control';
   const signal = onlyReads ? pass.waitSignal(cleaning) : abort;
   // Use Ansible's wording, because playbooks match on this message.

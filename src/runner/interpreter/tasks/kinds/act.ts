@@ -18,7 +18,7 @@ import { changesInDiff } from '../ansible-diff.ts';
 import { type AttemptContext, describeResult, type Retry } from '../attempt-context.ts';
 import { addFacts } from '../facts.ts';
 import { noteManualSteps, withTaskUser } from '../manual-steps.ts';
-import { applyWatched, routeOfChange } from './change.ts';
+import { applyWatched, guardChange, routeOfChange } from './change.ts';
 import { warnOfResult } from './result-warning.ts';
 
 /** Runs an action whose effect is not visible as a state, unless the module can tell that it was already done. */
@@ -43,7 +43,7 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
   }
   const foreseen = attempt.mode === 'real' ? undefined : await foreseeAct(module, attempt);
   if (foreseen) return foreseen;
-  const change = await pass.safety.beforeChange(module.risks(params, where.on, attempt.probe.files), attempt);
+  const change = await guardChange(module.risks(params, where.on, attempt.probe.files), attempt);
   const { risks } = change;
   const completed =
     interrupted && mustRunOnce(module, risks, attempt) && (await completedEarlier(module, risks, interrupted, attempt));
@@ -117,7 +117,7 @@ async function foreseeAct(module: ActModule, attempt: AttemptContext): Promise<D
   const facts = addFacts(module, result, attempt);
   const outcome = { kind: 'done', result, ...(facts ? { facts } : {}) } as const;
   if (result.changed === false) return { ...outcome, changed: false, changes: [] };
-  const change = await pass.safety.beforeChange(module.risks(params, where.on, attempt.probe.files), attempt);
+  const change = await guardChange(module.risks(params, where.on, attempt.probe.files), attempt);
   const shown = changesInDiff(result.diff);
   const changes = shown.length > 0 ? shown : describeAction(module, change.risks, attempt);
   if (mode === 'alone') return { ...outcome, changed: true, changes, notMade: true };

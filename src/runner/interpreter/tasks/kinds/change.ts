@@ -7,6 +7,38 @@ import type { GuardedChange } from '../../parts.ts';
 import type { AttemptContext } from '../attempt-context.ts';
 import { isReadOnly } from '../mode.ts';
 
+/** Hands a change to the run's safety, whose checks and waits do not count towards the task's time limit. */
+export async function guardChange(risks: readonly Risk[], attempt: AttemptContext): Promise<GuardedChange> {
+  const { pass, timeout } = attempt;
+  const untimed = <T>(work: () => Promise<T>): Promise<T> => {
+    const release = timeout?.hold();
+    return work().finally(release);
+  };
+  const change = await untimed(() => pass.safety.beforeChange(risks, attempt));
+  return {
+    ...change,
+    predict: () => untimed(change.predict),
+    permit: byHand => untimed(() => change.permit(byHand)),
+    conclude: () => untimed(change.conclude),
+    async watch() {
+      const { beforeWrite, end } = await untimed(change.watch);
+      return { beforeWrite: host => untimed(() => beforeWrite(host)), end: () => untimed(end) };
+    },
+    inTurn(work) {
+      const release = timeout?.hold();
+      return change.inTurn(async hasWaited => {
+        release?.();
+        try {
+          return await work(hasWaited);
+        } catch (error) {
+          // Safety would take the end of the time limit for an interruption of the run.
+          throw timeout?.explain(error) ?? error;
+        }
+      });
+    },
+  };
+}
+
 /** Returns the options for a change. One with a known risk bypasses gateways. */
 export function routeOfChange(risks: readonly Risk[], options: ConnectionOptions): ConnectionOptions {
   return risks.some(({ kind }) => kind !== 'opaque') ? withoutGateways(options) : options;

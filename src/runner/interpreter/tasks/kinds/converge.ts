@@ -11,7 +11,7 @@ import { recordChange } from '../../state/report.ts';
 import { jsonOf, resultMap } from '../../variables/values.ts';
 import { type AttemptContext, describeResult, probeForObservation } from '../attempt-context.ts';
 import { noteManualSteps } from '../manual-steps.ts';
-import { applyWatched } from './change.ts';
+import { applyWatched, guardChange } from './change.ts';
 import { isSureFailure, pathsIn } from './dry-failure.ts';
 import { warnOfResult } from './result-warning.ts';
 
@@ -24,8 +24,7 @@ const SETTLE_POLL_MS = 1000;
 export async function applyConverge(module: ConvergeModule, attempt: AttemptContext): Promise<ModuleOutcome> {
   if (attempt.mode !== 'real') return await predictConverge(module, attempt);
 
-  const guard = ({ state }: Differs<unknown>) =>
-    attempt.pass.safety.beforeChange(module.risks(attempt.params, state), attempt);
+  const guard = ({ state }: Differs<unknown>) => guardChange(module.risks(attempt.params, state), attempt);
   const first = await observeState(module, attempt);
   if (first.kind === 'same') return unchangedOutcome(first, attempt);
   const change = await guard(first);
@@ -86,7 +85,7 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     return { kind: 'done', changed: true, changes: observation.changes, result, notMade: true };
   const { state } = observation;
   const declared = module.risks(attempt.params, state);
-  const { risks, predict } = await pass.safety.beforeChange(declared, attempt);
+  const { risks, predict } = await guardChange(declared, attempt);
   await predict();
   await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(attempt.params, where.on, state) ?? [], risks);
   noteManualSteps(attempt, context => module.byHand?.(attempt.params, context, state));
