@@ -24,8 +24,10 @@ export async function examineStart(probe: Probe): Promise<readonly Measurement[]
   // New settings may name the place to which a later task moves the data.
   const keepsPlace = written?.dataDir === host.running?.dataDir && written?.walDir === host.running?.walDir;
   const [lost] = keepsPlace ? [...facts.deleted, ...facts.displaced] : facts.deleted;
+  // systemd keeps a unit whose file was deleted only until its next reload.
+  const onDisk = probe.platform.etcd.supervisor === undefined ? host.afterReload : written;
   // A playbook may stop the kubelet on purpose.
-  const why = written ? obstacles.find(({ kind }) => kind !== 'starter')?.why : 'its settings are gone';
+  const why = onDisk ? obstacles.find(({ kind }) => kind !== 'starter')?.why : 'its settings are gone';
   return [
     checkOf('data', on, lost && `etcd on ${on} runs with ${lost}, which was deleted or moved`),
     checkOf('starts', on, why && `etcd on ${on} would not start again, because ${why}`),

@@ -158,8 +158,8 @@ export async function observeFile(
 }
 
 export function risksOfWriting(
-  { environment_module }: Pick<FileToWrite, 'environment_module'>,
-  { host, path, same }: FileState,
+  given: Partial<Pick<FileToWrite, 'environment_module'>>,
+  { host, path, same }: Pick<FileState, 'host' | 'path' | 'same'>,
 ): readonly Risk[] {
   if (same || !(touchesDataDirectory(path) || /\/member\/(wal|snap)\//.test(path))) return [fileRisk(host, [path])];
   return [
@@ -169,7 +169,7 @@ export function risksOfWriting(
       hosts: [host],
       path,
       together: false,
-      access: givenAccess({ environment_module }),
+      access: givenAccess(given),
     },
   ];
 }

@@ -64,6 +64,15 @@ export class ClusterHistory {
     return this.clusters.some(cluster => touchedHosts(cluster).has(host));
   }
 
+  /**
+   * Returns the hosts whose members still serve after a stop that was not planned to last. Deleting a key counts as such a
+   * stop, so these members must be proven like touched ones.
+   */
+  stillServing(access: ClusterAccess): readonly string[] {
+    const rows = this.at(access)?.members.filter(({ state, serves }) => state === 'stopped' && serves) ?? [];
+    return rows.map(({ host }) => host).filter(host => !this.plannedStops.includes(host));
+  }
+
   /** Returns the present record of a cluster, or undefined if the run has not read it. */
   at(access: ClusterAccess): ClusterRecord | undefined {
     return findCluster(this.#record, access);

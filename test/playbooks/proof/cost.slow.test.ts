@@ -35,7 +35,11 @@ test('all connections are tested before the first command and after the last, an
 
 test('only the touched member is asked for its settings again', async () => {
   const jobs = (await jobsBetweenScripts()).get(2);
-  expect(jobs.filter(({ argv }) => argv.includes(READ_SETTINGS)).map(({ host }) => host)).toEqual(['node002']);
+  // The script is the last change there, so the second reading finds out whether the member would start again.
+  expect(jobs.filter(({ argv }) => argv.includes(READ_SETTINGS)).map(({ host }) => host)).toEqual([
+    'node002',
+    'node002',
+  ]);
 });
 
 describe.each(MACHINES)('on %s, a command that reaches over to another member', platform => {

@@ -1,11 +1,11 @@
 import { Failure } from '../../../core/failure.ts';
-import { fileRisk } from '../../../core/guard.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { converge } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { type Client, openClient } from '../../../etcd/client/client.ts';
 import { PATH } from '../../common/paths.ts';
+import { risksOfWriting } from '../../files/write-file.ts';
 
 const params = Type.Object(
   { dest: Type.String({ ...PATH, description: 'The file to write.' }) },
@@ -35,7 +35,7 @@ export const etcdctlEnvironment = converge<
     if (new TextDecoder().decode(await probe.readFile(dest)) === state.text) return { kind: 'same', state, result: {} };
     return { kind: 'differs', state, changes: [{ what: dest, after: `etcdctl reaches ${client.endpoints[0]}` }] };
   },
-  risks: ({ dest }, { host }) => [fileRisk(host, [dest])],
+  risks: ({ dest }, { host }) => risksOfWriting({}, { host, path: dest, same: false }),
   async apply(host, { dest }, { text }) {
     await host.writeFile(dest, new TextEncoder().encode(text), 0o600);
     return undefined;

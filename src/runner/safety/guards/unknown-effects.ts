@@ -11,7 +11,7 @@ import type { Turn } from '../../interpreter/parallel.ts';
 import type { Changing } from '../../interpreter/parts.ts';
 import { clusterOn, memberOn, readMembership, reportView, watchMembership } from '../membership.ts';
 import { healthyVoters } from '../proof/command-watch.ts';
-import { awaitAssumedStops, awaitStarts } from '../proof/pending-effects.ts';
+import { awaitStarts, awaitStops } from '../proof/pending-effects.ts';
 import { proveQuickly } from '../proof/prove-quickly.ts';
 import {
   proveBeforeMembershipChange,
@@ -59,7 +59,7 @@ async function awaitEarlierMembers(risks: readonly Risk[], attempt: GuardedAttem
   const isGuarded = needsGuard(risks);
   const endangered = endangeredCluster(risks, attempt);
   for (const { cluster, hosts } of touchesIn(risks, attempt)) {
-    await awaitAssumedStops(cluster, hosts, attempt.safety);
+    await awaitStops(cluster, hosts, attempt.safety);
     await awaitStarts(cluster, hosts, attempt.safety);
   }
   if (endangered) await guardCommand(risks, endangered, attempt);

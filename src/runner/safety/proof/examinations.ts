@@ -115,13 +115,16 @@ export function worseAmong(
 ): readonly Measurement[] {
   const cluster = history.at(access);
   const passed = passedChecks(cluster);
-  const isExcused = (host: string): boolean => {
+  const isExcused = (host: string, { kind }: Measurement): boolean => {
+    if (kind !== 'serves' && history.stillServing(access).includes(host)) return false;
     const rows = cluster?.members.filter(row => row.host === host) ?? [];
     return rows.length > 0 && rows.every(isOutOfService);
   };
   return checks.filter(
     check =>
-      (check.result === 'failed' || check.isLate) && passed.has(checkKey(check)) && !check.subjects.some(isExcused),
+      (check.result === 'failed' || check.isLate) &&
+      passed.has(checkKey(check)) &&
+      !check.subjects.some(host => isExcused(host, check)),
   );
 }
 

@@ -23,7 +23,7 @@ import { clusterAt, ownCluster, watchMembership, watchStarts } from '../membersh
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
 import { examine, worseAmong } from './examinations.ts';
-import { awaitAssumedStops, awaitStop, effectLimitMs } from './pending-effects.ts';
+import { awaitStops, effectLimitMs } from './pending-effects.ts';
 import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
 const POLL_MS = 1_000;
@@ -64,9 +64,8 @@ async function compareVoters(
     safety.emit({ type: 'warning', message });
   }
   if (!known?.baseline) return;
-  await awaitAssumedStops(cluster, [], safety);
+  await awaitStops(cluster, [], safety);
   const stopped = unexcusedStops(known, plan, safety);
-  for (const { id = '' } of stopped) await awaitStop(id, cluster, safety);
   const isStarting = stopped.length > 0 || expectedVoters(known).some(row => row.isStarting);
   const limitMs = isStarting ? effectLimitMs(safety) : LIMITS.finalComparison.ms;
   const starts = watchStarts(cluster, safety);

@@ -109,33 +109,30 @@ async function outwaitRevival(
 }
 
 /**
- * Throws `Refused` if the plan relies on the return of a member whose stop has not shown yet. That member cannot be
- * proven, and may still go down together with the next one.
+ * Waits until the run's stops have shown, so that no member goes down together with those on `nextHosts`. Throws `Refused`
+ * if the plan relies on the return of a member that was never seen down.
  */
-export async function awaitAssumedStops(
+export async function awaitStops(
   cluster: ClusterHosts,
   nextHosts: readonly string[],
   safety: SafetyState,
 ): Promise<void> {
-  const findStopping = (): MemberRow | undefined =>
-    safety.history
-      .at(cluster.access)
-      ?.members.find(
-        row =>
-          row.state === 'stopped' &&
-          row.serves &&
-          safety.dryRun.assumedReturns.has(row.host) &&
-          !nextHosts.includes(row.host),
-      );
-  if (findStopping()) await readWhile(() => findStopping() !== undefined, cluster, safety);
-  const row = findStopping();
-  if (!row) return;
-  const hint = 'wait for the stop with `wait_for_etcd`, or restart etcd in a task of its own';
-  throw new Refused(
-    `a task counts as a stop of etcd on ${row.host}, but the member was not seen to stop and start again`,
-    hint,
-    [],
-  );
+  const { history, awaitedInVain, dryRun } = safety;
+  const pending = (): readonly string[] =>
+    history
+      .stillServing(cluster.access)
+      .filter(host => !nextHosts.includes(host) && awaitedInVain.get(host) !== lastSwitch(host, safety));
+  if (pending().length > 0) await readWhile(() => pending().length > 0, cluster, safety);
+  for (const host of pending()) {
+    awaitedInVain.set(host, lastSwitch(host, safety));
+    if (!dryRun.assumedReturns.has(host)) continue;
+    const hint = 'wait for the stop with `wait_for_etcd`, or restart etcd in a task of its own';
+    throw new Refused(
+      `a task counts as a stop of etcd on ${host}, but the member was not seen to stop and start again`,
+      hint,
+      [],
+    );
+  }
 }
 
 /** Waits until a member that the run has stopped no longer serves. */

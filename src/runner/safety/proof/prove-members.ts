@@ -133,7 +133,8 @@ function refuseUnlessAllowed(
   const reasons = [...new Set(worse.map(({ why }) => why))];
   const more =
     reasons.length > 1 ? `; ${reasons.length - 1} more ${reasons.length > 2 ? 'checks fail' : 'check fails'} too` : '';
-  const message = `since “${touchedHosts(safety.history.at(access)).get(harmed)}” on ${harmed}, ${reasons[0]}${more}`;
+  const cause = safety.history.at(access)?.members.find(({ host }) => host === harmed)?.touchedBy;
+  const message = `since “${cause}” on ${harmed}, ${reasons[0]}${more}`;
   if (safety.consent.allows(MEMBER_HARMED)) {
     safety.emit({ type: 'warning', message: `${message}. The run goes on because of --allow ${MEMBER_HARMED}` });
     return;

@@ -51,7 +51,13 @@ export async function proveEarlierMembers(touch: Touch, isGuarded: boolean, { sa
   await examineBeforeChange(cluster, safety, needsBaseline);
   // Whatever has happened to the others, a member that is down already has nothing to lose.
   if (healthyAmong(hosts, cluster, safety).length === 0) return;
-  await proveMembers(access, touchedExcept(hosts, cluster, safety), safety, isGuarded ? 'guard' : 'touch');
+  const unstopped = safety.history.stillServing(access).filter(host => !hosts.includes(host));
+  await proveMembers(
+    access,
+    [...touchedExcept(hosts, cluster, safety), ...unstopped],
+    safety,
+    isGuarded ? 'guard' : 'touch',
+  );
   if (needsBaseline) await examineUntouched(access, healthyAmong(hosts, cluster, safety), safety);
 }
 
