@@ -26,6 +26,7 @@ import { comeBackRefusals, comeBackWarnings } from './comes-back.ts';
 import { drift } from './drift.ts';
 import { filesOfEtcd } from './etcd-files.ts';
 import { examine } from './examine.ts';
+import { examineStart } from './examine-start.ts';
 import { explainReason } from './explain-verdict.ts';
 import { mayRunEtcd } from './hosts.ts';
 import { locate } from './locate.ts';
@@ -52,6 +53,7 @@ export function membershipGuard(): Guard {
     drift,
     locate,
     examine,
+    examineStart,
     quickRound,
     filesOfEtcd,
     rivalClusters,

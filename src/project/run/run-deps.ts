@@ -9,7 +9,6 @@ import { isMap, type Json } from '../../core/value.ts';
 import { transferLeadership } from '../../etcd/client/change.ts';
 import { etcdLock } from '../../etcd/client/lock/lock.ts';
 import { identityWriter } from '../../etcd/client/survey/identity.ts';
-import { examineStart } from '../../etcd/guards/examine-start.ts';
 import { membershipGuard } from '../../etcd/guards/membership.ts';
 import { validators } from '../../generated/validators.js';
 import { clusterMemory } from '../../history/cluster-memory.ts';
@@ -76,7 +75,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     run: id,
     readInventory,
     connect: connector(io, id, others),
-    guard: withApiServers({ ...membershipGuard(), examineStart }),
+    guard: withApiServers(membershipGuard()),
     transferLeadership,
     lock: etcdLock(lockOwner(io, id)),
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),

@@ -34,7 +34,10 @@ export function safetyOf(safety: SafetyState): Safety {
 
     async beforeChange(declared, attempt) {
       const guarded = { ...attempt, safety };
-      return guardedChange(await locateRisks(declared, guarded), guarded);
+      const risks = await locateRisks(declared, guarded);
+      // Shipped steps, which alone have a phase, check their own goals. Other files than etcd's need no measurement either.
+      const isMeasured = attempt.where.phase === undefined && (risks.length > 0 || declared.length === 0);
+      return guardedChange(risks, guarded, isMeasured);
     },
 
     afterFailure: (failure, { where }) => safety.possibleRestarts.waitIfCauseOf(failure, where),
@@ -47,7 +50,7 @@ export function safetyOf(safety: SafetyState): Safety {
   };
 }
 
-function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt): GuardedChange {
+function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasured: boolean): GuardedChange {
   const { safety } = attempt;
   return {
     risks,
@@ -92,8 +95,7 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt): Guarded
         async beforeWrite(host) {
           const cluster = safety.check ? undefined : clusterOn(host, safety);
           if (!cluster) return;
-          // Only shipped steps have a phase, and they check their own goals.
-          if (attempt.where.phase === undefined) await safety.writeWatch.beforeWrite(host, cluster, attempt);
+          if (isMeasured) await safety.writeWatch.beforeWrite(host, cluster, attempt);
           else await examineBeforeChange(cluster, safety);
         },
         end: async () => await endWatch?.(),

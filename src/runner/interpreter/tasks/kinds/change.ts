@@ -10,9 +10,13 @@ import { isReadOnly } from '../mode.ts';
 /** Hands a change to the run's safety, whose checks and waits do not count towards the task's time limit. */
 export async function guardChange(risks: readonly Risk[], attempt: AttemptContext): Promise<GuardedChange> {
   const { pass, timeout } = attempt;
-  const untimed = <T>(work: () => Promise<T>): Promise<T> => {
+  const untimed = async <T>(work: () => Promise<T>): Promise<T> => {
     const release = timeout?.hold();
-    return work().finally(release);
+    try {
+      return await work();
+    } finally {
+      release?.();
+    }
   };
   const change = await untimed(() => pass.safety.beforeChange(risks, attempt));
   return {
@@ -26,14 +30,10 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
     },
     inTurn(work) {
       const release = timeout?.hold();
-      return change.inTurn(async hasWaited => {
+      return change.inTurn(hasWaited => {
         release?.();
-        try {
-          return await work(hasWaited);
-        } catch (error) {
-          // Safety would take the end of the time limit for an interruption of the run.
-          throw timeout?.explain(error) ?? error;
-        }
+        // Safety would take the end of the time limit for an interruption of the run.
+        return work(hasWaited).catch(error => Promise.reject(timeout?.explain(error) ?? error));
       });
     },
   };
