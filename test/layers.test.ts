@@ -74,7 +74,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'playbook-tests': ['core', 'generated', 'host', 'language', 'etcd', 'platforms', 'lab', 'memory-cluster', 'stage'],
   doctor: ['core', 'host', 'etcd', 'platforms', 'facts', 'diagnosis'],
   io: ['core', 'language', 'lint'],
-  history: ['core', 'etcd', 'platforms', 'facts', 'diagnosis', 'modules', 'runner', 'io'],
+  history: ['core', 'host', 'etcd', 'platforms', 'facts', 'diagnosis', 'modules', 'runner', 'io'],
   project: [
     ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms', 'diagnosis'],
     ...['modules', 'lint', 'runner', 'sdk', 'io', 'history'],

@@ -9,7 +9,6 @@ import type { Inventory } from '../core/inventory.ts';
 import type { LoginOptions } from '../core/run-options.ts';
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
 import { clusterToShow } from '../diagnosis/cluster-to-show.ts';
-import { hostsOfApiServer, inventoryOfLastKnown } from '../diagnosis/evidence/last-known.ts';
 import { acceptedAt, readOnly } from '../diagnosis/evidence/memory.ts';
 import { changeMemory, readMemory, rememberedClusters } from '../history/cluster-memory.ts';
 import { callerOf } from '../io/command-line.ts';
@@ -22,6 +21,7 @@ import { Connections } from '../runner/interpreter/hosts/connections.ts';
 import { probeOf } from '../runner/interpreter/hosts/host.ts';
 import { withLoginDefaults } from './conventions.ts';
 import { loadInventory, type Roles } from './inventory/hosts.ts';
+import { hostsOfApiServer, inventoryOfLastKnown } from './inventory/last-known.ts';
 import { connector } from './run/connector.ts';
 
 export interface StatusSite {

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { text as readAll } from 'node:stream/consumers';
-import { setTimeout } from 'node:timers/promises';
+import { after } from '../../core/timer.ts';
 import { delayOf } from '../site/traits.ts';
 import { NOT_CONNECTED, type Output, runBatch } from './cmsh/batch.ts';
 import { execute } from './cmsh/execute.ts';
@@ -60,7 +60,7 @@ async function connect(invocation: Invocation, interactive: boolean): Promise<Se
   const load = (): Promise<State | undefined> => store.load().catch(() => undefined);
   const first = await load();
   const delayS = delayOf(first?.site ?? [], 'slow-cmsh');
-  const state = delayS > 0 ? await setTimeout(delayS * 1000).then(load) : first;
+  const state = delayS > 0 ? await new Promise<void>(resolve => after(delayS * 1000, resolve)).then(load) : first;
   const connected = here && state !== undefined && !state.faults.notConnected && !invocation.noConnect;
   if (!connected && !invocation.noConnect) output.out(NOT_CONNECTED.text);
   const without = { ...store, load: async () => state ?? NO_STATE };

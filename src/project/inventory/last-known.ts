@@ -3,9 +3,9 @@ import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory, InventoryHost } from '../../core/inventory.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import type { Memory } from '../../diagnosis/evidence/memory.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
-import type { Memory } from './memory.ts';
 
 /** Returns the etcd hosts that the head node's API server is configured to use. */
 export async function hostsOfApiServer(head: Probe): Promise<Memory['hosts']> {
