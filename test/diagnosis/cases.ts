@@ -176,6 +176,7 @@ export const causeCases: readonly CauseCase[] = [
     edit: scheduled({ failure: { atMs: NOW_MS, why: 'no space left on device' } }),
     command: 'systemctl start etcd-snapshot-kube-default',
   },
+  { cause: 'storage-hangs', edit: facts({ hangingStorage: [{ path: '/cm/shared' }] }), command: null },
   {
     cause: 'snapshot-missed',
     edit: scheduled({ everyHours: 4 }),
