@@ -1,4 +1,5 @@
 // Finds, in a dry run, the waits for a unit that none of the planned changes could end.
+import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
@@ -12,7 +13,7 @@ const TRANSIENT = /\.(device|mount|scope|slice|swap)$/;
 
 const HINT = 'check `unit`, `state` and `delegate_to`, and the tasks that are meant to start or stop the unit';
 
-/** Throws `Mismatch` if the unit would not get into the state. */
+/** Throws `Mismatch` if the unit would not get into the state, and another Failure if that is only likely. */
 export async function precheckUnit(probe: Probe, unit: string, wanted: 'active' | 'inactive'): Promise<void> {
   const { name: host } = probe;
   const { exists, state } = await systemdUnit(unit).readProcess(probe);
@@ -32,14 +33,9 @@ export async function precheckUnit(probe: Probe, unit: string, wanted: 'active' 
     throw new Mismatch(SETUP, 'task-failed', `${host} has no unit ${unit}, and no earlier task starts etcd there`, {
       hint: HINT,
     });
-  // After any other stop, the platform may start etcd again by itself.
+  // This is only a doubt, because the task may look before BCM has carried out the stop.
   if (last?.kind === 'service' && last.mayRestart)
-    throw new Mismatch(
-      SETUP,
-      'task-failed',
-      `etcd would not run on ${host}, because an earlier task takes its role away`,
-      { hint: HINT },
-    );
+    throw new Failure('task-failed', `an earlier task takes the etcd role from ${host}`, { hint: HINT });
 }
 
 function switchedHosts(risk: Risk): readonly string[] {

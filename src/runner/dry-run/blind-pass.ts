@@ -9,8 +9,14 @@ import { runPlays } from '../interpreter/steps/run-plays.ts';
 import type { RunDeps } from '../run-deps.ts';
 import type { BeginPass, CheckPass } from './check-pass.ts';
 
-/** The errors of expressions, of parameters, and of `assert` and `fail`. */
-const OF_PLAYBOOK: readonly string[] = ['undefined-name', 'evaluation-failed', 'invalid-value', 'condition-not-met'];
+/** The errors of expressions, of parameters, of `delegate_to`, and of `assert` and `fail`. */
+const OF_PLAYBOOK: readonly string[] = [
+  'undefined-name',
+  'evaluation-failed',
+  'invalid-value',
+  'no-hosts',
+  'condition-not-met',
+];
 
 /** The calls by which an expression reads something on this machine that a task or the time can change. */
 const READS: readonly PropertyKey[] = ['text', 'glob', 'run', 'fetch', 'now', 'plugin'] satisfies (keyof Machine)[];

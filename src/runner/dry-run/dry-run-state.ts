@@ -191,7 +191,7 @@ export class DryRunState implements DryRun {
   #isUnplannedChange(where: Where): boolean {
     const kind = this.tasks.get(where.task)?.module.kind;
     if (kind === 'observe' || kind === 'control') return false;
-    return !this.effects.findLast(effect => effect.where && executionKey(effect.where) === executionKey(where));
+    return !this.effects.findLast(effect => effect.where && isPartOf(effect.where, where));
   }
 
   /** Probes hold the list, so it is changed in place. */
@@ -199,3 +199,7 @@ export class DryRunState implements DryRun {
     this.assumed.splice(0, this.assumed.length, ...withStartedLearners(this.assumed));
   }
 }
+
+/** True for the same execution, or for an item of that loop. */
+const isPartOf = (part: Where, whole: Where): boolean =>
+  executionKey(part) === executionKey(part.item === undefined ? whole : { item: part.item, ...whole });

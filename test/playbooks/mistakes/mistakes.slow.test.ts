@@ -9,7 +9,16 @@ import { said } from '../maintenance/watch.ts';
 import { mistakesIn } from './mistakes.ts';
 
 /** The mistakes that are found too late. docs/operate/plan.md names their kinds. */
-const FOUND_LATE = [];
+const FOUND_LATE = [
+  '6.3 Start {{ node }} in the overlay for learners: cmsh_overlay.overlays.0.all_head_nodes swapped',
+  '7.1 Wait until etcd has stopped on {{ node }}: systemd_check.unit misspelt',
+  '7.1 Wait until etcd has stopped on {{ node }}: systemd_check.unit swapped',
+  '7.1 Wait until etcd has stopped on {{ node }}: systemd_check.state dropped',
+  '7.1 Wait until etcd has stopped on {{ node }}: systemd_check.state swapped',
+  '7.1 Wait until etcd has stopped on {{ node }}: delegate_to dropped',
+  '7.1 Copy the data of {{ node }}: rsync_dir.dest swapped',
+  '7.1 Copy the data of {{ node }}: rsync_dir.marker swapped',
+];
 
 const mistakes = ['add-member', 'remove-member', 'backup-and-restore'].flatMap(playbook =>
   [...mistakesIn(readFileSync(`docs/article/${playbook}.yml`, 'utf8'))].map(mistake => ({ playbook, ...mistake })),

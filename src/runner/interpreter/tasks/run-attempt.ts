@@ -45,6 +45,8 @@ export async function runAttempt(
   const valid = pass.deps.validate(task.module, jsonOf(args));
   const params = withPathsBeside(String(names.get('playbook_dir') ?? ''), task.module, valid);
   for (const secret of task.module.secretsIn?.(params) ?? []) pass.deps.hide(secret);
+  // This throws for a mistyped `delegate_to`, which a blind pass must find too.
+  if (pass.dryRun.isBlind && task.module.kind !== 'control') pass.connections.inventoryHost(execution.where.on);
   if (isOutOfSight(execution, params)) return unseenOutcome(execution);
   const mode = modeOf(execution, params);
   const timeout = startTaskTimeout(execution);

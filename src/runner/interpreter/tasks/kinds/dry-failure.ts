@@ -1,12 +1,12 @@
 // Check mode: asks the dry run whether a module's failure would happen in the real run too.
 import type { Failure } from '../../../../core/failure.ts';
-import { filesOn, Mismatch, SETUP, type Subject } from '../../../../core/modules/mismatch.ts';
+import { filesOn, Mismatch } from '../../../../core/modules/mismatch.ts';
 import type { AttemptContext } from '../attempt-context.ts';
 
 /** True if the failure is sure. Otherwise the plan shows it as a doubt, unless it ends the task and is reported anyway. */
 export async function isSureFailure(failure: Failure, attempt: AttemptContext, endsTask = false): Promise<boolean> {
   const { pass, play, task, where, probe, rescued } = attempt;
-  const subject = subjectOf(failure);
+  const subject = failure instanceof Mismatch ? failure.subject : undefined;
   const mayBeHandled =
     rescued || task.until.length > 0 || (task.failedWhen ?? task.ignoreErrors ?? task.loop?.breakWhen) !== undefined;
   // A handler runs only if a change is really made.
@@ -23,11 +23,6 @@ export async function isSureFailure(failure: Failure, attempt: AttemptContext, e
     },
     probe,
   );
-}
-
-function subjectOf(failure: Failure): Subject | undefined {
-  if (failure instanceof Mismatch) return failure.subject;
-  return failure.code === 'no-hosts' ? SETUP : undefined;
 }
 
 /** Returns the absolute paths among a task's parameters. */
