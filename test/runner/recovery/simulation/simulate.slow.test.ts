@@ -36,7 +36,8 @@ const custom = (...tasks: string[]) =>
 const LEARNER = '{ name: node002, peer_url: "https://10.141.0.2:2380", state: learner }';
 const ADD = `- name: add\n  etcdctl_member: ${LEARNER}`;
 const SNAPSHOT = '- name: snapshot\n  etcd_snapshot: {}';
-const START = '- name: start\n  cmsh_overlay: { overlays: [{ name: kube-default-etcd, nodes_present: [node002] }] }';
+const JOINS = '{ name: Etcd::Host, options_present: [--initial-cluster-state=existing] }';
+const START = `- name: start\n  cmsh_overlay: { overlays: [{ name: kube-default-etcd, nodes_present: [node002], roles: [${JOINS}] }] }`;
 
 /** What differs, and the moments and tasks of the first run that was killed so. */
 const told = (findings: readonly SimulationFinding[]) =>
