@@ -120,7 +120,7 @@ export function snapshotWarning(result: Static<typeof returns>): string | undefi
 
 function lastWritesWarning({ may_lack_writes, member }: Static<typeof returns>): string | undefined {
   if (!may_lack_writes) return undefined;
-  return `etcd on ${member} does not answer or has lost its database file, so the snapshot is a copy of its database. If etcd was killed or the host lost power, the writes of its last 100 ms or so are only in its log, and the snapshot lacks them. Keep the data directory until you know that you do not need them`;
+  return `etcd on ${member} is a learner, does not answer or has lost its database file, so the snapshot is a copy of its database. If etcd was killed or the host lost power, the writes of its last 100 ms or so are only in its log, and the snapshot lacks them. Keep the data directory until you know that you do not need them`;
 }
 
 function ownDiskWarning({ host, path, unmounted }: Static<typeof returns>): string | undefined {
@@ -183,7 +183,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
   const client = await openClient(on, accessOf(on, p));
   const status = await readStatus(client, client.endpoints);
   const takenAtMs = host.clock.now();
-  const file = 'value' in status ? await fileInsteadOfEtcd(on, p.data_dir) : databaseIn(p.data_dir);
+  const file = 'value' in status ? await fileInsteadOfEtcd(on, p.data_dir, status.value.role) : databaseIn(p.data_dir);
   const from = file === undefined ? { endpoint: client.endpoints[0] ?? '' } : { database: file };
   const saved = await saveSnapshot(on, client, {
     from,
@@ -196,10 +196,14 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
   return { ...saved, ...source, taken_at_ms: takenAtMs, may_lack_writes: 'database' in from };
 }
 
-/** etcd never finishes the snapshot of a database that was deleted, so the file that it still has open is copied. */
-async function fileInsteadOfEtcd(host: Host, dataDir: string): Promise<string | undefined> {
+/** A learner refuses to send a snapshot, and etcd never finishes that of a deleted database. The open file is then copied. */
+async function fileInsteadOfEtcd(
+  host: Host,
+  dataDir: string,
+  role: ObservedMember['role'],
+): Promise<string | undefined> {
   const path = await locateDatabase(host, dataDir);
-  return path === databaseIn(dataDir) ? undefined : path;
+  return role === 'voter' && path === databaseIn(dataDir) ? undefined : path;
 }
 
 const healthyVoters = (cluster: Cluster, except: readonly string[]): readonly ObservedMember[] =>

@@ -12,7 +12,7 @@ import { databaseIn } from '../stored-database.ts';
 import { dataPathsIn } from '../survey/member-data.ts';
 import { parseSnapshotSums, snapshotContents } from './check.ts';
 
-/** The source of a snapshot: the client URL of a responsive member, or the database file of an unresponsive one. */
+/** The source of a snapshot: the client URL of a member, or the database file of one that cannot send it. */
 type SnapshotSource = { readonly endpoint: string } | { readonly database: string };
 
 export interface SavedSnapshot {
