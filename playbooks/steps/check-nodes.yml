@@ -19,10 +19,23 @@
   when: not site.traits.writes_settings
 
 - name: Check the installation, disk and certificate of {{ item }}
-  etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ plan.db_size }}" }
+  etcd_node_check:
+    data_dir: "{{ site.data_dirs[item] }}"
+    peer_url: "{{ site.peer_urls[item] }}"
+    db_size: "{{ plan.db_size }}"
+    peers: "{{ plan.healthy_voter_nodes | intersect(site.nodes) | difference([item]) | map('extract', site.peer_urls) | list }}"
   delegate_to: "{{ item }}"
   loop: "{{ plan.to_fill }}"
   loop_control: { parallel: true }
+  register: node_checks
+
+# This is only a warning, because the platform or a step of the site may yet open the port.
+- name: Warn of closed peer ports
+  debug:
+    msg: "{{ item.item }} cannot connect to the peer port at {{ item.closed | join(', ') }}. Unless that is opened, its member cannot join"
+    in_plan: true
+  loop: "{{ node_checks.results | selectattr('closed') | list }}"
+  loop_control: { label: "{{ item.item }}" }
 
 - name: Check that the API servers can be updated
   api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", updatable: true, readiness: false }

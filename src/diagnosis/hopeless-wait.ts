@@ -1,25 +1,34 @@
-// Ends a wait for a member early if the member cannot become healthy without a repair.
+// Finds out why a wait for a member makes no progress, and ends it early if the member cannot become healthy without a repair.
 
 import type { Code } from '../core/codes.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
-import { followRoutes } from '../etcd/client/paths/follow.ts';
+import { orNothing } from '../core/limits/or-nothing.ts';
+import { closedPeerUrls, followRoutes } from '../etcd/client/paths/follow.ts';
+import { readCluster } from '../etcd/client/read-cluster.ts';
 import { attempt } from '../etcd/client/reads.ts';
 import { readNextStart } from '../etcd/client/restart/next-start.ts';
 import { valueIfRead } from '../etcd/model/answer.ts';
 import type { ObservedMember } from '../etcd/model/cluster.ts';
 import { examineNode } from '../facts/host/examine.ts';
+import type { NodeReport } from '../facts/host/node-report.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
 import type { StartWatch } from '../host/start-watch.ts';
 import { platformOf } from '../platforms/registry.ts';
-import { isRepairedSince } from './checks/obstacles.ts';
+import { isFull, isRepairedSince } from './checks/obstacles.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
 
 const EXAMINE_EVERY_MS = 10_000;
 /** BCM starts a new member several times before it has written all its files. */
 const WRITING_MS = 90_000;
+/** The platform may open a port only when it sets the new member up. */
+const OPENING_MS = 30_000;
 
-interface Circumstances {
+/** The member that holds a wait up. */
+export interface Suspect {
+  readonly host: Probe;
+  /** True if the wait has its own limit for a failed unit, so that only a measured cause ends it sooner. */
+  readonly toleratesFailures?: boolean;
   /** The members of the cluster, if they are known. */
   readonly members?: readonly ObservedMember[];
   /** The result of the task if the wait ends now. */
@@ -29,45 +38,57 @@ interface Circumstances {
 /**
  * Returns a check to call at each poll of a wait. It examines the host every ten seconds, and throws a Failure with this
  * code once a problem has lasted from one examination to the next, or for as long as the platform may need to repair it.
+ * Until then, it returns the cause that it has measured.
  */
 export function watchProspects(
   probe: Probe,
   code: Code,
-  starts?: StartWatch,
-): (host: Probe, now?: Circumstances) => Promise<void> {
+  starts: StartWatch,
+): (suspect: Suspect) => Promise<string | undefined> {
   const { clock } = probe;
   let examinedMs = clock.now();
   let hopelessMs: number | undefined;
-  return async (host, { members = [], result } = {}) => {
-    if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return;
+  let problem: Problem | undefined;
+  return async suspect => {
+    const { host, result } = suspect;
+    if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return causeOn(host, problem);
     examinedMs = clock.now();
     // A new member fails for as long as the voters that it asks are starting.
-    const awaitsOthers = starts?.starting.some(name => name !== host.name);
-    const problem = awaitsOthers ? undefined : await lastingProblem(host, members);
+    const awaitsOthers = starts.starting.some(name => name !== host.name);
+    problem = awaitsOthers ? undefined : await lastingProblem(suspect);
     hopelessMs = problem && (hopelessMs ?? examinedMs);
     if (problem && examinedMs - (hopelessMs ?? examinedMs) >= (problem.graceMs ?? EXAMINE_EVERY_MS))
       throw new Failure(code, `${host.name} cannot become healthy: ${problem.why}`, {
         hint: 'to see the cause and what to do: quorate status',
         ...(result && { result }),
       });
+    return causeOn(host, problem);
   };
 }
+
+const causeOn = ({ name }: Probe, problem: Problem | undefined): string | undefined =>
+  problem && !problem.mayBeUsual ? `etcd on ${name} does not come up: ${problem.why}` : undefined;
 
 interface Problem {
   readonly why: string;
   readonly graceMs?: number;
+  /** True for a failure that the platform's first attempts have too. */
+  readonly mayBeUsual?: true;
 }
 
-async function lastingProblem(host: Probe, members: readonly ObservedMember[]): Promise<Problem | undefined> {
+async function lastingProblem({ host, members = [], toleratesFailures }: Suspect): Promise<Problem | undefined> {
   const report = (await examineNode(host, 'log', 'properties'))?.report;
   if (!report?.host) return undefined;
   const { host: settings, unit, lastFailure } = report;
   if (!unit.hasProcess) {
     // The other errors of a supervisor may pass, such as that of an image that is being pulled.
     if (unit.starterSays?.startsWith(REFUSES_POD)) return { why: unit.starterSays };
+    const measured = lastFailure === undefined ? undefined : await measuredObstacle(host, report);
+    if (measured || toleratesFailures) return measured;
     const keepsFailing = report.recentFailures >= MANY_FAILURES && !isRepairedSince(report);
     const failure = keepsFailing && lastFailure !== undefined ? { why: lastFailure } : undefined;
-    if (platformOf(host.cluster).traits.writes_settings) return failure && { ...failure, graceMs: WRITING_MS };
+    if (platformOf(host.cluster).traits.writes_settings)
+      return failure && { ...failure, graceMs: WRITING_MS, mayBeUsual: true };
     return valueIfRead(await attempt(() => readNextStart(host, settings)))?.obstacles[0] ?? failure;
   }
   const urls = members.filter(({ health }) => health === 'healthy').flatMap(({ peerUrls }) => peerUrls);
@@ -78,4 +99,23 @@ async function lastingProblem(host: Probe, members: readonly ObservedMember[]): 
   const [first] = paths;
   if (!first || !paths.every(({ end }) => ['name', 'connection', 'server-rejected'].includes(end))) return undefined;
   return { why: `it reaches none of the other members (${first.url}: ${first.message})` };
+}
+
+/** Finds what makes every start fail, however often the platform tries. */
+async function measuredObstacle(host: Probe, { disk, data, host: settings }: NodeReport): Promise<Problem | undefined> {
+  if (isFull(disk)) return { why: 'no space left on device' };
+  if (data.owner) return undefined;
+  // A member without data exits if none of these peers answers.
+  const urls = settings?.nextStart?.values.get('initial-cluster')?.value.match(/(?<==)[^,]+/g) ?? [];
+  const closed = await closedPeerUrls(host, urls);
+  if (closed.length === 0 || closed.length < urls.length) return undefined;
+  // The port of a voter that is being restarted is closed too.
+  const seen = await orNothing(() => readCluster(host, host.cluster.access));
+  const serving = seen?.cluster.members.filter(({ health }) => health === 'healthy') ?? [];
+  const blocked = await closedPeerUrls(
+    host,
+    serving.flatMap(({ peerUrls }) => peerUrls),
+  );
+  if (blocked.length === 0) return undefined;
+  return { why: `it cannot connect to the peer port at ${blocked.join(', ')}`, graceMs: OPENING_MS };
 }

@@ -3,7 +3,6 @@ import type { Probe, Progress } from '../core/host.ts';
 import { observe } from '../core/module.ts';
 import { type Static, Type } from '../core/schema.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
-import { watchProspects } from '../diagnosis/hopeless-wait.ts';
 import { accessOf } from '../etcd/client/access.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { findMember, memberName, nodeOf } from '../etcd/client/find-member.ts';
@@ -14,9 +13,9 @@ import { accessParams } from '../etcd/client/schemas.ts';
 import { Arrival, leaderBytes } from '../etcd/client/snapshot/arrival.ts';
 import type { ValueOrReason } from '../etcd/model/answer.ts';
 import { displayName, isStarted, type ObservedMember } from '../etcd/model/cluster.ts';
-import { AGAIN, AgainIn, pollEagerly } from '../host/retry.ts';
-import { StartWatch } from '../host/start-watch.ts';
+import type { StartWatch } from '../host/start-watch.ts';
 import { platformOf } from '../platforms/registry.ts';
+import { awaitMember, type Pending } from './common/member-wait.ts';
 import { mayBeNamedLater, notAMember } from './common/missing-learner.ts';
 
 const params = Type.Object(
@@ -110,9 +109,7 @@ export const waitForLearner = observe<typeof params, typeof returns>({
     const startMs = probe.clock.now();
     const wait: Wait = { movedMs: startMs, best: -1, inARow: 0, arrival: new Arrival() };
     let found: Found | undefined;
-    const starts = new StartWatch(probe);
-    const checkProspects = watchProspects(probe, 'stalled', starts);
-    return await pollEagerly(probe, POLL_MS, async () => {
+    return await awaitMember(probe, { everyMs: POLL_MS, isEager: true, code: 'stalled' }, async starts => {
       const polledMs = probe.clock.now();
       const look = await lookAt(probe, p, found);
       if (look.kind === 'found') {
@@ -120,27 +117,27 @@ export const waitForLearner = observe<typeof params, typeof returns>({
         // In check mode, a learner that was only assumed to be added never makes progress, so there is nothing to wait
         // for.
         const isVoter = member.role === 'voter' && member.health === 'healthy';
-        if (isVoter || probe.assumed.length > 0) return resultOf(probe, member, startMs, progressIn(look));
+        if (isVoter || probe.assumed.length > 0) return { result: resultOf(probe, member, startMs, progressIn(look)) };
       }
       const progress = progressIn(look);
       follow(wait, progress, { nowMs: probe.clock.now(), maxLag: p.max_lag });
       if (look.kind === 'found' && progress && wait.inARow >= p.polls)
-        return resultOf(probe, look.found.member, startMs, progress);
+        return { result: resultOf(probe, look.found.member, startMs, progress) };
       const receiving = look.kind === 'found' && progress?.replicating !== true;
       const shown =
         (receiving && (await followSnapshot(probe, look.found, p, wait))) || describeProgress(look, p, wait);
       const explained = look.kind === 'blind' ? { text: starts.explain(shown.text) } : shown;
       // Each bit of progress moves the limit for a stall.
       const limitS = Math.min(Math.round((wait.movedMs - startMs) / 1000) + p.stall, p.timeout || Infinity);
-      probe.progress({ ...explained, limitMs: limitS * 1000 });
       await failIfStuck(probe, look, p, { wait, starts });
-      const node = look.kind === 'found' && !look.found.member.status ? nodeOf(probe, look.found.member) : undefined;
-      if (look.kind === 'found' && node !== undefined)
-        await checkProspects(otherHost(probe, node), { members: look.found.cluster.members });
       // List the members again only if the leader stops reporting the progress of this learner.
       const isUnchanged = progress?.answers === true && progress.source === 'debug/vars';
       found = look.kind === 'found' && isUnchanged ? look.found : undefined;
-      return wait.inARow > 0 ? new AgainIn(polledMs + POLL_MS - probe.clock.now()) : AGAIN;
+      return {
+        progress: { ...explained, limitMs: limitS * 1000 },
+        suspect: look.kind === 'found' ? silentLearner(probe, look.found) : undefined,
+        againInMs: wait.inARow > 0 ? polledMs + POLL_MS - probe.clock.now() : undefined,
+      };
     });
   },
 });
@@ -203,6 +200,11 @@ async function find(probe: Probe, p: Params): Promise<Found | { readonly why: st
     wanted === undefined ? NEEDS_LEARNER : `${wanted} is not a member`,
     mayBeNamedLater(probe, members, p),
   );
+}
+
+function silentLearner(probe: Probe, { member, cluster }: Found): Pending['suspect'] {
+  const node = member.status ? undefined : nodeOf(probe, member);
+  return node === undefined ? undefined : { host: otherHost(probe, node), members: cluster.members };
 }
 
 function progressIn(look: Look): LearnerProgress | undefined {

@@ -8,7 +8,7 @@ export const BUDGETS: Readonly<Record<string, number>> = {
   'cancel-add': 270,
   compact: 60,
   defragment: 175,
-  'extend-to-three': 1155,
+  'extend-to-three': 1220,
   'migrate-member': 945,
   'move-leader': 55,
   preflight: 90,

@@ -154,7 +154,7 @@ test('an addition ends within a minute, with the cause, if etcd keeps failing', 
 
 test.each([
   ['systemd', 10, 40],
-  ['bcm', 90, 200],
+  ['bcm', 10, 40],
 ] as const)('under %s, the wait for that learner ends after %d to %d s', async (platform, least, most) => {
   const cluster = await memoryCluster({ platform, voters: 2 });
   await addOnFullDisk(cluster);

@@ -1,4 +1,4 @@
-import { EffectFailed, Failure } from '../../core/failure.ts';
+import { EffectFailed, Failure, Unreachable } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
@@ -178,7 +178,8 @@ const yesOrNo = (value: boolean): string => (value ? 'yes' : 'no');
 
 async function look(probe: Probe, given: Params, applied: State | undefined) {
   const device = await waitForStatus(probe, given);
-  const { bootId, left } = await readNode(probe, given);
+  const hasBooted = applied?.provision !== undefined && device.status === 'UP' && device.nextInstallMode === '';
+  const { bootId, left } = await readNode(probe, given, hasBooted);
   const isInherited = device.installMode === '' && device.inheritedInstallMode === given.install_mode;
   const wanted = [
     setting('installmode', device.installMode, isInherited ? undefined : given.install_mode),
@@ -243,9 +244,13 @@ async function waitForStatus(probe: Probe, given: Params): Promise<Provisioning>
 
 /**
  * Reads the boot ID from the node. `left` lists the files of `gone` that still exist, and is undefined if the node does
- * not answer.
+ * not answer. Once it `hasBooted`, a login that is rejected ends the wait for it.
  */
-async function readNode(probe: Probe, given: Params): Promise<{ bootId: string; left: readonly string[] | undefined }> {
+async function readNode(
+  probe: Probe,
+  given: Params,
+  hasBooted: boolean,
+): Promise<{ bootId: string; left: readonly string[] | undefined }> {
   const asked = given.provision !== undefined;
   try {
     const node = given.node === probe.name ? probe : probe.peer(given.node);
@@ -254,6 +259,8 @@ async function readNode(probe: Probe, given: Params): Promise<{ bootId: string; 
     const left = (given.gone ?? []).filter((_, index) => there[index]?.code === 0);
     return { bootId: boot === undefined ? '' : new TextDecoder().decode(boot).trim(), left };
   } catch (error) {
+    if (hasBooted && error instanceof Unreachable && error.presence === 'locked')
+      throw new EffectFailed('task-failed', `${given.node} is up, but ${error.why}`, { hint: error.hint });
     const silent = error instanceof Failure && /^(unreachable|timed-out|answer-lost)$/.test(error.code);
     const foreign = error instanceof Failure && error.code === 'no-hosts' && !asked;
     if (silent || foreign) return { bootId: '', left: undefined };

@@ -5,6 +5,7 @@ import { MEMBERS, Mismatch } from '../../core/modules/mismatch.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
+import { otherHost } from '../../etcd/client/client.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readEqualHash } from '../../etcd/client/hashes.ts';
@@ -18,8 +19,7 @@ import { displayName, isStarted, learnersOf, termOf, votersOf } from '../../etcd
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
-import { AGAIN, AgainIn, poll } from '../../host/retry.ts';
-import { StartWatch } from '../../host/start-watch.ts';
+import { awaitMember, type Pending } from '../common/member-wait.ts';
 
 const params = Type.Object(
   {
@@ -119,10 +119,9 @@ export const etcdHealth = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, p) {
-    const starts = new StartWatch(probe);
-    const isOverdue = () => starts.hasPassed(p.timeout * 1000, { parameter: 'timeout' });
     let healthy: { readonly sinceMs: number; readonly term: number | undefined } | undefined;
-    return await poll(probe, POLL_MS, async () => {
+    return await awaitMember(probe, { everyMs: POLL_MS, code: 'task-failed' }, async starts => {
+      const isOverdue = () => starts.hasPassed(p.timeout * 1000, { parameter: 'timeout' });
       const look = await lookAt(probe, p);
       const nowMs = probe.clock.now();
       if (look.wrong === undefined) {
@@ -135,27 +134,29 @@ export const etcdHealth = observe<typeof params, typeof returns>({
         }
         const stableMs = nowMs - healthy.sinceMs;
         // In check mode no change follows, so there is no need to wait for stability.
-        if (stableMs >= p.stable_for * 1000 || probe.check) return resultOf(look.seen, p);
-        probe.progress({
+        if (stableMs >= p.stable_for * 1000 || probe.check) return { result: await resultOf(look.seen, p) };
+        const progress = {
           text: `healthy for ${Math.floor(stableMs / 1000)} of ${p.stable_for} s`,
           fraction: stableMs / (p.stable_for * 1000),
-        });
-        return new AgainIn(Math.min(POLL_MS, p.stable_for * 1000 - stableMs));
+        };
+        return { progress, againInMs: Math.min(POLL_MS, p.stable_for * 1000 - stableMs) };
       }
       healthy = undefined;
       const { code, message, hint, next } = look.wrong;
-      probe.progress(starts.progress ?? { text: message, limitMs: p.timeout * 1000 });
       if (look.final || probe.assumed.length > 0) throw look.wrong;
       if (await isOverdue()) throw new Failure(code, starts.explain(message), { hint, next });
-      return AGAIN;
+      return { progress: starts.progress ?? { text: message, limitMs: p.timeout * 1000 }, suspect: look.suspect };
     });
   },
 });
 
-type Look =
-  | { readonly wrong: undefined; readonly seen: ClusterView }
-  /** `final` means that waiting cannot help. */
-  | { readonly wrong: Failure; readonly final: boolean };
+interface Unhealthy extends Pick<Pending, 'suspect'> {
+  readonly wrong: Failure;
+  /** True if waiting cannot help. */
+  readonly final: boolean;
+}
+
+type Look = { readonly wrong: undefined; readonly seen: ClusterView } | Unhealthy;
 
 async function lookAt(probe: Probe, p: Params): Promise<Look> {
   try {
@@ -163,14 +164,20 @@ async function lookAt(probe: Probe, p: Params): Promise<Look> {
     const isIgnored = (member: ObservedMember): boolean =>
       !isStarted(member) && p.may_be_unstarted.includes(nodeOf(probe, member) ?? '');
     const members = seen.cluster.members.filter(member => !isIgnored(member));
-    return whatIsWrong({ ...seen.cluster, members }, p) ?? { wrong: undefined, seen };
+    const unhealthy = whatIsWrong({ ...seen.cluster, members }, p);
+    return unhealthy ? { ...unhealthy, suspect: silentVoter(probe, members) } : { wrong: undefined, seen };
   } catch (error) {
     if (error instanceof Failure && error.code === 'no-quorum') return { wrong: error, final: false };
     throw error;
   }
 }
 
-function whatIsWrong(cluster: Cluster, p: Params): Look | undefined {
+function silentVoter(probe: Probe, members: readonly ObservedMember[]): Pending['suspect'] {
+  const [node] = votersOf(members).flatMap(voter => (voter.status ? [] : (nodeOf(probe, voter) ?? [])));
+  return node === undefined ? undefined : { host: otherHost(probe, node), members };
+}
+
+function whatIsWrong(cluster: Cluster, p: Params): Unhealthy | undefined {
   const old = versionsOf(cluster).find(v => compareVersions(v, p.min_version) < 0);
   if (old !== undefined)
     return final(
@@ -196,7 +203,7 @@ function whatIsWrong(cluster: Cluster, p: Params): Look | undefined {
 const namesOf = (members: readonly ObservedMember[]): string =>
   members.length === 0 ? '' : `: ${members.map(displayName).join(', ')}`;
 
-const final = (code: 'version-refused', message: string, hint: string): Look => ({
+const final = (code: 'version-refused', message: string, hint: string): Unhealthy => ({
   wrong: new Failure(code, message, { hint }),
   final: true,
 });
@@ -204,7 +211,7 @@ const final = (code: 'version-refused', message: string, hint: string): Look => 
 const elections = (): Failure =>
   new Failure('task-failed', 'the voters keep electing a new leader', { hint: 'to see why: quorate status' });
 
-const soon = (message: string): Look => ({
+const soon = (message: string): Unhealthy => ({
   wrong: new Mismatch(MEMBERS, 'task-failed', message, { hint: 'to see the members: quorate status' }),
   final: false,
 });

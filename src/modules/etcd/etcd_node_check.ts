@@ -3,6 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { closedPeerUrls } from '../../etcd/client/paths/follow.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { separateWalDir } from '../../etcd/model/settings.ts';
@@ -27,6 +28,7 @@ const params = Type.Object(
       description:
         'The size in bytes of the database that the member will receive. The disk needs space for two copies and the logs.',
     }),
+    peers: Type.Optional(Type.Array(Type.String(), { description: 'The peer URLs to which the member will connect.' })),
     etcd_cluster: ETCD_CLUSTER,
     unit: Type.String({
       default: 'etcd',
@@ -40,6 +42,9 @@ const params = Type.Object(
 const returns = Type.Object({
   state: Type.String({ description: 'The state of the unit: `active`, `inactive`, `failed` …' }),
   free_mb: Type.Integer({ description: 'Free disk space for the data directory, in megabytes.' }),
+  closed: Type.Optional(
+    Type.Array(Type.String(), { description: 'With `peers`: those to which the node cannot connect.' }),
+  ),
   startable: Type.Boolean({
     description:
       'Whether the member may only need to be started: its data exists, and etcd was stopped or failed for another reason.',
@@ -72,7 +77,8 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
     const { unit, nextStart, freeMb } = await checkNode(probe, given);
     const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');
     const startable = isStopped(unit.state) && (await isStartable(withoutReuse(probe), given, walDir));
-    return { state: unit.state, free_mb: freeMb, startable };
+    const result = { state: unit.state, free_mb: freeMb, startable };
+    return given.peers ? { ...result, closed: [...(await closedPeerUrls(probe, given.peers))] } : result;
   },
 });
 

@@ -4,7 +4,6 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf, clusterAt } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
@@ -16,9 +15,9 @@ import { readStoredCluster } from '../../etcd/client/survey/survey.ts';
 import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { examineNode } from '../../facts/host/examine.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
-import { StartWatch } from '../../host/start-watch.ts';
+import type { StartWatch } from '../../host/start-watch.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { awaitMember } from '../common/member-wait.ts';
 
 const params = Type.Object(
   {
@@ -88,9 +87,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
     let healthySinceMs: number | undefined;
     let runsAtMs = startMs;
     const arrival = new Arrival();
-    const starts = new StartWatch(probe);
-    const checkProspects = watchProspects(probe, 'task-failed', starts);
-    return await poll(probe, POLL_MS, async () => {
+    return await awaitMember<Static<typeof returns>>(probe, { everyMs: POLL_MS, code: 'task-failed' }, async starts => {
       const { member, members = [], dbSize = 0 } = await readMember(probe, p);
       const nowMs = probe.clock.now();
       if (member?.health === 'healthy') {
@@ -98,32 +95,27 @@ export const waitForMember = observe<typeof params, typeof returns>({
         runsAtMs = nowMs;
         // In check mode no change follows, so there is no need to wait for stability.
         if (nowMs - healthySinceMs >= p.stable_for * 1000 || probe.check)
-          return { healthy: true, role: member.role, stopped: [] };
-        probe.progress({
-          text: `${p.name} has been healthy for ${Math.round((nowMs - healthySinceMs) / 1000)} of ${p.stable_for} s`,
-        });
-      } else {
-        healthySinceMs = undefined;
-        const runs = await etcdRuns(probe, p.name);
-        if (runs) runsAtMs = nowMs;
-        const stopped = runs && member === undefined ? await nodesMissingForQuorum(probe, p) : [];
-        if (stopped.length > 0) return { healthy: false, role: 'unknown', stopped: [...stopped] };
-        const arriving = p.data_dir && runs && (await arrival.follow(otherHost(probe, p.name), p.data_dir, dbSize));
-        const sinceMs = Math.max(startMs, arrival.movedMs);
-        const isOver =
-          nowMs - runsAtMs >= p.tolerate_for * 1000 ||
-          (await starts.hasPassed(p.timeout * 1000, { sinceMs, parameter: 'timeout' }));
-        if (isOver) throw await failure(probe, p, runs, starts);
-        if (!arriving) await checkProspects(otherHost(probe, p.name), { members });
-        probe.progress(
-          arriving ||
-            starts.progress || {
-              text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}`,
-              limitMs: (runs ? p.timeout : Math.min(p.timeout, p.tolerate_for)) * 1000,
-            },
-        );
+          return { result: { healthy: true, role: member.role, stopped: [] } };
+        const text = `${p.name} has been healthy for ${Math.round((nowMs - healthySinceMs) / 1000)} of ${p.stable_for} s`;
+        return { progress: { text } };
       }
-      return AGAIN;
+      healthySinceMs = undefined;
+      const runs = await etcdRuns(probe, p.name);
+      if (runs) runsAtMs = nowMs;
+      const stopped = runs && member === undefined ? await nodesMissingForQuorum(probe, p) : [];
+      if (stopped.length > 0) return { result: { healthy: false, role: 'unknown', stopped: [...stopped] } };
+      const arriving = p.data_dir && runs && (await arrival.follow(otherHost(probe, p.name), p.data_dir, dbSize));
+      const sinceMs = Math.max(startMs, arrival.movedMs);
+      const isOver =
+        nowMs - runsAtMs >= p.tolerate_for * 1000 ||
+        (await starts.hasPassed(p.timeout * 1000, { sinceMs, parameter: 'timeout' }));
+      if (isOver) throw await failure(probe, p, runs, starts);
+      if (arriving) return { progress: arriving };
+      const progress = starts.progress ?? {
+        text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}`,
+        limitMs: (runs ? p.timeout : Math.min(p.timeout, p.tolerate_for)) * 1000,
+      };
+      return { progress, suspect: { host: otherHost(probe, p.name), members } };
     });
   },
 });

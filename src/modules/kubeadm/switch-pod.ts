@@ -2,13 +2,12 @@
 
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
 import { signalArgv } from '../../host/scripts/own-pids.ts';
 import { ETCD_MANIFEST, SAVE_POD_LOG, SAVED_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
+import { awaitMember } from '../common/member-wait.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { checkNoCopies, startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
 
@@ -85,15 +84,13 @@ async function waitForKubelet(
   isDone: (pod: PodState) => boolean,
 ): Promise<void> {
   const deadlineMs = host.clock.now() + timeoutS * 1000;
-  const checkProspects = watchProspects(host, 'timed-out');
-  await poll(host, POLL_MS, async () => {
-    if (isDone(await readPod(host))) return undefined;
+  await awaitMember(host, { everyMs: POLL_MS, code: 'timed-out' }, async () => {
+    if (isDone(await readPod(host))) return { result: undefined };
     if (host.clock.now() > deadlineMs)
       throw new Failure('timed-out', `the kubelet on ${host.name} did not ${verb} etcd within ${timeoutS} s`, {
         hint: `to see why: ssh ${host.name} journalctl -u kubelet -n 50`,
       });
-    if (verb === 'start') await checkProspects(host);
-    host.progress({ text: `waiting for the kubelet on ${host.name} to ${verb} etcd`, limitMs: timeoutS * 1000 });
-    return AGAIN;
+    const text = `waiting for the kubelet on ${host.name} to ${verb} etcd`;
+    return { progress: { text, limitMs: timeoutS * 1000 }, suspect: verb === 'start' ? { host } : undefined };
   });
 }

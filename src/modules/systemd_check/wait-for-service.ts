@@ -5,13 +5,12 @@ import type { Probe, Progress, Service } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
 import { lacksQuorum } from '../../etcd/client/watch-quorum.ts';
-import { AGAIN, AgainIn, poll } from '../../host/retry.ts';
-import { StartWatch } from '../../host/start-watch.ts';
+import type { StartWatch } from '../../host/start-watch.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { awaitMember } from '../common/member-wait.ts';
 import { isEtcdUnit } from '../common/services.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
@@ -97,35 +96,37 @@ export async function waitForService(
   let oldPid = given.other_than_pid;
   const arrival = new Arrival();
   const awaitsEtcd = isEtcdUnit(given.unit) && given.state === 'active';
-  const starts = new StartWatch(probe, awaitsEtcd ? undefined : []);
-  const checkProspects = watchProspects(probe, 'timed-out', starts);
-  return await poll(probe, POLL_MS, async () => {
+  const hosts = awaitsEtcd ? undefined : [];
+  return await awaitMember(probe, { everyMs: POLL_MS, code: 'timed-out', hosts }, async starts => {
     const unit = await look(probe, service, given.unit);
     const nowMs = probe.clock.now();
     const counts = before === undefined && given.count_proven && given.stable_for > 0;
     if (before === undefined || !sameRun(before, unit)) since = nowMs - (counts ? await service.readAgeMs(probe) : 0);
     before = unit;
     const waitedMs = nowMs - startedMs;
+    const result = { ...unit, waited: waitedMs / 1000 };
     const isRestartOverdue = unit.main_pid === oldPid && waitedMs >= (given.restart_within ?? Infinity) * 1000;
     if (isRestartOverdue && (await runsAsConfigured(probe, given.unit))) oldPid = undefined;
     const missing = whyNotReady(unit, given, oldPid);
     const stableMs = missing === undefined ? nowMs - since : 0;
-    if (missing === undefined && stableMs >= given.stable_for * 1000) return { ...unit, waited: waitedMs / 1000 };
+    if (missing === undefined && stableMs >= given.stable_for * 1000) return { result };
     const { data_dir, db_size = 0 } = given;
     const arriving = data_dir && unit.state === 'activating' && (await arrival.follow(probe, data_dir, db_size));
     const lost =
       mayRecover(unit, given) && (await starts.hasPassed(given.tolerate_for * 1000, { parameter: 'tolerate_for' }));
-    if (lost && given.accept_failed) return { ...unit, waited: waitedMs / 1000 };
+    if (lost && given.accept_failed) return { result };
     // If the state was reached in time, allow `stable_for` on top.
     const limitMs = (given.timeout + (missing === undefined ? given.stable_for : 0)) * 1000;
     const sinceMs = Math.max(startedMs, arrival.movedMs);
     if (lost || (await starts.hasPassed(limitMs, { sinceMs, parameter: 'timeout' })))
       throw failure(probe.name, service, unit, given, missing && starts.explain(missing), waitedMs, lost);
-    if (awaitsEtcd && unit.state === 'activating' && !arriving)
-      await checkProspects(probe, { result: { ...unit, waited: waitedMs / 1000 } });
+    const isStuck = awaitsEtcd && ['activating', 'failed'].includes(unit.state) && !arriving;
     const heldUp = missing !== undefined && (arriving || (await describeStarts(probe, starts)));
-    probe.progress(heldUp || progressOf(probe, unit, given, missing, stableMs));
-    return missing === undefined ? new AgainIn(Math.min(POLL_MS, given.stable_for * 1000 - stableMs)) : AGAIN;
+    return {
+      progress: heldUp || progressOf(probe, unit, given, missing, stableMs),
+      suspect: isStuck ? { host: probe, result, toleratesFailures: unit.state === 'failed' } : undefined,
+      againInMs: missing === undefined ? Math.min(POLL_MS, given.stable_for * 1000 - stableMs) : undefined,
+    };
   });
 }
 

@@ -67,6 +67,9 @@ export const NO_RESULT = 'no result';
 
 export const isBroken = ({ end }: Path): boolean => end !== 'open' && end !== 'unknown';
 
+/** True if the connection has failed before any certificate was needed. */
+export const isUnconnected = ({ end }: Path): boolean => end === 'name' || end === 'connection';
+
 /** True if the packets of a connection did not get as far as the target's port, so that a listener would not have helped. */
 export const isUndelivered = ({ end, reason = '', message }: Path): boolean =>
   end === 'connection' && /No route to host|is unreachable|no usable route/.test(`${reason} ${message}`);
@@ -110,6 +113,12 @@ export async function followRoutes(host: Probe, given: readonly Route[]): Promis
     ...parseAttempt(lines?.find(line => line.startsWith(`${i} `)) ?? '', route.url),
     ...(lines ? {} : { isLate: true }),
   }));
+}
+
+/** Returns the peer URLs to which the host cannot connect. It needs no certificate for that. */
+export async function closedPeerUrls(host: Probe, urls: readonly string[]): Promise<readonly string[]> {
+  const routes = urls.map((url): Route => ({ user: 'outside', url }));
+  return (await followRoutes(host, routes)).filter(isUnconnected).map(({ url }) => url);
 }
 
 /** Parses one line of the output of `FOLLOW_PATHS`. */
