@@ -30,6 +30,7 @@ import { memberOf, type PlanState, settled } from './plan/state.ts';
 import { applyRules, type Match } from './rules/apply.ts';
 import { RULES } from './rules/table.ts';
 import type { Situation } from './situation.ts';
+import { canDoWithout } from './unfinished-run.ts';
 
 export interface CheckResult {
   readonly name: string;
@@ -77,9 +78,18 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
     steps: plan(start, evidence),
     fallback:
       away.length > 0 && !evidence.lock
-        ? { nodes: nodesOf(away), steps: plan({ ...start, givesUp: true }, evidence) }
+        ? { nodes: nodesOf(away), steps: planWithout(away, start, evidence) }
         : undefined,
   };
+}
+
+/** Plans for nodes that never come back. A run that needs one of them fails, so the plan must clear up after it. */
+function planWithout(away: readonly Finding[], start: PlanState, evidence: ClusterEvidence): readonly RepairStep[] {
+  const { unfinishedRun: run } = evidence;
+  if (!run || away.every(({ node }) => canDoWithout(run, node))) return plan({ ...start, givesUp: true }, evidence);
+  const afterFailure: ClusterEvidence = { ...evidence, unfinishedRun: { ...run, setback: 'failed' } };
+  const { kept } = applyRules(RULES, votersOf(evidence.cluster.members), afterFailure);
+  return plan({ ...startOf(kept, afterFailure), givesUp: true }, afterFailure);
 }
 
 const runCheck = (name: CheckName, evidence: ClusterEvidence): CheckOutput => CHECKS[name](evidence);

@@ -100,6 +100,8 @@ export const KINDS = {
   'option-wrong': error('correct the settings of etcd on NODES', { effect: 'stops' }),
   'cannot-start': error('remove the obstacle to a start on NODES', { effect: 'stops' }),
   'limit-reached': error('give etcd on NODES more file descriptors', { effect: 'stops' }),
+  // A change of members waits for the API servers, so they are started before a node is given up.
+  'api-server-stopped': warning('start the API servers'),
   'node-off': error('bring NODES back', { effect: 'away', rulesOutNode }),
   'node-unreachable': error('bring NODES back', { effect: 'away', rulesOutNode }),
   'host-unknown': error('find the host of the silent voter', { effect: 'away' }),
@@ -133,7 +135,6 @@ export const KINDS = {
   'learner-wanted': warning('promote the learner on NODES'),
   'voters-few': warning('add voters'),
   'snapshot-unusable': error('take a snapshot', { outlastsRestore }),
-  'api-server-stopped': warning('start the API servers'),
   'api-server-missing': warning('bring the API server on NODES back'),
   'api-server-outdated': warning("update the API servers' list of members"),
   'api-server-denied': warning('give the API server on NODES full access to etcd'),

@@ -46,7 +46,10 @@ function stoppedMembers(
   ];
 }
 
-function addedLearners(changes: readonly OwnChange[], now: MembershipView | undefined): readonly HalfDone[] {
+export function addedLearners(
+  changes: readonly Pick<OwnChange, 'risks'>[],
+  now: MembershipView | undefined,
+): readonly HalfDone[] {
   const added = changes.flatMap(({ risks }) => risks).filter(risk => risk.kind === 'membership');
   return (now?.members ?? []).flatMap(({ id, role, peerUrl }) => {
     const own = added.find(({ change, member }) => change === 'add-learner' && member.peerUrl === peerUrl);

@@ -1,6 +1,7 @@
 import type { NextInputs } from '../core/commands/next-command.ts';
 import type { LockHolder } from '../core/lock.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
+import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
 import type { Path } from '../etcd/client/paths/follow.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
 import type { Surplus } from '../etcd/client/snapshot/surplus.ts';
@@ -82,16 +83,6 @@ export interface FirstSeen {
   readonly kind: string;
   readonly node?: string | undefined;
   readonly atMs: number;
-}
-
-/** A playbook run that made changes but did not finish. */
-export interface UnfinishedRun {
-  readonly run: string;
-  readonly playbook: string;
-  /** The nodes named in the run's inputs. Half-finished changes on them are attributed to this run. */
-  readonly nodes: readonly string[];
-  /** True if `quorate undo` can take its changes back. */
-  readonly canUndo?: true;
 }
 
 /** A member that `backup-member` stopped, with the directory of its backup copy if that is not the default. */

@@ -1,12 +1,10 @@
 import type { FailedRun } from '../diagnosis/situation.ts';
 import type { JournalContents } from '../runner/journal/read.ts';
+import { advisedInputs } from '../runner/recovery/earlier-runs/earlier-run.ts';
 import { changedMembers } from '../runner/recovery/earlier-runs/unfinished-run.ts';
 
 /** For this long after a command has failed, quorate assumes that it would fail again. */
 const RECENT_MS = 10 * 60_000;
-
-/** The advice of `status` has only such inputs. The others may hold anything, so they stay out of the evidence. */
-const ADVISED_INPUT = /^(nodes?|id|to|replacement|lost|snapshot|despite_\w+|extend|every|keep|\w+_dir|authority)$/;
 
 /** Describes a run if it has just failed without changing a member. */
 export function failedRunIn({ header, events }: JournalContents, nowMs: number): FailedRun | undefined {
@@ -14,10 +12,9 @@ export function failedRunIn({ header, events }: JournalContents, nowMs: number):
   const end = events.at(-1);
   if (end?.type !== 'run-ended' || end.outcome !== 'failed' || !end.error) return undefined;
   if (nowMs - end.atMs > RECENT_MS || changedMembers(events)) return undefined;
-  const advised = Object.entries(inputs).filter(([name]) => ADVISED_INPUT.test(name));
   return {
     playbook,
-    inputs: new Map(advised.map(([name, value]) => [name, [value].flat().join(',')])),
+    inputs: advisedInputs(inputs),
     allow: options.allow ?? [],
     why: end.error.message.replace(/\n.*/s, ''),
   };

@@ -93,6 +93,8 @@ function publishedBy(servers: readonly Server[], members: Log['members']): Log['
 export class Etcd {
   /** The running etcd processes, by host name. */
   readonly servers = new Map<string, Server>();
+  /** The hosts whose firewall rejects new connections to the peer port. Members that have joined stay connected. */
+  readonly closedPeerPorts = new Set<string>();
   readonly now: () => number;
   /** An optional hook that delays startup. A starting process reaches no peer until the hook calls `finish`. */
   delayStart: ((finish: () => void, hasData: boolean) => void) | undefined;
@@ -233,8 +235,8 @@ export class Etcd {
         `--initial-cluster has ${initialCluster.get(name)} but missing from --initial-advertise-peer-urls`,
       );
     const urls = [...initialCluster.values()].flat();
-    const asked = this.#reachedFrom(host, settings).find(other =>
-      other.settings.peerUrls.some(url => urls.includes(url)),
+    const asked = this.#reachedFrom(host, settings).find(
+      other => !this.closedPeerPorts.has(other.host.name) && other.settings.peerUrls.some(url => urls.includes(url)),
     );
     const known = asked?.data.log;
     if (!joins) {

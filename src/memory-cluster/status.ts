@@ -57,17 +57,24 @@ export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): P
   return (await lookOn(cluster, { onQuorum })).report;
 }
 
+interface LookOptions {
+  readonly onQuorum?: (() => void) | undefined;
+  readonly isThorough?: boolean;
+  /** The records that the model does not keep itself, such as that of an unfinished run. */
+  readonly records?: Partial<Records>;
+}
+
 /** Runs a status check, and also returns its evidence and the commands that it has run. */
 export async function lookOn(
   cluster: MemoryCluster,
-  { onQuorum, isThorough }: { readonly onQuorum?: (() => void) | undefined; readonly isThorough?: boolean } = {},
+  { onQuorum, isThorough, records }: LookOptions = {},
 ): Promise<Look & { readonly commands: readonly string[] }> {
   const { probe, running, inventory, clusters } = probeOn(cluster);
   const surroundings = {
     inventory,
     onQuorum,
     cmsh: cluster.platform.name === 'bcm' ? 'cmsh' : undefined,
-    records: Promise.resolve(recordsOf(cluster)),
+    records: Promise.resolve({ ...recordsOf(cluster), ...records }),
     takesConnections: async (host: string) => cluster.machine(host).isReachable,
   };
   const looking = lookAt(probe, surroundings, { cluster: clusters[0] }, isThorough);

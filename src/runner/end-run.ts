@@ -22,7 +22,7 @@ export async function endRun(
 ): Promise<RunOutcome> {
   const { deps, emit } = own.pass;
   const { pass } = decisive;
-  const { outcome, error, next } = await addLikelyCause(summary, own.safety);
+  const { outcome, error, next } = withWayBack(await addLikelyCause(summary, own.safety), own.safety);
   const undo = summarizeUndo(outcome, own);
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
@@ -53,6 +53,17 @@ function nextAfterUndo(
   if (outcome === 'done' || outcome === 'defect' || outcome === 'locked' || namesUndo) return next;
   if (outcome === 'interrupted') return done.length > 0 ? [deps.suggestions.status, ...next] : next;
   return command === undefined ? [deps.suggestions.status] : [deps.suggestions.status, command];
+}
+
+/** Says how to remove a learner that the run has left, because it blocks every other addition. */
+function withWayBack(summary: RunSummary, { deps, history, connections }: SafetyState): RunSummary {
+  const { error, next } = summary;
+  if (!error) return summary;
+  const halfDone = deps.undo?.(history.changes, history.lastView(deps.clusters[0].access), connections);
+  const back = halfDone?.find(({ playbook, command }) => playbook === 'cancel-add' && !next.includes(command));
+  if (!back) return summary;
+  const hint = [error.hint, `${back.what}; to undo that: ${back.command}`].filter(Boolean).join('; ');
+  return { ...summary, error: { ...error, hint } };
 }
 
 async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyState): Promise<RunSummary> {

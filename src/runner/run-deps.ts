@@ -124,7 +124,7 @@ export interface RunDeps {
     changes: readonly OwnChange[],
     now: MembershipView | undefined,
     locator: MemberLocator,
-  ): readonly { readonly what: string; readonly command: string }[];
+  ): readonly { readonly what: string; readonly playbook: string; readonly command: string }[];
   /** The command that resumes this run; absent if there is no journal. */
   readonly resume?: string | undefined;
   /** The command that takes this run back; absent if there is no journal. */

@@ -1,10 +1,12 @@
+import { formatCommand } from '../../core/commands/next-command.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
+import { addedLearners } from '../../diagnosis/half-done.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { trustedStateDirectory } from '../../history/state.ts';
 import { forConfirmation } from '../../io/ask.ts';
 import { askYesNo } from '../../io/ask-yes-no.ts';
-import { commandLine } from '../../io/command-line.ts';
+import { callerOf, commandLine, withStateDirectory } from '../../io/command-line.ts';
 import { exit, type Io } from '../../io/io.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { undoableBlocks } from '../../runner/journal/undo-state.ts';
@@ -21,6 +23,17 @@ export async function undoCommand(process: Io, name: string, options: ResumeComm
   });
 }
 
+/** An addition has no `undo` section, because a playbook of its own takes it back. */
+function otherWayBack(io: Io, { header, events }: JournalContents): string | undefined {
+  const risks = events.flatMap(event => (event.type === 'judged' ? [event.verdict.risk] : []));
+  const [learner] = addedLearners([{ risks }], events.findLast(event => event.type === 'membership')?.view);
+  if (!learner) return undefined;
+  const { inputs, options } = header.about;
+  const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };
+  const command = formatCommand({ ...learner, site }, callerOf(options));
+  return `${oneLine(learner.what)}; to remove it: ${withStateDirectory(io, command)}`;
+}
+
 async function refuseUnlessConfirmed(
   io: Io,
   recorded: JournalContents & { readonly run: string },
@@ -32,7 +45,7 @@ async function refuseUnlessConfirmed(
     return refuse(
       io,
       `the run ${run} has no changes that can be taken back`,
-      `quorate runs show ${run} shows what the run did`,
+      otherWayBack(io, recorded) ?? `quorate runs show ${run} shows what the run did`,
     );
   const later = await findCompletingRun(recorded, earlierRuns(trustedStateDirectory(io)));
   if (later !== undefined)

@@ -1,8 +1,6 @@
 // Checks whether quorate can run playbooks on the cluster.
 
-import { shellCommand } from '../../core/manual-steps.ts';
 import type { Finding } from '../finding.ts';
-import type { UnfinishedRun } from '../situation.ts';
 import type { ClusterEvidence } from './check.ts';
 
 export function deniedAccess(evidence: ClusterEvidence): Finding | undefined {
@@ -21,22 +19,6 @@ export function takenLock({ lock, brokenLock }: ClusterEvidence): readonly Findi
   const text = `${lock.who} has been changing this cluster since ${new Date(lock.sinceMs).toISOString()}, in the run ${lock.run}`;
   const hint = `Wait until it has ended${lock.remove === undefined ? '' : `. Only if it is dead, remove its lock: ${lock.remove}`}`;
   return [{ kind: 'run-active', text, hint, isLast: true }, ...broken];
-}
-
-export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
-  const { unfinishedRun: run } = evidence;
-  if (!run) return undefined;
-  const text = `the run ${run.run} of ${run.playbook} made changes and was not completed`;
-  return { kind: 'run-unfinished', text, concerns: run.nodes, ...adviceOnRun(run, evidence) };
-}
-
-/** If a voter is down, the run's own change is the likely cause, so taking it back comes first. */
-function adviceOnRun({ run, canUndo }: UnfinishedRun, { cluster }: ClusterEvidence): Pick<Finding, 'command' | 'hint'> {
-  const [resume, undo] = ['resume', 'undo'].map(command => shellCommand(['quorate', command, run]));
-  if (!canUndo) return { command: resume };
-  const isHealthy = cluster.linearizable && cluster.members.every(({ health }) => health === 'healthy');
-  if (isHealthy) return { command: resume, hint: `To take its changes back instead: ${undo}` };
-  return { command: undo, hint: `To continue it instead: ${resume}` };
 }
 
 /** The certificates of members are not among those of the clients, although etcdctl may use them. */

@@ -6,6 +6,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { onNode } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
 import type { ApiServerReport } from '../situation.ts';
+import { awaitsResume } from '../unfinished-run.ts';
 import { type Check, type ClusterEvidence, silentLeader, WITHOUT_QUORUM } from './check.ts';
 import { cutOffApiServers } from './network/clients.ts';
 import { hiddenFailure, quote, whyFailing } from './service/api-server-faults.ts';
@@ -89,16 +90,16 @@ function hasEtcd(host: string, { cluster, site }: ClusterEvidence): boolean {
 }
 
 export function leftStopped(evidence: ClusterEvidence): readonly Finding[] {
-  const { apiServersAside = [], lock, unfinishedRun } = evidence;
+  const { apiServersAside = [], lock } = evidence;
   const hosts = apiServersAside.filter(host => hasEtcd(host, evidence));
-  if (hosts.length === 0 || lock || unfinishedRun) return [];
-  const text = `a run has stopped the API server on ${hosts.join(', ')}, and has not started it again`;
+  if (hosts.length === 0 || lock || awaitsResume(evidence)) return [];
+  const text = `the API server on ${hosts.join(', ')} was stopped, and has not been started again`;
   return [{ kind: 'api-server-stopped', text, command: { playbook: 'start-api-servers' } }];
 }
 
 export function missing(evidence: ClusterEvidence): readonly Finding[] {
-  const { apiServersMissing = [], lock, unfinishedRun } = evidence;
-  if (lock || unfinishedRun) return [];
+  const { apiServersMissing = [], lock } = evidence;
+  if (lock || awaitsResume(evidence)) return [];
   const hosts = apiServersMissing.filter(host => hasEtcd(host, evidence));
   return hosts.map(node => ({
     kind: 'api-server-missing',

@@ -15,6 +15,7 @@ import { platformOf, supports } from '../../platforms/registry.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
+import { awaitsResume } from '../unfinished-run.ts';
 import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
 import { changedTraits } from './clues/changes.ts';
 import { compareWithOthers, differencesOf } from './clues/differences.ts';
@@ -170,8 +171,9 @@ function foreignAuthority(node: ExaminedNode, evidence: ClusterEvidence): Findin
   return undefined;
 }
 
-export function unfinishedRotation({ rotation, lock, unfinishedRun, site }: ClusterEvidence): readonly Finding[] {
-  if (!rotation || lock || unfinishedRun) return [];
+export function unfinishedRotation(evidence: ClusterEvidence): readonly Finding[] {
+  const { rotation, lock, site } = evidence;
+  if (!rotation || lock || awaitsResume(evidence)) return [];
   const text = `a change of the certificate authority was begun and not completed: ${rotation.host} still has ${rotation.path}`;
   const { inputs } = rotation;
   const playbook = 'rotate-authority';

@@ -21,7 +21,7 @@ import {
 } from '../../platforms/kubernetes/api-server.ts';
 import { usesOtherCluster } from '../../platforms/pki/holders.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import type { ApiServerReport, ClientCertificate, NodeState } from '../situation.ts';
+import type { ApiServerReport, ClientCertificate, NodeState, Situation } from '../situation.ts';
 import type { Nodes } from './nodes.ts';
 
 /**
@@ -52,20 +52,22 @@ export async function findApiServer(host: Probe): Promise<PlacedApiServer | unde
   return server.pid !== undefined || server.runsAs === 'static pod' ? { host, server } : undefined;
 }
 
-/** Returns the expected hosts that answer, and have no API server that runs or that a kubelet would start. */
-export async function missingApiServers(
+/** Finds the API servers that only need a start, and the expected hosts that answer and have none at all. */
+export async function absentApiServers(
   nodes: Nodes,
   expected: readonly string[],
   found: readonly PlacedApiServer[],
-): Promise<readonly string[]> {
+): Promise<Pick<Situation, 'apiServersAside' | 'apiServersMissing'>> {
   const suspects = expected.filter(name => !found.some(({ host }) => host.name === name));
   // The first search does not tell a host without an API server from one that could not be read.
-  return await nodes.onEach(suspects, host =>
-    orNothing(async () => {
-      const server = await readApiServer(host);
-      return server?.pid === undefined && server?.runsAs !== 'static pod' ? host.name : undefined;
-    }),
+  const read = await nodes.onEach(suspects, host =>
+    orNothing(async () => ({ host, server: await readApiServer(host) })),
   );
+  const stoppedUnits = read.filter(({ server }) => server?.runsAs === 'systemd unit' && server.pid === undefined);
+  return {
+    apiServersAside: [...found.filter(isMovedAside), ...stoppedUnits].map(({ host }) => host.name),
+    apiServersMissing: read.filter(({ server }) => !server).map(({ host }) => host.name),
+  };
 }
 
 export const isMovedAside = ({ server }: PlacedApiServer): boolean => !server.isEnabled && server.pid === undefined;

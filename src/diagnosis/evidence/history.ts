@@ -2,6 +2,7 @@
 
 import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
+import type { UnfinishedRun } from '../../core/survey/unfinished-run.ts';
 import { revisionOf, sameUrl } from '../../etcd/model/cluster.ts';
 import {
   type Backups,
@@ -11,7 +12,7 @@ import {
   type SnapshotStore,
 } from '../../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../../facts/snapshots/schedule.ts';
-import type { NodeState, PlacedCluster, Sighting, Situation, StoppedForBackup, UnfinishedRun } from '../situation.ts';
+import type { NodeState, PlacedCluster, Sighting, Situation, StoppedForBackup } from '../situation.ts';
 import type { Memory } from './memory.ts';
 
 /** The last member list that a run saw. It may belong to any cluster. */

@@ -30,12 +30,12 @@ import { presumedCluster } from '../checks/presumed.ts';
 import { nodesOf } from '../finding.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
 import {
+  absentApiServers,
   etcdctlCertificate,
   examineApiServers,
   findApiServer,
   isMovedAside,
   isOfMember,
-  missingApiServers,
   type PlacedApiServer,
   readAuthentication,
   whyCannotAsk,
@@ -237,8 +237,9 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
     ...contents,
     hangingApiServers,
     apiServers: servers,
-    apiServersAside: quorate ? (await allApiServers).filter(isMovedAside).map(({ host }) => host.name) : [],
-    apiServersMissing: quorate ? await missingApiServers(nodes, withApiServer, await allApiServers) : [],
+    ...(quorate
+      ? await absentApiServers(nodes, withApiServer, await allApiServers)
+      : { apiServersAside: [], apiServersMissing: [] }),
     snapshotSchedule,
     authentication,
     ...locks,

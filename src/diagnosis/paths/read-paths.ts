@@ -3,7 +3,15 @@
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
-import { followRoutes, isBroken, isUndelivered, type Path, type Route } from '../../etcd/client/paths/follow.ts';
+import {
+  followRoutes,
+  isBroken,
+  isUnconnected,
+  isUndelivered,
+  type Path,
+  type Route,
+} from '../../etcd/client/paths/follow.ts';
+import { isStarted } from '../../etcd/model/cluster.ts';
 import { isLoopbackHost } from '../../facts/host/listeners.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { type ApiServer, etcdFilesOf, etcdServersOf } from '../../platforms/kubernetes/api-server.ts';
@@ -32,24 +40,35 @@ export async function readMemberPaths(
   const running = examined.filter(({ node }) => node.report.unit.hasProcess);
   const fromMembers = running.map(async (source, i) => {
     const host = otherHost(probe, source.node.name);
-    const files = source.node.report.peerFiles;
-    const peers = examined
-      .filter(other => other !== source)
-      .flatMap(({ member }) =>
-        member.peerUrls.map((url): Route => ({ user: 'peer', url, memberId: member.id, files })),
-      );
     return await followRoutes(host, [
-      ...peers,
+      ...peerRoutes(source, examined),
       ...(await clientRoutes(host, running[(i + 1) % running.length] ?? source)),
     ]);
   });
-  const tried = (await Promise.all(fromMembers)).flat().map(withoutOwnFiles);
+  const fromLearners = examined.filter(hasFailedToJoin).map(learner => followFromLearner(probe, learner, running));
+  const tried = (await Promise.all([...fromMembers, ...fromLearners])).flat().map(withoutOwnFiles);
   const isToRunning = (path: Path): boolean => running.some(({ member }) => member.id === path.memberId);
   const toRunning = tried
     .filter(isToRunning)
     .map((path): Path => (isOnlySlow(path, members) ? { ...path, end: 'open' } : path));
   const paths = await withEndedTargets(probe, withoutSpareUrls(toRunning), running);
   return [...paths, ...outOfReach(tried.filter(path => !isToRunning(path))), ...(await fromOutside(probe, paths))];
+}
+
+function peerRoutes(source: Hosted, targets: readonly Hosted[]): readonly Route[] {
+  const files = source.node.report.peerFiles;
+  return targets
+    .filter(other => other !== source)
+    .flatMap(({ member }) => member.peerUrls.map((url): Route => ({ user: 'peer', url, memberId: member.id, files })));
+}
+
+const hasFailedToJoin = ({ member, node: { report } }: Hosted): boolean =>
+  member.role === 'learner' && !isStarted(member) && !report.unit.hasProcess && report.lastFailure !== undefined;
+
+/** A new member exits if it reaches no peer. Errors of TLS are left out, because it may not have its certificates yet. */
+async function followFromLearner(probe: Probe, learner: Hosted, peers: readonly Hosted[]): Promise<readonly Path[]> {
+  const paths = await followRoutes(otherHost(probe, learner.node.name), peerRoutes(learner, peers));
+  return paths.filter(path => path.end === 'open' || isUnconnected(path));
 }
 
 /** Keeps the paths to stopped members that would fail after a start too, for all URLs of the member. */

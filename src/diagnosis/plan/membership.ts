@@ -62,6 +62,7 @@ const replace: Remedy = {
   propose(finding, state, evidence) {
     const member = memberOf(state, finding);
     if (member?.node === undefined || !isLost(state, member) || !state.cluster.linearizable) return undefined;
+    if (member.role === 'learner') return undefined;
     const { node } = member;
     const others = state.cluster.members.filter(other => other !== member);
     // A learner that serves has the data already, and no other member could be added beside it.
@@ -88,7 +89,9 @@ const removeLost: Remedy = {
   cures: ['data-corrupt', 'data-gone', 'voter-never-started', ...AWAY],
   propose(finding, state, evidence) {
     const member = memberOf(state, finding);
-    return member && isLost(state, member) ? removal(member, state, evidence, 'remove-member') : undefined;
+    return member?.role === 'voter' && isLost(state, member)
+      ? removal(member, state, evidence, 'remove-member')
+      : undefined;
   },
 };
 

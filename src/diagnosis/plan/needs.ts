@@ -9,6 +9,7 @@ import { describeUnread } from '../facts.ts';
 import { effectOf } from '../finding.ts';
 import type { ClusterFact, HostFact } from '../situation.ts';
 import type { Proposal } from './remedy.ts';
+import { whyNotContinued } from './resume.ts';
 import { simulatedState } from './simulated-nodes.ts';
 import { memberOf, type PlanState } from './state.ts';
 
@@ -17,6 +18,7 @@ export function whyRefused(proposal: Proposal, state: PlanState, evidence: Clust
   return (
     byMissingFacts(proposal, evidence) ??
     byPlaybook(proposal, state, evidence) ??
+    (proposal.continuesRun && whyNotContinued(state, evidence)) ??
     byGuard(proposal, state) ??
     byRestart(proposal, state)
   );

@@ -13,6 +13,7 @@ import { rescueOpenDatabase } from './open-database.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { REPAIRS } from './repairs.ts';
 import { RESTORES } from './restore.ts';
+import { isRunSuperseded, withRestoreAtStake } from './resume.ts';
 import { withRepairedNodes } from './simulated-nodes.ts';
 import { isLost, memberOf, type PlanState, settled, without } from './state.ts';
 import { installationBefore } from './updater.ts';
@@ -47,7 +48,9 @@ export function plan(start: PlanState, evidence: ClusterEvidence): readonly Repa
     const cured = without(state, cures);
     state = withRepairedNodes(proposal, state, settled(effect?.(cured) ?? cured), evidence);
   }
-  const left = inOrder(state.open).filter(({ isImplied }) => !isImplied);
+  const isMoot = ({ kind, isImplied }: Finding): boolean =>
+    isImplied ?? (kind === 'run-unfinished' && (state.givesUp || isRunSuperseded(state, evidence)));
+  const left = inOrder(state.open).filter(finding => !isMoot(finding));
   const all = [...steps, ...left.map(finding => unresolved(finding, state, evidence))];
   return state.cluster.linearizable
     ? all
@@ -69,12 +72,20 @@ function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Findi
   const urgent = state.open.filter(finding => isLastOpenCopy(finding, state, evidence));
   for (const finding of [...urgent, ...inOrder(state.open).toSorted((a, b) => waits(a) - waits(b))]) {
     const proposal = proposalsFor(finding, state, evidence).find(one => whyRefused(one, state, evidence) === undefined);
-    if (proposal) return { finding, proposal: installationBefore(proposal, state, evidence) ?? proposal };
+    if (proposal)
+      return {
+        finding,
+        proposal: installationBefore(proposal, state, evidence) ?? withRestoreAtStake(proposal, state, evidence),
+      };
   }
   return undefined;
 }
 
 function proposalsFor(finding: Finding, state: PlanState, evidence: ClusterEvidence): readonly Proposal[] {
+  if (finding.kind === 'run-unfinished') {
+    const isAdvised = finding.command !== undefined && !isRunSuperseded(state, evidence);
+    return isAdvised ? [{ ...byHand(finding, state), continuesRun: true }] : [];
+  }
   const member = memberOf(state, finding);
   const isGivenUp = member !== undefined && state.givesUp && isLost(state, member);
   const remedies = REMEDIES.filter(one => one.cures.includes(finding.kind) && one.isAvailable?.(evidence) !== false);

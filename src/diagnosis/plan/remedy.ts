@@ -19,6 +19,8 @@ export interface Proposal {
   readonly change?: MemberChange | undefined;
   /** True if the step may restart every voter, so all of them must be able to start again. */
   readonly restartsVoters?: true;
+  /** True if the step continues the unfinished run, so the nodes that it needs must be there. */
+  readonly continuesRun?: true;
   readonly cures: readonly Finding[];
   /** Simulates the step's effects other than resolving its findings. */
   readonly effect?: (state: PlanState) => PlanState;

@@ -85,7 +85,7 @@ const areOff = (nodes: readonly string[]): string =>
   `make sure that ${nodes.join(', ')} ${nodes.length > 1 ? 'are off, and stay' : 'is off, and stays'} off`;
 
 /** Words a restore for a hint: what it gives up, which nodes must be off, and only then its command. */
-function offer(snapshot: string, state: PlanState, evidence: ClusterEvidence, givenUp?: string): string {
+export function offer(snapshot: string, state: PlanState, evidence: ClusterEvidence, givenUp?: string): string {
   const { lost } = nodesFor(state, evidence);
   const cost = givenUp === undefined ? '' : `, which gives up ${givenUp}`;
   const first = lost.length > 0 ? `. First ${areOff(lost)}. Then` : '';

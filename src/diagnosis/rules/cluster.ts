@@ -16,6 +16,7 @@ import { isHalfRestored, separateClusters, undecidedCluster } from '../checks/ot
 import { allAddressesChanged } from '../checks/peer-url.ts';
 import { deletedKeys } from '../checks/service/deleted-keys.ts';
 import { heldPages } from '../checks/service/usage.ts';
+import { unfinishedRun } from '../unfinished-run.ts';
 import { aboutLearners } from './learners.ts';
 import { DAEMON_DOWN } from './platforms/head-node.ts';
 import { type ClusterRule, withQuorum } from './rule.ts';
@@ -28,9 +29,9 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     kinds: ['run-unfinished'],
     when: 'An interrupted restore has left the old data on some hosts and the new data on others.',
     needs: ['undecided', 'unfinishedRun'],
-    explains: { allBut: [], anywhere: true },
+    explains: { allBut: ['node-off', 'node-unreachable'], anywhere: true },
     applies: isHalfRestored,
-    find: access.unfinishedRun,
+    find: unfinishedRun,
   },
   {
     id: 'clusters/undecided',
@@ -103,7 +104,7 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     id: 'runs/unfinished',
     check: 'runs',
     kinds: ['run-unfinished'],
-    when: 'A run has made changes and was not completed. What it has left half done on its nodes is not listed.',
+    when: 'A run has made changes and was not completed. While it can be continued, what it has left half done on its nodes is not listed.',
     needs: ['unfinishedRun'],
     explains: {
       kinds: [
@@ -111,7 +112,7 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
         ...(['data-gone', 'removed-member-runs', 'cluster-apart'] as const),
       ],
     },
-    find: access.unfinishedRun,
+    find: unfinishedRun,
   },
 ];
 

@@ -6,6 +6,7 @@ import { failedJoin, misspeltOption } from '../checks/member/joining.ts';
 import { mistypedEntry } from '../checks/member/mistyped-entry.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
+import { awaitsResume } from '../unfinished-run.ts';
 import { applyRules } from './apply.ts';
 import { MEMBER_RULES } from './members.ts';
 import { PATH_RULES } from './service.ts';
@@ -28,19 +29,27 @@ function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonl
   const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');
   const leadsToThree = voters === 2 || (voters === 1 && evidence.spares.length > 0);
   const label = labelOf(learner);
-  if (leadsToThree && isCurable && isExamined(nodeOfMember(evidence, learner))) {
+  // The person has said no to the run that would promote it.
+  const isDeclined = evidence.unfinishedRun?.setback === 'declined';
+  if (leadsToThree && !isDeclined && isCurable && isExamined(nodeOfMember(evidence, learner))) {
     const text = `${label} is a learner; as a voter, it would bring the cluster ${voters === 2 ? 'to' : 'closer to'} three`;
     return [...faults, { kind: 'learner-wanted', ...common, text }];
   }
   const text = `${label} is a learner that ${isStarted(learner) ? 'was never promoted' : 'never started'}; it keeps other members from being added`;
   // Resuming the run that added it would wait for it in vain.
-  const obstacles = evidence.unfinishedRun && !isStarted(learner) ? faults : [];
+  const obstacles = awaitsResume(evidence) ? faults : [];
   return [...obstacles, { kind: 'learner-unwanted', ...common, text }];
 }
 
+/** The other rules take missing data, settings or certificates for a loss, but a new member has yet to get them. */
+const BEFORE_FIRST_START = ['member/unexamined', 'node/port', 'node/loopback', 'node/storage', 'node/disk'];
+
 function faultsOfLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
-  if (!isStarted(learner)) return failedJoin(learner, nodeOfMember(evidence, learner), evidence);
   if (learner.health === 'healthy') return [];
-  const { kept } = applyRules([...PATH_RULES, ...MEMBER_RULES], [learner], evidence);
-  return kept.filter(({ rule }) => 'findFor' in rule).map(({ finding }) => finding);
+  const rules = MEMBER_RULES.filter(({ id }) => isStarted(learner) || BEFORE_FIRST_START.includes(id));
+  const { kept } = applyRules([...PATH_RULES, ...rules], [learner], evidence);
+  const faults = kept.filter(({ rule }) => 'findFor' in rule).map(({ finding }) => finding);
+  const isCutOff = kept.some(({ finding }) => finding.concerns?.includes(learner.node ?? ''));
+  if (isStarted(learner) || faults.length > 0 || isCutOff) return faults;
+  return failedJoin(learner, nodeOfMember(evidence, learner), evidence);
 }

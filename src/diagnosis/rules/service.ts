@@ -208,7 +208,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
     id: 'api-servers/left-stopped',
     check: 'api-servers',
     kinds: ['api-server-stopped'],
-    when: 'A run has stopped an API server, and has not started it again.',
+    when: 'The unit of an API server is stopped, or a run has moved its manifest aside.',
     needs: ['apiServersAside'],
     applies: withQuorum,
     find: apiServers.leftStopped,

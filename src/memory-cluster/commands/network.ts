@@ -15,7 +15,10 @@ function reached(host: string, { cluster, machine }: Shell): Machine | undefined
 /** The URL at which a process of etcd listens for connections to this host and port. */
 function listenerAt(host: string, port: string, shell: Shell): string | undefined {
   const isHere = isLoopback(`//${host}:`);
-  return reached(host, shell)?.server?.settings.listenUrls.find(
+  const target = reached(host, shell);
+  if (port === '2380' && target !== shell.machine && shell.cluster.etcd.closedPeerPorts.has(target?.name ?? ''))
+    return undefined;
+  return target?.server?.settings.listenUrls.find(
     url => url.endsWith(`:${port}`) && (url.includes('//0.0.0.0:') || isLoopback(url) === isHere),
   );
 }

@@ -33,6 +33,7 @@ export function undoCommands(io: Pick<Io, 'env'>, caller: Caller): NonNullable<R
   return (changes, now, locator) =>
     findHalfDone(changes, now, locator).map(({ what, ...run }) => ({
       what,
+      playbook: run.playbook,
       command: withStateDirectory(io, formatCommand(run, caller)),
     }));
 }

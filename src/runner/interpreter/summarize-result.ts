@@ -83,7 +83,10 @@ function nextCommands({ kind, failure }: TaskFault, { deps, progress }: Pass): r
   const { again, status } = deps.suggestions;
   const caller = { ...deps.caller, cluster: deps.clusters[0] };
   if (kind === 'defect') return [status];
-  const hasStarted = deps.recordedRun !== undefined || changed.size > 0 || unfinishedChanges.length > 0;
+  const { ended = [], interrupted = [] } = deps.recordedRun ?? {};
+  const hadChanged = interrupted.length > 0 || ended.some(({ status }) => status === 'changed');
+  const hasChanged = hadChanged || changed.size > 0 || unfinishedChanges.length > 0;
+  const hasStarted = hasChanged || deps.recordedRun !== undefined;
   const run = (hasStarted ? deps.resume : undefined) ?? again;
   if (kind === 'interrupted') return hasStarted ? [run] : [];
   if (failure instanceof Refused && failure.next)
@@ -91,7 +94,7 @@ function nextCommands({ kind, failure }: TaskFault, { deps, progress }: Pass): r
   if (failure.next && failure.againWith === '') return failure.next.map(next => moduleCommand(next, caller));
   // A resume would fail in the same way, because it keeps the results that the check rests on.
   if (failure.againWith !== undefined) return [status, `${again} ${failure.againWith}`.trimEnd()];
-  if (failure.next && !hasStarted) return failure.next.map(next => moduleCommand(next, caller));
+  if (failure.next && !hasChanged) return failure.next.map(next => moduleCommand(next, caller));
   const isSameCommand = !hasStarted || deps.recordedRun !== undefined;
   if (failure.code === 'not-confirmed' && !(deps.options.yes && isSameCommand)) return [`${run} --yes`];
   // The same command would be refused again.
@@ -99,7 +102,7 @@ function nextCommands({ kind, failure }: TaskFault, { deps, progress }: Pass): r
     return [status, [run, ...failure.acceptedBy.map(name => `--allow ${name}`)].join(' ')];
   if (kind === 'refused' && isSameCommand) return [status];
   // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.
-  if (!hasStarted && INPUT_CODES.has(failure.code)) return [status];
+  if (!hasChanged && INPUT_CODES.has(failure.code)) return [status];
   return [status, run];
 }
 

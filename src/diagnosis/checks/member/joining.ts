@@ -8,6 +8,7 @@ import { platformOf } from '../../../platforms/registry.ts';
 import { etcdCommands, manualSteps, onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { NodeState, PlacedMember } from '../../situation.ts';
+import { certificateObstacles, certificatesForOthers } from '../certificates.ts';
 import {
   about,
   type ClusterEvidence,
@@ -160,6 +161,11 @@ export function failedJoin(
   // BCM starts a new member a few times before it has issued its certificate.
   const mayPass = isJoining(node) && report.recentFailures <= MANY_FAILURES;
   if (report.lastFailure === undefined || mayPass || isRepairedSince(report)) return [];
+  const [ofCertificate] = certificatesForOthers(node).length > 0 ? certificateObstacles(node, evidence) : [];
+  if (ofCertificate) {
+    const hint = `Move ${certificatesForOthers(node).join(' and ')} aside there, so that the addition gets a new one`;
+    return [{ hint, ...ofCertificate, kind: 'cannot-start', ...about(member) }];
+  }
   if (foundVotersDown(node, evidence)) {
     const text = `etcd on ${node.name} could not join while the voters were down, and has not tried again since`;
     return [
@@ -171,13 +177,19 @@ export function failedJoin(
       },
     ];
   }
+  if (report.lastFailure.includes(NO_PEER_ANSWERED) && reachesPeers(node, evidence)) return [];
   return [{ ...crashes(node, evidence), kind: 'cannot-start', ...about(member) }];
 }
+
+const NO_PEER_ANSWERED = 'cannot fetch cluster info';
+
+const reachesPeers = ({ name, report }: ExaminedNode, { paths = [] }: ClusterEvidence): boolean =>
+  !report.unit.hasProcess && paths.some(({ user, from, end }) => user === 'peer' && from === name && end === 'open');
 
 /** True if the new member failed because no peer answered, and all serving voters have started since. */
 function foundVotersDown({ report }: ExaminedNode, evidence: ClusterEvidence): boolean {
   const { lastFailure = '', lastFailureMs, clockMs } = report;
-  if (lastFailureMs === undefined || !lastFailure.includes('cannot fetch cluster info')) return false;
+  if (lastFailureMs === undefined || !lastFailure.includes(NO_PEER_ANSWERED)) return false;
   const serving = votersOf(evidence.cluster.members).filter(({ health }) => health === 'healthy');
   return serving.every(voter => {
     const peer = nodeOfMember(evidence, voter)?.report;

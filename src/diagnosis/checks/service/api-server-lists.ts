@@ -6,15 +6,16 @@ import { listsAll } from '../../../platforms/kubernetes/api-server.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import type { Finding } from '../../finding.ts';
 import type { ApiServerReport, PlacedMember } from '../../situation.ts';
+import { awaitsResume } from '../../unfinished-run.ts';
 import { type ClusterEvidence, labelOf } from '../check.ts';
 import { cutOffApiServers } from '../network/clients.ts';
 
 /** Reports the lists that a change of members has left behind. While members are still changing, any list is provisional. */
 export function outdatedLists(evidence: ClusterEvidence): readonly Finding[] {
-  const { cluster, site, apiServers = [], lock, unfinishedRun } = evidence;
+  const { cluster, site, apiServers = [], lock } = evidence;
   const { traits, starter } = platformOf(site.cluster);
   const isSettled = cluster.members.every(({ role, health }) => role === 'voter' && health === 'healthy');
-  if (!isSettled || cluster.alarms.length > 0 || lock || unfinishedRun || traits.local_api_servers) return [];
+  if (!isSettled || cluster.alarms.length > 0 || lock || awaitsResume(evidence) || traits.local_api_servers) return [];
   if (traits.updates_api_servers && !rolesMatchMembers(evidence)) return [];
   const cutOff = cutOffApiServers(evidence);
   const outdated = apiServers

@@ -7,14 +7,32 @@ export interface EarlierRun extends JournalContents {
   readonly outcome: RunResult | 'running' | 'unfinished' | 'undone';
 }
 
+/** The advice of `status` has only such inputs. The others may hold anything, so they stay out of the evidence. */
+const ADVISED_INPUT =
+  /^(nodes?|id|from|to|replacement|boot|way|lost|snapshot|despite_\w+|extend|every|keep|\w+_dir|authority)$/;
+
+/** Returns those of a run's inputs that `status` may show, as `-e` takes them. */
+export function advisedInputs(inputs: Readonly<Record<string, unknown>>): ReadonlyMap<string, string> {
+  const advised = Object.entries(inputs).filter(([name]) => ADVISED_INPUT.test(name));
+  return new Map(advised.map(([name, value]) => [name, [value].flat().join(',')]));
+}
+
 /** The earlier runs, newest first. A journal can be large, so each is read only on demand. */
 export type EarlierRuns = AsyncIterable<EarlierRun>;
 
 /**
  * Returns the strings in a run's inputs that may be node names, whether given singly, in lists or separated by commas.
  */
-export function nodesOf({ header }: EarlierRun): readonly string[] {
-  return namesIn(Object.values(header.about.inputs));
+export function nodesOf(run: EarlierRun): readonly string[] {
+  return namesIn(Object.values(givenInputs(run)));
+}
+
+/** Returns the inputs that the user gave, as the run has understood them: a range of nodes is a list. */
+export function givenInputs({ header, events }: EarlierRun): Readonly<Record<string, unknown>> {
+  const resolved = events.find(event => event.type === 'run-started')?.inputs;
+  return Object.fromEntries(
+    Object.entries(header.about.inputs).map(([name, value]) => [name, resolved?.[name] ?? value]),
+  );
 }
 
 function namesIn(value: unknown): readonly string[] {

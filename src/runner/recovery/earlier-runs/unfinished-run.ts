@@ -1,41 +1,69 @@
 import { executionKey, type StampedEvent } from '../../../core/event.ts';
 import type { Guard, MembershipRisk, MembershipView } from '../../../core/guard.ts';
+import type { UnfinishedRun } from '../../../core/survey/unfinished-run.ts';
 import { endsUndone, undoableBlocks } from '../../journal/undo-state.ts';
-import { type EarlierRun, type EarlierRuns, nodesOf } from './earlier-run.ts';
+import { advisedInputs, type EarlierRun, type EarlierRuns, givenInputs, nodesOf } from './earlier-run.ts';
 import { findCompletingRun } from './repeated-run.ts';
 
 /** The number of earlier runs to search for one that changed members. */
 const RECENT = 10;
 
 /**
- * Returns the latest run that changed etcd members, if it is unfinished and can be resumed or taken back. That
- * requires that nobody has changed the members since (`now`, if they can be read) and that no resume has failed without
- * any progress.
+ * Returns the latest run that changed etcd members, if it is unfinished and nobody has changed the members since (`now`,
+ * if they can be read).
  */
 export async function unfinishedRun(
   runs: EarlierRuns,
   now: MembershipView | undefined,
   drift: Guard['drift'],
-): Promise<
-  | { readonly run: string; readonly playbook: string; readonly nodes: readonly string[]; readonly canUndo?: true }
-  | undefined
-> {
+): Promise<UnfinishedRun | undefined> {
+  const hasLearner = now?.members.some(({ role }) => role === 'learner');
   const later: EarlierRun[] = [];
   for await (const earlier of runs) {
-    const { run, outcome, header, events } = earlier;
+    const { outcome, header, events } = earlier;
     const canUndo = undoableBlocks(events).length > 0;
-    if (outcome !== 'running' && (canUndo || changedMembers(events))) {
+    // To start a member neither finishes an addition nor gives it up.
+    const isRepair = hasLearner && outcome === 'done' && header.about.playbook === 'start-member';
+    if (outcome !== 'running' && !isRepair && (canUndo || changedMembers(events))) {
       const isOver =
         outcome === 'done' ||
+        isGivenUpRestore(earlier, later) ||
         lacksOnlyApiServer(events.at(-1)) ||
         endsUndone(events.at(-1)) ||
         (await findCompletingRun(earlier, later));
-      if (isOver || (!canUndo && wasResumedInVain(events)) || isOutdated(events, now, drift)) return undefined;
-      return { run, playbook: header.about.playbook, nodes: nodesOf(earlier), ...(canUndo && { canUndo }) };
+      return isOver || isOutdated(events, now, drift) ? undefined : describeRun(earlier, canUndo);
     }
     if (later.push(earlier) === RECENT) break;
   }
   return undefined;
+}
+
+const hasReplacedData = (events: readonly StampedEvent[]): boolean =>
+  events.some(event => event.type === 'changing' && event.where.module === 'etcd_restore');
+
+/** A restore is given up by starting the old cluster, or its API servers, again. */
+function isGivenUpRestore({ header, events }: EarlierRun, later: readonly EarlierRun[]): boolean {
+  if (header.about.playbook !== 'restore-cluster' || hasReplacedData(events)) return false;
+  const starts = ['start-member', 'start-cluster', 'start-api-servers'];
+  return later.some(run => run.outcome === 'done' && starts.includes(run.header.about.playbook));
+}
+
+function describeRun(earlier: EarlierRun, canUndo: boolean): UnfinishedRun {
+  const { run, header, events } = earlier;
+  const { playbook, options } = header.about;
+  const given = givenInputs(earlier);
+  const inputs = advisedInputs(given);
+  const selections = [options.allow, options.limit, options.tags, options.skipTags].flatMap(words => words ?? []);
+  return {
+    run,
+    playbook,
+    nodes: nodesOf(earlier),
+    canUndo: canUndo || undefined,
+    inputs,
+    hasOtherOptions: inputs.size < Object.keys(given).length || selections.length > 0,
+    setback: setbackOf(events, canUndo),
+    hasReplacedData: hasReplacedData(events),
+  };
 }
 
 /**
@@ -51,13 +79,19 @@ export function changedMembers(events: readonly StampedEvent[]): boolean {
 const lacksOnlyApiServer = (end: StampedEvent | undefined): boolean =>
   end?.type === 'run-ended' && end.error?.code === 'api-server-lost';
 
-/** True if the last resume failed without changing anything, so that another one would fail too. */
-function wasResumedInVain(events: readonly StampedEvent[]): boolean {
-  const resumed = events.findLastIndex(event => event.type === 'resumed');
-  const last = events.slice(resumed);
-  const end = last.at(-1);
-  const ended = end?.type === 'run-ended' && end.outcome !== 'interrupted';
-  return resumed >= 0 && ended && !last.some(event => event.type === 'changing');
+function setbackOf(events: readonly StampedEvent[], canUndo: boolean): UnfinishedRun['setback'] {
+  const sinceChange = events.slice(events.findLastIndex(({ type }) => type === 'changing') + 1);
+  const answer = sinceChange.findLast(({ type }) => type === 'declined' || type === 'confirmed');
+  if (answer?.type === 'declined') return 'declined';
+  const end = events.at(-1);
+  if (canUndo || end?.type !== 'run-ended') return undefined;
+  const before = events.filter(event => event.type === 'run-ended').at(-2);
+  const hasFailedAlike = before !== undefined && before.error?.message === end.error?.message;
+  if (!hasFailedAlike && !sinceChange.some(({ type }) => type === 'resumed')) return undefined;
+  // Such a resume has not tried anything.
+  if (end.outcome === 'interrupted' || end.outcome === 'locked' || end.error?.code === 'not-confirmed')
+    return undefined;
+  return end.outcome === 'unreachable' ? 'unreachable' : 'failed';
 }
 
 function isOutdated(events: readonly StampedEvent[], now: MembershipView | undefined, drift: Guard['drift']): boolean {

@@ -1,0 +1,17 @@
+/** A playbook run that made changes but did not finish. */
+export interface UnfinishedRun {
+  readonly run: string;
+  readonly playbook: string;
+  /** The nodes named in the run's inputs. Half-finished changes on them are attributed to this run. */
+  readonly nodes: readonly string[];
+  /** True if `quorate undo` can take its changes back. */
+  readonly canUndo?: true | undefined;
+  /** The inputs that say what the run is for, as `-e` takes them. */
+  readonly inputs?: ReadonlyMap<string, string>;
+  /** True if the run was given more than `inputs`, so that these are not enough to repeat it. */
+  readonly hasOtherOptions?: boolean;
+  /** Set if the person has declined to go on, or if the last resume has ended in this way without progress. */
+  readonly setback?: 'declined' | 'unreachable' | 'failed' | undefined;
+  /** True if a restore has begun to put the new data in place. */
+  readonly hasReplacedData?: boolean;
+}

@@ -1,0 +1,43 @@
+// Fits an unfinished run into a plan.
+
+import type { ClusterEvidence } from '../checks/check.ts';
+import { effectOf, type Finding } from '../finding.ts';
+import { addsMember, canDoWithout, isRestore, isToJoin } from '../unfinished-run.ts';
+import type { Proposal } from './remedy.ts';
+import { offer } from './restore.ts';
+import { memberOf, type PlanState } from './state.ts';
+
+/** Explains why the unfinished run could not be continued in this state. */
+export function whyNotContinued(state: PlanState, evidence: ClusterEvidence): string | undefined {
+  const { unfinishedRun: run, unfitSpares } = evidence;
+  if (!run || run.canUndo) return undefined;
+  const isInTheWay = (finding: Finding): boolean => {
+    const effect = effectOf(finding);
+    if (effect === undefined || memberOf(state, finding)?.health === 'healthy') return false;
+    if (effect === 'away') return !canDoWithout(run, finding.node);
+    // An addition puts its own nodes in order, but needs all other voters.
+    return addsMember(run) && !run.nodes.includes(finding.node ?? '');
+  };
+  const joining = addsMember(run) ? run.nodes.filter(node => isToJoin(run, node)) : [];
+  return state.open.find(isInTheWay)?.text ?? joining.map(node => unfitSpares?.get(node)).find(Boolean);
+}
+
+/** True if the plan has changed the members, which ends an unfinished run. */
+export function isRunSuperseded({ cluster }: PlanState, evidence: ClusterEvidence): boolean {
+  const [planned, found] = [cluster, evidence.cluster].map(({ members }) =>
+    members.map(({ id, role }) => `${id} ${role}`).toSorted(),
+  );
+  return String(planned) !== String(found);
+}
+
+/** Adds to a start of the members that it gives up a half-done restore, and how to finish that instead. */
+export function withRestoreAtStake(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): Proposal {
+  const { unfinishedRun: run, cluster } = evidence;
+  const startsCluster = proposal.run?.playbook === 'start-member' && !cluster.linearizable;
+  if (!run || !isRestore(run) || run.hasReplacedData || !startsCluster) return proposal;
+  const hint = `A start brings the old data back. You can finish the restore instead${offer(run.inputs?.get('snapshot') ?? 'FILE', state, evidence)}`;
+  const cures = state.open.filter(({ kind }) => kind === 'run-unfinished');
+  if (state.givesUp && cures.length > 0) return { action: 'decide whether to finish the restore', hint, cures };
+  const action = `${proposal.action} with the old data, which gives up the restore`;
+  return { ...proposal, action, hint, cures: [...proposal.cures, ...cures] };
+}

@@ -1,0 +1,115 @@
+// Reports a run that has stopped halfway, with the command that finishes it and the one that takes it back.
+
+import type { NextRun } from '../core/commands/next-command.ts';
+import { shellCommand } from '../core/manual-steps.ts';
+import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
+import { learnersOf } from '../etcd/model/cluster.ts';
+import { type ClusterEvidence, nodeOfMember } from './checks/check.ts';
+import { MANY_FAILURES } from './checks/threats.ts';
+import { commandText, runCommand } from './commands.ts';
+import { type Finding, nodesOf } from './finding.ts';
+import type { PlacedMember, Situation } from './situation.ts';
+
+const ADDITIONS = ['add-member', 'extend-to-three', 'migrate-member', 'replace-failed-member', 'replace-online-member'];
+
+/** For each playbook that can do without some nodes, the input that names them. */
+const DISPENSABLE: ReadonlyMap<string, string> = new Map([
+  ['cancel-add', 'node'],
+  ['remove-member', 'node'],
+  ['replace-failed-member', 'node'],
+  ['restore-cluster', 'lost'],
+]);
+
+export const addsMember = ({ playbook }: UnfinishedRun): boolean => ADDITIONS.includes(playbook);
+
+export const isRestore = ({ playbook }: UnfinishedRun): boolean => playbook === 'restore-cluster';
+
+const namedBy = ({ inputs }: UnfinishedRun, input = ''): readonly string[] => inputs?.get(input)?.split(',') ?? [];
+
+export function canDoWithout(run: UnfinishedRun, node = ''): boolean {
+  const isSetUpAgain = addsMember(run) && namedBy(run, 'replacement').every(other => other === node);
+  return !isSetUpAgain && namedBy(run, DISPENSABLE.get(run.playbook)).includes(node);
+}
+
+/** True if an addition makes a member of this one of its nodes. A node that it reinstalls is not checked before that. */
+export const isToJoin = (run: UnfinishedRun, node: string): boolean =>
+  run.playbook !== 'replace-online-member' && !canDoWithout(run, node) && !namedBy(run, 'from').includes(node);
+
+/** True if the plan counts on an unfinished run to complete what it has left half done. */
+export function awaitsResume({ unfinishedRun: run, nodes, spares, silentHosts = [] }: Situation): boolean {
+  if (run?.setback !== 'unreachable') return run !== undefined && run.setback === undefined;
+  // The plan brings a member's node back before the resume, but it has no such step for any other host.
+  const known = [...nodes.map(({ name }) => name), ...spares];
+  const needed = ['node', 'nodes', 'from', 'to', 'replacement'].flatMap(input => namedBy(run, input));
+  return (
+    needed.length > 0 && [...needed, ...silentHosts].every(node => known.includes(node) || canDoWithout(run, node))
+  );
+}
+
+export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
+  const { unfinishedRun: run, site } = evidence;
+  if (!run) return undefined;
+  const finding = { kind: 'run-unfinished', text: describeRun(run), evidence: describeInputs(run) } as const;
+  const on = wayOn(run, evidence);
+  const back = wayBack(run, evidence);
+  // If a voter is down, the run's own change is the likely cause, so taking it back comes first.
+  if (run.canUndo && !isWhole(evidence) && awaitsResume(evidence))
+    return { ...finding, concerns: run.nodes, command: back, hint: `To continue it instead: ${commandText(on, site)}` };
+  const instead = back && `To take its changes back instead: ${back}`;
+  if (awaitsResume(evidence)) return { ...finding, concerns: run.nodes, command: on, hint: instead };
+  if (run.setback !== 'declined' && !isHalfway(run, evidence)) return undefined;
+  const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
+  return { ...finding, hint: [`To finish it ${when}: ${commandText(on, site)}`, instead].filter(Boolean).join('. ') };
+}
+
+function describeRun({ run, playbook, setback }: UnfinishedRun): string {
+  const text = `the run ${run} of ${playbook} made changes and was not completed`;
+  if (setback === undefined) return text;
+  return `${text}; ${setback === 'declined' ? 'its last question was answered with no' : 'its last resume got no further'}`;
+}
+
+function describeInputs({ run, inputs = new Map(), hasOtherOptions }: UnfinishedRun): readonly string[] | undefined {
+  const given = [...inputs].map(([name, value]) => `${name}=${value}`);
+  const lines = given.length > 0 ? [`its inputs: ${given.join(' ')}`] : [];
+  if (hasOtherOptions) lines.push(`to see all that it was given: ${shellCommand(['quorate', 'runs', 'show', run])}`);
+  return lines.length > 0 ? lines : undefined;
+}
+
+const isWhole = ({ cluster }: ClusterEvidence): boolean =>
+  cluster.linearizable && cluster.members.every(({ health }) => health === 'healthy');
+
+/** True if the cluster itself shows that the run has not reached its goal. */
+function isHalfway(run: UnfinishedRun, evidence: ClusterEvidence): boolean {
+  const { cluster, apiServersAside = [] } = evidence;
+  if (isRestore(run)) return !isWhole(evidence) || apiServersAside.length > 0;
+  const isStillThere = namedBy(run, 'from').some(node => nodesOf(cluster.members).includes(node));
+  return addsMember(run) && (isStillThere || learnerOf(run, evidence) !== undefined);
+}
+
+const learnerOf = ({ nodes }: UnfinishedRun, { cluster }: ClusterEvidence): PlacedMember | undefined =>
+  learnersOf(cluster.members).find(({ node = '' }) => nodes.includes(node));
+
+/** A resume skips the steps that have succeeded once. A new run looks at each node, and so starts a failed learner again. */
+function wayOn(run: UnfinishedRun, evidence: ClusterEvidence): NextRun | string {
+  const { playbook, inputs, hasOtherOptions, setback } = run;
+  const learner = learnerOf(run, evidence);
+  const report = learner && nodeOfMember(evidence, learner)?.report;
+  // A few recent failures are usual while the platform sets a new member up.
+  const isGivenUp =
+    report?.unit.state === 'failed' && (report.recentFailures === 0 || report.recentFailures > MANY_FAILURES);
+  const canRepeat = addsMember(run) && inputs !== undefined && !hasOtherOptions;
+  if (canRepeat && (isGivenUp || setback === 'failed')) return { playbook, inputs: Object.fromEntries(inputs) };
+  return shellCommand(['quorate', 'resume', run.run]);
+}
+
+function wayBack(run: UnfinishedRun, evidence: ClusterEvidence): string | undefined {
+  const { site, cluster } = evidence;
+  if (run.canUndo) return shellCommand(['quorate', 'undo', run.run]);
+  if (isRestore(run)) {
+    const nodes = nodesOf(cluster.members).toSorted();
+    if (run.hasReplacedData || nodes.length === 0) return undefined;
+    return cluster.linearizable ? runCommand(site, 'start-api-servers') : runCommand(site, 'start-cluster', { nodes });
+  }
+  const learner = addsMember(run) && cluster.linearizable ? learnerOf(run, evidence) : undefined;
+  return learner && runCommand(site, 'cancel-add', { node: learner.node });
+}
