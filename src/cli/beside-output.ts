@@ -1,5 +1,5 @@
 // What the person who has started a run must see, even if its output goes elsewhere or is lost.
-import type { View } from '../core/event.ts';
+import { IDENTITY_ANNOUNCEMENT, type View } from '../core/event.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { Interrupts, Io, Terminal } from '../io/io.ts';
 import { plannedChange } from '../runner/dry-run/planned-changes.ts';
@@ -33,7 +33,8 @@ export function besideOutput(
     event(event) {
       story.update(event);
       if (event.type === 'planned-changes' && !isLive) unseenChanges = event.steps;
-      if (event.type === 'warning' && !isLive) unseenWarnings.push(`warning: ${oneLine(event.message)}\n`);
+      if (event.type === 'warning' && !isLive && event.message !== IDENTITY_ANNOUNCEMENT)
+        unseenWarnings.push(`warning: ${oneLine(event.message)}\n`);
       if (event.type === 'confirmed') unseenWarnings = [];
       // A later question is about one change, whose verdict differs from the plan.
       if (event.type === 'judged') unseenChanges = [plannedChange(event.where, event.verdict)];
@@ -44,6 +45,7 @@ export function besideOutput(
       const table = renderPlannedChanges(withVisibleText(unseenChanges), {
         ...detail,
         isBrief,
+        writesIdentity: story.writesIdentity,
         columns: columns || 80,
       });
       return `\n${unseenWarnings.join('')}${table}`;

@@ -37,7 +37,7 @@ export class PlanList extends TaskList {
   }
 
   get place(): Place {
-    return this.isOpen ? 'bottom' : 'in order';
+    return this.isOpen ? 'pinned' : 'in order';
   }
 
   set(step: PlanStep, state: StepState): void {

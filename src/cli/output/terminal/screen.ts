@@ -15,10 +15,10 @@ const FRAME_MS = 80;
 const MOST_TASK_LINES = 16;
 
 /**
- * Later text waits for a drawing that is `in order`, and is written above the others. A drawing at the `bottom` is also
- * below all later drawings.
+ * Later text waits for a drawing that is `in order`, and is written above the others. A `pinned` drawing outlasts the
+ * later ones, and is drawn above them, so that it keeps still while their lines come and go.
  */
-export type Place = 'in order' | 'below text' | 'bottom';
+export type Place = 'in order' | 'below text' | 'pinned';
 
 export interface Frame {
   readonly nowMs: number;
@@ -84,7 +84,7 @@ export class Screen {
   }
 
   add(drawing: Drawing): void {
-    const last = this.#queue.findLastIndex(entry => placeOf(entry) !== 'bottom');
+    const last = this.#queue.findLastIndex(entry => placeOf(entry) !== 'pinned');
     this.#queue.splice(last + 1, 0, drawing);
     this.#settle();
   }
@@ -160,12 +160,12 @@ export class Screen {
     // Lines that scroll off the top can't be erased.
     const room = Math.max(1, (this.#out.rows || 24) - footer.length - 2);
     const drawings = this.#queue.filter(entry => typeof entry !== 'string');
-    const bottom = drawings.find(({ place }) => place === 'bottom');
-    const lines = drawings.filter(one => one !== bottom).flatMap(one => one.liveLines({ nowMs, look, room }));
+    const pinned = drawings.find(({ place }) => place === 'pinned');
+    const lines = drawings.filter(one => one !== pinned).flatMap(one => one.liveLines({ nowMs, look, room }));
     if (this.#busy.text !== '') lines.push(`  ${spinner(nowMs, look)} ${cut(this.#busy.text, look.columns - 5)}`);
     const hidden = lines.splice(MOST_TASK_LINES);
     if (hidden.length > 0) lines.push(look.paint('dim', `    and ${hidden.length} more lines`));
-    if (bottom) lines.push(...bottom.liveLines({ nowMs, look, room: room - lines.length }));
+    if (pinned) lines.unshift(...pinned.liveLines({ nowMs, look, room: room - lines.length - 1 }), '');
     return lines.length === 0 && !this.#alert ? [] : [...lines.slice(0, room), ...footer];
   }
 

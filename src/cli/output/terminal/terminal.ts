@@ -38,7 +38,7 @@ export interface TerminalView extends View {
 
 const FOOTER = 'Ctrl-C stops after this step; a second one stops at once';
 
-/** Shows a run at a terminal: the finished tasks, then the running ones, and the confirmed plan below them. */
+/** Shows a run at a terminal: the finished tasks, the confirmed plan, and the running tasks. */
 export function terminalView(out: Output, options: TerminalOptions): TerminalView {
   const { colour, clock, unicode = true, footer, stop, ...detail } = options;
   const { patch, brief, verbose = 0 } = detail;

@@ -35,7 +35,7 @@ test('shows what is done, left out, running and to come', async () => {
 
 test('a step runs until the waits after its change are over', async () => {
   const screen = await screenAfter(planOf(['Start', 'Promote']), made('Start'), started('Wait for it'));
-  expect(screen).toMatch(/\* Wait for it.*\* 1\. Start/s);
+  expect(screen).toMatch(/\* 1\. Start.*\* Wait for it/s);
 });
 
 test('a change that the plan lacked appears where it happens, and the numbers stay', async () => {
