@@ -61,7 +61,9 @@ describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
   });
 
   test('and the commands print every field of JSON that it or the first releases printed', async () => {
-    const plan = await json('plan', 'remove-member', '-e', 'node=node003', '--simulate');
+    // Without the times of earlier runs, the estimate is open, and so has all its fields.
+    const planning = 'QUORATE_STATE_DIR=/root/new-state quorate plan remove-member -e node=node003 --simulate --json';
+    const plan = JSON.parse((await lab.exec('headnode', ['sh', '-c', planning])).stdout);
     const outputs = { plan, 'status-healthy': await json('status'), inventory: await json('inventory') };
     for (const release of [...releases, `../later-releases/${NEWEST_RELEASE}`])
       for (const [name, output] of Object.entries(outputs))
