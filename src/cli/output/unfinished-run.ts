@@ -71,9 +71,10 @@ function headline(story: RunProgress, end: RunEnded, paint: Paint): string {
   return `${text} after ${formatDuration(durationMs)}: ${describeChanges(story)}`;
 }
 
-/** Renders the error that ended the run, and its location. Nothing is shown if the user interrupted the run. */
+/** Renders the error that ended the run, and its location. After an interruption, only the way back is shown. */
 function cause({ failures }: RunProgress, { error }: RunEnded, paint: Paint, isBrief: boolean): string[] {
-  if (!error || error.code === 'interrupted') return [];
+  if (!error) return [];
+  if (error.code === 'interrupted') return error.hint === undefined ? [] : [`  → ${oneLine(error.hint)}`];
   const failure = failures.all.find(one => isOf(one.error, error));
   const report = { ...failure?.error, ...error };
   const { place: _, ...withoutPlace } = report;
