@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { headNode, nodeNames } from '../../src/lab/names.ts';
 import { releases } from '../../src/lab/releases.ts';
-import { firstMembers, lacksEtcd, readSite, traits } from '../../src/lab/site/traits.ts';
+import { drawnTraits, firstMembers, lacksEtcd, readSite } from '../../src/lab/site/traits.ts';
 
 const bcm9 = releases['9'];
 const bcm11 = releases['11'];
@@ -14,7 +14,7 @@ test('traits can be named in any order, and added to a seed', () => {
 test('the first ten seeds give ten sites, with and without each trait', () => {
   const sites = Array.from({ length: 10 }, (_, index) => readSite(`${index + 1}`, bcm11).join());
   expect(new Set(sites).size).toBe(10);
-  for (const trait of Object.keys(traits))
+  for (const trait of drawnTraits)
     expect(new Set(sites.map(site => site.includes(trait))), trait).toEqual(new Set([true, false]));
 });
 

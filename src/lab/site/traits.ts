@@ -50,6 +50,8 @@ export const delayOf = (site: SiteTraits, trait: keyof typeof DELAYS_S): number 
 
 const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word) || isAnswer(word);
 const allTraits: SiteTraits = [...Object.keys(traits).filter(isTrait), ...allAnswers];
+/** The traits from which a seed draws. A delay has to be named, because it makes a run take many times as long. */
+export const drawnTraits: SiteTraits = allTraits.filter(trait => !isAnswer(trait) && !(trait in DELAYS_S));
 const traitsSince10: SiteTraits = ['no-kubeadm-manage', 'edited-api-server', 'stacked-control-plane', 'other-ports'];
 
 /** Reads `--site`: seeds and names of traits, separated by commas. A seed draws no answers to open questions, and no delays. */
@@ -57,7 +59,7 @@ export function readSite(text: string, { name, staticPods }: Release): SiteTrait
   const possible = allTraits.filter(trait => staticPods || !traitsSince10.includes(trait));
   const chosen = text.split(',').flatMap((word): SiteTraits => {
     if (/^\d+$/.test(word))
-      return possible.filter(trait => !isAnswer(trait) && !(trait in DELAYS_S) && isDrawn(Number(word), trait));
+      return possible.filter(trait => drawnTraits.includes(trait) && isDrawn(Number(word), trait));
     if (!isTrait(word))
       throw new LabProblem('usage', `"${word}" is neither a seed nor a trait of a site: ${allTraits.join(', ')}`);
     if (!possible.includes(word)) throw new LabProblem('usage', `--site ${word} needs --bcm 10 or 11`);

@@ -3,12 +3,12 @@
 import process from 'node:process';
 import { expect, test } from 'vitest';
 import { releases } from '../../../../src/lab/releases.ts';
-import { readSite, type SiteTraits, traits } from '../../../../src/lab/site/traits.ts';
+import { drawnTraits, readSite, type SiteTraits } from '../../../../src/lab/site/traits.ts';
 import { describeOnLab, succeeded, type TestLab, withLab } from '../../../support/lab.ts';
 import { cmsh, memberList, runPlaybook } from '../../../support/runs.ts';
 import { whileWriting } from '../../../support/systemd-lab.ts';
 
-const SITE = process.env.QUORATE_SITE ?? Object.keys(traits).join();
+const SITE = process.env.QUORATE_SITE ?? drawnTraits.join();
 const ETCD = '3.5';
 
 /** What an administrator does about a refusal that some sites deserve. */
