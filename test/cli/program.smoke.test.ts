@@ -46,7 +46,7 @@ test.each<[string[], number, RegExp]>([
   [['status', '--format', 'nagios', '--wtach'], 3, /^ETCD UNKNOWN - unknown option '--wtach'$/m],
   [['status', '--wtach', '--format=nagios'], 3, /^ETCD UNKNOWN - /],
   [['run', 'sound.yml'], 3, /\[invalid-inventory\][\s\S]*-i FILE/],
-  [['run', 'extend-to-tree', '-i', 'hosts.yml'], 3, /did you mean extend-to-three\?/],
+  [['run', 'extend-to-tree', '-i', 'hosts.yml'], 3, /did you mean `extend-to-three`\?/],
   [['run', 'missing.yml', '-i', 'hosts.yml'], 3, /there is no file missing\.yml/],
   [['run', 'sound.yml', '-i', 'missing.yml'], 3, /there is no inventory missing\.yml/],
   [['run', 'sound.yml', '-i', 'hosts.yml', '-e', 'nothing'], 3, /-e nothing gives no value/],

@@ -35,6 +35,7 @@ describe('what is suggested at the end of a run', () => {
     const suggested = await suggestionsFor(outside(), 'r1', { ...begun, options: {} }, options);
     expect(suggested).toEqual({
       again: `quorate run site.yml -e @more.yml -e nodes=a -e etcd_cluster=second -e '{"size":3}'`,
+      prefix: '',
       status: 'quorate status --etcd-cluster second',
       details: 'quorate runs show r1',
     });

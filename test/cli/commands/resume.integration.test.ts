@@ -281,7 +281,9 @@ test('without a name it needs a terminal, to ask whether the newest run that is 
 
   const question = /^Resume it\? Type yes or no: $/;
   const no = await answering(folder, ['resume'], [[question, 'no\n']]);
-  expect(no.shown).toMatch(new RegExp(`unfinished run:\\n {2}${run}: site\\.yml, begun .* by \\S+ on \\S+, failed\\n`));
+  expect(no.shown).toMatch(
+    new RegExp(`unfinished run:\\n {4}${run}: site\\.yml\\n {4}begun .* by \\S+ on \\S+, failed\\n`),
+  );
   expect(no).toMatchObject({ exitCode: 130, shown: expect.stringMatching(/Nothing was changed\.\n$/) });
 
   await writeFile(join(folder, 'there'), '');

@@ -228,7 +228,7 @@ async function freeLocks(client: Client, clusterId: string, owner: LockOwner, ac
 function locked({ run, who, sinceMs }: ClusterLockHolder, ifDead: string): Failure {
   const since = new Date(sinceMs).toISOString();
   return new Failure('locked', `another run is changing this cluster: ${run}, by ${who}, since ${since}`, {
-    hint: `wait until it ends. As ${who}, \`quorate status\` shows its step and how to stop it, and \`quorate runs show ${run} --follow\` follows it${ifDead}`,
+    hint: `wait until it ends, or see its step and how to stop it with \`quorate status\` on its host${ifDead}`,
   });
 }
 
