@@ -25,7 +25,11 @@ const EDIT = `- hosts: headnode
     - etcd_snapshot: { directory: /cm/shared/backup/etcd }
     - wait_for: { path: /root/go }
     - cmsh_overlay:
-        overlays: [{ name: kube-default-etcd-learners, clone_from: kube-default-etcd, nodes: [node004] }]
+        overlays:
+          - name: kube-default-etcd-learners
+            clone_from: kube-default-etcd
+            nodes: [node004]
+            roles: [{ name: Etcd::Host, options: [--initial-cluster-state=existing] }]
 `;
 
 describeOnLab('two operators', () => {
