@@ -1,4 +1,4 @@
-// What the person who has started a run must see, even if its output goes elsewhere or is lost.
+// Shows the plan, the answer to Ctrl-C and the summary, even if the output of a run is redirected or lost.
 import { IDENTITY_ANNOUNCEMENT, type View } from '../core/event.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { Interrupts, Io, Terminal } from '../io/io.ts';

@@ -28,7 +28,7 @@ export async function confirmChanges(changes: readonly PlannedChange[], confirmi
   confirming.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
 }
 
-/** Asks, if somebody is there, whether to begin a run whose dry run has failed. Throws `Cancelled` if the answer is no. */
+/** Asks at a terminal whether to begin a run whose dry run has failed. Throws `Cancelled` if the answer is no. */
 export async function confirmDespiteFailure({ deps: { options, prompts }, emit }: Confirming): Promise<void> {
   if (options.yes || (await prompts.ask?.([])) !== false) return;
   emit({ type: 'declined', to: [] });
