@@ -1,6 +1,7 @@
 import type { Probe } from '../core/host.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
 import { readCommand } from '../host/read-command.ts';
+import { CmshReading } from '../platforms/bcm/client/cmsh.ts';
 import { hasEtcdPackage } from '../platforms/bcm/etcd-package.ts';
 import { readDevices, readProvisioning } from '../platforms/bcm/session.ts';
 import { describeCluster } from '../platforms/describe.ts';
@@ -43,10 +44,10 @@ export const aboutNodes: readonly Assumption[] = [
     text: 'The nodes of members are data nodes, so that a FULL install waits for a confirmation',
     source: 'D',
     async check(site) {
-      const devices = await readDevices(site.head, site.cmsh);
+      const devices = await readDevices(new CmshReading(site.head, site.cmsh));
       return await onEachMember(site, async ({ name }) => {
         if (devices.some(device => device.name === name && device.kind === 'head')) return { said: 'a head node' };
-        const asExpected = (await readProvisioning(site.head, site.cmsh, name))?.dataNode === true;
+        const asExpected = (await readProvisioning(new CmshReading(site.head, site.cmsh), name))?.dataNode === true;
         return { asExpected, said: asExpected ? 'yes' : `no: cmsh -c "device; use ${name}; set datanode yes; commit"` };
       });
     },

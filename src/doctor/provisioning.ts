@@ -2,6 +2,7 @@ import type { Probe } from '../core/host.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
 import { databaseIn } from '../etcd/client/stored-database.ts';
 import { readCommand } from '../host/read-command.ts';
+import { CmshReading } from '../platforms/bcm/client/cmsh.ts';
 import type { Device } from '../platforms/bcm/devices.ts';
 import { CLUSTER_FLAGS, readEtcdClusterObject } from '../platforms/bcm/etcd-cluster.ts';
 import { isExcluded } from '../platforms/bcm/exclude-list.ts';
@@ -14,7 +15,7 @@ async function onEachNode(
   site: ExaminedSite,
   check: (host: Probe, device: Device) => Promise<AssumptionResult>,
 ): Promise<AssumptionResult> {
-  const devices = await readDevices(site.head, site.cmsh);
+  const devices = await readDevices(new CmshReading(site.head, site.cmsh));
   return await onEachMember(site, async host => {
     const device = devices.find(({ name, kind }) => name === host.name && kind === 'node');
     return device ? await check(host, device) : { said: 'a head node' };
@@ -72,8 +73,7 @@ export const aboutSettings: readonly Assumption[] = [
     check: site =>
       onEachMember(site, async host => {
         const { certificate, flags } = await readEtcdClusterObject(
-          site.head,
-          site.cmsh,
+          new CmshReading(site.head, site.cmsh),
           site.bcm.clusters.get(host.name) ?? '',
         );
         const { running } = await readSettings(host);

@@ -1,5 +1,7 @@
 // Records all that cmsh answers, so that a report can be replayed through the parsers without the site.
+
 import type { Connection } from '../core/transport.ts';
+import { scriptsInBatch, splitOutput } from '../platforms/bcm/client/batch.ts';
 import { deviceStatusesQuestion } from '../platforms/bcm/devices.ts';
 import type { CmshOutput } from '../platforms/bcm/output.ts';
 
@@ -20,7 +22,8 @@ export class Transcript {
       execute: async job => {
         const out = await connection.execute(job);
         const exchange = { script: job.input ?? '', code: out.code, stdout: out.stdout, stderr: out.stderr };
-        if (/(^|\/)cmsh$/.test(job.argv[0] ?? '')) this.#exchanges.set(JSON.stringify(exchange), exchange);
+        if (/(^|\/)cmsh$/.test(job.argv[0] ?? ''))
+          for (const one of separately(exchange)) this.#exchanges.set(JSON.stringify(one), one);
         return out;
       },
       readFile: (path, signal) => connection.readFile(path, signal),
@@ -46,4 +49,11 @@ export class Transcript {
     });
     return `\nThe whole answers of cmsh\n${lines.join('')}`;
   }
+}
+
+/** Splits a batch, because the names to disguise are found by their query. A failed one is repeated query by query. */
+function separately(exchange: Exchange): readonly Exchange[] {
+  const scripts = scriptsInBatch(exchange.script);
+  if (!scripts) return [exchange];
+  return (splitOutput(exchange, scripts.length) ?? []).map((out, index) => ({ script: scripts[index] ?? '', ...out }));
 }

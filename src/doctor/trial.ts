@@ -3,13 +3,14 @@
 import type { Host } from '../core/host.ts';
 import { INPUT_FILE } from '../core/host.ts';
 import { LIMITS } from '../core/limits/site-limits.ts';
+import { CmshReading, change } from '../platforms/bcm/client/cmsh.ts';
 import { cleanLines } from '../platforms/bcm/output.ts';
 import { type Overlay, summarizeOverlay } from '../platforms/bcm/overlay.ts';
 import { changeCommands } from '../platforms/bcm/overlay-change.ts';
 import { readOverlay } from '../platforms/bcm/read-overlay.ts';
 import { overlayPath, parseTogether, readTogether } from '../platforms/bcm/reading.ts';
 import { invocation, scriptText } from '../platforms/bcm/script.ts';
-import { change, readDevices, readEffectiveRoles } from '../platforms/bcm/session.ts';
+import { readDevices, readEffectiveRoles } from '../platforms/bcm/session.ts';
 import { readInteger, readYesNo } from '../platforms/bcm/values.ts';
 import { type Assumption, type AssumptionResult, shown } from './assumption.ts';
 
@@ -128,13 +129,13 @@ export class Trial {
 
   async #checkRoles(): Promise<AssumptionResult> {
     if (!this.#prepared) return { said: 'not tried' };
-    const names = (await readDevices(this.#head, this.#cmsh)).map(({ name }) => name);
-    const roles = await readEffectiveRoles(this.#head, this.#cmsh, names);
+    const names = (await readDevices(new CmshReading(this.#head, this.#cmsh))).map(({ name }) => name);
+    const roles = await readEffectiveRoles(new CmshReading(this.#head, this.#cmsh), names);
     const affected = names.filter(name => roles.get(name)?.some(({ source }) => source === TRIAL_OVERLAY));
     return { asExpected: affected.length === 0, said: affected.join(', ') || 'none has one from it' };
   }
 
   #read(name: string): Promise<Overlay | undefined> {
-    return readOverlay(this.#head, this.#cmsh, name, [ROLE], ROLE);
+    return readOverlay(new CmshReading(this.#head, this.#cmsh), name, [ROLE], ROLE);
   }
 }

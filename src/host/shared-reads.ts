@@ -148,7 +148,7 @@ function forgetWhere(cache: ClusterCache, isOutdated: (read: Read) => boolean): 
 }
 
 /** Only probes with the same host, login and environment get the same key. */
-async function questionTo(probe: Probe, topic: Topic, subject: ReadCommand | string): Promise<Question> {
+export async function questionTo(probe: Probe, topic: Topic, subject: ReadCommand | string): Promise<Question> {
   const key = await probe.memo(JSON.stringify([topic, subject]), async () => Symbol());
   return { key, topic, host: probe.name };
 }

@@ -11,6 +11,7 @@ import type { Profile } from '../../src/lab/standin/state.ts';
 import { runCmsh } from '../../src/memory-cluster/commands/cmsh.ts';
 import { clusterState } from '../../src/memory-cluster/platforms/bcm-state.ts';
 import { memoryStore } from '../../src/memory-cluster/platforms/bcm-store.ts';
+import { CmshReading } from '../../src/platforms/bcm/client/cmsh.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { describeOverlays } from '../../src/platforms/bcm/describe.ts';
 import { readNextBoot, readSiteLists } from '../../src/platforms/bcm/provisioning.ts';
@@ -129,7 +130,7 @@ async function expectToBeUnderstood(report: string): Promise<void> {
   const cluster = /configurationoverlay\\nuse ([\w-]+)-etcd\\n/.exec(report)?.[1] ?? '';
   const site = await describeOverlays(head, bcmCluster(cluster), {});
   expect(site.nodes.toSorted().join(', ')).toBe(/^ {4}members: (.*)$/m.exec(report)?.[1]);
-  for (const device of await readDevices(head, 'cmsh')) {
+  for (const device of await readDevices(new CmshReading(head, 'cmsh'))) {
     if (device.kind === 'head' || !site.nodes.includes(device.name)) continue;
     expect(report).toContain(`${device.name}: ${site.all_peer_urls[device.name]?.join()}`);
     expect(report).toContain(`${device.name}: ${(await readNextBoot(head, device)).mode}`);

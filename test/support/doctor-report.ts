@@ -2,6 +2,7 @@
 
 import type { Probe } from '../../src/core/host.ts';
 import { EXCHANGE_PREFIX, type Exchange } from '../../src/doctor/transcript.ts';
+import { scriptsInBatch } from '../../src/platforms/bcm/client/batch.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
 export function exchangesIn(report: string): readonly Exchange[] {
@@ -16,7 +17,8 @@ export function replayedHeadNode(report: string): Probe {
   return {
     ...host,
     async read({ argv, input }) {
-      if (argv[0] === 'test') return { code: 1, stdout: '', stderr: '', durationMs: 1 };
+      // A report has each query by itself, and quorate falls back to that if a batch fails.
+      if (argv[0] === 'test' || scriptsInBatch(input ?? '')) return { code: 1, stdout: '', stderr: '', durationMs: 1 };
       const exchange = exchanges.find(({ script }) => script === input);
       if (!exchange) throw new Error(`the report has no answer to:\n${input}`);
       return { ...exchange, durationMs: 1 };

@@ -8,10 +8,11 @@ import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, pause, poll } from '../../host/retry.ts';
 import { lastingRead } from '../../host/shared-reads.ts';
+import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
 import { command } from '../../platforms/bcm/script.ts';
-import { change, readDevices, readProvisioning, Unreadable } from '../../platforms/bcm/session.ts';
+import { readDevices, readProvisioning } from '../../platforms/bcm/session.ts';
 import { type Params, params, type Result, returns } from './cmsh_device-schema.ts';
 
 interface State {
@@ -155,7 +156,9 @@ async function isOnlyForNodes(probe: Probe, given: Params): Promise<boolean> {
   const hasOthers = (given.install_mode ?? given.next_install_mode ?? given.provision ?? given.status) !== undefined;
   if (given.data_node === undefined || hasOthers) return false;
   // The list can be cached, because no node becomes a head node during a run.
-  const devices = await lastingRead(probe, 'layout', `devices of ${given.cmsh}`, () => readDevices(probe, given.cmsh));
+  const devices = await lastingRead(probe, 'layout', `devices of ${given.cmsh}`, () =>
+    readDevices(new CmshReading(probe, given.cmsh)),
+  );
   return devices.some(({ name, kind }) => name === given.node && kind === 'head');
 }
 
@@ -205,7 +208,7 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
 }
 
 async function read(probe: Probe, given: Params): Promise<Provisioning> {
-  const device = await readProvisioning(probe, given.cmsh, given.node);
+  const device = await readProvisioning(new CmshReading(probe, given.cmsh), given.node);
   const awaitsBoot = given.provision !== undefined || (given.status === 'up' && !probe.check);
   if (awaitsBoot && device?.status === 'INSTALLER_FAILED') throw installerFailed(given.node);
   if (device !== undefined) return device;

@@ -3,9 +3,9 @@ import type { Risk } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { CmshReading, change } from '../../platforms/bcm/client/cmsh.ts';
 import { CLUSTER_FLAGS, etcdClusterPath, readEtcdClusterObject } from '../../platforms/bcm/etcd-cluster.ts';
 import { command } from '../../platforms/bcm/script.ts';
-import { change } from '../../platforms/bcm/session.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { optionsParam } from '../maintenance/options-param.ts';
 
@@ -49,7 +49,7 @@ export const cmshEtcdCluster = converge<typeof params, typeof returns, State>({
   async observe(probe, { options }) {
     const wanted = Object.entries(options).map(([flag, value]) => settingOf(flag, value));
     const { name } = probe.cluster;
-    const { flags } = await readEtcdClusterObject(probe, 'cmsh', name);
+    const { flags } = await readEtcdClusterObject(new CmshReading(probe), name);
     const unread = wanted.find(({ flag }) => flags[flag] === undefined);
     if (unread)
       return { kind: 'unknown', why: `cmsh on ${probe.name} shows no ${unread.property} of the etcd cluster ${name}` };

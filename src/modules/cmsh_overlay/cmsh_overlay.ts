@@ -5,8 +5,8 @@ import type { Change, NotSeen } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { Mismatch, PARAMETERS, SETUP } from '../../core/modules/mismatch.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
 import { bcmCluster } from '../../platforms/bcm/cluster.ts';
-import type { Device } from '../../platforms/bcm/devices.ts';
 import { assumedOverlays, type Overlay, sameName, wantedOverlay } from '../../platforms/bcm/overlay.ts';
 import { changeCommands, differences, type OverlayStep, overlayText } from '../../platforms/bcm/overlay-change.ts';
 import { readOverlay } from '../../platforms/bcm/read-overlay.ts';
@@ -16,7 +16,7 @@ import {
   unassignCommands,
   unassignment,
 } from '../../platforms/bcm/roles/device-role.ts';
-import { alongside, change, readDevices, readEffectiveRoles, Unreadable } from '../../platforms/bcm/session.ts';
+import { readDevices, readEffectiveRoles } from '../../platforms/bcm/session.ts';
 import {
   contradictions,
   type DesiredOverlay,
@@ -93,8 +93,6 @@ interface State {
   readonly effects: Effects;
   /** True if all overlays that change have the etcd role, and the task names no other role. */
   readonly isOnlyForEtcd?: boolean;
-  /** The devices before the commit. A change of overlays leaves them as they are. */
-  readonly devices?: readonly Device[];
 }
 
 export const cmshOverlay = converge<typeof params, typeof returns, State>({
@@ -157,13 +155,13 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
   ],
   guarded: true,
   lint: given => contradictions(given.overlays),
-  async observe(probe, given, applied) {
+  async observe(probe, given) {
     const contradiction = contradictions(given.overlays)[0];
     if (contradiction !== undefined) {
       throw new Mismatch(PARAMETERS, 'invalid-value', contradiction.message, hintOf(contradiction.hint));
     }
     try {
-      return await look(probe, given, applied);
+      return await look(probe, given);
     } catch (error) {
       if (error instanceof Unreadable) return { kind: 'unknown', why: error.message } satisfies NotSeen;
       throw error;
@@ -180,11 +178,11 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
   settleMs: () => 30_000,
 });
 
-async function look(probe: Probe, given: Params, applied: State | undefined) {
+async function look(probe: Probe, given: Params) {
   const { unassign_from: devices = [], etcd_role: role } = given;
-  const nodeRoles =
-    given.overlays.every(isReadOnly) && devices.length === 0 ? undefined : readNodeRoles(probe, given, applied);
-  const found = await alongside(nodeRoles, readOverlays(probe, given));
+  const cmsh = new CmshReading(probe, given.cmsh, 'overlays');
+  const nodeRoles = given.overlays.every(isReadOnly) && devices.length === 0 ? undefined : readNodeRoles(cmsh, given);
+  const [found] = await Promise.all([readOverlays(cmsh, given), Promise.allSettled([nodeRoles])]);
   const steps = given.overlays.map(entry => stepOf(entry, found, probe));
   const changes: Change[] = steps.flatMap(step => changesOf(step, probe));
   const result = resultOf(steps.map(step => [step.name, step.before]));
@@ -224,7 +222,7 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
   const foreseen = { ...resultOf(steps.map(step => [step.name, step.after])), ...done(commands, effects) };
   const isOnlyForEtcd =
     names.every(name => sameName(name, role)) && changed.every(([, overlay]) => overlay?.roles.length !== 0);
-  const state = { commands, risks, effects, devices: seen.devices, isOnlyForEtcd };
+  const state = { commands, risks, effects, isOnlyForEtcd };
   return { kind: 'differs', state, changes, foreseen } as const;
 }
 
@@ -236,13 +234,13 @@ function changesOf(step: OverlayStep, { diff }: Probe): readonly Change[] {
 }
 
 /** Reads the requested overlays and those to clone. */
-async function readOverlays(probe: Probe, given: Params): Promise<Map<string, Overlay | undefined>> {
-  const assumed = assumedOverlays(probe);
+async function readOverlays(cmsh: CmshReading, given: Params): Promise<Map<string, Overlay | undefined>> {
+  const assumed = assumedOverlays(cmsh.probe);
   const asked = given.overlays.flatMap(entry => entry.roles ?? []).map(role => role.name);
   const roles = [given.etcd_role, ...asked].filter((name, at, all) => all.findIndex(n => sameName(n, name)) === at);
   const read = async (name: string): Promise<readonly [string, Overlay | undefined]> => {
     if (assumed.has(name)) return [name, assumed.get(name)];
-    return [name, await readOverlay(probe, given.cmsh, name, roles, given.etcd_role)];
+    return [name, await readOverlay(cmsh, name, roles, given.etcd_role)];
   };
   const found = new Map(await Promise.all(given.overlays.map(entry => read(entry.name))));
   const sources = given.overlays.flatMap(({ name, clone_from }) =>
@@ -277,11 +275,11 @@ function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): Over
   return { name, before, after: wantedOverlay(entry, undefined, cloned), clonedFrom: clone_from };
 }
 
-async function readNodeRoles(probe: Probe, given: Params, applied: State | undefined): Promise<NodeRoles> {
-  const devices = applied?.devices ?? (await readDevices(probe, given.cmsh));
+async function readNodeRoles(cmsh: CmshReading, given: Params): Promise<NodeRoles> {
+  const devices = await readDevices(cmsh);
   const names = devices.map(device => device.name);
-  const roles = await readEffectiveRoles(probe, given.cmsh, names);
-  return { devices, roles: afterUnassignments(roles, probe.assumed, given.etcd_role) };
+  const roles = await readEffectiveRoles(cmsh, names);
+  return { devices, roles: afterUnassignments(roles, cmsh.probe.assumed, given.etcd_role) };
 }
 
 /** Unreadable roles are an error only if there is a change to make. */

@@ -5,6 +5,8 @@ import type { Probe } from '../../core/host.ts';
 import { parseOptions } from '../../etcd/model/settings.ts';
 import type { Layout, Overrides } from '../description.ts';
 import { repeatedInputs } from '../description.ts';
+import { CmshReading, readAhead, Unreadable } from './client/cmsh.ts';
+import { nodesWithApiServer } from './control-plane.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
 import { CLUSTER_FLAGS, readEtcdClusterObject } from './etcd-cluster.ts';
 import { withEtcdAddresses } from './etcd-network.ts';
@@ -21,14 +23,8 @@ import { readOverlay } from './read-overlay.ts';
 import { afterUnassignments } from './roles/device-role.ts';
 import { learnerOptions } from './roles/learner-options.ts';
 import { roleHint } from './roles/role-hint.ts';
-import {
-  readDevices,
-  readEffectiveRoles,
-  readEtcdRoleOf,
-  readNodesWithApiServer,
-  readOverlayNames,
-  Unreadable,
-} from './session.ts';
+import type { RolesByDevice } from './roles/site-roles.ts';
+import { readDevices, readEffectiveRoles, readEtcdRoleOf, readInterfaces, readOverlayNames } from './session.ts';
 
 type Params = Required<Overrides>;
 
@@ -59,37 +55,37 @@ export async function describeOverlays(probe: Probe, cluster: EtcdCluster, overr
 }
 
 async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Promise<Layout> {
-  const devices = await readDevices(probe, given.cmsh);
+  const cmsh = new CmshReading(probe, given.cmsh, 'cluster');
+  readAhead(readOverlayNames(cmsh));
+  const devices = await readDevices(cmsh);
   const present = await readEffectiveRoles(
-    probe,
-    given.cmsh,
+    cmsh,
     devices.map(device => device.name),
   );
   const roles = afterUnassignments(present, probe.assumed, 'Etcd::Host');
-  const reader = new RoleReader(probe, given.cmsh);
+  readAheadForRoles(cmsh, roles, given);
   const nodeRoles = await Promise.all(
-    devices.map(async device => await roleOn(device, roles.get(device.name) ?? [], reader)),
+    devices.map(async device => await roleOn(device, roles.get(device.name) ?? [], cmsh)),
   );
   const members = nodeRoles.filter(({ role }) => role?.etcdCluster === given.etcd_cluster);
-  const overlay = given.overlay || (await findOverlay(given, members, reader));
-  const role = await reader.read({ from: 'overlay', name: overlay });
-  if (role?.etcdCluster !== given.etcd_cluster) throw await noOverlay(given, role, reader);
+  const overlay = given.overlay || (await findOverlay(given, members, cmsh));
+  const role = await readEtcdRoleOf(cmsh, { from: 'overlay', name: overlay });
+  if (role?.etcdCluster !== given.etcd_cluster) throw await noOverlay(given, role, cmsh);
   const learners = given.learners_overlay || `${overlay}${LEARNERS_SUFFIX}`;
   const trial = `${overlay}${TRIAL_SUFFIX}`;
   const nodes = members.map(({ device }) => device.name);
   const [learnersRole, voting, joining, addressed, api_hosts, shared] = await Promise.all([
-    reader.read({ from: 'overlay', name: learners }),
-    reader.nodesNamedBy(overlay),
-    reader.nodesNamedBy(learners),
+    readEtcdRoleOf(cmsh, { from: 'overlay', name: learners }),
+    nodesNamedBy(cmsh, overlay),
+    nodesNamedBy(cmsh, learners),
     withEtcdAddresses(
-      probe,
-      given.cmsh,
+      cmsh,
       devices,
       members.map(({ device }) => device),
       given.urls_of,
     ),
-    apiHosts(probe, given, roles, nodes),
-    readEtcdClusterObject(probe, given.cmsh, given.etcd_cluster),
+    apiHosts(cmsh, given, roles, nodes),
+    readEtcdClusterObject(cmsh, given.etcd_cluster),
   ]);
   refuseOtherSettings(learners, learnersRole, { name: overlay, role });
   const ownRoles = new Map(members.map(member => [member.device.name, member.role]));
@@ -165,15 +161,15 @@ const firstOfEach = (urls: Readonly<Record<string, readonly string[]>>): Record<
   Object.fromEntries(Object.entries(urls).map(([node, [first = '']]) => [node, first]));
 
 async function apiHosts(
-  probe: Probe,
-  { api_hosts: given, cmsh }: Params,
+  cmsh: CmshReading,
+  { api_hosts: given }: Params,
   roles: ReadonlyMap<string, readonly EffectiveRole[]>,
   members: readonly string[],
 ): Promise<string[]> {
   if (given.length > 0) return given.filter(host => host !== 'none');
-  const named = await readNodesWithApiServer(probe, cmsh, roles);
+  const named = await nodesWithApiServer(roles, question => cmsh.tryToAsk(question));
   // Always include this head node, because BCM may list the one that is now passive.
-  return [...new Set([probe.name, ...(named.length > 0 ? named : members)])];
+  return [...new Set([cmsh.probe.name, ...(named.length > 0 ? named : members)])];
 }
 
 /** A node with its etcd role, if it has one. */
@@ -183,51 +179,44 @@ interface NodeRole {
   readonly role?: EtcdRole | undefined;
 }
 
-async function roleOn(device: Device, roles: readonly EffectiveRole[], reader: RoleReader): Promise<NodeRole> {
+async function roleOn(device: Device, roles: readonly EffectiveRole[], cmsh: CmshReading): Promise<NodeRole> {
   const winner = winningRole(roles, 'Etcd::Host');
   if (!winner) return { device };
   const source = { from: winner.from, name: winner.source };
-  const role = await reader.read(source);
+  const role = await readEtcdRoleOf(cmsh, source);
   return { device, source, role };
 }
 
-/** Reads and caches roles. */
-class RoleReader {
-  readonly #probe: Probe;
-  readonly #cmsh: string;
-  readonly #roles = new Map<string, Promise<EtcdRole | undefined>>();
+/** Returns all overlays that have the etcd role, including those without nodes. */
+async function etcdOverlays(cmsh: CmshReading): Promise<readonly { readonly name: string; readonly role: EtcdRole }[]> {
+  const names = await readOverlayNames(cmsh);
+  const found = await Promise.all(
+    names.map(async name => ({ name, role: await readEtcdRoleOf(cmsh, { from: 'overlay', name }) })),
+  );
+  return found.flatMap(({ name, role }) => (role ? [{ name, role }] : []));
+}
 
-  constructor(probe: Probe, cmsh: string) {
-    this.#probe = probe;
-    this.#cmsh = cmsh;
-  }
+async function nodesNamedBy(cmsh: CmshReading, overlay: string): Promise<readonly string[]> {
+  return (await readOverlay(cmsh, overlay, [], 'Etcd::Host'))?.nodes ?? [];
+}
 
-  read(source: RoleSource): Promise<EtcdRole | undefined> {
-    const key = JSON.stringify(source);
-    const known = this.#roles.get(key) ?? readEtcdRoleOf(this.#probe, this.#cmsh, source);
-    this.#roles.set(key, known);
-    return known;
-  }
-
-  /** Returns all overlays that have the etcd role, including those without nodes. */
-  async overlays(): Promise<readonly { readonly name: string; readonly role: EtcdRole }[]> {
-    const names = await readOverlayNames(this.#probe, this.#cmsh);
-    const found = await Promise.all(
-      names.map(async name => ({ name, role: await this.read({ from: 'overlay', name }) })),
-    );
-    return found.flatMap(({ name, role }) => (role ? [{ name, role }] : []));
-  }
-
-  async nodesNamedBy(overlay: string): Promise<readonly string[]> {
-    return (await readOverlay(this.#probe, this.#cmsh, overlay, [], 'Etcd::Host'))?.nodes ?? [];
-  }
+/** Begins the reads that a site with one etcd cluster will need, before the settings of the roles confirm that. */
+function readAheadForRoles(cmsh: CmshReading, roles: RolesByDevice, given: Params): void {
+  const winners = [...roles].flatMap(([node, all]) => {
+    const role = winningRole(all, 'Etcd::Host');
+    return role ? [{ node, ...role }] : [];
+  });
+  const nodes = winners.map(({ node }) => node);
+  readAhead(readInterfaces(cmsh, nodes), apiHosts(cmsh, given, roles, nodes));
+  for (const { from, source } of winners) if (from === 'overlay') readAhead(nodesNamedBy(cmsh, source));
+  readAhead(readEtcdClusterObject(cmsh, given.etcd_cluster));
 }
 
 /**
  * Finds the overlay that gives the members their etcd role. If there are no members, as during a restore, it finds the
  * overlay that would do so.
  */
-async function findOverlay(given: Params, members: readonly NodeRole[], reader: RoleReader): Promise<string> {
+async function findOverlay(given: Params, members: readonly NodeRole[], cmsh: CmshReading): Promise<string> {
   const { etcd_cluster: cluster, learners_overlay } = given;
   // The learners' overlay is also known by its name, because its option may have been forgotten.
   const isOfMembers = (name: string, role: EtcdRole): boolean =>
@@ -236,7 +225,7 @@ async function findOverlay(given: Params, members: readonly NodeRole[], reader: 
     source?.from === 'overlay' && role && isOfMembers(source.name, role) ? [withoutTrialSuffix(source.name)] : [],
   );
   const empty = async () =>
-    (await reader.overlays()).flatMap(({ name, role }) =>
+    (await etcdOverlays(cmsh)).flatMap(({ name, role }) =>
       role.etcdCluster === cluster && isOfMembers(name, role) ? [withoutTrialSuffix(name)] : [],
     );
   const names = [...new Set(starting.length > 0 ? starting : await empty())];
@@ -256,9 +245,9 @@ async function findOverlay(given: Params, members: readonly NodeRole[], reader: 
 async function noOverlay(
   { etcd_cluster, overlay }: Params,
   role: EtcdRole | undefined,
-  reader: RoleReader,
+  cmsh: CmshReading,
 ): Promise<Failure> {
-  const others = (await reader.overlays()).filter(other => !other.role.joinsExisting);
+  const others = (await etcdOverlays(cmsh)).filter(other => !other.role.joinsExisting);
   const fitting = others.find(other => other.role.etcdCluster === etcd_cluster);
   const shown = others.map(other => `${other.name} (etcd cluster ${other.role.etcdCluster})`).join(', ');
   let why = `BCM has no overlay ${overlay} that starts etcd`;

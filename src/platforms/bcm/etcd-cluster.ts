@@ -1,8 +1,8 @@
 // The object in cmsh's mode `etcd`, which has the settings that all members of a cluster share.
-import type { Probe } from '../../core/host.ts';
-import type { ObjectPath, Values } from './reading.ts';
+import { type CmshReading, ifReadable } from './client/cmsh.ts';
+import type { ObjectPath } from './reading.ts';
 import { command } from './script.ts';
-import { readObject, Unreadable } from './session.ts';
+import { readObject } from './session.ts';
 import { readInteger } from './values.ts';
 
 /** The flags of etcd that BCM keeps in this object, with their properties. */
@@ -23,15 +23,8 @@ export function etcdClusterPath(name: string): ObjectPath {
 }
 
 /** Reads the object. A release of BCM may lack some of its properties, so what cannot be read is left out. */
-export async function readEtcdClusterObject(probe: Probe, cmsh: string, name: string): Promise<EtcdClusterObject> {
-  const read = async (properties: readonly string[]): Promise<Values | undefined> => {
-    try {
-      return await readObject(probe, cmsh, etcdClusterPath(name), properties);
-    } catch (error) {
-      if (error instanceof Unreadable) return undefined;
-      throw error;
-    }
-  };
+export async function readEtcdClusterObject(cmsh: CmshReading, name: string): Promise<EtcdClusterObject> {
+  const read = (properties: readonly string[]) => ifReadable(readObject(cmsh, etcdClusterPath(name), properties));
   const values = (await read(['membercertificate', ...CLUSTER_FLAGS.values()])) ?? (await read(['membercertificate']));
   const certificate = values?.get('membercertificate')?.[0]?.trim() ?? '';
   const flags: Record<string, number> = {};

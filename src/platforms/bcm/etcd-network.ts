@@ -1,32 +1,33 @@
 // For a node with several interfaces, it is undocumented which address BCM substitutes for `$ip` in the role's URLs. So
 // the network is inferred from the existing members.
+
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
+import { CmshReading, Unreadable } from './client/cmsh.ts';
 import type { Device, NodeInterface } from './devices.ts';
 import { SMALL_SITE } from './roles/site-roles.ts';
-import { readDevices, readInterfaces, Unreadable } from './session.ts';
+import { readDevices, readInterfaces } from './session.ts';
 
 /**
  * Returns the devices, each with its address on the network that the existing etcd `members` use. If that is not the
  * main network, each device takes a query, so a large site returns only the members and the nodes in `wanted`.
  */
 export async function withEtcdAddresses(
-  probe: Probe,
-  cmsh: string,
+  cmsh: CmshReading,
   devices: readonly Device[],
   members: readonly Device[],
   wanted: readonly string[] | 'all',
 ): Promise<readonly Device[]> {
-  const network = await otherNetworkOf(probe, cmsh, members);
+  const { probe } = cmsh;
+  const network = await otherNetworkOf(cmsh, members);
   if (network === undefined) return devices;
   // A member whose node lacks the role was placed when the members were read.
   const placed = [...probe.clusterCache.members.values()].flatMap(({ hosts }) => hosts);
   const asked =
     wanted === 'all' ? devices : worthAsking(devices, [...wanted, ...placed, ...members.map(({ name }) => name)]);
   const interfaces = await readInterfaces(
-    probe,
     cmsh,
     asked.map(({ name }) => name),
   );
@@ -46,11 +47,11 @@ const worthAsking = (devices: readonly Device[], names: readonly string[]): read
 export async function devicesByAddress(probe: Probe, hosts?: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const [active] = probe.group('headnode');
   if (active === undefined) return new Map();
-  const head = otherHost(probe, active);
+  const cmsh = new CmshReading(otherHost(probe, active));
   try {
-    const devices = await readDevices(head, 'cmsh');
+    const devices = await readDevices(cmsh);
     const names = (hosts ? worthAsking(devices, hosts) : devices).map(({ name }) => name);
-    const interfaces = await readInterfaces(head, 'cmsh', names);
+    const interfaces = await readInterfaces(cmsh, names);
     return new Map([...interfaces].flatMap(([name, own]) => own.map(({ ip }) => [ip, name])));
   } catch (error) {
     if (!(error instanceof Unreadable)) describeFailure(error);
@@ -59,12 +60,12 @@ export async function devicesByAddress(probe: Probe, hosts?: readonly string[]):
 }
 
 /** Returns the network that etcd uses, or undefined if the first readable member uses the main `ip` of its device. */
-async function otherNetworkOf(probe: Probe, cmsh: string, members: readonly Device[]): Promise<string | undefined> {
+async function otherNetworkOf(cmsh: CmshReading, members: readonly Device[]): Promise<string | undefined> {
   const interfaces = await readInterfaces(
-    probe,
     cmsh,
     members.map(({ name }) => name),
   );
+  const { probe } = cmsh;
   for (const { name, ip } of members) {
     const own = interfaces.get(name) ?? [];
     if (own.length < 2) return undefined;

@@ -101,7 +101,7 @@ const namesQuestion = (mode: string): Question<readonly string[]> => ({
   commands: [mode, 'list -f name:128'],
   parse: stdout => {
     const names = cleanLines(stdout)
-      .filter(line => !isRule(line) && !/^name\b(?![-.])/i.test(line))
+      .filter(line => !isRule(line) && !/^name\b(?![-.:])/i.test(line))
       .map(line => line.trim());
     return names.every(isName) ? names : undefined;
   },

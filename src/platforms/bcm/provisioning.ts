@@ -11,14 +11,13 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { lastingRead } from '../../host/shared-reads.ts';
+import { CmshReading, ifReadable, Unreadable } from './client/cmsh.ts';
 import type { Device, Provisioning } from './devices.ts';
 import { type ExcludeList, isExcluded, parseExcludeList } from './exclude-list.ts';
 import { cleanLines } from './output.ts';
 import { categoryPath, devicePath, type ObjectPath, type Values } from './reading.ts';
 import { command } from './script.ts';
-import { ask, readDevices, readObject, readProvisioning, Unreadable } from './session.ts';
-
-const CMSH = 'cmsh';
+import { readDevices, readObject, readProvisioning } from './session.ts';
 
 /** The names that `stat -f` has for the imported file systems, which BCM excludes by itself. */
 const IMPORTED = /^(nfs|lustre|fuse$|ceph|cifs|smb|panfs|fhgfs|beegfs|gpfs)/;
@@ -32,7 +31,7 @@ const headOf = (probe: Probe): Probe => otherHost(probe, probe.group('headnode')
 /** Returns the device of a host, or undefined if BCM does not provision it. */
 async function provisionedDevice(head: Probe, name: string): Promise<Device | undefined> {
   if (['headnode', 'passive_headnode'].some(group => head.group(group).includes(name))) return undefined;
-  const devices = await lastingRead(head, 'layout', `devices of ${CMSH}`, () => readDevices(head, CMSH));
+  const devices = await lastingRead(head, 'layout', 'devices of cmsh', () => readDevices(new CmshReading(head)));
   return devices.find(device => device.name === name && device.kind === 'node');
 }
 
@@ -62,7 +61,7 @@ export async function whyBcmMayDelete(host: Probe, path: string): Promise<string
  */
 export async function readSiteLists(head: Probe, device: Device): Promise<readonly ExcludeList[] | undefined> {
   const read = async (path: ObjectPath): Promise<Values> => {
-    const values = await readObject(head, CMSH, path, [...LISTS, SCRIPT]);
+    const values = await readObject(new CmshReading(head), path, [...LISTS, SCRIPT]);
     if (values === undefined) throw new Unreadable(`BCM has no ${path.name}`);
     return values;
   };
@@ -83,14 +82,9 @@ async function isImported(host: Probe, path: string): Promise<boolean> {
  * show it, which it does only for a node that has a software image of its own.
  */
 export async function readBootList(head: Probe, node: string): Promise<ExcludeList | undefined> {
-  try {
-    const stdout = await ask(head, CMSH, [...devicePath(node).enter, 'excludelist get sync /']);
-    const list = parseExcludeList(cleanLines(stdout ?? ''));
-    return list.rules.length > 0 ? list : undefined;
-  } catch (error) {
-    if (error instanceof Unreadable) return undefined;
-    throw error;
-  }
+  const stdout = await ifReadable(new CmshReading(head).ask([...devicePath(node).enter, 'excludelist get sync /']));
+  const list = parseExcludeList(cleanLines(stdout ?? ''));
+  return list.rules.length > 0 ? list : undefined;
 }
 
 /** The mode of a node's next boot, and the cmsh commands that make it an ordinary boot. */
@@ -110,7 +104,7 @@ const isInstallModes = (value: object | undefined): value is InstallModes =>
 
 /** The mode for the next boot overrules that of the node, which overrules that of its category. */
 export async function readNextBoot(head: Probe, { name, category }: Device): Promise<NextBoot> {
-  const read = await readProvisioning(head, CMSH, name);
+  const read = await readProvisioning(new CmshReading(head), name);
   if (read === undefined) throw new Unreadable(`BCM has no node ${name}`);
   const changes = head.assumed.filter(risk => risk.kind === 'configuration');
   const assumed = changes.findLast(({ overlay }) => overlay === installModesOf(name))?.becomes;
@@ -121,7 +115,7 @@ export async function readNextBoot(head: Probe, { name, category }: Device): Pro
 }
 
 async function modeOfCategory(head: Probe, category: string): Promise<string> {
-  const values = await readObject(head, CMSH, categoryPath(category), ['installmode']);
+  const values = await readObject(new CmshReading(head), categoryPath(category), ['installmode']);
   return values?.get('installmode')?.[0]?.trim() || 'AUTO';
 }
 

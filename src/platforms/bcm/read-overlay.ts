@@ -1,7 +1,7 @@
-import type { Probe } from '../../core/host.ts';
+import { type CmshReading, Unreadable } from './client/cmsh.ts';
 import { type Overlay, type OverlayRole, sameName } from './overlay.ts';
 import { overlayPath, parseTogether, parseWithRest, readTogether, rolePath, type Values } from './reading.ts';
-import { alongside, ask, readObject, Unreadable } from './session.ts';
+import { lacksOverlay, readObject } from './session.ts';
 import { readInteger, readNames, readNodes, readYesNo } from './values.ts';
 
 const OVERLAY_PROPERTIES = ['priority', 'allheadnodes', 'nodes', 'categories'];
@@ -12,26 +12,26 @@ const ETCD_ROLE_PROPERTIES = ['options', 'etcdcluster'];
  * Returns undefined if the overlay does not exist.
  */
 export async function readOverlay(
-  probe: Probe,
-  cmsh: string,
+  cmsh: CmshReading,
   name: string,
   roles: readonly string[],
   etcdRole: string,
 ): Promise<Overlay | undefined> {
-  const reading = readWithEtcdRole(probe, cmsh, name, etcdRole);
+  if (await lacksOverlay(cmsh, name)) return undefined;
+  const reading = readWithEtcdRole(cmsh, name, etcdRole);
   const valuesOfRole = async (role: string): Promise<Values | undefined> => {
     if (sameName(role, etcdRole)) return (await reading).ofRole;
-    return await readObject(probe, cmsh, rolePath(name, role.toLowerCase()), ['options']);
+    return await readObject(cmsh, rolePath(name, role.toLowerCase()), ['options']);
   };
   const found = Promise.all(roles.map(async role => parseRole(role, await valuesOfRole(role))));
-  const { values } = await alongside(found, reading);
+  const [{ values }] = await Promise.all([reading, found]);
   if (values === undefined) return undefined;
   const priority = readInteger(values.get('priority') ?? []);
   const allHeadNodes = readYesNo(values.get('allheadnodes') ?? []);
   const nodes = readNodes(values.get('nodes') ?? []);
   if (priority === undefined || allHeadNodes === undefined || nodes === undefined) {
     const shown = JSON.stringify(Object.fromEntries(values));
-    throw new Unreadable(`cannot parse what cmsh on ${probe.name} prints for the overlay ${name}: ${shown}`);
+    throw new Unreadable(`cannot parse what cmsh on ${cmsh.probe.name} prints for the overlay ${name}: ${shown}`);
   }
   return {
     name,
@@ -45,22 +45,21 @@ export async function readOverlay(
 
 /** Reads an overlay and its etcd role with one cmsh process, if both exist and the output is unambiguous. */
 async function readWithEtcdRole(
-  probe: Probe,
-  cmsh: string,
+  cmsh: CmshReading,
   name: string,
   etcdRole: string,
 ): Promise<{ readonly values: Values | undefined; readonly ofRole: Values | undefined }> {
   const overlay = overlayPath(name);
   const role = rolePath(name, etcdRole.toLowerCase());
   const roleCommands = readTogether(role, ETCD_ROLE_PROPERTIES).slice(overlay.enter.length);
-  const stdout = await ask(probe, cmsh, [...readTogether(overlay, OVERLAY_PROPERTIES), ...roleCommands]);
+  const stdout = await cmsh.ask([...readTogether(overlay, OVERLAY_PROPERTIES), ...roleCommands]);
   const together = parseWithRest(overlay, OVERLAY_PROPERTIES, stdout ?? '');
   const ofRole = together && parseTogether(role, ETCD_ROLE_PROPERTIES, together.rest);
   if (together && ofRole) return { values: together.values, ofRole };
 
-  const values = await readObject(probe, cmsh, overlay, OVERLAY_PROPERTIES);
+  const values = await readObject(cmsh, overlay, OVERLAY_PROPERTIES);
   if (stdout === undefined) return { values, ofRole: undefined };
-  return { values, ofRole: await readObject(probe, cmsh, role, ETCD_ROLE_PROPERTIES) };
+  return { values, ofRole: await readObject(cmsh, role, ETCD_ROLE_PROPERTIES) };
 }
 
 function parseRole(name: string, values: Values | undefined): OverlayRole | undefined {

@@ -12,8 +12,11 @@ export class KeptFiles {
   async note(probe: Probe, files: readonly KeptFile[]): Promise<void> {
     const { provisioner } = probe.platform;
     if (!provisioner || probe.frozen) return;
-    for (const { host, path, what } of files) {
-      const why = await orNothing(() => provisioner.whyMayDelete(probe.peer(host), path));
+    const reasons = await Promise.all(
+      files.map(({ host, path }) => orNothing(() => provisioner.whyMayDelete(probe.peer(host), path))),
+    );
+    for (const [index, { host, path, what }] of files.entries()) {
+      const why = reasons[index];
       if (why === undefined) continue;
       const text = `${provisioner.deletion} may delete ${path}, because ${why}. It holds ${what}`;
       this.#endangered.set(text, new Set([...(this.#endangered.get(text) ?? []), host]));

@@ -22,7 +22,8 @@ const BOTH = cmsh([...enterOverlay, ...withRole]);
 const MISSING = `Unable to find ConfigurationOverlay '${DEFAULT}' (type 'list' to get a list)\n`;
 const AMBIGUOUS = `${DEFAULT}\n500\n${DEFAULT}\nno\n${DEFAULT}\nnode001\n${DEFAULT}\n${DEFAULT}\n${DEFAULT}\n`;
 const GONE = { code: 1, stderr: "Unable to find ConfigurationOverlay 'gone'\n" };
-const onPath = { [`test -x ${INSTALLED}`]: { code: 1 } };
+const LIST = ['configurationoverlay', 'list -f name:128'];
+const onPath = { [`test -x ${INSTALLED}`]: { code: 1 }, [cmsh(LIST)]: `${DEFAULT}\n` };
 
 const ROLE_OUTPUT = 'Etcd::Host\nEtcd::Host\nkube-default\nEtcd::Host\n';
 
@@ -102,6 +103,16 @@ export const cases: readonly ModuleCase[] = [
     },
     { changes: 'unknown' },
   ),
+  looking(
+    'an overlay that is not listed is not asked for',
+    { [cmsh(LIST)]: 'Name (key)\n------\nother\n' },
+    { changes: 'same', result: { overlays: [{ name: DEFAULT, exists: false }] } },
+  ),
+  looking(
+    'an empty list of overlays is no evidence',
+    { [cmsh(LIST)]: '', [BOTH]: { code: 3 } },
+    { changes: 'unknown' },
+  ),
   looking('a status without a word', { [BOTH]: { code: 3 } }, { changes: 'unknown' }),
   looking('no cmsh', { [BOTH]: { code: 127, stderr: 'cmsh: command not found\n' } }, { changes: 'unknown' }),
   {
@@ -111,6 +122,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {
         answers: {
           [`test -x ${INSTALLED}`]: '',
+          [cmsh(LIST, INSTALLED)]: '',
           [cmsh(['configurationoverlay', 'use gone', ...withRole], INSTALLED)]: GONE,
           [cmsh(['configurationoverlay', 'use gone', ...gets(overlayReads)], INSTALLED)]: GONE,
         },

@@ -1,7 +1,10 @@
 // What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/etcd/etcd_site.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
-const LIST = 'cmsh -n -Q -q --color no --hide-events -f @input <<< device\nlist';
+const CMSH = 'cmsh -n -Q -q --color no --hide-events -f @input <<< ';
+const LIST = `${CMSH}device\nlist`;
+const OVERLAYS = 'configurationoverlay\nlist -f name:128\n';
+const SEPARATOR = 'main\nversioninfo\nhome\n';
 const columns = 'hostname,ip,category,type';
 const cannot = { code: 1, stdout: 'Not connected!\n' };
 
@@ -13,6 +16,8 @@ export const cases: readonly ModuleCase[] = [
       headnode: {
         answers: {
           'test -x /cm/local/apps/cmd/bin/cmsh': { code: 1 },
+          [[CMSH, `${OVERLAYS}home\n`, `device\nlist -d {} -f ${columns}\nhome\n`, ''].join(SEPARATOR)]: cannot,
+          [CMSH + OVERLAYS]: cannot,
           [`${LIST} -d {} -f ${columns}\n`]: cannot,
           [`${LIST} -d @ -f ${columns}\n`]: cannot,
           [`${LIST} -f hostname:64,ip:40,category:64,type:32\n`]: cannot,

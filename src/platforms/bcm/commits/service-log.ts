@@ -5,9 +5,9 @@ import { INPUT_FILE, type Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { ServiceEvent } from '../../../core/platform/provisioning.ts';
 import { readCommand } from '../../../host/read-command.ts';
+import { pathOf } from '../client/cmsh.ts';
 import { problemIn } from '../output.ts';
 import { invocation, scriptText } from '../script.ts';
-import { pathOf } from '../session.ts';
 
 const MOST_EVENTS = 2000;
 
