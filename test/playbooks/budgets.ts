@@ -1,38 +1,55 @@
-// Each shipped playbook has a budget of commands, because their number does not depend on the machine. It is about 5 %
-// above what the usual scenario needs. Raise one only for a new check, and lower it when a playbook has learned to ask less.
+// Each shipped playbook has a budget for its usual scenario, in counts, because those do not depend on the machine.
+// Raise one only for a new check, and lower it when a playbook has learned to ask less.
+import { expect } from 'vitest';
 
-/** The procedures that wait for BCM spend most of their commands on polling. */
-export const BUDGETS: Readonly<Record<string, number>> = {
-  'add-member': 580,
-  'backup-member': 250,
-  'cancel-add': 270,
-  compact: 60,
-  defragment: 175,
-  'extend-to-three': 1220,
-  'migrate-member': 945,
-  'move-leader': 55,
-  preflight: 90,
-  'raise-quota': 535,
-  'remove-member': 270,
-  'renew-certificate': 310,
-  'replace-failed-member': 570,
-  'replace-online-member': 935,
-  'restart-api-server': 60,
-  'restore-cluster': 1155,
-  'restore-keys': 70,
-  'restore-member': 395,
-  'rolling-restart': 290,
-  'rotate-authority': 620,
-  'schedule-snapshots': 80,
-  'set-options': 540,
-  snapshot: 55,
-  'snapshot-without-quorum': 55,
-  'start-api-servers': 60,
-  'start-cluster': 250,
-  'start-member': 150,
-  'test-restore': 30,
-  'update-api-servers': 40,
-  'update-etcd': 295,
-  'update-peer-url': 100,
-  verify: 70,
+/** The commands that count towards each part of a budget. */
+const COUNTED = {
+  /** This budget is about 5 % above the need. The procedures that wait for BCM spend most of it on polling. */
+  commands: /^/,
+  /** A call of cmsh can take seconds. */
+  cmsh: /^\S+ \S*cmsh /,
+  /** A pass is a command of etcd that reads a whole database or snapshot. */
+  passes: / (endpoint hashkv|snapshot (save|status|restore)|defrag)\b/,
 };
+
+const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  'add-member': { commands: 560, cmsh: 17, passes: 11 },
+  'backup-member': { commands: 225, cmsh: 10, passes: 2 },
+  'cancel-add': { commands: 250, cmsh: 10, passes: 14 },
+  compact: { commands: 65, cmsh: 0, passes: 0 },
+  defragment: { commands: 175, cmsh: 2, passes: 5 },
+  'extend-to-three': { commands: 1175, cmsh: 28, passes: 6 },
+  'migrate-member': { commands: 940, cmsh: 23, passes: 22 },
+  'move-leader': { commands: 60, cmsh: 0, passes: 0 },
+  preflight: { commands: 80, cmsh: 4, passes: 3 },
+  'raise-quota': { commands: 485, cmsh: 40, passes: 2 },
+  'remove-member': { commands: 245, cmsh: 10, passes: 12 },
+  'renew-certificate': { commands: 310, cmsh: 4, passes: 2 },
+  'replace-failed-member': { commands: 540, cmsh: 19, passes: 11 },
+  'replace-online-member': { commands: 930, cmsh: 68, passes: 13 },
+  'restart-api-server': { commands: 55, cmsh: 3, passes: 0 },
+  'restore-cluster': { commands: 1170, cmsh: 23, passes: 9 },
+  'restore-keys': { commands: 70, cmsh: 0, passes: 0 },
+  'restore-member': { commands: 385, cmsh: 10, passes: 7 },
+  'rolling-restart': { commands: 290, cmsh: 2, passes: 2 },
+  'rotate-authority': { commands: 630, cmsh: 0, passes: 2 },
+  'schedule-snapshots': { commands: 80, cmsh: 0, passes: 0 },
+  'set-options': { commands: 495, cmsh: 40, passes: 2 },
+  snapshot: { commands: 55, cmsh: 0, passes: 6 },
+  'snapshot-without-quorum': { commands: 50, cmsh: 3, passes: 2 },
+  'start-api-servers': { commands: 50, cmsh: 3, passes: 0 },
+  'start-cluster': { commands: 245, cmsh: 8, passes: 0 },
+  'start-member': { commands: 155, cmsh: 0, passes: 3 },
+  'test-restore': { commands: 30, cmsh: 0, passes: 1 },
+  'update-api-servers': { commands: 35, cmsh: 3, passes: 0 },
+  'update-etcd': { commands: 295, cmsh: 2, passes: 2 },
+  'update-peer-url': { commands: 100, cmsh: 3, passes: 0 },
+  verify: { commands: 55, cmsh: 4, passes: 3 },
+};
+
+export function expectWithinBudget(playbook: string, commands: readonly string[]): void {
+  for (const [part, pattern] of Object.entries(COUNTED)) {
+    const count = commands.filter(command => pattern.test(command)).length;
+    expect.soft(count, `${part} of ${playbook} in budgets.ts`).toBeLessThanOrEqual(BUDGETS[playbook]?.[part] ?? 0);
+  }
+}

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
-import { BUDGETS } from './budgets.ts';
+import { expectWithinBudget } from './budgets.ts';
 import { CHANGE_NOTHING, expectGoalChecked } from './goals.ts';
 import { play, type Scenario, titleOf } from './scenario.ts';
 import { NEED_KUBERNETES } from './scenarios.ts';
@@ -36,7 +36,7 @@ for (const [scenario, platform] of onceEach)
     const { playbook } = scenario;
     const { outcome, commands, events } = await playOn(platform, scenario);
     expect(outcome).toBe('done');
-    expect(commands.length, 'the budget of commands in budgets.ts').toBeLessThanOrEqual(BUDGETS[playbook] ?? 0);
+    expectWithinBudget(playbook, commands);
     if (!CHANGE_NOTHING.includes(playbook)) expectGoalChecked(playbook, events);
     await expect(traceOf(`${titleOf(scenario)}, on ${platform}`, events)).toMatchFileSnapshot(`traces/${playbook}.txt`);
   });
