@@ -30,7 +30,7 @@
           debug:
             msg: |-
               {{ tested.path }} can be restored
-              revision {{ tested.revision }}, {{ tested.key_count }} keys; restored, started and read in {{ tested.seconds }} s on {{ tested.host }}
+              revision {{ tested.revision }}, {{ tested.key_count }} {{ 'key' if tested.key_count == 1 else 'keys' }}; restored, started and read in {{ tested.seconds }} s on {{ tested.host }}
               {% for resource in tested.resources %}{{ resource.name }} {{ resource.key_count }}{{ '' if loop.last else ', ' }}{% else %}no resources of Kubernetes{% endfor %}
           when: not check_mode
         - name: Report when it was taken

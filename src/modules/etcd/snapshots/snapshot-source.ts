@@ -1,8 +1,10 @@
 // Gives a module the snapshot that its parameters name, whether it is on a host or off the site.
+
 import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { type Static, Type } from '../../../core/schema.ts';
+import { countOf } from '../../../core/units/count-of.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { type CopiedFiles, findCopy, isOffsite, openCopy } from '../../../etcd/client/offsite/open.ts';
 import { type CheckedSnapshot, checkSnapshot } from '../../../etcd/client/snapshot/check.ts';
@@ -51,7 +53,7 @@ export function linesAbout(
   { name, time, passedOver }: Pick<OpenSnapshot, 'name' | 'time' | 'passedOver'>,
   { revision, keyCount }: { readonly revision: number; readonly keyCount: number },
 ): string[] {
-  const line = `${name} was ${time}, and has ${keyCount} keys at revision ${revision}`;
+  const line = `${name} was ${time}, and has ${countOf(keyCount, 'key')} at revision ${revision}`;
   return passedOver === undefined ? [line] : [line, passedOver];
 }
 
