@@ -1,4 +1,4 @@
-# For https://pre-commit.com; docs/lint/ci.md shows it at work.
+# For https://pre-commit.com; docs/reference/lint-settings.md shows it at work.
 - id: quorate-lint
   name: quorate lint
   description: Checks playbooks without touching a host.

@@ -1,4 +1,4 @@
-# Include this job, and install quorate in its `before_script` or its image, as docs/lint/ci.md shows.
+# Include this job, and install quorate in its `before_script` or its image, as docs/reference/lint-settings.md shows.
 quorate-lint:
   stage: test
   script:

@@ -2,6 +2,12 @@
 # An even number of voters tolerates no more failures than the odd number below it, so it needs `-e even=true`.
 #
 #   quorate run add-member -e node=node003
+#
+# The new member gets the voters' quota, request limits, timeouts and `--enable-v2`. Under systemd and kubeadm, the voters must agree in
+# these first, and the run prints the `set-options` command for one that differs. Under BCM, it also moves any voter that was left in the
+# learners' overlay to the voters' overlay.
+#
+# From etcd 3.5.28 on, quorate cannot promote a learner that has `--listen-client-http-urls` if the cluster has a password.
 - name: Add a member to an etcd cluster
   hosts: headnode
   expect_hosts: 1

@@ -2,6 +2,9 @@
 # restore-member then puts the data back. To back up a cluster without stopping a member, take a snapshot: quorate run snapshot.
 #
 #   quorate run backup-member -e node=node003
+#
+# If the shared storage has `root_squash`, the run fails before it stops the member: set `copies_dir`. If BCM restarts the other voters
+# after the stop, the copy becomes stale, and the member has to be added anew.
 - name: Stop a member and back it up with rsync
   hosts: headnode
   expect_hosts: 1

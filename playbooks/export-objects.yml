@@ -3,6 +3,15 @@
 #
 #   quorate run export-objects -e namespace=shop
 #   quorate run export-objects -e namespace=shop -e kinds=secrets -e names=database
+#
+# The files are numbered in the order in which to create them, and lack UIDs, owners, finalizers and status. Objects that a controller makes
+# again are left out, except for Secrets and claims. So are Events, tokens of service accounts, Jobs and ended Pods. Services keep their
+# node ports. The folders `volumes` and `definitions` have the volumes and the definitions of custom resources.
+#
+# If the export is incomplete, the run writes what it has and then fails. Custom resources that need a conversion webhook cannot be read.
+#
+# The node needs root, etcd's programs, kubectl, `ip` and `unshare`. Allow 300 MB of memory besides the objects, and room in `scratch_dir`
+# for twice the snapshot and the objects. The node's API server must be running, unless containerd has its image.
 - name: Export objects of Kubernetes from a snapshot
   hosts: headnode
   expect_hosts: 1

@@ -2,7 +2,7 @@
 # already a voter is left as it is, and one that an earlier run left as a learner is completed.
 #
 #   quorate run extend-to-three -e nodes=node001,node002,node003
-#
+
 # The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and returns the steps that
 # it still needs as `plan.node_steps`. The included files carry out those steps by their names.
 - name: Extend an etcd cluster to an odd number of members

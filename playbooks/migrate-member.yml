@@ -4,6 +4,9 @@
 #
 #   quorate run migrate-member -e from=node003 -e to=node004
 #
+# A target that is already a voter is refused, because its name may be mistyped, unless this migration has evidently added it. If you have
+# added it by hand, finish with remove-member.
+
 # The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and returns the steps that
 # it still needs as `plan.node_steps`. The included files carry out those steps by their names.
 - name: Migrate a member of an etcd cluster to another node

@@ -5,6 +5,12 @@
 #   quorate run rebuild-control-plane -e node=cp1 -e snapshot=offsite:etcd -e offsite_key=etcd-offsite.key
 #
 # If the run is interrupted, run it again.
+#
+# The node may have a new name and address. It gets new certificates, and the labels and taints of the old node. Certificates keep their
+# directory, such as kubespray's /etc/kubernetes/ssl, and `pki` then becomes a link to it. No existing file is replaced.
+#
+# The run refuses if another host of the inventory still has etcd or its data. It also refuses if the node can reach the old control plane,
+# so a drill needs a network of its own. That check needs openssl on the node.
 - name: Rebuild a lost control plane
   hosts: headnode
   expect_hosts: 1

@@ -5,7 +5,7 @@
 # healthy with one voter fewer, until you add the replacement.
 #
 #   quorate run replace-failed-member -e node=node003
-#
+
 # The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and returns the steps that
 # it still needs as `plan.node_steps`. The included files carry out those steps by their names.
 - name: Replace a failed member of an etcd cluster

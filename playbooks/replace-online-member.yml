@@ -14,6 +14,8 @@
 #
 #   quorate run replace-online-member -e node=node003
 #   quorate run replace-online-member -e node=node003 -e boot=7b0c2f6e-… -e way=rsync --allow voters-down
+#
+# If BCM reports INSTALLER_FAILED, the run fails at once. You can resume it when the node answers again.
 - name: Replace an online member of an etcd cluster
   hosts: headnode
   expect_hosts: 1

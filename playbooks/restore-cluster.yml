@@ -20,6 +20,11 @@
 # Stopping what is left of the old cluster needs `--allow`; the plan names the risk to allow.
 #
 #   quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/cm/shared/backup/etcd/etcd-node001-20260401083000
+#
+# The snapshot must be unpacked, and is copied to the nodes that lack it. That of an off-site copy is kept in the folder `offsite` of
+# `backup_dir`. Building the data ahead needs free space for twice the snapshot, the database and 256 MB; with less, etcd is stopped first.
+# Under systemd, one host with a member's settings must answer. Under kubeadm, restore onto nodes that are left, and add others later. Under
+# BCM, a category or the head nodes are put back into the overlay only if all of their former members are in `nodes`.
 - name: Restore an etcd cluster from a snapshot
   hosts: headnode
   expect_hosts: 1

@@ -4,6 +4,10 @@
 #   quorate run restore-keys -e prefix=/app/
 #
 # For the objects of Kubernetes, use export-objects.
+#
+# Keys that had a lease are left out, because they would never expire, and so are quorate's own. The others arrive in batches, with new
+# revisions, and watchers see them as puts. The run holds their values in memory, and refuses if twice their size does not fit below the
+# quota. It cannot write a value that exceeds `--max-request-bytes` or 2 MiB. It names such keys, restores the others, and then fails.
 - name: Restore keys from a snapshot
   hosts: headnode
   expect_hosts: 1

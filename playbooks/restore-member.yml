@@ -5,6 +5,10 @@
 # during that time, and a voter that does not come back costs the quorum. Therefore it needs --allow voters-down:
 #
 #   quorate run restore-member -e node=node003 --allow voters-down
+#
+# A copy is stale if the member has run or the leader has changed since it was made. A copy that you made by hand lacks the marker that
+# shows this, and is refused too. If there is no quorum and the cluster has at most two members, `quorate status` prints the commands that
+# put such a copy back from /cm/shared/etcd-backups.
 - name: Restore a member with rsync
   hosts: headnode
   expect_hosts: 1

@@ -5,6 +5,9 @@
 #
 #   quorate run rolling-restart
 #   quorate run rolling-restart -e reboot=true -e tasks=patch.yml
+#
+# Your tasks run after the leadership has left the node. Roles and modules are looked for beside their file, and `meta: end_play` fails the
+# run. The machine on which quorate runs is rebooted last.
 - name: Restart the members of an etcd cluster
   hosts: headnode
   expect_hosts: 1

@@ -6,6 +6,13 @@
 #   quorate run rotate-authority
 #   quorate run rotate-authority -e drop_old=true
 #   quorate run rotate-authority -e extend=true
+#
+# The first and the last stage restart etcd and the API servers. Without --yes, the run asks before it issues certificates. If one of the
+# first two stages fails, it is taken back. If the last one fails, run it again. Until then, the new key and a record lie beside each copy
+# of the old key, as `KEY.next` and `KEY.rotation`.
+#
+# The playbook needs the key of a root authority. One that Kubernetes also uses for its own clients can only be extended. If the authority
+# has already expired, use `-e extend=true --allow unseen`, which restarts all members at once.
 - name: Replace the certificate authority of an etcd cluster
   hosts: headnode
   expect_hosts: 1

@@ -13,6 +13,20 @@
 #   quorate run schedule-snapshots -e every=never
 #
 # Snapshots are taken without quorate: by a systemd timer, a service and a shell script.
+#
+# The units are called `etcd-snapshot-CLUSTER`, and so is the script in /usr/local/sbin. Without a head node, a file `.env` beside the
+# script has the endpoint, the paths of the certificates and any password. A snapshot is called `etcd-CLUSTER-YYYYMMDDhhmmss`, in UTC, and
+# its off-site copy `SNAPSHOT-HOST.tar.gz.age`. Beside each lies an unencrypted file `.history` with the cluster's identity, ID and
+# revision. If the identity or the ID changes, or the revision falls, all earlier copies are kept. `etcd-CLUSTER.nodes` lists the members.
+#
+# If the passive head node is off, add `--limit headnode`, and run the playbook again later. Members that quorate adds inherit the schedule,
+# but you must install age and rclone on them. Run the playbook again after you have added a member by other means, or removed one. After a
+# boot, the service waits up to ten minutes for etcd.
+#
+# An off-site copy may take an hour. Each host sends its own, and they count together for `remote_keep`. The hosts get all remotes in
+# `rclone_config`, but none of your environment, so set a proxy with `systemctl edit`. With the storage service Box, each host needs a token
+# of its own. If the remote cannot take a stream, as with OneDrive or Nextcloud, `backup_dir` needs room for the copy. Without a head node,
+# `kubernetes_files` needs an API server on each member's host.
 - name: Schedule snapshots of an etcd cluster
   hosts: headnode,passive_headnode
   params:

@@ -4,6 +4,14 @@
 # and restarts all members at once for them, which needs --allow restart-all.
 #
 #   quorate run set-options -e '{options: {snapshot-count: 10000, log-level: null}}'
+#
+# Flags for a member's name, directories, addresses, certificates or cluster are refused, and so is a quota that the database would exceed.
+# A value may have letters, digits and `_ . : , / = @ + -`. Of options for TLS, URLs and log files, only the name and the form are checked,
+# and nothing is tried beforehand if the unit starts a container. The TLS sections of a configuration file are not edited.
+#
+# BCM restarts all nodes of an overlay at once when its role changes. So the members move one at a time into `OVERLAY-new-options` and back,
+# and the plan shows two restarts of each. The two timeouts take this way too if the role's options already have one of them. Null removes
+# only what is among those options.
 - name: Set options of an etcd cluster
   hosts: headnode
   expect_hosts: 1

@@ -2,6 +2,8 @@
 # earlier snapshot. Ends with the command that restores the cluster from it.
 #
 #   quorate run snapshot-without-quorum -e node=node001
+#
+# If the member was killed and does not answer, the snapshot can lack the writes of its last 100 ms.
 - name: Take a snapshot of one member without quorum
   hosts: headnode
   expect_hosts: 1

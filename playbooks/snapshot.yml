@@ -2,6 +2,13 @@
 # left out because they are not healthy. Fails without quorum, because a snapshot may then miss the last writes.
 #
 #   quorate run snapshot -e keep=7
+#
+# A snapshot must not fill the disk that etcd needs. On a member's disk and on any network file system, it fails unless the size of the
+# database and 128 MiB stay free. The run warns if the shared storage is not mounted on a node.
+#
+# In every playbook, `keep` deletes only copies that quorate has named itself, and only if a newer one continues the same data. So it leaves
+# those of another cluster, those from before a restore or an empty start, those with a higher revision, and those that it cannot read. It
+# also leaves the folder `replaced` alone.
 - name: Take a snapshot of each healthy voter
   hosts: headnode
   expect_hosts: 1

@@ -7,6 +7,8 @@
 # the state `existing`.
 #
 #   quorate run start-member -e node=node002
+#
+# If a node had to stay outside its overlay, do not reboot it until you have followed `quorate status` to the end.
 - name: Start members of an etcd cluster
   hosts: headnode
   expect_hosts: 1

@@ -2,6 +2,17 @@
 # Changes nothing of the cluster, which need not be running.
 #
 #   quorate run test-restore
+#
+# The scratch etcd listens only on private sockets, and `scratch_dir` needs room for twice the snapshot and 256 MiB. If the snapshot has
+# authentication enabled, set `etcdctl_password` in the inventory. Keys for encryption at rest are compared by name only. Under kubeadm, the
+# test also checks that a control plane could be rebuilt from an off-site copy. A snapshot that you name may be in gzip or zip.
+#
+# Here and in the other playbooks, the newest snapshot is the one with the highest revision since quorate last restored the cluster. If the
+# cluster has started empty, it is the last one from before that. To give up those data, type `quorate status --accept`, and send off-site
+# copies to a new path. If the copies do not show which history is the present one, you must name one.
+#
+# An off-site copy is decrypted below `scratch_dir` and removed afterwards. After a kill, the next such command removes it once it is three
+# hours old. If the key has a passphrase, run quorate at a terminal of the machine that has the key.
 - name: Test whether a snapshot can be restored
   hosts: headnode
   expect_hosts: 1

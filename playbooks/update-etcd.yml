@@ -2,9 +2,15 @@
 # a snapshot. Refuses updates that etcd does not support: to an older version, or past a minor version.
 #
 # Install the new version on the nodes first; BCM brings it in its package cm-etcd. A running etcd keeps its version until it is restarted, which this playbook
-# does. docs/operate/maintenance.md has the commands.
+# does. docs/maintenance.md has the commands.
 #
 #   quorate run update-etcd
+#
+# The cluster must be healthy, and all nodes must have the same package. An update to 3.6 needs at least 3.5.32 and no data of the v2 API,
+# and one to 3.7 needs at least 3.6.11. You can go back only while a member still runs the former minor version.
+#
+# The new program must accept the members' flags, but a value that etcd rejects only later, such as `--logger=capnslog`, is not found. Nor
+# does the playbook check whether etcd's own authentication is on, with which etcd does not support a rolling update from 3.4 to 3.5.
 - name: Update the members of an etcd cluster
   hosts: headnode
   expect_hosts: 1

@@ -11,7 +11,7 @@ import { markdownTable } from './markdown-table.ts';
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');
 const keysOf = ({ keys }: Pick<SettingPlaces, 'keys'>): string => code(keys.map(key => key.replace(/^defaults\./, '')));
 
-/** Fills the table of the two meanings in docs/write/ansible.md. */
+/** Fills the table of the two meanings in docs/reference/ansible-differences.md. */
 export function ansiblePage(text: string): string {
   const rows = Object.values(meanings).map(({ subject, quorate, ansible }) => [subject, quorate, ansible]);
   const table = markdownTable(['', 'quorate', 'ansible'], rows);

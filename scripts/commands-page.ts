@@ -39,7 +39,7 @@ export function commandsPage(notice: string): string {
     `## Exit codes\n\n${namedTable('code', exitCodes)}`,
     `## Environment variables\n\n${namedTable('variable', environmentVariables)}`,
     ...commands.map(section),
-    `## Traits of a site\n\nFor \`quorate lab up --site\`. Further traits choose [how BCM behaves where that is not documented](../develop/cmsh.md#open-questions).\n\n${namedTable('trait', Object.entries(traits))}`,
+    `## Traits of a site\n\nFor \`quorate lab up --site\`. Further traits choose [how BCM behaves where that is not documented](open-questions.md).\n\n${namedTable('trait', Object.entries(traits))}`,
   ].join('\n');
 }
 

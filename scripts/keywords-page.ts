@@ -29,7 +29,7 @@ export function keywordsPage(examples: readonly Example[], notice: string): stri
     levels.map(({ about }, i) => [`${i + 1}`, about]),
   );
   return [
-    `# Keywords\n\n${notice}\n\n[The playbook language](../write/language.md) says what quorate adds to Ansible.\n`,
+    `# Keywords\n\n${notice}\n\n[The playbook language](language.md) says what quorate adds to Ansible.\n`,
     ...tables,
     `## Precedence of variables\n\nThe highest level wins.\n\n${precedence}`,
     '## Examples\n\nA test runs each on `node001` to `node003`, with `scratch` as an empty directory. The output has each task, host and status.\n',

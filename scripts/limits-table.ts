@@ -1,4 +1,4 @@
-// The table of time limits in docs/operate/limits.md.
+// The table of time limits in docs/reference/limits.md.
 import prettyMilliseconds from 'pretty-ms';
 import { LIMITS } from '../src/core/limits/site-limits.ts';
 import { markdownTable } from './markdown-table.ts';

@@ -70,7 +70,7 @@ export function lintPage(cases: readonly LintCase[], notice: string): string {
   const about = [
     '`quorate lint` finds what can be known before a run, without contacting any host. This page lists its codes: what each means, why it matters, a wrong',
     'example and a right one. An error is certain to fail or do harm, and makes lint exit with 3; without such proof, the same finding is a warning. [errors.md](errors.md) lists all codes, including',
-    'those of runs, and [linting.md](../lint/linting.md) describes how to run and configure lint. `quorate.yml` can change a severity that is adjustable.',
+    'those of runs, and [the manual](../lint.md) describes how to run and configure lint. `quorate.yml` can change a severity that is adjustable.',
   ].join('\n');
   const byName = new Map(cases.map(one => [one.name, one]));
   const known = lintCodes.flatMap(code => byName.get(code) ?? []);

@@ -1,4 +1,4 @@
-// The table of open questions in docs/develop/cmsh.md.
+// The table of open questions in docs/reference/open-questions.md.
 import { openQuestions } from '../src/lab/site/open-questions.ts';
 import { markdownTable } from './markdown-table.ts';
 

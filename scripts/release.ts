@@ -1,5 +1,5 @@
 // `npm run release -- [FOLDER [ARCH…]] [--node FOLDER]`: everything that is published of a version, in a folder (default: release).
-// The same commit gives the same bytes. docs/installing.md describes it.
+// The same commit gives the same bytes. CONTRIBUTING.md describes it.
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

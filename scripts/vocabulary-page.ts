@@ -13,7 +13,7 @@ function chapter(title: string, entries: readonly Callable[]): string {
 
 function lookupChapter(): string {
   const about =
-    'For `lookup(…)` and `query(…)`; what they have in common is in [expressions.md](../write/expressions.md#lookups). All take `default`, `errors` and `wantlist`.';
+    'For `lookup(…)` and `query(…)`; what they have in common is in [the language rules](language.md#lookups). All take `default`, `errors` and `wantlist`.';
   const byName = lookups.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return `## Lookups\n\n${about}\n\n${byName.map(one => lookupReference(one, `### \`${one.name}\``)).join('\n')}`;
 }
@@ -21,7 +21,7 @@ function lookupChapter(): string {
 /** The reference of all that an expression can call: made from the tables that the compiler itself uses. */
 export function vocabularyPage(notice: string): string {
   const about =
-    'What an expression can call; how expressions are read is in [expressions.md](../write/expressions.md). `→` shows the value as JSON.';
+    'What an expression can call; how expressions are read is in [the language rules](language.md#expressions-and-templates). `→` shows the value as JSON.';
   const chapters = [
     chapter('Filters', filters),
     chapter('Tests', tests),

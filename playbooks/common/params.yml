@@ -30,7 +30,7 @@ api_manifests:
   enum: [regenerate, edit]
   default: regenerate
 backup_dir:
-  description: The directory for snapshots, on storage that is not tied to a node
+  description: The directory for snapshots, on storage that is not tied to a node. Without BCM, the default is the inventory's `etcd_backup_dir`, or else /var/backups/etcd
   type: string
   default: /cm/shared/backup/etcd
 copies_dir:

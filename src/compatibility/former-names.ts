@@ -1,5 +1,5 @@
 // Lists the names from earlier releases that the code no longer uses. They are translated on input and output, so no
-// other code depends on them. docs/upgrading.md lists them for users.
+// other code depends on them. docs/reference/older-releases.md lists them for users.
 import type { Code } from '../core/codes.ts';
 import type { RunEvent } from '../core/event.ts';
 

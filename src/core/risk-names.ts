@@ -6,7 +6,7 @@ export interface RiskEntry {
   readonly summary: string;
   /** What could happen if the risk were accepted, and what to do instead. */
   readonly explanation: string;
-  /** The page of docs/operate that has the details. */
+  /** The page of the manual that has the details. */
   readonly page: string;
 }
 
@@ -15,18 +15,18 @@ export const risks = {
     summary: 'The cluster, or enough of it, cannot be read.',
     explanation:
       'The guard cannot tell what the change would cost. Make the members reachable first; `quorate status` shows what stands in the way.',
-    page: 'safety.md#the-verdicts',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'quorum-lost': {
     summary: 'The change itself would leave too few healthy voters for a quorum.',
     explanation:
       'Unlike after a restart, nothing would bring the quorum back. Repair the voters that are down first, and accept this risk only to stop or restore the whole cluster. `no-quorum` is about the state before the change.',
-    page: 'safety.md#the-verdicts',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'last-voter': {
     summary: 'The last voter would be removed.',
     explanation: 'A cluster without voters cannot be started again. Add and promote another member first.',
-    page: 'safety.md#the-verdicts',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'last-api-server': {
     summary: 'A node would be reinstalled that has the last ready API server of Kubernetes.',
@@ -39,13 +39,13 @@ export const risks = {
       'A member that may have the only copy of some writes would be wiped, removed, or started into another history.',
     explanation:
       'These writes would be lost for good. `quorate status` shows how to recover them. Under BCM, old data that are moved aside are also at risk if they cannot be saved in `backup_dir`.',
-    page: 'identity.md#a-cluster-that-came-back-empty',
+    page: 'status.md#which-cluster-is-yours',
   },
   'shared-data': {
     summary: 'The data directory of a new member holds the files of a member on another host, as on shared storage.',
     explanation:
       'Clearing or using that directory would destroy the other member. Give each member a directory on its own disk. Accept it only if the files are a mere copy.',
-    page: 'safety.md#the-verdicts',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'has-quorum': {
     summary: 'A snapshot would replace a cluster that has a quorum.',
@@ -69,75 +69,75 @@ export const risks = {
     summary: 'The quorum would be lost for a moment, and there is no fresh snapshot.',
     explanation:
       'If the members did not come back, there would be nothing to restore. Run `etcd_snapshot` earlier in the playbook.',
-    page: 'safety.md#what-counts-as-proof',
+    page: 'reference/runs.md#what-counts-as-evidence',
   },
   'voters-down': {
     summary:
       'The change adds or promotes a member, or takes a healthy voter out of service, while one or more voters are down.',
     explanation:
       'The quorum would be kept, or lost only during a restart, but one more failure could lose it for good. Repair or remove the voters that are down first. This is the usual refusal in a weakened cluster, even if only one voter is down; `--allow voter-down` does not accept it.',
-    page: 'safety.md#the-verdicts',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'voter-down': {
     summary:
       'The general health check before a change finds an unhealthy voter, and no other refusal covers that voter.',
     explanation:
       'You almost certainly mean `voters-down`, which replaces this risk whenever both apply. Repair or remove the unhealthy voter first.',
-    page: 'safety.md#the-verdicts',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'learner-down': {
     summary: 'The learner to promote is dead.',
     explanation:
       'etcd would promote it all the same. That raises the quorum without adding a healthy voter, and cannot be undone without a quorum. Start the learner first.',
-    page: 'safety.md#what-counts-as-proof',
+    page: 'reference/runs.md#what-counts-as-evidence',
   },
   'not-in-sync': {
     summary: 'The learner to promote is behind the leader.',
     explanation:
       'As a voter it would count for the quorum before it can acknowledge writes. Wait for it with `wait_for_learner`.',
-    page: 'safety.md#what-counts-as-proof',
+    page: 'reference/runs.md#what-counts-as-evidence',
   },
   leader: {
     summary: 'The leader would stop while another voter could lead.',
     explanation:
       'An election pauses writes far longer than a handover. Use `etcd_move_leader` first, or `order: leader_last` in the play.',
-    page: 'safety.md#the-verdicts',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'cannot-start': {
     summary: 'A healthy voter would be stopped or restarted, and would not come back.',
     explanation:
       'The refusal names the file or setting that would keep it from starting, or the connection that it could not make again. Repair that first; an earlier task of the playbook may do so.',
-    page: 'safety.md#stopping-a-member',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'member-harmed': {
     summary: 'Since the last change, a member no longer serves, takes writes or accepts new connections.',
     explanation:
       'The same change would harm the next member too. Repair the member that the refusal names. If several tasks work only together, make them host by host with `serial: 1`.',
-    page: 'safety.md#each-member-is-proven',
+    page: 'safety.md#after-a-change-the-proof',
   },
   'version-change': {
     summary: 'The next start would make a change of version that `update-etcd` refuses.',
     explanation:
       'The installed etcd is not the one that is running, and etcd does not support that step. Install a version that fits, and use `update-etcd`.',
-    page: 'safety.md#stopping-a-member',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'new-cluster': {
     summary: 'etcd would start with settings that bootstrap a new cluster.',
     explanation:
       'It would serve clients beside the real cluster, or overwrite its data. Remove `--force-new-cluster`, or let the member join with the state `existing`.',
-    page: 'safety.md#starting-a-member',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'small-quota': {
     summary: 'A new member would start with a quota below the size of the database.',
     explanation:
       "It would raise the alarm NOSPACE, which stops all writes to the cluster. Start it with the quota of the voters. Under BCM, an old learners' overlay may lack that: set its options to `learner_options` of `etcd_site`.",
-    page: 'safety.md#starting-a-member',
+    page: 'safety.md#before-a-change-the-guard',
   },
   'unknown-effect': {
     summary: 'A voter is down, none is spare, and an unknown command would run on the host of a healthy voter.',
     explanation:
       'quorate cannot tell what a command or a module of Ansible does, and if it stopped this voter, the quorum would be lost. Repair the cluster first, or accept it if you know that the command leaves etcd alone.',
-    page: 'safety.md#commands',
+    page: 'reference/risks.md#unknown-effect',
   },
   'restart-all': {
     summary: 'BCM would restart all members at once to change their options.',
@@ -149,26 +149,26 @@ export const risks = {
     summary: 'A node would be cleaned up whose etcd runs as another cluster, which has keys of its own.',
     explanation:
       "The node's name may be mistyped, or clients may have written to that cluster by mistake. Its data are kept, but its keys do not get into your cluster. `quorate status` shows both clusters.",
-    page: 'by-hand.md#a-second-cluster',
+    page: 'members.md#if-you-started-by-hand',
   },
   'unknown-clients': {
     summary:
       'Clients that quorate does not know are connected, and the members would get certificates of a new authority.',
     explanation:
       'A client that trusts only the old authority would be locked out at its next connection. Run `rotate-authority` with `-e trust_only=true`, give those clients the new file of authorities, and then accept it.',
-    page: 'certificates.md#a-new-authority',
+    page: 'maintenance.md#a-new-certificate-authority',
   },
   unfinishable: {
     summary: 'The dry run meets an error after the first change, and the real run would meet it too.',
     explanation:
       'The run would make some changes and then stop half-way. Remove the cause that the refusal names. Accept it only if you know that the step will succeed in the real run.',
-    page: 'plan.md#a-plan-that-cannot-be-finished',
+    page: 'running.md#previewing-a-run',
   },
   'cluster-changed': {
     summary: 'Somebody else changed the cluster during the run, or before its resume.',
     explanation:
       'The run was planned and confirmed for another state. Find out who made the change; a new run plans for the present state.',
-    page: 'resume.md#if-the-cluster-has-changed',
+    page: 'running.md#resuming-a-run',
   },
   'no-quorum': {
     summary: 'The cluster already has no quorum, before the change.',
@@ -185,7 +185,7 @@ export const risks = {
   'wrong-cluster': {
     summary: 'Another cluster answers at the URL of a member.',
     explanation: 'The change could reach the wrong cluster. `quorate status` shows which of them has your data.',
-    page: 'identity.md',
+    page: 'status.md#which-cluster-is-yours',
   },
   alarm: {
     summary: 'etcd has an active alarm, such as NOSPACE or CORRUPT.',

@@ -35,7 +35,7 @@ export const JOBS = ['take a snapshot', 'change members', 'reinstall a node'] as
 export interface Assumption {
   /** The assumption, as one sentence in the present tense. */
   readonly text: string;
-  /** The source of the assumption, as one of the letters defined in docs/develop/cmsh.md. */
+  /** The source of the assumption, as one of the letters defined in docs/reference/open-questions.md. */
   readonly source: 'S' | 'D' | 'C' | 'I';
   /** The first of the jobs that cannot be done if the assumption is wrong. */
   readonly neededTo?: (typeof JOBS)[number];

@@ -100,7 +100,7 @@ export async function setProfile(lab: Lab, profile: Profile): Promise<string> {
   return `cmsh answers errors as "${profile}" says`;
 }
 
-/** Sets a fault in the CMDaemon stand-in, such as `peerStaysDown=node002`. docs/develop/cmsh.md lists the faults. */
+/** Sets a fault in the CMDaemon stand-in, such as `peerStaysDown=node002`. docs/reference/platforms.md lists the faults. */
 export async function setStandInFault(lab: Lab, assignment: string): Promise<string> {
   await setSwitch(lab, `fault.${assignment}`);
   return `CMDaemon has the fault ${assignment}`;

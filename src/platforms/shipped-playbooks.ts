@@ -21,7 +21,7 @@ export interface ShippedPlaybook {
   readonly purpose: string;
   /** The state that exit code 0 guarantees. */
   readonly goal: string;
-  /** The page in docs/operate that describes it. */
+  /** The page of the manual that describes it. */
   readonly page?: string;
 }
 
@@ -34,7 +34,8 @@ const CHANGEABLE = [...WITH_NEW_MEMBERS, 'kubeadm-external'] as const;
 export const EVERYWHERE = [...CHANGEABLE, 'external'] as const;
 
 const MEMBERS = 'the cluster has exactly the requested members, healthy and with the same data';
-const REMOVED = 'the member is gone. If the other voters are all healthy and had the same data before, they still have';
+const REMOVED =
+  'the member is gone, and the other voters still hold the same data if they were healthy and did so before';
 const SAME_CLUSTER = 'the members are healthy, in the same cluster as before';
 const API_SERVERS_READY = 'each host answers, and its API server is ready';
 
@@ -56,21 +57,21 @@ const table = {
     platforms: WITH_NEW_MEMBERS,
     purpose: 'goes from one member to three, or to any odd number',
     goal: MEMBERS,
-    page: 'scenarios/extend-to-three.md',
+    page: 'members.md#from-one-member-to-three',
   },
   'replace-failed-member': {
     group: 'article',
     platforms: WITH_NEW_MEMBERS,
     purpose: 'replaces a dead member',
     goal: MEMBERS,
-    page: 'scenarios/replace-failed-member.md',
+    page: 'members.md#replacing-a-failed-member',
   },
   'migrate-member': {
     group: 'article',
     platforms: WITH_NEW_MEMBERS,
     purpose: 'moves a member to another node',
     goal: MEMBERS,
-    page: 'scenarios/migrate-member.md',
+    page: 'members.md#moving-a-member',
   },
   'add-member': {
     group: 'article',
@@ -95,21 +96,21 @@ const table = {
     platforms: ['bcm'],
     purpose: "reinstalls a member's node",
     goal: MEMBERS,
-    page: 'scenarios/replace-online-member.md',
+    page: 'members.md#reinstalling-a-node',
   },
   'backup-member': {
     group: 'article',
     platforms: WITH_UNITS,
     purpose: 'stops a member and copies its data',
     goal: 'the copy is complete',
-    page: 'scenarios/replace-online-member.md',
+    page: 'members.md#reinstalling-a-node',
   },
   'restore-member': {
     group: 'article',
     platforms: WITH_UNITS,
     purpose: 'copies those data back and starts the member',
     goal: SAME_CLUSTER,
-    page: 'scenarios/replace-online-member.md',
+    page: 'members.md#reinstalling-a-node',
   },
   'start-member': {
     group: 'members',
@@ -211,14 +212,14 @@ const table = {
     platforms: WITH_NEW_MEMBERS,
     purpose: 'renews certificates that are wrong or due',
     goal: 'the members serve the new certificates',
-    page: 'certificates.md#renewing-certificates',
+    page: 'maintenance.md#renewing-certificates',
   },
   'rotate-authority': {
     group: 'maintenance',
     platforms: ['systemd', 'kubeadm', 'local'],
     purpose: 'replaces or extends the certificate authority',
     goal: 'the members trust and serve what the requested stage says',
-    page: 'certificates.md#a-new-authority',
+    page: 'maintenance.md#a-new-certificate-authority',
   },
   compact: {
     group: 'maintenance',

@@ -56,9 +56,17 @@ const given = object(
         'Under BCM: how it behaves where that is not documented, by the traits of `lab up --site`.',
       ),
     ),
-    groups: optional(byName(texts(), 'Further groups of the inventory, with their hosts.')),
+    groups: optional(
+      byName(
+        texts(),
+        'Further groups of the inventory, with their hosts. `group_vars` and `host_vars` beside the playbook are read.',
+      ),
+    ),
     files: optional(
-      byName(text(), 'Files that all nodes have, by their absolute paths. A path that ends with `/` is a folder.'),
+      byName(
+        text(),
+        'Files that all nodes have, by their absolute paths. A path that ends with `/` is a folder. Scripts, and files in a folder `bin`, are executable.',
+      ),
     ),
     services: optional(
       list(Type.String({ pattern: '^[\\w@-]+$' }), 'Further services of systemd that run on all nodes.'),
@@ -74,7 +82,12 @@ const run = object(
       minLength: 1,
       description: 'The name of a shipped playbook, or a path that begins beside the test file.',
     }),
-    inputs: optional(byName(anything(), 'The inputs, as for `-e`.')),
+    inputs: optional(
+      byName(
+        anything(),
+        'The inputs, as for `-e`. A value can be `{{ given.leader }}`, `{{ given.revision }}`, `{{ given.boot_id.HOST }}` or, after the fault `snapshot`, `{{ given.snapshot }}`.',
+      ),
+    ),
     allow: optional(texts('The risks to accept, as for `--allow`.')),
   },
   'The run. It is confirmed as with `--yes`.',

@@ -28,7 +28,7 @@ export const remedies: ReadonlyMap<string, string> = new Map<Code, string>([
   ['condition-not-met', 'Check the values that the condition uses. For `until`, more `retries` may be needed.'],
   ['ambiguous-member', '`quorate status` lists the members with their peer URLs.'],
   ['wrong-cluster', '`quorate status` shows which clusters answer, and which of them has your data.'],
-  ['no-quorum', '`quorate status` shows why, and the least destructive way back. See docs/operate/lost-quorum.md.'],
+  ['no-quorum', '`quorate status` shows why, and the least destructive way back. See docs/lost-quorum.md.'],
   ['no-space', '`quorate status` shows whether to defragment the database or to raise the quota.'],
   ['version-refused', 'The message names the version that is needed. `quorate doc update-etcd` describes the update.'],
   ['bcm-refused', 'The message quotes cmsh. `quorate doctor` checks whether BCM is as quorate assumes.'],

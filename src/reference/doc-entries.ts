@@ -1,4 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { codes } from '../core/codes.ts';
 import type { Module } from '../core/module.ts';
@@ -14,13 +14,16 @@ import { methods } from '../language/runtime/methods/all.ts';
 import { tests } from '../language/runtime/tests/all.ts';
 import { ansibleModule } from '../modules/ansible/ansible-module.ts';
 import { modules } from '../modules/index.ts';
+import { playbookNames } from '../platforms/shipped-playbooks.ts';
 import { loadPlaybook } from '../project/playbook.ts';
 import { ansibleModules } from './ansible-reference.ts';
 import { ARTICLE_TITLE, articleReference } from './article.ts';
 import { remedies } from './code-remedies.ts';
 import { findingKinds, findingReference, occasionsOf } from './finding-reference.ts';
 import { keywordMeanings, keywordReference } from './keyword-reference.ts';
+import { asMarkdown, describeGoalAndPlatforms, headOf } from './playbook-reference.ts';
 import { inputsReference, moduleReference } from './reference.ts';
+import { describeRisk } from './risk-reference.ts';
 import { testTopics } from './test-reference.ts';
 import { type Callable, callableReference, lookupReference } from './vocabulary-reference.ts';
 
@@ -138,9 +141,10 @@ export function moduleEntry(module: Module): DocEntry {
   };
 }
 
-function riskEntry(name: string, { summary, explanation, page }: RiskEntry): DocEntry {
-  const accepting = `\`--allow ${name}\` accepts this risk for one run. The manual has more in docs/operate/${page}.`;
-  const text = [`## ${name} (risk)`, summary, explanation, accepting].join('\n\n');
+function riskEntry(name: string, risk: RiskEntry): DocEntry {
+  const { summary, page } = risk;
+  const accepting = `\`--allow ${name}\` accepts this risk for one run. The manual has more in docs/${page}.`;
+  const text = [`## ${name} (risk)`, describeRisk(name, risk), accepting].join('\n\n');
   return { kind: 'risk', name, aliases: [], summary, reference: async () => `${text}\n` };
 }
 
@@ -162,12 +166,10 @@ function codeEntry(io: Io, name: string, meaning: string): DocEntry {
 }
 
 async function shippedPlaybooks(io: Io): Promise<readonly DocEntry[]> {
-  const folder = join(io.packageRoot, 'playbooks');
-  const files = (await readdir(folder)).filter(file => file.endsWith('.yml'));
   return await Promise.all(
-    files.map(async file => {
-      const [name, path] = [file.slice(0, -'.yml'.length), join(folder, file)];
-      const origin = `\nIts file is \`${path}\`. To add steps of your own, call it with \`include_procedure: ${name}\`.\n`;
+    playbookNames.map(async name => {
+      const path = join(io.packageRoot, 'playbooks', `${name}.yml`);
+      const origin = `\n${describeGoalAndPlatforms(name)}\n\nIts file is \`${path}\`. To add steps of your own, call it with \`include_procedure: ${name}\`.\n`;
       return playbookEntry(io, name, await readFile(path, 'utf8'), origin);
     }),
   );
@@ -203,23 +205,6 @@ function playbookEntry(io: Io, name: string, text: string, origin = ''): DocEntr
       return playbook && commandLine(name, playbook);
     },
   };
-}
-
-/** Returns the comment at the top of a playbook, without comment marks and lines for editors. */
-function headOf(text: string): string {
-  const comment = /^(#.*\n)*/.exec(text)?.[0] ?? '';
-  return comment
-    .replace(/^# yaml-language-server:.*\n/gm, '')
-    .replace(/^# ?/gm, '')
-    .trim();
-}
-
-/** Converts a playbook's header comment to Markdown. Indented lines are commands, and become code blocks. */
-function asMarkdown(head: string): string {
-  return head.replace(
-    /(?:^ {2,}.*(?:\n|$))+/gm,
-    lines => `\`\`\`\n${lines.trimEnd().replace(/^ {2}/gm, '')}\n\`\`\`\n`,
-  );
 }
 
 /** Returns a command line with the required inputs, except secret ones, which `run` asks for. */

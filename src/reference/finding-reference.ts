@@ -3,6 +3,7 @@
 import { keysOf } from '../diagnosis/facts.ts';
 import { actionFor, type FindingKind, KINDS } from '../diagnosis/finding.ts';
 import { CONCLUSIONS, RULES } from '../diagnosis/rules/table.ts';
+import { FINDING_DETAILS } from './finding-details.ts';
 
 export const findingKinds = (): readonly FindingKind[] => keysOf(KINDS).toSorted();
 
@@ -18,5 +19,5 @@ export function findingReference(kind: FindingKind, heading: string): string {
   const origin = checks.length > 0 ? ` of the check ${checks.join(' or ')}` : '';
   const step = `${severity === 'error' ? 'An error' : 'A warning'}${origin}. What helps: ${actionFor(kind, ['the node'])}.`;
   const occasions = occasionsOf(kind).map(sentence => `- ${sentence}`);
-  return `${[heading, step, occasions.join('\n')].join('\n\n')}\n`;
+  return `${[heading, step, occasions.join('\n'), ...(FINDING_DETAILS[kind] ?? [])].join('\n\n')}\n`;
 }

@@ -12,15 +12,32 @@ export interface ProcedureInputs {
   readonly isAnyRequired: boolean;
 }
 
+/** An input as a playbook declares it. */
+export type Declaration = readonly [name: string, param: Schema];
+
+interface DeclaredInputs {
+  readonly own: readonly Declaration[];
+  readonly commonNames: readonly unknown[];
+}
+
+const readYaml = (folder: string, file: string): unknown => parse(readFileSync(join(folder, file), 'utf8'));
+
+export function readCommonInputs(folder: string): readonly Declaration[] {
+  return declarationsIn(readYaml(folder, 'common/params.yml'));
+}
+
+export function readInputs(folder: string, file: string): DeclaredInputs {
+  const [play] = [readYaml(folder, file)].flat().filter(isSchema);
+  return { own: declarationsIn(play?.params), commonNames: [play?.common_params ?? []].flat() };
+}
+
 /** Reads the inputs of the shipped procedures from their folder. */
 export function readProcedureInputs(folder: string): readonly ProcedureInputs[] {
-  const read = (path: string): unknown => parse(readFileSync(join(folder, path), 'utf8'));
-  const common = declarationsIn(read('common/params.yml'));
+  const common = readCommonInputs(folder);
   const files = readdirSync(folder).filter(file => file.endsWith('.yml'));
   return files.toSorted().map(file => {
-    const [play] = [read(file)].flat().filter(isSchema);
-    const shared = [play?.common_params].flat();
-    const params = [...declarationsIn(play?.params), ...common.filter(([name]) => shared.includes(name))];
+    const { own, commonNames } = readInputs(folder, file);
+    const params = [...own, ...common.filter(([name]) => commonNames.includes(name))];
     const inputs = params.filter(([name]) => name !== CLUSTER_PARAM);
     const required = inputs.flatMap(([name, param]) => (Object.hasOwn(param, 'default') ? [] : [name]));
     const properties = Object.fromEntries(inputs.map(([name, param]) => [name, inputSchema(param)]));
@@ -34,7 +51,7 @@ export function readProcedureInputs(folder: string): readonly ProcedureInputs[] 
   });
 }
 
-function declarationsIn(params: unknown): readonly (readonly [string, Schema])[] {
+function declarationsIn(params: unknown): readonly Declaration[] {
   const entries = isSchema(params) ? Object.entries(params) : [];
   return entries.flatMap(([name, param]) => (isSchema(param) ? [[name, param] as const] : []));
 }

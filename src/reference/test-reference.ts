@@ -34,7 +34,7 @@ export function testTopics(): readonly TestTopic[] {
     'A file `NAME.test.yml` is a list of tests, which `quorate test` runs on a cluster in memory.',
     `\`\`\`yaml\n${EXAMPLE}\n\`\`\``,
     keys.map(([name, { description }]) => `- \`${name}\`: ${description}`).join('\n'),
-    '`quorate doc expect` shows the keys of `expect`, and so on. The manual has more in docs/write/testing.md.',
+    '`quorate doc expect` shows the keys of `expect`, and so on. The manual has more in docs/testing.md.',
   ];
   return [
     {

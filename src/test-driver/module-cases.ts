@@ -23,7 +23,7 @@ interface LoadedCases {
   readonly cases: readonly ModuleCase[];
 }
 
-const SEE_MANUAL = 'docs/write/writing-a-module.md shows a module with its cases';
+const SEE_MANUAL = 'docs/writing-a-module.md shows a module with its cases';
 
 /** Yields a result for each case, and a failed one for each file that cannot be used. Throws `Cancelled`. */
 export async function* runModuleCases(io: Io, found: FoundTests, stop: AbortSignal): AsyncGenerator<TestResult> {

@@ -46,7 +46,7 @@ describe('the public surface', () => {
   });
 
   test('differs from that of the first release only where the manual says so', async () => {
-    const manual = await readFile(new URL('../../docs/upgrading.md', import.meta.url), 'utf8');
+    const manual = await readFile(new URL('../../docs/reference/older-releases.md', import.meta.url), 'utf8');
     expect([...contradictions.values()].filter(words => !manual.includes(words))).toEqual([]);
   });
 

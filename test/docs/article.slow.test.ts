@@ -24,7 +24,9 @@ function filesOf(file, depth = 9) {
   return [...new Set([file, ...(depth > 0 ? included.flatMap(one => filesOf(one, depth - 1)) : [])])];
 }
 
-const rows = [...read('docs/article.md').matchAll(/^\| ([\d.]+) .* \| `(.+)` \| \[(.+)\]\(.+\) \| (.+) \|$/gm)];
+const rows = [
+  ...read('docs/reference/playbooks.md').matchAll(/^\| ([\d.]+) .* \| `(.+)` \| \[(.+)\]\(.+\) \| (.+) \|$/gm),
+];
 
 test('the table of the manual has every section that a step names', () => {
   const named = globSync('**/*.yml', { cwd: 'playbooks' }).flatMap(sectionsIn);
@@ -47,9 +49,11 @@ test.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replac
   },
 );
 
-const [, excerpt] = /^```yaml\n([^`]*)^```$/m.exec(read('docs/article.md'));
+const [, excerpt] = /## The five modules.*?```yaml\n([^`]*)/s.exec(read('docs/writing-playbooks.md'));
 
-test("the manual's excerpt runs as it is printed", async () => {
+test("the manual's excerpt uses the five modules, and runs as it is printed", async () => {
+  for (const [, name] of read('docs/reference/modules/article.md').matchAll(/^## (\w+)$/gm))
+    expect(excerpt).toContain(` ${name}:`);
   const keys = [
     'given: { members: 2, spare: 1 }',
     'run: { playbook: excerpt.yml, inputs: { node: node003 } }',
@@ -60,7 +64,8 @@ test("the manual's excerpt runs as it is printed", async () => {
 });
 
 test("the named tasks of the manual's excerpt are those of the first example, in their order", () => {
-  const shown = parse(excerpt)[0].tasks.filter(({ name }) => name !== undefined);
+  // Section 6 of the article has no use for rsync.
+  const shown = parse(excerpt)[0].tasks.filter(task => 'name' in task && !('rsync_dir' in task));
   const tasks = parse(read('docs/article/add-member.yml'))[0].tasks.flatMap(task => task.block ?? task);
   expect(tasks.filter(task => shown.some(({ name }) => name === task.name))).toEqual(shown);
 });

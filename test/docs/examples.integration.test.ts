@@ -19,7 +19,7 @@ async function findingsIn(playbook: string): Promise<readonly string[]> {
 
 /** The pages about lint show faulty playbooks, and test/lint/pages.integration.test.ts runs those. */
 const playbooks = manualPages
-  .filter(page => !page.startsWith('docs/lint/'))
+  .filter(page => !page.includes('/lint'))
   .flatMap(page => [...textOf(page).matchAll(/^```yaml\n(- [\s\S]*?)^```/gm)].map(([, yaml = '']) => ({ page, yaml })))
   .filter(({ yaml }) => /^[- ] hosts:/m.test(yaml));
 
@@ -48,7 +48,7 @@ test.each(examplesLike(/^```console\n\$ quorate (.*)\n([\s\S]*?)\n```/gm))(
 );
 
 describe('the table of findings', () => {
-  const rows = [...textOf('docs/write/language.md').matchAll(/^\| `(.+)` \| (error|warning) `(.+)` \|$/gm)];
+  const rows = [...textOf('docs/writing-playbooks.md').matchAll(/^\| `(.+)` \| (error|warning) `(.+)` \|$/gm)];
 
   test('is there', () => expect(rows).not.toEqual([]));
 

@@ -50,6 +50,6 @@ test('the index has every page', () => {
 });
 
 test('pages for users never point into the source, which an installation lacks', () => {
-  const forUsers = manualPages.filter(page => page.startsWith('docs/') && !page.startsWith('docs/develop/'));
+  const forUsers = manualPages.filter(page => page.startsWith('docs/'));
   expect(forUsers.filter(page => /(?<![\w-])src\//.test(textOf(page)))).toEqual([]);
 });

@@ -8,7 +8,7 @@ import { filesOfPage } from '../support/files-of-page.ts';
 
 const read = (path: string): Promise<string> => readFile(path, 'utf8');
 const readme = await read('README.md');
-const reference = await read('docs/operate/playbooks.md');
+const reference = await read('docs/reference/playbooks.md');
 const { scripts, version } = JSON.parse(await read('package.json'));
 const found = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, part = '']) => part);
@@ -57,7 +57,7 @@ test("it names the article's five modules", async () => {
 test('its CI job is that of the manual', async () => {
   const path = '.github/workflows/playbooks.yml';
   expect(filesOfPage(readme)[path]).toContain('quorate lint');
-  expect(filesOfPage(readme)[path]).toBe(filesOfPage(await read('docs/lint/ci.md'))[path]);
+  expect(filesOfPage(readme)[path]).toBe(filesOfPage(await read('docs/lint.md'))[path]);
 });
 
 test('the list of playbooks has every one', async () => {

@@ -1,16 +1,11 @@
-import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
+import { pages, textOf } from './pages.ts';
 
-const recordings = [
-  { path: 'docs/run.svg', command: 'node scripts/picture.ts' },
-  { path: 'docs/sample-report.html', command: 'npm run transcripts' },
-  { path: 'docs/operate/lost-quorum.md', command: 'npm run transcripts' },
-  ...globSync('docs/operate/scenarios/*.md').map(path => ({ path, command: 'npm run transcripts' })),
-];
+const transcripts = pages.filter(page => /^<!-- transcript/m.test(textOf(page)));
 
-test.each(recordings)('$path shows the output of the present version', ({ path, command }) => {
-  const versions = new Set(readFileSync(path, 'utf8').match(/(?<=quorate )\d+\.\d+\.\d+/g));
+test.each(['docs/run.svg', 'docs/sample-report.html', ...transcripts])('%s shows the present version', path => {
+  const versions = new Set(textOf(path).match(/(?<=quorate )\d+\.\d+\.\d+/g));
 
-  expect([...versions], `record it again with: ${command}`).toEqual([manifest.version]);
+  expect([...versions], 'record it again with: npm run transcripts').toEqual([manifest.version]);
 });

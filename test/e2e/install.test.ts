@@ -45,7 +45,7 @@ test('it lints and runs a playbook with a custom module', async () => {
 });
 
 test('the CI job of the manual runs without root, on what `new playbook` writes', async () => {
-  const page = await readFile(join(projectRoot, 'docs/lint/ci.md'), 'utf8');
+  const page = await readFile(join(projectRoot, 'docs/lint.md'), 'utf8');
   const { script, artifacts } = parse(/<!-- job -->\n```yaml\n(.*?)```/s.exec(page)?.[1] ?? '').playbooks;
   const home = await mkdtemp(join(folder, 'home-'));
   const isRoot = process.getuid?.() === 0;

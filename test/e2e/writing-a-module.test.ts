@@ -17,7 +17,7 @@ test('the commands and files of the page work, and a wrong case fails', async ()
   await inProject`npm pkg set type=commonjs`;
   await inProject`npm install ./${packed.stdout.split('\n').slice(-1)}`;
 
-  const page = await readFile(join(folder, 'node_modules/quorate/docs/write/writing-a-module.md'), 'utf8');
+  const page = await readFile(join(folder, 'node_modules/quorate/docs/writing-a-module.md'), 'utf8');
   const commands = /^```sh\n(.*?)^```/ms.exec(page)?.[1] ?? '';
   expect((await inProject`npm exec -c ${`set -e\n${commands}`}`).stdout).toContain('3 tests: 3 passed');
 

@@ -1,4 +1,4 @@
-// The lines of docs/lint/editors.md, in the real Vim and Neovim.
+// The settings in docs/integrations, in the real Vim and Neovim.
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
@@ -6,8 +6,7 @@ import { afterAll, expect, test } from 'vitest';
 import { site } from '../support/cli.ts';
 import { packageRoot } from '../support/lint-command.ts';
 
-const page = readFileSync('docs/lint/editors.md', 'utf8');
-const blockOf = (language: string): string => page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
+const settingsIn = (file: string): string => readFileSync(`docs/integrations/${file}`, 'utf8');
 
 const FILE = 'my plays/site.yml';
 const SAVED = '- hosts: all\n  tasks:\n    - include_tasks: more.yml\n';
@@ -15,7 +14,7 @@ const here = await site({
   [FILE]: SAVED,
   'my plays/more.yml': '- ping:\n',
   'broken.yml': '- hosts: all\n  tasks:\n    - debgu: { msg: hi }\n',
-  vimrc: blockOf('vim'),
+  vimrc: settingsIn('quorate.vim'),
 });
 afterAll(() => here.remove());
 
@@ -41,7 +40,7 @@ test.for([
 });
 
 test("the pattern of the task for VS Code reads the output of the task's command", async () => {
-  const [{ args, problemMatcher }] = JSON.parse(blockOf('json')).tasks;
+  const [{ args, problemMatcher }] = JSON.parse(settingsIn('vscode-tasks.json')).tasks;
   const { regexp, ...groups } = problemMatcher.pattern;
   const { stdout } = await here.quorate(...args);
   const match = new RegExp(regexp).exec(stdout);

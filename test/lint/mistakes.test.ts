@@ -1,5 +1,5 @@
 // Thirty playbooks with one mistake each, and their corrected versions. They are model-labelled: a model wrote them without seeing the
-// rules. The first line of each wrong one says what its mistake is. docs/lint/linting.md has the rate of the first try.
+// rules. The first line of each wrong one says what its mistake is.
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { validators } from '../../src/generated/validators.js';

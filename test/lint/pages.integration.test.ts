@@ -1,4 +1,4 @@
-// What the pages in docs/lint show is what is printed; the files for CI are run as their makers run them.
+// What the pages about lint show is what is printed; the files for CI are run as their makers run them.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -113,13 +113,14 @@ const WRONG_TASKS = [
   ['block:\n        - file: { path: /a, state: directry }', '.block[0].file.state', "'directry' is not one of"],
 ] as const;
 
-/** Runs the manual's command on its example, on the wrong tasks, and on a sound playbook with a module in `library/`. */
+/** Runs the manual's command on the wrong tasks, and on a sound playbook with a module in `library/`. */
 async function expectUsefulMessages(command: string, folder: string): Promise<void> {
   const writePlay = (name: string, task: string) =>
     writeFile(join(folder, `plays/${name}.yml`), `- hosts: all\n  tasks:\n    - ${task}\n`);
-  await mkdir(join(folder, 'library'));
+  for (const name of ['library', 'plays']) await mkdir(join(folder, name));
   await writeFile(join(folder, 'library/rack_power.py'), '');
   await writeFile(join(folder, 'playbook.schema.json'), (await quorate(['schema'], folder)).stdout);
+  await writePlay('site', 'debgu: { msg: hi }');
   await writePlay('sound', 'rack_power: { rack: 1 }');
   for (const [index, [task]] of WRONG_TASKS.entries()) await writePlay(`wrong-${index}`, task);
 
@@ -139,7 +140,7 @@ async function expectUsefulMessages(command: string, folder: string): Promise<vo
 const runners = { action, run };
 const isRunner = (kind: string): kind is keyof typeof runners => Object.hasOwn(runners, kind);
 
-describe.each(['docs/lint/linting.md', 'docs/lint/ci.md', 'docs/lint/schemas.md'])('%s', async page => {
+describe.each(['docs/lint.md', 'docs/reference/lint-settings.md'])('%s', async page => {
   const blocks = await blocksOf(page);
   const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
   folders.push(folder);
@@ -202,7 +203,7 @@ test('the action runs the tests only if it is asked to', async () => {
 });
 
 test('the included GitLab job installs quorate as the page on installing says, and no example follows a branch', async () => {
-  const page = await readFile('docs/lint/ci.md', 'utf8');
+  const page = await readFile('docs/reference/lint-settings.md', 'utf8');
   const examples = [...page.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, yaml = '']) => parse(yaml));
   const jobs = examples.flatMap(example => example['quorate-lint'] ?? []);
   const installing = await readFile('docs/installing.md', 'utf8');

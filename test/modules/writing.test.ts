@@ -1,4 +1,4 @@
-// The module of docs/write/writing-a-module.md is real: its code is in test/support/example, compiled and run here.
+// The module of docs/writing-a-module.md is real: its code is in test/support/example, compiled and run here.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { playCase } from '../../src/sdk/testing/play-case.ts';
@@ -8,7 +8,7 @@ import { cases } from '../support/example/etcd_key-cases.ts';
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
 describe('the module of the guide', () => {
-  const [module, itsCases] = [...read('../../docs/write/writing-a-module.md').matchAll(/```ts\n\/\/ \S+\n(.*?)```/gs)];
+  const [module, itsCases] = [...read('../../docs/writing-a-module.md').matchAll(/```ts\n\/\/ \S+\n(.*?)```/gs)];
 
   it('is the one that is printed there', () => {
     expect(module?.[1]?.replace("'quorate'", "'../../../src/api.ts'")).toBe(read('../support/example/etcd_key.ts'));

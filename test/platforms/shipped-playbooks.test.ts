@@ -10,7 +10,7 @@ test('the table has every file in playbooks, and no other name', () => {
 
 test('every page that the table names exists', () => {
   const pages = playbookNames.flatMap(name => shippedPlaybooks[name].page?.replace(/#.*/, '') ?? []);
-  expect(pages.filter(page => !existsSync(`docs/operate/${page}`))).toEqual([]);
+  expect(pages.filter(page => !existsSync(`docs/${page}`))).toEqual([]);
 });
 
 test.each(EVERYWHERE)('%s has no advice on what to do instead of a playbook that it supports', platform => {

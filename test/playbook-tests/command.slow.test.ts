@@ -205,9 +205,10 @@ test('JUnit has a case for each platform, and the text of each failure', async (
 });
 
 test('the example of the manual passes, and the manual names every fault', async () => {
-  const page = await readFile('docs/write/testing.md', 'utf8');
+  const page = await readFile('docs/testing.md', 'utf8');
   const [example = '', , answers] = [...page.matchAll(/^```yaml\n([\s\S]*?)^```/gm)].map(([, yaml]) => yaml);
   const here = await project({ 'a.test.yml': example + answers });
   expect((await here.quorate('test')).said).toContain('2 tests: 2 passed');
-  expect(Object.keys(namedFaults).filter(name => !page.includes(`\`${name}\``))).toEqual([]);
+  const reference = await readFile('docs/reference/tests.md', 'utf8');
+  expect(Object.keys(namedFaults).filter(name => !reference.includes(`- \`${name}`))).toEqual([]);
 });

@@ -9,7 +9,7 @@ import { site } from '../support/cli.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { clusterOf } from '../support/memory-cluster/states.ts';
 
-const page = readFileSync(new URL('../../docs/write/authoring.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/writing-playbooks.md', import.meta.url), 'utf8');
 const [, example = ''] = /```yaml\n(.*?)```/s.exec(page) ?? [];
 
 const voters = (cluster: MemoryCluster): readonly string[] => cluster.healthyVoters.map(({ host }) => host.name);

@@ -7,7 +7,7 @@ import { project } from '../playbook-tests/project.ts';
 import { builtProgram } from '../support/built-program.ts';
 import { filesOfPage } from '../support/files-of-page.ts';
 
-const page = filesOfPage(readFileSync('docs/write/writing-a-module.md', 'utf8'));
+const page = filesOfPage(readFileSync('docs/writing-a-module.md', 'utf8'));
 const { 'modules/etcd_key.ts': MODULE = '', 'modules/etcd_key.cases.ts': CASES = '' } = page;
 const WRONG_CASES = CASES.replace("result: { value: 'on' }", "result: { value: 'south' }");
 

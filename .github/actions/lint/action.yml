@@ -1,4 +1,4 @@
-# uses: YOUR-ORG/quorate/.github/actions/lint@REF; docs/lint/ci.md shows it at work.
+# uses: YOUR-ORG/quorate/.github/actions/lint@REF; docs/reference/lint-settings.md shows it at work.
 name: quorate lint
 description: Checks playbooks without touching a host, and shows what it finds at the lines of a pull request.
 inputs:

@@ -167,7 +167,7 @@ async function heading(io: Io, { names }: DoctorOptions, knowsNames: boolean): P
   return [
     `quorate doctor, ${date}: quorate ${await packageVersion(io)} on ${/^PRETTY_NAME="?([^"\n]*)/m.exec(system)?.[1] ?? 'Linux'}`,
     names ? 'Names and addresses are those of the site.' : `${replaced} Read it before you share it.`,
-    "✔ as quorate assumes · ✖ not so · ? can't be told here. The letters are explained in docs/develop/cmsh.md.",
+    "✔ as quorate assumes · ✖ not so · ? can't be told here. The letters are explained in docs/reference/open-questions.md.",
   ];
 }
 

@@ -11,7 +11,7 @@ interface Meaning extends Readonly<Record<Semantics, string>> {
   readonly signs?: readonly RegExp[];
 }
 
-/** Everything that the setting `semantics` changes. The table in docs/write/ansible.md is generated from this one. */
+/** Everything that the setting `semantics` changes. The table in docs/reference/ansible-differences.md is generated from this one. */
 export const meanings = {
   'run-once': {
     subject: '`run_once`',

@@ -1,5 +1,5 @@
 // The questions about BCM that no public source settles. Each plausible answer but the stand-in's usual one is a trait
-// of a site. docs/develop/cmsh.md shows this table, and the main commands are tested under each answer.
+// of a site. docs/reference/open-questions.md shows this table, and the main commands are tested under each answer.
 import type { ReleaseName } from '../releases.ts';
 
 export interface OpenQuestion {

@@ -13,7 +13,7 @@ const MEANT = new Set([
 ]);
 
 const PASSWORD = /^ansible_(?:\w+_)?pass(?:word)?$/;
-const KEYS = 'log in with a key or a ticket: a password is never asked for; see docs/operate/transports.md';
+const KEYS = 'log in with a key or a ticket: a password is never asked for; see docs/reference/inventory.md';
 const CONFIG = "write it into ssh's configuration (~/.ssh/config): it is in force";
 const ROOT = 'log in as the user that is meant (`ansible_user`), or write `become: true` at the play or the task';
 const NO_PYTHON = 'remove it: nothing of Python is needed on a host';

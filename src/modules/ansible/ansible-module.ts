@@ -41,7 +41,7 @@ export function ansibleModule(foreign: Foreign): Module {
   const common = {
     name,
     summary: `Runs Ansible's module ${traits?.name ?? name}.`,
-    description: `All about it: \`ansible-doc ${name}\`. How quorate runs it: [ansible-modules.md](../write/ansible-modules.md).`,
+    description: `All about it: \`ansible-doc ${name}\`. How quorate runs it: [the manual](../ansible.md#ansibles-modules).`,
     params: paramsSchema(parameters),
     returns: Type.Object({}, { additionalProperties: true }),
     examples: [],

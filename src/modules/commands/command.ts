@@ -88,7 +88,7 @@ export const command = act({
     '(`etcdctl member list`, `systemctl show`, `cat` …), to `touch`, `mkdir`, `sync` and `logger`, to commands with `repeatable: true`, and to tasks with `changed_when: false`.',
     '',
     'The guards recognize commands that change a membership or stop a member (`etcdctl member remove`, `systemctl stop etcd`, `reboot`,',
-    'deleting its data with `rm`), even behind `sudo`, `ssh` or `timeout` and in shell scripts: [safety.md](../operate/safety.md#commands). For any other',
+    'deleting its data with `rm`), even behind `sudo`, `ssh` or `timeout` and in shell scripts: [the risk `unknown-effect`](../reference/risks.md#unknown-effect). For any other',
     'command, they compare the membership before and after it. If there is a module for the purpose, prefer it.',
   ].join('\n'),
   params,

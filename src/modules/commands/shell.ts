@@ -31,7 +31,7 @@ export const shell = act<typeof params, typeof command.returns>({
     'Works like `command`, but with a shell: pipes, redirections, `$HOME` and `*` work. The shell also interprets the values of variables that you',
     'insert into the line. To avoid that, pass them in `environment`, or use `command` with `argv`.',
     '',
-    'The guards recognize commands in the line as they do for `command`: [safety.md](../operate/safety.md#commands). If a part of it is unknown, they compare',
+    'The guards recognize commands in the line as they do for `command`: [the risk `unknown-effect`](../reference/risks.md#unknown-effect). If a part of it is unknown, they compare',
     'the membership before and after it.',
   ].join('\n'),
   params,

@@ -66,7 +66,7 @@ export const template = converge<typeof params, typeof writeResult, FileState>({
   summary: 'Writes a file from a template of this machine.',
   description: [
     'Templates support the expressions of playbooks and the Jinja statements `if`, `for`, `set`, `macro`, `filter`, `with` and `raw`',
-    '([templates](../write/expressions.md)). A template is part of the playbook: its names and types are checked with it, and `resume` reports if',
+    '([templates](../reference/language.md#expressions-and-templates)). A template is part of the playbook: its names and types are checked with it, and `resume` reports if',
     'it has changed. So its name must be literal, or an expression with known values: from a literal `loop`, or from an input with an `enum`.',
     '',
     'Otherwise this module works like `copy`: it compares content, mode and owner, replaces the file atomically, and keeps the old one with',

@@ -8,5 +8,5 @@ const REBUILD: NextRun = {
 
 /** A snapshot alone is not enough, because a fresh node also needs the old authorities and the manifests. */
 export function wayBack(format: (run: NextRun) => string): string {
-  return `Bring the control plane back from an off-site copy: ${format(REBUILD)}. With only a snapshot and a saved /etc/kubernetes/pki, put the pki back, run kubeadm init, and then restore-cluster, as "Coming back from nothing" in docs/operate/getting-data-back.md shows`;
+  return `Bring the control plane back from an off-site copy: ${format(REBUILD)}. With only a snapshot and a saved /etc/kubernetes/pki, put the pki back, run kubeadm init, and then restore-cluster, as "Coming back from nothing" in docs/getting-data-back.md shows`;
 }

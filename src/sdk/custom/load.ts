@@ -47,7 +47,7 @@ export async function loadModule({ name, path, shown }: ModuleFile, dist: string
   if (!isModule(found, name)) {
     return {
       why: `${shown} ${whyNoModule(found, name)}`,
-      hint: 'docs/write/writing-a-module.md tells what a module is made of',
+      hint: 'docs/writing-a-module.md tells what a module is made of',
     };
   }
   try {

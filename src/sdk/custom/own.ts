@@ -13,7 +13,7 @@ export function ownModule(module: Module, file: string, checkParams: Validate): 
     const why = whyWrongValue(module.kind, name, value);
     if (why === undefined) return value;
     throw new Failure('invalid-module', `${file}: ${why}`, {
-      hint: 'docs/write/writing-a-module.md shows what each function returns',
+      hint: 'docs/writing-a-module.md shows what each function returns',
     });
   };
   const sync = <A extends readonly unknown[], T>(name: ModuleFunction, call: (...args: A) => T) => {

@@ -34,7 +34,7 @@ const MEANT = [
   /^mount \/run\/credentials\//,
   /^folder \/root\/\.local(\/state(\/quorate(\/runs(\/[^/]+)?)?)?)?$/,
   /^file \/root\/\.local\/state\/quorate\/(runs\/[^/]+\/)?(journal\.jsonl|holder)$/,
-  // The record of the cluster, which docs/operate/identity.md describes.
+  // The record of the cluster, which `quorate doc cluster-reset` describes.
   /^(file|folder) \/root\/\.local\/state\/quorate\/clusters(\/kube-default\.json)?$/,
   /^(file|folder) \/cm\/shared\/(backup|etcd-backups)(\/(?!.*(\/\.|\.partial)).*)?$/,
   // It runs where a playbook wants it, and what waits or looks is there for a moment.

@@ -28,7 +28,7 @@ import {
 } from '../../diagnosis/edits.ts';
 import { allSituations } from '../../diagnosis/situations.ts';
 
-const page = (name: string) => readFile(new URL(`../../../docs/operate/${name}.md`, import.meta.url), 'utf8');
+const page = (name: string) => readFile(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');
 
 test('the impact first, and the command to type next at the very end', () => {
   const report = statusAfter(stopped('node003'), inUnits(['node003'], { lastExit: 'signal 9' }));
@@ -48,7 +48,7 @@ test('the impact first, and the command to type next at the very end', () => {
 
 test('the manual shows what it prints', async () => {
   const [text, report] = [
-    await page('status'),
+    await page('status.md'),
     statusOfRecording('the alarm NOSPACE, and a node that is off for good'),
   ];
   expect(/# quorate status\n([^`]*)/.exec(text)?.[1]).toBe(renderStatus(report));
@@ -145,7 +145,8 @@ describe('for monitoring', () => {
     const text = prometheusText(statusAfter(alarm('NOSPACE')), NOW_MS);
     expect(text).toContain('quorate_service{etcd_cluster="kube-default",state="read-only"} 1\n');
     expect(text).toContain('quorate_findings{etcd_cluster="kube-default",kind="quota-exceeded",severity="error"} 1\n');
-    expect(new Set(text.match(/quorate_\w+/g))).toEqual(new Set((await page('monitoring')).match(/quorate_\w+/g)));
+    const documented = (await page('reference/output.md')) + (await page('integrations/prometheus-rules.yml'));
+    expect(new Set(text.match(/quorate_\w+/g))).toEqual(new Set(documented.match(/quorate_\w+/g)));
   });
 });
 

@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { readInventory } from '../../../src/language/inventory/inventory.ts';
 import { validators } from '../../support/playbook-world.ts';
 
-const page = await readFile('docs/operate/inventory.md', 'utf8');
+const [page] = (await readFile('docs/reference/inventory.md', 'utf8')).split('## ClusterShell');
 const blocks = [...page.matchAll(/```(\w+)\n([\s\S]*?)```/g)].map(([, kind = '', text = '']) => ({ kind, text }));
 
-test.each(blocks)('the $kind of docs/operate/inventory.md is read', ({ text }) => {
+test.each(blocks)('the $kind of docs/reference/inventory.md is read', ({ text }) => {
   const { value, diagnostics } = readInventory({ name: 'hosts', text }, validators.inventory);
   expect(diagnostics).toEqual([]);
   expect([...(value?.groups.get('etcd') ?? [])]).toEqual(['node001', 'node002', 'node003', 'node007']);

@@ -9,7 +9,7 @@ import { answersOn, etcdctl, NODE1 } from '../../support/etcd-answers.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { said, watch } from './watch.ts';
 
-const page = readFileSync(new URL('../../../docs/write/authoring.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/writing-playbooks.md', import.meta.url), 'utf8');
 const [, example = ''] = /## One member after the other.*?```yaml\n(.*?)```/s.exec(page) ?? [];
 const three = () => memoryCluster({ voters: 3, platform: 'systemd' });
 

@@ -8,7 +8,7 @@ import { InvalidPlaybook, runOn } from '../../support/memory-cluster/runs.ts';
 import { said } from '../maintenance/watch.ts';
 import { mistakesIn } from './mistakes.ts';
 
-/** The mistakes that are found too late. docs/operate/plan.md names their kinds. */
+/** The mistakes that are found too late. `quorate doc unfinishable` names their kinds. */
 const FOUND_LATE = [
   '6.3 Start {{ node }} in the overlay for learners: cmsh_overlay.overlays.0.all_head_nodes swapped',
   '7.1 Wait until etcd has stopped on {{ node }}: systemd_check.unit misspelt',

@@ -71,7 +71,7 @@ describeOnLab('BCM as it provisions its nodes', () => {
     const wrong = await sh('headnode', 'ls /cm/shared/backup/etcd/etcd-* | head -n 1');
     await lab.etcdctl('node001', 'put newer yes');
     const manual =
-      readFileSync('docs/operate/lost-quorum.md', 'utf8').split('## After a restore from the wrong snapshot')[1] ?? '';
+      readFileSync('docs/lost-quorum.md', 'utf8').split('## After a restore from the wrong snapshot')[1] ?? '';
     const [findCopy = '', restore = ''] = [...manual.matchAll(/```sh\n(.*)\n```/g)].map(([, line]) => line);
     const restoreFrom = (file: string) => succeed(...restore.replace('FILE', file).split(' ').slice(2));
 

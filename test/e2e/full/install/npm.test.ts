@@ -24,7 +24,7 @@ test('a global installation from git, which npm cannot do, fails with a command 
 });
 
 test("the manual's CI jobs and its hook work as they are written", async () => {
-  const page = await readFile(join(projectRoot, 'docs/lint/ci.md'), 'utf8');
+  const page = await readFile(join(projectRoot, 'docs/lint.md'), 'utf8');
   const yamlOf = (path: string) => parse(filesOfPage(page)[path] ?? '');
   const home = await mkdtemp(join(folder, 'home-'));
   const [, packing = 'false'] = /```sh\n(.*?)```/s.exec(page) ?? [];

@@ -1,4 +1,4 @@
-// A short choice of the campaigns (docs/develop/campaigns.md), by the functions that those use: kills, and faults that are judged as in a soak.
+// A short choice of the campaigns (test/campaigns/README.md), by the functions that those use: kills, and faults that are judged as in a soak.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -14,8 +14,8 @@ const promtool = (words: readonly string[], input = '') =>
   execa(PROMTOOL, words, { cwd: folder, input, all: true, reject: false });
 
 beforeAll(async () => {
-  const page = await readFile(new URL('../../../../docs/operate/monitoring.md', import.meta.url), 'utf8');
-  await writeFile(join(folder, 'rules.yml'), /```yaml\n([^`]*)/.exec(page)?.[1] ?? '');
+  const rules = await readFile(new URL('../../../../docs/integrations/prometheus-rules.yml', import.meta.url), 'utf8');
+  await writeFile(join(folder, 'rules.yml'), rules);
 });
 afterAll(() => rm(folder, { recursive: true }));
 

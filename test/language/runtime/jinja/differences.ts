@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { JinjaCase, Outcome } from './python.ts';
 
-/** A row of the table in docs/write/expressions.md. */
+/** A row of the table in docs/reference/ansible-differences.md. */
 export interface Row {
   readonly what: string;
   readonly example: string;
@@ -10,8 +10,8 @@ export interface Row {
 }
 
 export function documentedRows(): readonly Row[] {
-  const text = readFileSync('docs/write/expressions.md', 'utf8');
-  const [, table = ''] = text.split('## Where it differs from Jinja and Ansible');
+  const text = readFileSync('docs/reference/ansible-differences.md', 'utf8');
+  const [, table = ''] = text.split('## Expressions');
   const rows = table.split('\n').filter(line => line.startsWith('| ') && !line.startsWith('| ---'));
   let what = '';
   return rows.slice(1).map(line => {

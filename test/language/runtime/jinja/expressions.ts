@@ -2,7 +2,7 @@ import fc from 'fast-check';
 
 /**
  * Expressions of one kind each, as text. Numbers that are put into texts are whole, and booleans are not compared with numbers:
- * what differs there on purpose stands in the table of docs/write/expressions.md. `any` mixes kinds, so that errors are compared too.
+ * what differs there on purpose stands in the table of docs/reference/ansible-differences.md. `any` mixes kinds, so that errors are compared too.
  */
 type Kinds = {
   whole: string;
