@@ -1,0 +1,75 @@
+// The commands that the manual shows. Each scene begins with the cluster that the one before it has left.
+import { lab, Terminal } from './terminal.ts';
+
+/** The text of each transcript, by the name that a page gives it. */
+export type Transcripts = Readonly<Record<string, string>>;
+
+export interface Extension {
+  readonly transcripts: Transcripts;
+  readonly withColours: string;
+  readonly report: string;
+}
+
+const PROBLEM_FOUND = 4;
+const REFUSED = 6;
+const DECLINED = 130;
+
+async function outputOf(command: string, exitCode = 0): Promise<string> {
+  const terminal = await Terminal.start(command);
+  return (await terminal.finish(exitCode)).text;
+}
+
+/** Returns the screen at the confirmation prompt, and declines the run. */
+async function planOf(command: string): Promise<string> {
+  const terminal = await Terminal.start(command);
+  const plan = await terminal.answer('no');
+  await terminal.finish(DECLINED);
+  return plan;
+}
+
+function excerpt(text: string, pattern: RegExp): string {
+  const [found] = pattern.exec(text) ?? [];
+  if (found === undefined) throw new Error(`${pattern} is not in:\n${text}`);
+  return found;
+}
+
+export async function extendToThree(): Promise<Extension> {
+  const terminal = await Terminal.start('quorate run extend-to-three -e nodes=node001..node003');
+  await terminal.answer('yes');
+  const midway = await terminal.waitFor(/Step 6 of 8[\s\S]* [23]\ds\n.*at most \w+/);
+  const { text, withColours } = await terminal.finish();
+  const report = await lab('exec', 'headnode', '--', 'quorate', 'report', 'last', '--format', 'html');
+  return { transcripts: { extension: text, progress: excerpt(midway, /^ *Step 6 of 8[\s\S]*/m) }, withColours, report };
+}
+
+export async function useHealthyCluster(): Promise<Transcripts> {
+  return {
+    snapshot: await outputOf('quorate run snapshot'),
+    'test-restore': await outputOf('quorate run test-restore'),
+    snapshots: await outputOf('quorate snapshots'),
+    migration: await planOf('quorate run migrate-member -e from=node003 -e to=node004'),
+    reinstallation: await planOf('quorate run replace-online-member -e node=node003'),
+  };
+}
+
+export async function loseOneNode(): Promise<Transcripts> {
+  await lab('fault', 'power-off', 'node003');
+  return {
+    replacement: await planOf('quorate run replace-failed-member -e node=node003 -e replacement=node004'),
+    refusal: await outputOf('quorate run remove-member -e node=node002', REFUSED),
+  };
+}
+
+/** After the first command, this types only what the previous one has printed. */
+export async function loseQuorum(): Promise<Transcripts> {
+  // The survivor must have newer data than the snapshots.
+  await lab('writer', 'start');
+  await lab('writer', 'stop');
+  await lab('fault', 'power-off', 'node002');
+  const outage = await outputOf('quorate status', PROBLEM_FOUND);
+  const rescue = await outputOf(excerpt(outage, /quorate run snapshot-without-quorum .*/));
+  const terminal = await Terminal.start(excerpt(rescue, /quorate run restore-cluster .*/));
+  await terminal.answer('yes');
+  const { text: restore } = await terminal.finish();
+  return { outage, rescue, restore, restored: await outputOf('quorate status') };
+}
