@@ -1,13 +1,14 @@
 // `npm run transcripts` records the manual's transcripts, the README's picture and the sample report. It needs root and
 // tmux. The stand-in keeps the delays of the vendor's article, so that the waits and limits are those that a user sees.
-import { glob, readFile, writeFile } from 'node:fs/promises';
+import { globSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import manifest from '../package.json' with { type: 'json' };
 import { drawScreen } from './transcripts/picture.ts';
 import { extendToThree, loseOneNode, loseQuorum, type Transcripts, useHealthyCluster } from './transcripts/scenes.ts';
 import { lab } from './transcripts/terminal.ts';
 
 const VERSION = `quorate ${manifest.version}`;
-const pages = await Array.fromAsync(glob('docs/*.md'));
+const pages = globSync('docs/*.md');
 
 /** Replaces the block of code below the comment `<!-- transcript: NAME -->`, and adds the version to that comment. */
 async function writeTranscript(name: string, screen: string): Promise<void> {
