@@ -7,9 +7,11 @@ import type { ReadPolicy } from '../core/survey/cluster-cache.ts';
  * - `setup`: files and settings, which change only if somebody changes them.
  * - `launch`: the settings with which a running member was started.
  * - `data`: a member's data. Only simultaneous callers share this.
+ * - `hashes`: a comparison of the members' data, which reads their whole databases. It is shared like `setup`.
+ * - `silence`: the fact that a host has not answered a login.
  * - `series`: a reading that consecutive tasks share on purpose, as when reads are sent ahead.
  */
-export type Topic = 'members' | 'setup' | 'launch' | 'data' | 'series';
+export type Topic = 'members' | 'setup' | 'launch' | 'data' | 'hashes' | 'silence' | 'series';
 
 /**
  * The subject of an answer that outlasts waits, and that every probe takes.
@@ -27,6 +29,8 @@ const MAX_AGE_MS: Readonly<Record<AgeingTopic, number>> = {
   setup: 10_000,
   launch: 10_000,
   data: 0,
+  hashes: 60_000,
+  silence: 10_000,
   series: 5_000,
   layout: 600_000,
   installation: 600_000,
@@ -83,8 +87,11 @@ export function mayTake(answer: Provenance, policy: ReadPolicy, nowMs: number): 
   const { topic, startedMs, endedMs } = answer;
   const ageMs = nowMs - (endedMs ?? startedMs);
   if (endedMs === undefined && ageMs < SIMULTANEOUS_MS) return true;
-  if (!isFresh(topic, ageMs)) return false;
-  if (topic !== 'setup') return includes(policy, 'recent');
+  const isLikeSetup = topic === 'setup' || topic === 'hashes';
+  // A dry run changes nothing, so one reading serves all of it, however slow the site is.
+  const lasts = policy === 'dry-run' && (isLikeSetup || topic === 'silence');
+  if (!isFresh(lasts ? 'layout' : topic, ageMs)) return false;
+  if (!isLikeSetup) return includes(policy, 'recent');
   return includes(policy, includes(answer.readPolicy, 'dry-run') ? 'planned-setup' : 'setup');
 }
 

@@ -1,5 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import { hostsAt } from '../../core/survey/placement.ts';
+import { pause } from '../../host/retry.ts';
+import { sharedRead } from '../../host/shared-reads.ts';
 import { type ValueOrReason, valueIfRead } from '../model/answer.ts';
 import type { Cluster, Member, MemberHash, MemberStatus, ObservedMember } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
@@ -38,7 +40,7 @@ export async function readHashes(
   client: Client,
   voters: readonly ObservedMember[],
 ): Promise<readonly MemberHash[] | undefined> {
-  const looked = await compare(client, voters);
+  const looked = await unlessCompared(client, voters, compare);
   return 'why' in looked ? undefined : looked.hashes.map(({ memberId, hash }) => ({ memberId, hash }));
 }
 
@@ -46,8 +48,8 @@ export async function readHashes(
 export async function comparableHashes(client: Client, voters: readonly ObservedMember[]): Promise<Hashes> {
   let why = '';
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-    if (attempt > 0) await client.probe.clock.sleep(PAUSE_MS, client.probe.signal);
-    const looked = await hashesOf(client, voters);
+    if (attempt > 0) await pause(client.probe, PAUSE_MS);
+    const looked = await unlessCompared(client, voters, hashesOf);
     if (!('why' in looked)) return looked;
     why = looked.why;
   }
@@ -76,6 +78,22 @@ interface Hashes {
 }
 
 type Looked = Hashes | { readonly why: string };
+
+/** Calls `read`, unless the probe may take an earlier comparison that includes these voters. */
+async function unlessCompared(
+  client: Client,
+  voters: readonly ObservedMember[],
+  read: typeof hashesOf,
+): Promise<Looked> {
+  const key = `hashes of ${voters[0]?.status?.clusterId}`;
+  const shared = await sharedRead(client.probe, { key, topic: 'hashes' }, async () => {
+    return { voters, looked: await read(client, voters) };
+  });
+  const { looked } = shared;
+  if ('why' in looked) return shared.voters === voters ? looked : await read(client, voters);
+  const hashes = looked.hashes.filter(({ memberId }) => voters.some(({ id }) => id === memberId));
+  return hashes.length === voters.length ? { ...looked, hashes } : await read(client, voters);
+}
 
 async function hashesOf(client: Client, voters: readonly ObservedMember[]): Promise<Looked> {
   const current = await withCurrentStatus(client, voters);

@@ -16,6 +16,7 @@ import {
   takesAnyData,
 } from '../../etcd/model/preconditions/procedures.ts';
 import { isHealthyVoter, NO_INPUTS, type StartingState } from '../../etcd/model/preconditions/situation.ts';
+import { atLeast } from '../../host/freshness.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
@@ -204,7 +205,9 @@ async function compareVoters(probe: Probe, { of }: Params): Promise<readonly Mem
   // In check mode, a member that would be a voter by now has no data to compare yet.
   const healthy = cluster.members.filter(({ health, status }) => health === 'healthy' && status?.role === 'voter');
   if (!cluster.linearizable || healthy.length < 2) return undefined;
-  const hashes = await readHashes(client, healthy);
+  // The comparison of the dry run will do, if the run has kept its answers.
+  const readPolicy = atLeast(probe.readPolicy ?? 'anew', 'planned-setup');
+  const hashes = await readHashes({ ...client, probe: { ...client.probe, readPolicy } }, healthy);
   return hashes || compares === 'if possible' ? hashes : (await comparableHashes(client, healthy)).hashes;
 }
 
