@@ -36,13 +36,14 @@ export const LIMITS = {
   },
   snapshotReuse: {
     ms: 300_000,
-    subject: 'the reuse of a snapshot by a later task or a resume, from its completion',
-    meaning: 'Another snapshot is taken.',
+    subject: 'the reuse of a snapshot by a resume, from the end of its task',
+    meaning: 'The task runs again.',
   },
   snapshotAge: {
     ms: 600_000,
-    subject: 'the snapshot that a guard requires, from its completion',
-    meaning: 'The change is refused with `no-snapshot`.',
+    subject:
+      'the reuse of a snapshot by a later task, and the acceptance by a guard of one that was completed or reused',
+    meaning: 'The task takes another snapshot, or the change is refused with `no-snapshot`.',
   },
   login: {
     ms: 30_000,

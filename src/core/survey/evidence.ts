@@ -2,8 +2,8 @@
 export interface SnapshotEvidence {
   readonly kind: 'snapshot';
   readonly takenAtMs: number;
-  /** The age of the snapshot counts from this time. If it is absent, it counts from `takenAtMs`. */
-  readonly completedAtMs?: number | undefined;
+  /** When a task completed or reused the snapshot. Its age counts from this time, or else from `takenAtMs`. */
+  readonly confirmedAtMs?: number | undefined;
   readonly path: string;
   /**
    * The members when the snapshot was taken, as sorted `id:role` pairs. It is used to detect later membership changes.
@@ -17,6 +17,6 @@ export interface SnapshotEvidence {
 }
 
 /** A snapshot that is only assumed does not age, because the real run takes it at its own pace. */
-export function ageOfSnapshot({ takenAtMs, completedAtMs, assumedAfter }: SnapshotEvidence, nowMs: number): number {
-  return assumedAfter === undefined ? nowMs - (completedAtMs ?? takenAtMs) : 0;
+export function ageOfSnapshot({ takenAtMs, confirmedAtMs, assumedAfter }: SnapshotEvidence, nowMs: number): number {
+  return assumedAfter === undefined ? nowMs - (confirmedAtMs ?? takenAtMs) : 0;
 }

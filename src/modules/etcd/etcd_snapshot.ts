@@ -7,7 +7,6 @@ import { LIMITS } from '../../core/limits/site-limits.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
-import { ageOfSnapshot } from '../../core/survey/evidence.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { type Client, describeFailure, etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
@@ -35,7 +34,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     'If the node goes down and `member` is not set, the snapshot is taken from another voter.',
     '',
     'The guards allow a change that could interrupt the cluster for a moment only if there is a snapshot that was taken or reused after the last membership change, and',
-    'completed not more than ten minutes ago.',
+    'not more than ten minutes ago.',
   ].join('\n'),
   params,
   returns,
@@ -67,9 +66,9 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
       },
     ];
   },
-  proves(result) {
-    const { taken_at_ms: takenAtMs, completed_at_ms: completedAtMs, path, membership } = result;
-    const evidence: SnapshotEvidence = { kind: 'snapshot', takenAtMs, completedAtMs, path, membership };
+  proves(result, confirmedAtMs) {
+    const { taken_at_ms: takenAtMs, path, membership } = result;
+    const evidence: SnapshotEvidence = { kind: 'snapshot', takenAtMs, confirmedAtMs, path, membership };
     results.set(evidence, result);
     return membership === '' ? [] : [evidence];
   },
@@ -81,11 +80,12 @@ const results = new WeakMap<SnapshotEvidence, Static<typeof returns>>();
 /** Returns the run's last snapshot, with the current membership, if it can still be reused. */
 async function reusable(probe: Probe, p: Static<typeof params>): Promise<Static<typeof returns> | undefined> {
   const last = probe.evidence?.at(-1);
-  if (last === undefined || ageOfSnapshot(last, probe.clock.now()) > LIMITS.snapshotReuse.ms) return undefined;
+  if (last === undefined) return undefined;
   if (last.assumedAfter !== undefined) return NOT_TAKEN_YET;
   const earlier = results.get(last);
   const { cluster } = await readCluster(probe, accessOf(probe, p));
   if (earlier?.cluster_id !== cluster.id || earlier.unmounted !== '') return undefined;
+  if (probe.clock.now() - (earlier.completed_at_ms ?? earlier.taken_at_ms) > LIMITS.snapshotAge.ms) return undefined;
   const { dir, base } = posix.parse(earlier.path);
   // Check that the snapshot is still readable, because the host that took it may have been removed since.
   const bytes = await bytesIn(otherHost(probe, earlier.host), dir, base).catch(describeFailure);

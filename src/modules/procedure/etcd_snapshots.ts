@@ -42,7 +42,7 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
     snapshots.map(({ taken_at_ms, completed_at_ms, path, membership }) => ({
       kind: 'snapshot',
       takenAtMs: taken_at_ms,
-      completedAtMs: completed_at_ms,
+      confirmedAtMs: completed_at_ms,
       path,
       membership,
     })),

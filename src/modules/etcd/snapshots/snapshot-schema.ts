@@ -39,7 +39,7 @@ export const params = Type.Object(
     reuse: Type.Boolean({
       default: false,
       description:
-        'Reuse a snapshot of this cluster that the run has completed in the last five minutes, if it still exists, even if the members have changed.',
+        'Reuse a snapshot of this cluster that the run has completed in the last ten minutes, if it still exists, even if the members have changed.',
     }),
     keep: keepParam('snapshots of the same member in `directory`'),
     ...accessParams,
