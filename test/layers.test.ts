@@ -71,7 +71,10 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'lab',
   ],
   stage: ['core', 'host', 'platforms', 'diagnosis', 'runner', 'lab', 'memory-cluster'],
-  'playbook-tests': ['core', 'generated', 'host', 'language', 'etcd', 'platforms', 'lab', 'memory-cluster', 'stage'],
+  'playbook-tests': [
+    ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms'],
+    ...['lab', 'memory-cluster', 'stage'],
+  ],
   doctor: ['core', 'host', 'etcd', 'platforms', 'facts', 'diagnosis'],
   io: ['core', 'language', 'lint'],
   history: ['core', 'host', 'etcd', 'platforms', 'facts', 'diagnosis', 'modules', 'runner', 'io'],

@@ -19,6 +19,3 @@
     - name: Wait until the new cluster has a quorum
       etcd_health: { via: "{{ nodes }}", voters: "{{ nodes | length }}", stable_for: 0, timeout: "{{ start_timeout }}" }
       when: not check_mode
-    - name: Take a first snapshot of the new cluster
-      etcd_snapshot: { directory: "{{ backup_dir }}", via: "{{ nodes }}" }
-      when: not check_mode

@@ -1,5 +1,6 @@
 // Compares a run, and the cluster after it, with `expect`.
-import type { StampedEvent } from '../core/event.ts';
+import { inFormerOrder } from '../compatibility/former-order.ts';
+import type { StampedEvent, Where } from '../core/event.ts';
 import { refusalsOf } from '../core/guard.ts';
 import { risks as RISKS } from '../core/risk-names.ts';
 import { membersAt, serves } from '../stage/by-hand.ts';
@@ -100,16 +101,21 @@ export function checkChanges({ changes: expected }: Expectations, run: StageRun)
   const made = changedTasks(run.events);
   const hint = made.length === 0 ? 'the run changed nothing' : `the changes were:\n${changeLines(run)}`;
   if (expected.length === 0 && made.length > 0) return [{ message: 'the test expects no change', hint }];
+  const message = missingChange(expected, inFormerOrder(made)) && missingChange(expected, made);
+  return message === undefined ? [] : [{ message, hint }];
+}
+
+function missingChange(expected: readonly string[], made: readonly Where[]): string | undefined {
   let next = 0;
   for (const [i, pattern] of expected.entries()) {
     const found = made.findIndex(
       ({ name, on }, at) => at >= next && (matches(pattern, name) || matches(pattern, `${name} on ${on}`)),
     );
     const after = i === 0 ? '' : ` after “${expected[i - 1]}”`;
-    if (found < 0) return [{ message: `the test expects the change “${pattern}”${after}`, hint }];
+    if (found < 0) return `the test expects the change “${pattern}”${after}`;
     next = found + 1;
   }
-  return [];
+  return undefined;
 }
 
 export function checkSecondRun(first: StageRun, second: StageRun): readonly Problem[] {
