@@ -14,11 +14,12 @@ import { lookCloser } from './evidence/closer-look.ts';
 import type { EmptyStart, Memory } from './evidence/memory.ts';
 import { samplesToKeep } from './evidence/metrics.ts';
 import { type Gathered, readSituation, type Surroundings } from './evidence/read-situation.ts';
+import { SnapshotChecks } from './evidence/snapshot-checks.ts';
 import { isUnchanged, withSurroundings } from './evidence/survey-surroundings.ts';
 import { isMalfunction } from './finding.ts';
 import { updatesApiServers } from './plan/updater.ts';
 import type { Recording } from './recording/recording.ts';
-import { reportOf, type StatusReport } from './report.ts';
+import { type Overview, reportOf, type StatusReport } from './report.ts';
 import type { HealthyState, NodeState, PlacedCluster, Situation } from './situation.ts';
 
 export interface Look extends Pick<Gathered, 'failure'> {
@@ -30,15 +31,53 @@ export interface Look extends Pick<Gathered, 'failure'> {
   readonly isSettled: boolean;
 }
 
+export interface LookSurroundings extends Surroundings {
+  /** Called before the advice waits for the checksum of a large snapshot. The overview does not depend on that. */
+  readonly onVerifying?: ((overview: Overview, path: string) => void) | undefined;
+  /** Monitoring needs the verdict in time, and never waits for that checksum. */
+  readonly isForMonitoring?: boolean;
+}
+
 /** `isThorough` also gathers the evidence that no check needs, although the cluster is healthy and unchanged. */
 export async function lookAt(
   probe: Probe,
-  surroundings: Surroundings,
+  surroundings: LookSurroundings,
   site: SiteInputs,
   isThorough = false,
 ): Promise<Look> {
+  const checks = new SnapshotChecks();
+  for (;;) {
+    const look = await lookOnce(probe, surroundings, site, { isThorough, checks });
+    const { report, recording } = look;
+    const { backups } = recording.situation;
+    const path = checks.postponedPath;
+    if (!backups || path === undefined || surroundings.isForMonitoring || !mayRestoreSnapshot(report, path))
+      return look;
+    surroundings.onVerifying?.(report, path);
+    if (!(await checks.isPostponedIntact())) continue;
+    const situation = { ...recording.situation, backups: { ...backups, isUnverified: undefined } };
+    const verified = { ...recording, situation };
+    return {
+      ...look,
+      recording: verified,
+      report: reportOf(diagnose(situation, site, recording.atMs), situation, site),
+    };
+  }
+}
+
+/** True if a step names the snapshot, as an input or in the advice for a restore by hand. */
+function mayRestoreSnapshot({ plan, fallback }: StatusReport, path: string): boolean {
+  return JSON.stringify([plan, fallback]).includes(JSON.stringify(path).slice(1, -1));
+}
+
+async function lookOnce(
+  probe: Probe,
+  surroundings: Surroundings,
+  site: SiteInputs,
+  { isThorough, checks }: { readonly isThorough: boolean; readonly checks: SnapshotChecks },
+): Promise<Look> {
   const askedMs = probe.clock.now();
-  const { situation: gathered, readings, failure, apiServers } = await readSituation(probe, surroundings);
+  const { situation: gathered, readings, failure, apiServers } = await readSituation(probe, surroundings, checks);
   const atMs = probe.clock.now();
   const first = diagnose(gathered, site, atMs);
   const isHealthy = !first.findings.some(isMalfunction);

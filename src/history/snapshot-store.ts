@@ -31,6 +31,8 @@ export function snapshotStore(
     sharedStorage: shared && folders.at(-1)?.startsWith(`${shared}/`) ? shared : undefined,
     list: () => (disks === THIS_MACHINE ? disks.list(searched) : listOnHosts(io, disks, searched)),
     verify: snapshot => verify(io, disks, snapshot),
+    isSlowToVerify: async snapshot =>
+      snapshot.sizeBytes > ALWAYS_VERIFIED_BYTES && !(await linesOfToday(io, VERIFIED)).includes(identityOf(snapshot)),
   };
 }
 
@@ -47,13 +49,15 @@ async function listOnHosts(io: Io, disks: SnapshotDisks, folders: readonly strin
 
 async function verify(io: Io, disks: SnapshotDisks, snapshot: Snapshot): Promise<string | undefined> {
   if (snapshot.sizeBytes <= ALWAYS_VERIFIED_BYTES) return await disks.whyChecksumFails(snapshot);
-  const line = JSON.stringify([snapshot.path, snapshot.sizeBytes, snapshot.writtenMs]);
+  const line = identityOf(snapshot);
   const verified = await linesOfToday(io, VERIFIED);
   if (verified.includes(line)) return undefined;
   const why = await disks.whyChecksumFails(snapshot);
   if (why === undefined) await keepForToday(io, VERIFIED, [...verified, line]);
   return why;
 }
+
+const identityOf = ({ path, sizeBytes, writtenMs }: Snapshot): string => JSON.stringify([path, sizeBytes, writtenMs]);
 
 const today = (io: Io): string => `${Math.floor(io.clock.now() / DAY_MS)} `;
 

@@ -3,7 +3,7 @@
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
 import type { Records } from '../diagnosis/evidence/history.ts';
 import { type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
-import { type Look, lookAt } from '../diagnosis/look.ts';
+import { type Look, type LookSurroundings, lookAt } from '../diagnosis/look.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
 import { readDatabase } from '../etcd/model/database/database.ts';
 import type { Snapshot, SnapshotStore } from '../facts/snapshots/choose.ts';
@@ -57,8 +57,7 @@ export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): P
   return (await lookOn(cluster, { onQuorum })).report;
 }
 
-interface LookOptions {
-  readonly onQuorum?: (() => void) | undefined;
+interface LookOptions extends Pick<LookSurroundings, 'onQuorum' | 'onVerifying' | 'isForMonitoring'> {
   readonly isThorough?: boolean;
   /** The records that the model does not keep itself, such as that of an unfinished run. */
   readonly records?: Partial<Records>;
@@ -67,12 +66,12 @@ interface LookOptions {
 /** Runs a status check, and also returns its evidence and the commands that it has run. */
 export async function lookOn(
   cluster: MemoryCluster,
-  { onQuorum, isThorough, records }: LookOptions = {},
+  { isThorough, records, ...options }: LookOptions = {},
 ): Promise<Look & { readonly commands: readonly string[] }> {
   const { probe, running, inventory, clusters } = probeOn(cluster);
   const surroundings = {
     inventory,
-    onQuorum,
+    ...options,
     cmsh: cluster.platform.name === 'bcm' ? 'cmsh' : undefined,
     records: Promise.resolve({ ...recordsOf(cluster), ...records }),
     takesConnections: async (host: string) => cluster.machine(host).isReachable,

@@ -7,10 +7,8 @@ import type { Probe } from '../../core/host.ts';
 import { acceptClusterOn } from '../../diagnosis/evidence/accept.ts';
 import { inBackground } from '../../diagnosis/evidence/in-background.ts';
 import { acceptedAt, type Memory, readOnly } from '../../diagnosis/evidence/memory.ts';
-import type { Surroundings } from '../../diagnosis/evidence/read-situation.ts';
-import { type Look, lookAt } from '../../diagnosis/look.ts';
-import { overviewOf } from '../../diagnosis/report.ts';
-import type { PlacedCluster } from '../../diagnosis/situation.ts';
+import { type Look, type LookSurroundings, lookAt } from '../../diagnosis/look.ts';
+import { type Overview, overviewOf } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
 import { describeActiveRun } from '../../history/active-run.ts';
 import { changeMemory, readMemory } from '../../history/cluster-memory.ts';
@@ -49,6 +47,8 @@ export interface StatusOptions extends Wanted {
   /** A recording to diagnose instead of the cluster. */
   readonly from?: string;
 }
+
+type EarlyOutput = Pick<LookSurroundings, 'onQuorum' | 'onVerifying'>;
 
 const REDRAW_MS = 2000;
 /** Moves the cursor to the top left corner and clears the screen. */
@@ -121,22 +121,25 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
     const accepted = options.accept === undefined ? undefined : await acceptedMemory(io, site, stop, options.accept);
     const siteToRead = accepted ? { ...site, memory: readOnly(async () => accepted) } : site;
     return await withProbe(io, siteToRead, stop, async (probe, connections) => {
-      const lookFromHere = async (
-        withState: Io,
-        from: StatusSite,
-        onQuorum?: Surroundings['onQuorum'],
-      ): Promise<Look> => {
-        const looked = look(withState, probe, { ...from, onQuorum, accepted, storage }, options);
+      const lookFromHere = async (withState: Io, from: StatusSite, early?: EarlyOutput): Promise<Look> => {
+        const looked = look(withState, probe, { ...from, ...early, accepted, storage }, options);
         return active === undefined ? await looked : await onPassiveHead(looked, active, connections.to(active));
       };
       let begun = '';
-      const begin = (cluster: PlacedCluster): void => {
-        if (format !== 'text') return;
-        begun = renderOverview(withVisibleText(overviewOf(cluster)), paintOf(io), columnsOf(io));
+      const begin = (overview: Overview): void => {
+        if (format !== 'text' || begun !== '') return;
+        begun = renderOverview(withVisibleText(overview), paintOf(io), columnsOf(io));
         io.out.write(begun);
       };
+      const early: EarlyOutput = {
+        onQuorum: cluster => begin(overviewOf(cluster)),
+        onVerifying(overview, path) {
+          begin(overview);
+          if (format === 'text') io.err.write(`quorate: verifying ${withVisibleText(path)}, which the plan needs\n`);
+        },
+      };
       const hosts = [...site.inventory.hosts.keys()];
-      if (!options.watch) return await recordAndShow(io, options, await lookFromHere(io, site, begin), hosts, begun);
+      if (!options.watch) return await recordAndShow(io, options, await lookFromHere(io, site, early), hosts, begun);
       for (;;) {
         const looked = await lookFromHere(await withStateIfAnswering(loggedIn, storage), { ...site, roles: undefined });
         storage.close();
@@ -164,11 +167,10 @@ async function acceptedMemory(io: Io, site: StatusSite, stop: AbortSignal, host:
 async function look(
   io: Io,
   probe: Probe,
-  site: StatusSite &
-    Pick<Surroundings, 'onQuorum'> & { readonly accepted: Memory | undefined; readonly storage: LocalStorage },
+  site: StatusSite & EarlyOutput & { readonly accepted: Memory | undefined; readonly storage: LocalStorage },
   options: StatusOptions,
 ): Promise<Look> {
-  const { inventory, roles, platformProblem, onQuorum } = site;
+  const { inventory, roles, platformProblem, onQuorum, onVerifying } = site;
   const { cluster } = probe;
   const cmsh = platformOf(cluster).traits.has_head_node ? await findCmsh(io) : undefined;
   const subject = {
@@ -188,7 +190,17 @@ async function look(
     const host = inventory.hosts.get(name);
     return host === undefined || (await takesSshConnections(host, { environment: io.env }));
   };
-  const surroundings = { inventory, roles, platformProblem, records, takesConnections, onQuorum };
+  const isForMonitoring = options.format === 'nagios' || options.format === 'prometheus';
+  const surroundings = {
+    inventory,
+    roles,
+    platformProblem,
+    records,
+    takesConnections,
+    onQuorum,
+    onVerifying,
+    isForMonitoring,
+  };
   const isAskable = platformProblem === undefined && inventory.hosts.values().some(host => host.connection === 'local');
   const isThorough = options.details === true || options.record !== undefined;
   const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject, isThorough);

@@ -10,7 +10,8 @@ import { type Check, type ClusterEvidence, isExamined, unexamined } from './chec
 export const checkBackups: Check = evidence => {
   const { backups, nowMs } = evidence;
   if (!backups) return { gaps: ['no folder with snapshots is known on this machine'], proof: '' };
-  const { newest } = backups;
+  const { newest, isUnverified } = backups;
+  if (newest && isUnverified) return { gaps: [`the checksum of ${newest.path} was not read`], proof: '' };
   const age = ageOf(nowMs - (newest?.takenMs ?? 0));
   return {
     gaps: newest ? [] : unsearched(evidence),

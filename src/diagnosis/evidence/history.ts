@@ -4,16 +4,11 @@ import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
 import type { UnfinishedRun } from '../../core/survey/unfinished-run.ts';
 import { revisionOf, sameUrl } from '../../etcd/model/cluster.ts';
-import {
-  type Backups,
-  chooseBackups,
-  hostsInUrls,
-  type SnapshotDisks,
-  type SnapshotStore,
-} from '../../facts/snapshots/choose.ts';
+import { type Backups, hostsInUrls, type SnapshotDisks, type SnapshotStore } from '../../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../../facts/snapshots/schedule.ts';
 import type { NodeState, PlacedCluster, Sighting, Situation, StoppedForBackup } from '../situation.ts';
 import type { Memory } from './memory.ts';
+import type { SnapshotChecks } from './snapshot-checks.ts';
 
 /** The last member list that a run saw. It may belong to any cluster. */
 export interface RecordedView {
@@ -66,6 +61,7 @@ export interface History {
 export async function readHistory(
   records: Records,
   { name, cluster, nodes, schedule, disks, askedMs }: Present,
+  checks: SnapshotChecks,
 ): Promise<History> {
   const { memory, views, restores, storage } = records;
   const scheduled = typeof schedule === 'object' ? [schedule.directory] : [];
@@ -92,7 +88,7 @@ export async function readHistory(
     names: [name, ...members.map(member => member.name), ...nodes.map(node => node.name)],
     sinceMs,
   };
-  const backups = snapshots && (await chooseBackups(snapshots, lineage));
+  const backups = snapshots && (await checks.choose(snapshots, lineage, !cluster?.linearizable));
   const ofRuns = views
     .filter(({ view }) => view.members.some(({ peerUrl }) => urls.some(url => sameUrl(url, peerUrl))))
     .filter(recorded => !isGivenUp(recorded, memory, cluster));

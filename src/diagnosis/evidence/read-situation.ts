@@ -53,6 +53,7 @@ import { Nodes } from './nodes.ts';
 import { readOlderData, withStoppedCompared } from './older-data.ts';
 import { compareData, readContents, readLocks } from './read-data.ts';
 import { type ClusterReading, lastKnownMembers, placed, readAgreedMembers, readMembers } from './read-members.ts';
+import type { SnapshotChecks } from './snapshot-checks.ts';
 import { checkSpares } from './spares.ts';
 import { findHangingStorage } from './storage.ts';
 import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
@@ -90,7 +91,11 @@ export interface Gathered {
 }
 
 /** Gathers all evidence about the probe's cluster. The probe may be for any host. */
-export async function readSituation(given: Probe, surroundings: Surroundings): Promise<Gathered> {
+export async function readSituation(
+  given: Probe,
+  surroundings: Surroundings,
+  checks: SnapshotChecks,
+): Promise<Gathered> {
   const failedScripts: FailedScript[] = [];
   const lateReads = new LateReads();
   const probe = reportingFailures(lateReads.follow(given), failed => failedScripts.push(failed));
@@ -193,7 +198,7 @@ export async function readSituation(given: Probe, surroundings: Surroundings): P
     ? undefined
     : disksOf(probe, [...new Set([...examined, ...platform.controlHosts(probe)])]);
   const [history, contents, unfinishedRun, servers] = await Promise.all([
-    readHistory(records, { name, cluster, nodes: states, schedule: snapshotSchedule, disks, askedMs }),
+    readHistory(records, { name, cluster, nodes: states, schedule: snapshotSchedule, disks, askedMs }, checks),
     quorate && readContents(quorate, states),
     lock ? undefined : records.unfinishedRun(cluster && viewOf(cluster)),
     quorate ? apiStates : [],

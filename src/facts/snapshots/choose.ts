@@ -37,13 +37,17 @@ export interface SnapshotStore {
   list(): Promise<readonly Snapshot[]>;
   /** Returns why the snapshot's checksum fails, or undefined if it matches. */
   verify(snapshot: Snapshot): Promise<string | undefined>;
+  /** True if `verify` would have to read a large file. */
+  isSlowToVerify?(snapshot: Snapshot): Promise<boolean>;
 }
 
 export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'> {
   /** The snapshots of this cluster or of its hosts, the newest first. Their checksums are not verified. */
   readonly all: readonly Snapshot[];
-  /** The newest snapshot of this cluster that is verified to be intact. */
+  /** The newest snapshot of this cluster that is verified to be intact, unless `isUnverified` is set. */
   readonly newest?: Snapshot | undefined;
+  /** Set if the checksum of `newest` or `former` was not read, because help in an outage would have had to wait. */
+  readonly isUnverified?: true | undefined;
   /**
    * The newest intact snapshot from the same hosts but with other members, such as one from before a restore. It is set
    * only if `newest` is absent.
@@ -156,14 +160,17 @@ function doubtAfterNewMembers(newest: Snapshot | undefined, former: Snapshot | u
   return ofTwoClusters(former, newest).doubt;
 }
 
+/** A check that has timed out is no reason to prefer an older snapshot. A restore makes its own check. */
+export const whyDamaged = (store: SnapshotStore, snapshot: Snapshot): Promise<string | undefined> =>
+  store.verify(snapshot).catch(error => (isTimeout(error) ? undefined : Promise.reject(error)));
+
 async function firstWhole(
   snapshots: readonly Snapshot[],
   store: SnapshotStore,
 ): Promise<{ whole?: Snapshot; broken: Backups['unusable'] }> {
   let broken: Backups['unusable'];
   for (const snapshot of snapshots) {
-    // A check that has timed out is no reason to prefer an older snapshot. A restore makes its own check.
-    const why = await store.verify(snapshot).catch(error => (isTimeout(error) ? undefined : Promise.reject(error)));
+    const why = await whyDamaged(store, snapshot);
     if (why === undefined) return { whole: snapshot, broken };
     broken ??= { path: snapshot.path, why };
   }
