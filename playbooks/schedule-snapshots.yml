@@ -23,6 +23,8 @@
 # but you must install age and rclone on them. Run the playbook again after you have added a member by other means, or removed one. After a
 # boot, the service waits up to ten minutes for etcd.
 #
+# The run asks before a lower `keep` deletes snapshots. A `command` runs as root, and its failure counts like that of an off-site copy.
+#
 # An off-site copy may take an hour. Each host sends its own, and they count together for `remote_keep`. The hosts get all remotes in
 # `rclone_config`, but none of your environment, so set a proxy with `systemctl edit`. With the storage service Box, each host needs a token
 # of its own. If the remote cannot take a stream, as with OneDrive or Nextcloud, `backup_dir` needs room for the copy. Without a head node,

@@ -11,6 +11,9 @@
 # cluster has started empty, it is the last one from before that. To give up those data, type `quorate status --accept`, and send off-site
 # copies to a new path. If the copies do not show which history is the present one, you must name one.
 #
+# A restore is recognised by the identity key or by its raised revision. If it has left neither, only the machine that made it knows of
+# it, and you must name off-site copies from then on.
+#
 # An off-site copy is decrypted below `scratch_dir` and removed afterwards. After a kill, the next such command removes it once it is three
 # hours old. If the key has a passphrase, run quorate at a terminal of the machine that has the key.
 - name: Test whether a snapshot can be restored

@@ -28,8 +28,11 @@ export const FINDING_DETAILS: Readonly<Partial<Record<FindingKind, readonly stri
   ],
   'founds-alone': ['This is not reported under kubeadm, because every upgrade writes the manifest that way.'],
   'keys-deleted': ['A deletion goes unnoticed if as many keys were added meanwhile, or if all members have restarted.'],
+  'majority-lost': [
+    "Before it advises a restore, `status` compares each node's data with the snapshot. If that takes too long, the revisions decide. If two sources each have writes of their own, you must choose.",
+  ],
   'path-broken': [
-    "The connections are made with curl, from the members' hosts and with their certificates. The machine that runs quorate needs no access to etcd's ports. One working URL is enough for a member.",
+    "The connections are made with curl, from the members' hosts and with their certificates. The machine that runs quorate needs no access to etcd's ports. One working URL is enough for a member. If it advertises only loopback to clients, the check `clients` is incomplete.",
   ],
   'requests-fail': [
     'The members are watched only if their metrics show new failures or delays. A client that fails less often than once a second may be missed.',

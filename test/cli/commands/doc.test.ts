@@ -41,6 +41,14 @@ describe('quorate doc', () => {
     expect(exitCode).toBe(0);
   });
 
+  test.each([
+    ['replace-online-member', /Goal:.* requested members.*Platforms:\S* bcm\n.*provision_timeout/s],
+    ['unfinishable', /An error is certain if.*docs\/running\.md/s],
+    ['data-differ', /different hashes.*Above 256 MiB/s],
+  ])('has the exact rules of %s', async (name, rules) => {
+    expect((await here.quorate('doc', name, '--format', 'markdown')).stdout).toMatch(rules);
+  });
+
   test('explains every risk and every error code', async () => {
     const listed = async (kind: string) => (await doc(kind, '--format', 'markdown')).stdout.match(/(?<=^- `)[\w-]+/gm);
     expect(await listed('risks')).toEqual(Object.keys(risks).sort());
