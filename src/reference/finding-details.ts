@@ -3,7 +3,7 @@ import type { FindingKind } from '../diagnosis/finding.ts';
 /** The method and the limits of some findings, as paragraphs. The rules themselves say when a finding occurs. */
 export const FINDING_DETAILS: Readonly<Partial<Record<FindingKind, readonly string[]>>> = {
   'backup-missing': [
-    "On a head node, `status` looks in /cm/shared/backup/etcd, in the schedule's folder, and in the `backup_dir` of the last ten runs. Without BCM, it looks on the members' hosts. A snapshot above 32 MiB is verified only once a day.",
+    "On a head node, `status` looks in /cm/shared/backup/etcd, in the schedule's folder, and in the `backup_dir` of the last ten runs. Without BCM, it looks on the members' hosts. A snapshot above 32 MiB is verified only once a day. Without a quorum, it is verified after the verdict is printed, and only if the plan needs it.",
   ],
   'cannot-start': [
     "The data must be where the next start would look, on a mounted disk with room. The program, the certificates and the settings must exist, and etcd's user must be able to use them. If the settings or the program have changed, the installed etcd tries them in a temporary directory. Under kubeadm, the kubelet and the container runtime must work, and the pod must fit the flags.",
