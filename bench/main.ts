@@ -1,4 +1,5 @@
-// `npm run bench -- [PART…] [--alone]` prints the figures of docs/performance.md. `--alone` leaves out pdsh and Ansible.
+// `npm run bench -- [PART…] [--alone]` prints the figures of docs/performance.md. `--alone` leaves out pdsh, Ansible
+// and the script of a procedure. `--megabytes=N` sets the size of the database of `dead-member`.
 // `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured. `--rounds` also applies to `inspect`
 // and `members`.
 
@@ -11,13 +12,14 @@ import { compareInspect, largeValues, smallKeys } from './inspect.ts';
 import { compareLint } from './lint.ts';
 import { measureLongRun } from './long-run.ts';
 import { compareOnMembers } from './members.ts';
-import { bcm, bcmAtItsOwnPace, kubeadm, systemd } from './procedures/platforms.ts';
+import { bcm, bcmAtItsOwnPace, bcmInProduction, kubeadm, systemd } from './procedures/platforms.ts';
 import {
   compareProcedures,
   extendEmpty,
   kubeadmProcedures,
   procedures,
   replace,
+  replaceDead,
   restore,
   restores,
 } from './procedures.ts';
@@ -28,13 +30,19 @@ const { values, positionals: named } = parseArgs({
   allowPositionals: true,
   options: {
     alone: { type: 'boolean', default: false },
+    megabytes: { type: 'string', default: '300' },
     rounds: { type: 'string', default: '3' },
     'baseline-rounds': { type: 'string' },
   },
 });
-const rounds = { all: Number(values.rounds), baseline: Number(values['baseline-rounds'] ?? values.rounds) };
-if (!Object.values(rounds).every(count => Number.isInteger(count) && count > 0)) {
-  console.error('the number of rounds must be a whole number, and at least 1');
+const rounds = {
+  all: Number(values.rounds),
+  baseline: Number(values['baseline-rounds'] ?? values.rounds),
+  isAlone: values.alone,
+};
+const megabytes = Number(values.megabytes);
+if (![rounds.all, rounds.baseline, megabytes].every(count => Number.isInteger(count) && count > 0)) {
+  console.error('rounds and megabytes must be whole numbers, and at least 1');
   process.exit(2);
 }
 
@@ -47,6 +55,7 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['kubeadm', () => compareProcedures(kubeadm, 200, kubeadmProcedures, rounds)],
   ['extend', () => compareProcedures(bcm, 0, [extendEmpty], rounds)],
   ['extend-realtime', () => compareProcedures(bcmAtItsOwnPace, 0, [extendEmpty], rounds)],
+  ['dead-member', () => compareProcedures(bcmInProduction, megabytes, [replaceDead], rounds)],
   ['recovery', () => compareProcedures(bcm, 200, [replace, restore], rounds)],
   ['systemd-recovery', () => compareProcedures(systemd, 200, [replace, restore], rounds)],
   ['status', () => compareStatus('all')],

@@ -1,11 +1,14 @@
 // The main procedures on the practice cluster, with a client writing, beside a script that only types their commands.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CURRENT_ETCD } from '../src/lab/image/files.ts';
-import { printHead, printRow, ratio, seconds } from './compare-times.ts';
+import { CMSH_PATH } from '../src/platforms/bcm/cluster.ts';
+import { median, printHead, printRow, ratio, seconds } from './compare-times.ts';
 import { Practice } from './practice.ts';
 import { commandOf, HERE, install, type Version, versions } from './procedures/contenders.ts';
+import { PARTS } from './procedures/parts.ts';
 import type { BenchPlatform } from './procedures/platforms.ts';
-import { measure, medianTrial, type Trial } from './procedures/trial.ts';
+import { CMSH_CALLS, type Details, measure, medianTrial, type Trial } from './procedures/trial.ts';
 
 const NODES = 'nodes=node001,node002,node003';
 const SNAPSHOT = '/cm/shared/bench.db';
@@ -55,18 +58,15 @@ export const procedures: readonly Procedure[] = [
   replace,
   ...restores,
 ];
-export const kubeadmProcedures: readonly Procedure[] = [
-  replace,
-  {
-    ...replace,
-    variant: 'by a new node',
-    script: 'replace-node',
-    dead: 'node003',
-    wiped: [],
-    options: [...replace.options, '-e', 'replacement=node004'],
-  },
-  restore,
-];
+export const replaceDead: Procedure = {
+  ...replace,
+  variant: 'by a new node',
+  script: 'replace-node',
+  dead: 'node003',
+  wiped: [],
+  options: [...replace.options, '-e', 'replacement=node004'],
+};
+export const kubeadmProcedures: readonly Procedure[] = [replace, replaceDead, restore];
 
 /** etcd adds a member only once its voters have been connected for 5 s, and quorate wants them to be 6 s old. */
 const SETTLED_MS = 7000;
@@ -77,6 +77,8 @@ export interface Rounds {
   readonly all: number;
   /** The baseline can have fewer rounds, because it takes the longest. */
   readonly baseline: number;
+  /** Leaves out the script of the floor. */
+  readonly isAlone: boolean;
 }
 
 type Contender = Version | { readonly name: 'floor' };
@@ -101,22 +103,31 @@ export async function compareProcedures(
   printHead(`procedure under ${site.join(' ')}`, 'database', 'by', ...figures);
   const size = ['--nodes', `${platform.nodes}`, '--members', `${platform.members}`];
   await using practice = await Practice.up(`bench-${platform.name}`, '--platform', ...site, ...size);
-  await prepare(practice, platform, megabytes, new Set(chosen.map(({ from }) => from)));
-  const contenders: readonly Contender[] = [{ name: 'floor' }, ...versions];
+  await prepare(practice, platform, megabytes, chosen);
+  const contenders: readonly Contender[] = rounds.isAlone ? versions : [{ name: 'floor' }, ...versions];
   for (const procedure of chosen) {
-    const trials = new Map(contenders.map(({ name }): [string, Trial[]] => [name, []]));
+    const trials = new Map(contenders.map(({ name }): [string, (Trial & Details)[]] => [name, []]));
     for (let round = 1; round <= rounds.all; round += 1)
       for (const contender of contenders.filter(({ name }) => name !== 'baseline' || round <= rounds.baseline)) {
         const trial = await play(practice, platform, procedure, contender);
         trials.get(contender.name)?.push(trial);
         console.error(`round ${round}, ${contender.name}: ${cellsOf(procedure, trial).join(' | ')}`);
       }
-    const floor = medianTrial(trials.get('floor') ?? []);
+    const floor = rounds.isAlone ? undefined : medianTrial(trials.get('floor') ?? []);
     const title = `\`${procedure.name}\` ${procedure.variant ?? ''}`.trim();
     const database = procedure.from === 'empty' ? 'empty' : `${megabytes} MB`;
     for (const [name, own] of trials)
       printRow(title, database, name, ...cellsOf(procedure, medianTrial(own), name === 'floor' ? undefined : floor));
+    if (platform.cmshDelayS !== undefined) printParts(trials);
   }
+}
+
+function printParts(trials: ReadonlyMap<string, readonly Details[]>): void {
+  const medians = (figure: (trial: Details) => number) => [...trials.values()].map(own => median(own.map(figure)));
+  printHead('part', ...trials.keys());
+  for (const [part, title] of Object.entries(PARTS))
+    printRow(title, ...medians(({ partsMs }) => partsMs.get(part) ?? 0).map(ms => (ms === 0 ? '' : seconds(ms))));
+  printRow('calls of cmsh', ...medians(({ cmshCalls }) => cmshCalls));
 }
 
 const floorOf = ({ name }: BenchPlatform, procedure: string): readonly string[] => [
@@ -131,8 +142,9 @@ async function prepare(
   practice: Practice,
   platform: BenchPlatform,
   megabytes: number,
-  needed: ReadonlySet<Procedure['from']>,
+  chosen: readonly Procedure[],
 ): Promise<void> {
+  const needed = new Set(chosen.map(({ from }) => from));
   await Promise.all(versions.map(version => install(practice, version)));
   if (needed.has('empty')) await practice.lab('checkpoint', 'empty');
   if (!needed.has('one') && !needed.has('three')) return;
@@ -142,7 +154,10 @@ async function prepare(
   if (platform.members === 1) await practice.on('headnode', ...floorOf(platform, extend.name));
   const [authority, cert, key] = platform.clientFiles;
   const access = ['--endpoints=https://10.141.0.1:2379', `--cacert=${authority}`, `--cert=${cert}`, `--key=${key}`];
-  await practice.on('headnode', `${CURRENT_ETCD}/bin/etcdctl`, ...access, 'snapshot', 'save', SNAPSHOT);
+  if (chosen.some(({ name }) => name === restore.name))
+    await practice.on('headnode', `${CURRENT_ETCD}/bin/etcdctl`, ...access, 'snapshot', 'save', SNAPSHOT);
+  if (platform.cmshDelayS !== undefined)
+    await practice.on('headnode', 'sed', '-i', `1a printf . >> ${CMSH_CALLS}; sleep ${platform.cmshDelayS}`, CMSH_PATH);
   await practice.lab('checkpoint', 'three');
 }
 
@@ -151,7 +166,7 @@ async function play(
   platform: BenchPlatform,
   { name, script = name, from, dead, wiped, options }: Procedure,
   contender: Contender,
-): Promise<Trial> {
+): Promise<Trial & Details> {
   await practice.lab('restore', from);
   const settled = sleep(SETTLED_MS);
   await practice.lab('writer', 'start');
@@ -164,7 +179,13 @@ async function play(
       : [...commandOf(contender), 'run', name, ...options, '--yes', '--json'];
   const nodes = Array.from({ length: platform.nodes }, (_, i) => `node00${i + 1}`);
   const hosts = ['headnode', ...nodes.filter(node => node !== dead)];
-  return await measure(practice, platform, command, { hosts, thirdNode: dead === undefined ? 'node003' : 'node004' });
+  const trial = await measure(practice, platform, command, {
+    hosts,
+    thirdNode: dead === undefined ? 'node003' : 'node004',
+  });
+  // This fails if a member lacks an acknowledged write. A restore gives such writes up on purpose.
+  if (name !== restore.name) console.error(await practice.lab('writer', 'check'));
+  return trial;
 }
 
 /** The figures of a trial. With `floor`, times are also given as its multiples. */

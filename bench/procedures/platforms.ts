@@ -11,6 +11,8 @@ export interface BenchPlatform {
   readonly members: 1 | 3;
   /** Further options of `lab up`. */
   readonly labOptions?: readonly string[];
+  /** The seconds that are added to each call of cmsh. */
+  readonly cmshDelayS?: number;
   /** The authority, the certificate and the key of a client on the head node. */
   readonly clientFiles: readonly string[];
   /** A script that prints the lines of etcd's log that contain `$1`, each after its time in seconds. */
@@ -45,6 +47,15 @@ export const bcm: BenchPlatform = {
 
 /** The practice cluster normally shortens BCM's delays. Here they are as long as in the vendor's article. */
 export const bcmAtItsOwnPace: BenchPlatform = { ...bcm, labOptions: ['--realtime'] };
+
+/** Three members and a spare node, with the article's delays. The second for cmsh is an assumption about real sites. */
+export const bcmInProduction: BenchPlatform = {
+  ...bcm,
+  nodes: 4,
+  members: 3,
+  labOptions: ['--realtime', '--etcd', '3.5'],
+  cmshDelayS: 1,
+};
 
 const ADMIN = certificateOf('admin', 'headnode');
 

@@ -1,8 +1,10 @@
 // One run of a procedure with a client writing, measured on the head node.
 
+import type { StampedEvent } from '../../src/core/event.ts';
 import { median } from '../compare-times.ts';
 import { countProcesses } from '../count-processes.ts';
 import type { Practice } from '../practice.ts';
+import { timesOfParts } from './parts.ts';
 import type { BenchPlatform } from './platforms.ts';
 import { watchingMs } from './watching.ts';
 
@@ -21,9 +23,19 @@ export interface Trial {
   readonly watchingMs: number;
 }
 
+/** What is known of a single trial besides its figures. */
+export interface Details {
+  readonly partsMs: ReadonlyMap<string, number>;
+  /** Only counted if the platform delays cmsh. */
+  readonly cmshCalls: number;
+}
+
+export const CMSH_CALLS = '/root/trial.cmsh';
+
 const MEASURE = `
 import resource, subprocess, sys, time
 open("/root/trial.jobs", "w").close()
+open("${CMSH_CALLS}", "w").close()
 start = time.time()
 with open("/root/trial.log", "w") as log:
     failed = subprocess.call(sys.argv[1:], stdout=log, stderr=log)
@@ -37,20 +49,22 @@ export async function measure(
   platform: BenchPlatform,
   command: readonly string[],
   { hosts, thirdNode }: { readonly hosts: readonly string[]; readonly thirdNode: string },
-): Promise<Trial> {
+): Promise<Trial & Details> {
   const run = () => practice.on('headnode', 'python3', '-c', MEASURE, ...command);
   const { result, processes } = await countProcesses(practice, hosts, run);
   const [startMs = 0, endMs = 0, peakBytes = 0] = result.split(' ').map(Number);
   await practice.lab('writer', 'stop');
   const read = (path: string) => practice.on('headnode', 'cat', path);
   const search = (node: string, text: string) => practice.on(node, 'sh', '-c', platform.searchLog, 'search', text);
-  const [acknowledged, output, jobs, log, ready] = await Promise.all([
+  const [acknowledged, output, jobs, calls, log, ready] = await Promise.all([
     read('/var/lib/quorate-writer/acknowledged'),
     read('/root/trial.log'),
     read('/root/trial.jobs'),
+    read(CMSH_CALLS),
     search('node001', 'switched to configuration'),
     search(thirdNode, 'ready to serve client requests'),
   ]);
+  const events = output.split('\n').flatMap((line): StampedEvent[] => (line.startsWith('{') ? [JSON.parse(line)] : []));
   const [written, serving] = [timesIn(acknowledged), timesIn(ready)];
   // A member that restarts prints its earlier configurations again.
   const promoted = timesIn(
@@ -66,7 +80,9 @@ export async function measure(
     peakBytes,
     processes,
     jobs: Number(jobs),
-    watchingMs: watchingMs(output),
+    watchingMs: watchingMs(events),
+    partsMs: timesOfParts(events, startMs, endMs),
+    cmshCalls: calls.length,
   };
 }
 

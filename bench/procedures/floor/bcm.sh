@@ -12,12 +12,12 @@ pid_on() { on "$1" systemctl show --property=MainPID --value etcd; }
 is_restarted() { local pid; pid=$(pid_on "$1"); [ "$pid" != 0 ] && [ "$pid" != "$2" ]; }
 is_stopped() { [ "$(pid_on "$1")" = 0 ]; }
 
-# Section 6.
+# Section 6. A second argument says that the learners' overlay does not exist yet.
 add() {
   local node=$1 pid
   on "$node" 'rm -rf /var/lib/etcd/member'
   add_learner "$node"
-  if cmsh -c 'configurationoverlay; list' | grep -q "^$OVERLAY-learners"; then
+  if [ $# = 1 ] && cmsh -c 'configurationoverlay; list' | grep -q "^$OVERLAY-learners"; then
     overlays "use $OVERLAY-learners; append nodes $node; commit"
   else
     overlays "clone $OVERLAY $OVERLAY-learners; set priority 510; set allheadnodes no; set nodes; set categories; append nodes $node; roles; use etcd::host; append options \"--initial-cluster-state=existing\"; commit"
@@ -46,6 +46,12 @@ case $1 in
     remove node003
     await is_stopped node003
     add node003
+    ;;
+  replace-node)
+    save node001
+    overlays "use $OVERLAY; removefrom nodes node003; commit"
+    remove node003
+    add node004 first
     ;;
   snapshot)
     on_all check
