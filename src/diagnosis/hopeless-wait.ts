@@ -13,7 +13,7 @@ import type { ObservedMember } from '../etcd/model/cluster.ts';
 import { examineNode } from '../facts/host/examine.ts';
 import type { NodeReport } from '../facts/host/node-report.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
-import type { StartWatch } from '../host/start-watch.ts';
+import { type Check, type FindCause, type WaitOptions, wait } from '../host/wait.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { isFull, isRepairedSince } from './checks/obstacles.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
@@ -35,21 +35,26 @@ export interface Suspect {
   readonly result?: Failure['result'];
 }
 
+/** Waits for a member. `code` is that of the failure if the cause of the wait cannot go away by itself. */
+export function awaitMember<T>(
+  probe: Probe,
+  { code, ...options }: WaitOptions & { readonly code: Code },
+  check: Check<T, Suspect>,
+): Promise<T> {
+  return wait(probe, { ...options, findCause: watchProspects(probe, code) }, check);
+}
+
 /**
  * Returns a check to call at each poll of a wait. It examines the host every ten seconds, and throws a Failure with this
  * code once a problem has lasted from one examination to the next, or for as long as the platform may need to repair it.
  * Until then, it returns the cause that it has measured.
  */
-export function watchProspects(
-  probe: Probe,
-  code: Code,
-  starts: StartWatch,
-): (suspect: Suspect) => Promise<string | undefined> {
+export function watchProspects(probe: Probe, code: Code = 'stalled'): FindCause<Suspect> {
   const { clock } = probe;
   let examinedMs = clock.now();
   let hopelessMs: number | undefined;
   let problem: Problem | undefined;
-  return async suspect => {
+  return async (suspect, starts) => {
     const { host, result } = suspect;
     if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return causeOn(host, problem);
     examinedMs = clock.now();

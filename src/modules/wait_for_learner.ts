@@ -3,6 +3,7 @@ import type { Probe, Progress } from '../core/host.ts';
 import { observe } from '../core/module.ts';
 import { type Static, Type } from '../core/schema.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
+import { awaitMember, type Suspect } from '../diagnosis/hopeless-wait.ts';
 import { accessOf } from '../etcd/client/access.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { findMember, memberName, nodeOf } from '../etcd/client/find-member.ts';
@@ -15,7 +16,6 @@ import type { ValueOrReason } from '../etcd/model/answer.ts';
 import { displayName, isStarted, type ObservedMember } from '../etcd/model/cluster.ts';
 import type { StartWatch } from '../host/start-watch.ts';
 import { platformOf } from '../platforms/registry.ts';
-import { awaitMember, type Pending } from './common/member-wait.ts';
 import { mayBeNamedLater, notAMember } from './common/missing-learner.ts';
 
 const params = Type.Object(
@@ -109,7 +109,13 @@ export const waitForLearner = observe<typeof params, typeof returns>({
     const startMs = probe.clock.now();
     const wait: Wait = { movedMs: startMs, best: -1, inARow: 0, arrival: new Arrival() };
     let found: Found | undefined;
-    return await awaitMember(probe, { everyMs: POLL_MS, isEager: true, code: 'stalled' }, async starts => {
+    const options = {
+      everyMs: POLL_MS,
+      limitMs: Math.min(p.stall, p.timeout || Infinity) * 1000,
+      isEager: true,
+      code: 'stalled',
+    } as const;
+    return await awaitMember(probe, options, async starts => {
       const polledMs = probe.clock.now();
       const look = await lookAt(probe, p, found);
       if (look.kind === 'found') {
@@ -202,7 +208,7 @@ async function find(probe: Probe, p: Params): Promise<Found | { readonly why: st
   );
 }
 
-function silentLearner(probe: Probe, { member, cluster }: Found): Pending['suspect'] {
+function silentLearner(probe: Probe, { member, cluster }: Found): Suspect | undefined {
   const node = member.status ? undefined : nodeOf(probe, member);
   return node === undefined ? undefined : { host: otherHost(probe, node), members: cluster.members };
 }

@@ -16,6 +16,7 @@ import type { MemberLocator } from '../core/survey/placement.ts';
 import type { Derived, Machine } from '../core/template.ts';
 import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
+import type { FindCause } from '../host/wait.ts';
 
 /** The options of `run`, plus the options of `resume` that answer questions about interrupted tasks. */
 export type RunOptions = RunCommandOptions & Pick<ResumeCommandOptions, 'assumeDone' | 'repeat'>;
@@ -73,6 +74,8 @@ export interface RunDeps {
   readonly learnAddresses?: (probe: Probe, hosts?: readonly string[]) => Promise<void>;
   /** Reads etcd's data paths on a host, for `Probe.dataPathsOn`. */
   readonly readDataPaths?: (probe: Probe, host: string) => Promise<DataPaths | undefined>;
+  /** Returns the diagnosis for one wait. It throws Failure `stalled` if the member needs a repair. */
+  readonly watchProspects?: (probe: Probe) => FindCause<{ readonly host: Probe; readonly toleratesFailures: true }>;
   /** The record of the run's cluster on this machine. */
   readonly memory?: ClusterMemory | undefined;
   /** Writes the cluster's identity key. Undefined if the user has turned that off. */

@@ -7,8 +7,8 @@ import {
   type Verdict,
 } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
-import { readStartOn, StartWatch } from '../../host/start-watch.ts';
+import { readStartOn } from '../../host/start-watch.ts';
+import { wait } from '../../host/wait.ts';
 import { etcdctlHosts } from '../client/client.ts';
 import { quorumOf } from '../model/quorum-status.ts';
 
@@ -31,14 +31,12 @@ export async function awaitStartingVoters(
   const missing = verdict.before ? verdict.before.voters - verdict.before.healthy : quorumOf(hosts.length);
   if (!isHeldUp || missing === 0 || probe.frozen) return false;
   const others = hosts.filter(host => risk.kind !== 'service' || !risk.hosts.includes(host));
-  const starts = new StartWatch(probe, others);
-  await starts.look();
-  if (starts.starting.length < missing) return false;
-  return await poll(probe, POLL_MS, async () => {
+  let hasWaited = false;
+  return await wait(probe, { everyMs: POLL_MS, limitMs: 0, hosts: others }, async starts => {
     await starts.look();
-    if (!starts.progress) return true;
-    probe.progress(starts.progress);
-    return AGAIN;
+    if (starts.starting.length < (hasWaited ? 1 : missing)) return { result: hasWaited };
+    hasWaited = true;
+    return { progress: starts.progress };
   });
 }
 

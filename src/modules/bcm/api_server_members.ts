@@ -23,7 +23,7 @@ import {
   refuseUncomparedLoss,
   regenerateManifest,
   updateCommand,
-  waitUntil,
+  waitUntilReady,
 } from './update-manifest.ts';
 
 const params = Type.Object(
@@ -127,7 +127,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
   async apply(host, { members, manifests, timeout }, { kubeCluster, hosts, outdated }) {
     // The configuration is changed through an API server; after a change of members they may need a moment.
     const next = `${commandFor(host, { playbook: 'restart-api-server' })}, and then: ${updateCommand(host)}`;
-    await waitUntil(host, timeout, 'the API server of Kubernetes', next, async () => {
+    await waitUntilReady(host, timeout, 'the API server of Kubernetes', next, async () => {
       const readiness = await Promise.all(hosts.map(node => isReadyAnew(host.peer(node), undefined)));
       return readiness.includes(true);
     });

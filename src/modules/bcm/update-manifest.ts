@@ -4,8 +4,8 @@ import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
 import { MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { waitUntil } from '../../host/wait.ts';
 import { runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import { askIfReady, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { lostSettings, withEtcdServers } from '../../platforms/kubernetes/manifest.ts';
@@ -103,7 +103,7 @@ export async function isReadyAnew(probe: Probe, oldPid: number | undefined): Pro
 }
 
 function waitForApiServer(host: Host, { timeoutS }: ManifestUpdate, isDone: () => Promise<boolean>): Promise<void> {
-  return waitUntil(
+  return waitUntilReady(
     host,
     timeoutS,
     `the API server on ${host.name}`,
@@ -113,21 +113,16 @@ function waitForApiServer(host: Host, { timeoutS }: ManifestUpdate, isDone: () =
 }
 
 /** Polls until `isReady` returns true. The timeout error names `who`, and suggests the command `next`. */
-export async function waitUntil(
+export async function waitUntilReady(
   host: Host,
   timeoutS: number,
   who: string,
   next: string,
   isReady: () => Promise<boolean>,
 ): Promise<void> {
-  const deadlineMs = host.clock.now() + timeoutS * 1000;
-  await poll(host, POLL_MS, async () => {
-    if (await isReady()) return undefined;
-    if (host.clock.now() > deadlineMs)
-      throw new Failure('timed-out', `${who} is not ready after ${timeoutS} s`, { hint: next });
-    host.progress({ text: `${who} is not ready yet`, limitMs: timeoutS * 1000 });
-    return AGAIN;
-  });
+  const failure = (): Failure => new Failure('timed-out', `${who} is not ready after ${timeoutS} s`, { hint: next });
+  const findObstacle = async () => ((await isReady()) ? undefined : `${who} is not ready yet`);
+  await waitUntil(host, { everyMs: POLL_MS, timeoutS, failure }, findObstacle);
 }
 
 async function readManifest(probe: Probe): Promise<string> {

@@ -4,6 +4,7 @@ import { observe } from '../../core/module.ts';
 import { MEMBERS, Mismatch } from '../../core/modules/mismatch.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
+import { awaitMember, type Suspect } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
@@ -19,7 +20,6 @@ import { displayName, isStarted, learnersOf, termOf, votersOf } from '../../etcd
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
-import { awaitMember, type Pending } from '../common/member-wait.ts';
 
 const params = Type.Object(
   {
@@ -120,7 +120,9 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   ],
   async observe(probe, p) {
     let healthy: { readonly sinceMs: number; readonly term: number | undefined } | undefined;
-    return await awaitMember(probe, { everyMs: POLL_MS, code: 'task-failed' }, async starts => {
+    const options = { everyMs: POLL_MS, limitMs: p.timeout * 1000, code: 'task-failed' } as const;
+    return await awaitMember(probe, options, async (starts, followsGap) => {
+      if (followsGap) healthy = undefined;
       const isOverdue = () => starts.hasPassed(p.timeout * 1000, { parameter: 'timeout' });
       const look = await lookAt(probe, p);
       const nowMs = probe.clock.now();
@@ -150,7 +152,8 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   },
 });
 
-interface Unhealthy extends Pick<Pending, 'suspect'> {
+interface Unhealthy {
+  readonly suspect?: Suspect | undefined;
   readonly wrong: Failure;
   /** True if waiting cannot help. */
   readonly final: boolean;
@@ -172,7 +175,7 @@ async function lookAt(probe: Probe, p: Params): Promise<Look> {
   }
 }
 
-function silentVoter(probe: Probe, members: readonly ObservedMember[]): Pending['suspect'] {
+function silentVoter(probe: Probe, members: readonly ObservedMember[]): Suspect | undefined {
   const [node] = votersOf(members).flatMap(voter => (voter.status ? [] : (nodeOf(probe, voter) ?? [])));
   return node === undefined ? undefined : { host: otherHost(probe, node), members };
 }

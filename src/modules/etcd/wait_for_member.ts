@@ -4,6 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { awaitMember } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf, clusterAt } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
@@ -17,7 +18,6 @@ import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { examineNode } from '../../facts/host/examine.ts';
 import type { StartWatch } from '../../host/start-watch.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { awaitMember } from '../common/member-wait.ts';
 
 const params = Type.Object(
   {
@@ -87,7 +87,9 @@ export const waitForMember = observe<typeof params, typeof returns>({
     let healthySinceMs: number | undefined;
     let runsAtMs = startMs;
     const arrival = new Arrival();
-    return await awaitMember<Static<typeof returns>>(probe, { everyMs: POLL_MS, code: 'task-failed' }, async starts => {
+    const options = { everyMs: POLL_MS, limitMs: p.timeout * 1000, code: 'task-failed' } as const;
+    return await awaitMember<Static<typeof returns>>(probe, options, async (starts, followsGap) => {
+      if (followsGap) healthySinceMs = undefined;
       const { member, members = [], dbSize = 0 } = await readMember(probe, p);
       const nowMs = probe.clock.now();
       if (member?.health === 'healthy') {

@@ -3,7 +3,8 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { AGAIN, pause, poll } from '../../host/retry.ts';
+import { pause } from '../../host/retry.ts';
+import { waitUntil } from '../../host/wait.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
@@ -46,26 +47,16 @@ export async function untilReachable(
   look: () => Promise<boolean>,
 ): Promise<void> {
   const startedMs = probe.clock.now();
-  return await poll(probe, sleepS * 1000, async () => {
-    const why = await look().then(
-      isDone => (isDone ? undefined : 'it has not restarted'),
-      (error: unknown) => {
-        if (error instanceof Unreachable || error instanceof AnswerLost) return error.message;
-        throw error;
-      },
-    );
-    if (why === undefined) return undefined;
-    const elapsedS = (probe.clock.now() - startedMs) / 1000;
-    if (elapsedS >= timeoutS) {
-      throw new Failure('timed-out', `${probe.name} did not come back within ${timeoutS} s: ${why}`, {
-        result: { elapsed: elapsedS },
-      });
-    }
-    probe.progress({
-      text: `waiting until ${probe.name} is back`,
-      fraction: Math.min(elapsedS / timeoutS, 1),
-      limitMs: timeoutS * 1000,
+  const failure = (why: string): Failure =>
+    new Failure('timed-out', `${probe.name} did not come back within ${timeoutS} s: ${why}`, {
+      result: { elapsed: (probe.clock.now() - startedMs) / 1000 },
     });
-    return AGAIN;
+  await waitUntil(probe, { everyMs: sleepS * 1000, timeoutS, goal: `${probe.name} is back`, failure }, async () => {
+    try {
+      return (await look()) ? undefined : 'it has not restarted';
+    } catch (error) {
+      if (error instanceof Unreachable || error instanceof AnswerLost) return error.message;
+      throw error;
+    }
   });
 }

@@ -6,9 +6,9 @@ import { Type } from '../../core/schema.ts';
 import { lastLine } from '../../etcd/client/client.ts';
 import { dayOf, expiresWithin } from '../../facts/certificate.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
 import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { signalArgv } from '../../host/scripts/own-pids.ts';
+import { waitUntil } from '../../host/wait.ts';
 import { GET_CONFIGURATION, kubectlFor } from '../../platforms/kubeadm/control-plane.ts';
 import { askIfReady, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import {
@@ -105,7 +105,7 @@ export const controlPlaneCertificates = converge<typeof params, typeof returns, 
       await stopApiServer(host, timeout);
       await startApiServer(host);
     }
-    await waitUntil(host, 'kubectl works', timeout, () => whyKubectlFails(host));
+    await awaitComponent(host, 'kubectl works', timeout, () => whyKubectlFails(host));
     await restartClients(
       host,
       restarts.filter(component => component !== 'kube-apiserver'),
@@ -161,27 +161,20 @@ async function restartClients(host: Host, components: readonly Component[], time
   // A signal fails if the process has just ended, which is as good.
   for (const { component, pid } of running) await host.run(signalArgv(component, pid, 'TERM'));
   for (const { component, pid } of running)
-    await waitUntil(host, `the ${LABELS[component]} runs again`, timeoutS, async () => {
+    await awaitComponent(host, `the ${LABELS[component]} runs again`, timeoutS, async () => {
       const now = (await readControlPlaneCertificates(host)).processes.get(component);
       return now && now.pid !== pid ? undefined : 'the kubelet has not started it';
     });
 }
 
-async function waitUntil(
+async function awaitComponent(
   host: Host,
   goal: string,
   timeoutS: number,
   findObstacle: () => Promise<string | undefined>,
 ): Promise<void> {
-  const deadlineMs = host.clock.now() + timeoutS * 1000;
-  await poll(host, 1000, async () => {
-    const obstacle = await findObstacle();
-    if (obstacle === undefined) return undefined;
-    if (host.clock.now() > deadlineMs)
-      throw new Failure('timed-out', `waited ${timeoutS} s in vain until ${goal} on ${host.name}: ${obstacle}`, {
-        hint: 'the old certificates are kept beside the new ones, as FILE.~N~. To see what is wrong: quorate status',
-      });
-    host.progress({ text: `waiting until ${goal} on ${host.name}`, limitMs: timeoutS * 1000 });
-    return AGAIN;
-  });
+  const hint = 'the old certificates are kept beside the new ones, as FILE.~N~. To see what is wrong: quorate status';
+  const failure = (why: string): Failure =>
+    new Failure('timed-out', `waited ${timeoutS} s in vain until ${goal} on ${host.name}: ${why}`, { hint });
+  await waitUntil(host, { everyMs: 1000, timeoutS, goal: `${goal} on ${host.name}`, failure }, findObstacle);
 }

@@ -12,9 +12,9 @@ import { recordRestore } from '../../etcd/client/survey/evidence.ts';
 import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
 import { separateWalDir } from '../../etcd/model/settings.ts';
 import { readCommand, WITHOUT_PROXY } from '../../host/read-command.ts';
-import { AGAIN, pollEagerly } from '../../host/retry.ts';
 import { LINK_DIRECTORY, PUT_IN_PLACE } from '../../host/scripts/move-data.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { waitUntil } from '../../host/wait.ts';
 import { ADMIN_CONF } from '../../platforms/kubeadm/control-plane.ts';
 import { isManifest, peerUrlOf } from '../../platforms/kubeadm/rebuild/new-node.ts';
 import { marksOf } from '../../platforms/kubeadm/rebuild/node-marks.ts';
@@ -158,14 +158,12 @@ async function markNode(host: Host, rebuild: Rebuild): Promise<void> {
 
 /** Waits until the kubelet has registered the node, as seen through the address that clients use. */
 async function waitForNode(host: Host, { old, node }: Rebuild, timeoutS: number): Promise<void> {
-  const endMs = host.clock.now() + timeoutS * 1000;
-  await pollEagerly(host, 2000, async () => {
+  const hint = `make sure that ${old.server.host} leads to ${node.address}, and run the playbook again. For other causes: quorate status`;
+  const failure = (why: string): Failure =>
+    new Failure('timed-out', `Kubernetes does not show ${node.name} after ${timeoutS} s: ${why}`, { hint });
+  const goal = `Kubernetes shows ${node.name}`;
+  await waitUntil(host, { everyMs: 2000, isEager: true, timeoutS, goal, failure }, async () => {
     const { code, stderr } = await host.run([...KUBECTL, 'get', 'node', node.name], { environment: WITHOUT_PROXY });
-    if (code === 0) return true;
-    host.progress({ text: `waiting for the API server: ${lastLine(stderr)}`, limitMs: timeoutS * 1000 });
-    if (host.clock.now() < endMs) return AGAIN;
-    throw new Failure('timed-out', `Kubernetes does not show ${node.name} after ${timeoutS} s: ${lastLine(stderr)}`, {
-      hint: `make sure that ${old.server.host} leads to ${node.address}, and run the playbook again. For other causes: quorate status`,
-    });
+    return code === 0 ? undefined : lastLine(stderr);
   });
 }

@@ -2,12 +2,12 @@
 
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
+import { awaitMember } from '../../diagnosis/hopeless-wait.ts';
 import { signalArgv } from '../../host/scripts/own-pids.ts';
 import { ETCD_MANIFEST, SAVE_POD_LOG, SAVED_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
-import { awaitMember } from '../common/member-wait.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { checkNoCopies, startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
 
@@ -84,7 +84,7 @@ async function waitForKubelet(
   isDone: (pod: PodState) => boolean,
 ): Promise<void> {
   const deadlineMs = host.clock.now() + timeoutS * 1000;
-  await awaitMember(host, { everyMs: POLL_MS, code: 'timed-out' }, async () => {
+  await awaitMember(host, { everyMs: POLL_MS, limitMs: timeoutS * 1000, code: 'timed-out' }, async () => {
     if (isDone(await readPod(host))) return { result: undefined };
     if (host.clock.now() > deadlineMs)
       throw new Failure('timed-out', `the kubelet on ${host.name} did not ${verb} etcd within ${timeoutS} s`, {

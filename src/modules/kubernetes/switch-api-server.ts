@@ -2,9 +2,9 @@
 
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
 import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { signalArgv } from '../../host/scripts/own-pids.ts';
+import { waitUntil } from '../../host/wait.ts';
 import { type ApiServer, commandsToSwitch, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -27,20 +27,18 @@ export function checkNoCopies({ name }: Probe, server: ApiServer | undefined): v
 export async function stopApiServer(host: Host, timeoutS: number): Promise<void> {
   const startMs = host.clock.now();
   const mayKill = platformOf(host.cluster).traits.local_api_servers;
-  await poll(host, POLL_MS, async () => {
+  const hint = 'it is no longer set to run. To start it again: quorate run start-api-servers';
+  const failure = (): Failure =>
+    new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`, { hint });
+  await waitUntil(host, { everyMs: POLL_MS, timeoutS, failure }, async () => {
     const server = await readApiServer(host);
     if (server === undefined) return undefined;
     for (const command of commandsToSwitch(server, 'stopped')) await runChecked(host, command);
     if (server.pid === undefined) return undefined;
     const waitedMs = host.clock.now() - startMs;
-    if (waitedMs > timeoutS * 1000)
-      throw new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`, {
-        hint: 'it is no longer set to run. To start it again: quorate run start-api-servers',
-      });
-    host.progress({ text: `the API server on ${host.name} is stopping`, limitMs: timeoutS * 1000 });
     // The kill fails if the process has already exited, which the next poll detects.
     if (mayKill && waitedMs > GRACE_MS) await host.run(signalArgv('kube-apiserver', server.pid, 'KILL'));
-    return AGAIN;
+    return `the API server on ${host.name} is stopping`;
   });
 }
 

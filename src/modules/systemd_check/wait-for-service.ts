@@ -5,12 +5,12 @@ import type { Probe, Progress, Service } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { awaitMember } from '../../diagnosis/hopeless-wait.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
 import { lacksQuorum } from '../../etcd/client/watch-quorum.ts';
 import type { StartWatch } from '../../host/start-watch.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { awaitMember } from '../common/member-wait.ts';
 import { isEtcdUnit } from '../common/services.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
@@ -97,7 +97,8 @@ export async function waitForService(
   const arrival = new Arrival();
   const awaitsEtcd = isEtcdUnit(given.unit) && given.state === 'active';
   const hosts = awaitsEtcd ? undefined : [];
-  return await awaitMember(probe, { everyMs: POLL_MS, code: 'timed-out', hosts }, async starts => {
+  const options = { everyMs: POLL_MS, limitMs: given.timeout * 1000, code: 'timed-out', hosts } as const;
+  return await awaitMember(probe, options, async starts => {
     const unit = await look(probe, service, given.unit);
     const nowMs = probe.clock.now();
     const counts = before === undefined && given.count_proven && given.stable_for > 0;

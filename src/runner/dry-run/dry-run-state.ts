@@ -1,4 +1,5 @@
 import { executionKey, type ManualTask, type Status, type Where } from '../../core/event.ts';
+import type { Failure } from '../../core/failure.ts';
 import type { PlannedChange, Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Clock, Probe } from '../../core/host.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
@@ -37,6 +38,7 @@ export class DryRunState implements DryRun {
   /** What the skipped tasks would have done, in order. */
   readonly effects: SkippedEffect[] = [];
   readonly failures = new FailureForecast(this.effects);
+  readonly failedWaits = new Map<string, Failure>();
   readonly expectedOverlays = new ExpectedOverlays();
   readonly proofForecast = new ProofForecast();
   readonly guardWarnings = new Set<string>();
@@ -104,6 +106,7 @@ export class DryRunState implements DryRun {
   adopt(dryRun: DryRunState): void {
     for (const [execution, task] of dryRun.#manualTasks) this.#manualTasks.set(execution, task);
     for (const [host, task] of dryRun.assumedReturns) this.assumedReturns.set(host, task);
+    for (const [execution, failure] of dryRun.failedWaits) this.failedWaits.set(execution, failure);
     this.expectedOverlays.merge(dryRun.expectedOverlays);
   }
 

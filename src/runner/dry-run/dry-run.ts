@@ -10,6 +10,8 @@ import { harmlessTasks } from './guarded-tasks.ts';
 import { refusedChanges } from './planned-changes.ts';
 import { refusalIfUnfinishable } from './unfinishable.ts';
 
+const SHOW_WAIT_EVERY_MS = 10_000;
+
 /** The result of a dry run. */
 export interface DryRunResult<P extends CheckPass> {
   readonly checked: P;
@@ -38,9 +40,14 @@ export async function runDry<P extends CheckPass>(
 ): Promise<DryRunResult<P>> {
   deps.emit({ type: 'dry-run' });
   const events: RunEvent[] = [];
+  let shownMs = deps.clock.now();
   const collect = (event: RunEvent): void => {
     if (event.type === 'task-started') deps.emit({ type: 'dry-run', at: [event.name, ...event.within].join(', ') });
     if (event.type !== 'progress') events.push(event);
+    else if (deps.clock.now() - shownMs >= SHOW_WAIT_EVERY_MS) {
+      shownMs = deps.clock.now();
+      deps.emit({ type: 'dry-run', at: `${event.where.name}: ${event.progress.text}` });
+    }
   };
   const checked = beginPass(deps, collect, { isBlind: false });
   const { pass, dryRun } = checked;
@@ -53,6 +60,8 @@ export async function runDry<P extends CheckPass>(
   const undecided = faults.find(({ failure }) => failure.code === 'outcome-unknown');
   if (undecided) throw undecided.failure;
   const fault = faults[0];
+  // After a failure that the playbook gets past, a prompt may follow, and the state can change meanwhile.
+  if (!fault || dryRun.hasSkippedChanges) dryRun.failedWaits.clear();
   if (!fault || fault.kind === 'interrupted') return { checked };
   const refusal = await refusalIfUnfinishable({
     dryRun,

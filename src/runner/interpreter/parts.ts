@@ -70,6 +70,8 @@ export interface DryRun {
   readonly isBlind: boolean;
   /** The risks that the user accepts with `--allow`. */
   readonly allowed: readonly string[];
+  /** The failures of the waits that the dry run has sat out, by execution. They stand until the run changes something. */
+  readonly failedWaits: Map<string, Failure>;
   assumeChange(change: SkippedChange): void;
   /** Notes that a task whose outcome is unknown writes at most these paths. */
   assumeWrites(where: Where, paths: readonly string[]): void;

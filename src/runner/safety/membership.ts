@@ -6,7 +6,6 @@ import type { Inventory } from '../../core/inventory.ts';
 import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { StartWatch } from '../../host/start-watch.ts';
 import { type ConnectionOptions, hostOf, probeOf, withoutGateways } from '../interpreter/hosts/host.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { RunDeps } from '../run-deps.ts';
@@ -50,12 +49,6 @@ export function clusterToProve(access: ClusterAccess, site: ClusterSource): Clus
 /** A probe for reading a cluster outside of any task. With `assumed` risks, it is in check mode. */
 export function probeForRun(host: string, run: RunContext, assumed?: readonly Risk[]): Probe {
   return probeOf(host, optionsForRun(run, assumed));
-}
-
-/** Follows the starts of a cluster's members during a wait outside of any task. */
-export function watchStarts({ hosts }: ClusterHosts, run: RunContext): StartWatch {
-  const [from = ''] = hosts.length > 0 ? hosts : run.inventory.hosts.keys();
-  return new StartWatch(probeForRun(from, run));
 }
 
 /** A host for examining a cluster outside of any task, which includes a request that raft must commit. */

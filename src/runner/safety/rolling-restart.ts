@@ -1,8 +1,5 @@
 import type { ClusterAccess, LeadershipRisk, MembershipView, Risk, ServiceRisk, Verdict } from '../../core/guard.ts';
-import { LIMITS } from '../../core/limits/site-limits.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
-import { StartWatch } from '../../host/start-watch.ts';
-import { type ConnectionOptions, probeOf, withoutTaskOptions } from '../interpreter/hosts/host.ts';
+import { probeOf, withoutTaskOptions } from '../interpreter/hosts/host.ts';
 import type { UpcomingTask } from '../interpreter/parts.ts';
 import { clusterOn, memberOn, readMembership } from './membership.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
@@ -73,33 +70,8 @@ const takesOneMemberDown = (risk: Risk): risk is ServiceRisk =>
 export const isSingleRestart = (risks: readonly Risk[]): boolean =>
   risks.some(risk => isRestart(risk) && !risk.together);
 
-/** Waits until as many voters are healthy as before and there is a leader. No other change may start until then. */
-export async function waitForHealthyMembers(
-  readMembers: () => Promise<MembershipView | undefined>,
-  before: MembershipView | undefined,
-  connectionOptions: ConnectionOptions,
-): Promise<MembershipView | undefined> {
-  const isBack = ({ quorumStatus, members }: MembershipView) =>
-    quorumStatus.healthy >= (before?.quorumStatus.healthy ?? 0) && members.some(({ leader }) => leader);
-  return before ? await waitForMembers(isBack, readMembers, connectionOptions) : await readMembers();
-}
-
-/** Polls the members until `isBack` accepts them or their time is up, and returns the last view. */
-export async function waitForMembers(
-  isBack: (view: MembershipView) => boolean,
-  readMembers: () => Promise<MembershipView | undefined>,
-  connectionOptions: ConnectionOptions,
-): Promise<MembershipView | undefined> {
-  const { clock, signal, progress, connections } = connectionOptions;
-  const { clusterCache, inventory } = connections;
-  const [anyHost = ''] = inventory.hosts.keys();
-  const starts = new StartWatch(probeOf(anyHost, withoutTaskOptions(connectionOptions)));
-  const look = async () => {
-    const view = await readMembers();
-    if ((view && isBack(view)) || signal.aborted || (await starts.hasPassed(LIMITS.effect.ms))) return view;
-    progress(starts.progress ?? { text: 'waiting until the members are healthy again', limitMs: LIMITS.effect.ms });
-    return AGAIN;
-  };
-  // The change is already made, so a stop request takes effect only at the next poll.
-  return await poll({ clock, clusterCache, signal: new AbortController().signal }, 1000, look);
-}
+/** True if as many voters are healthy as before a restart, and there is a leader. */
+export const isAsHealthyAs = (before: MembershipView, now: MembershipView | undefined): boolean =>
+  now !== undefined &&
+  now.quorumStatus.healthy >= before.quorumStatus.healthy &&
+  now.members.some(({ leader }) => leader);

@@ -5,8 +5,7 @@ import type { Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import { possibleRestarts } from '../../../core/survey/possible-restart.ts';
-import { AGAIN, poll } from '../../../host/retry.ts';
-import { StartWatch } from '../../../host/start-watch.ts';
+import { wait } from '../../../host/wait.ts';
 import type { ClusterView } from '../survey/observe.ts';
 
 const POLL_MS = 1_000;
@@ -24,21 +23,18 @@ export async function outlastRestart(
   const restart = restarts.get(clusterKey(access));
   if (!restart) return await read();
   const limitMs = restart.dueByMs + LIMITS.effect.ms - probe.clock.now();
-  const starts = new StartWatch(probe);
-  return await poll(probe, POLL_MS, async () => {
+  // A dry run waits too, because it must not plan with these voters down.
+  return await wait({ ...probe, isForecast: false }, { everyMs: POLL_MS, limitMs }, async starts => {
     const overdueMs = probe.clock.now() - restart.dueByMs;
     const reading = await read();
     const down = restart.voters().filter(({ id }) => isDown(id, reading));
     if (down.length > 0 && !(await starts.hasPassed(LIMITS.effect.ms, { sinceMs: restart.dueByMs }))) {
       const hosts = down.map(({ host }) => host).toSorted();
-      probe.progress({
-        text: `waiting for etcd on ${hosts.join(', ')}, which ${restart.by} may be restarting`,
-        limitMs,
-      });
-      return AGAIN;
+      const text = `waiting for etcd on ${hosts.join(', ')}, which ${restart.by} may be restarting`;
+      return { progress: { text, limitMs } };
     }
     if (overdueMs >= 0 && restarts.get(clusterKey(access)) === restart) restarts.delete(clusterKey(access));
-    return reading;
+    return { result: reading };
   });
 }
 

@@ -33,6 +33,7 @@ export interface TaskContext {
   localPath(path: string): string;
   /** Returns a variable's value on the task's host. */
   variable(name: string): Value | undefined;
+  readonly isForecast: boolean;
   isChosenByUser(parameter: string): boolean;
 }
 
@@ -124,7 +125,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     caller: connections.caller,
     clusterCache: connections.clusterCache,
     files: connectionOptions.files ?? new Map(),
-    ...(ofTask ? { taskHost: ofTask.host, isChosenByUser: ofTask.isChosenByUser } : {}),
+    ...(ofTask ? { taskHost: ofTask.host, isChosenByUser: ofTask.isChosenByUser, isForecast: ofTask.isForecast } : {}),
     localPath: path => ofTask?.localPath(path) ?? path,
     setting: variable => {
       const value = etcdVars?.[variable] ?? (name === ofTask?.host.name ? ofTask.variable(variable) : vars[variable]);

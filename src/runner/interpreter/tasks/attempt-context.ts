@@ -63,6 +63,7 @@ export async function attemptContext(
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),
       variable: name => execution.names.get(name),
+      isForecast: pass.dryRun.hasSkippedChanges && pass.check && !deps.options.check,
       isChosenByUser: parameter => isChosenByUser(execution, parameter),
     },
     login: where.as,

@@ -9,15 +9,17 @@ import {
   type ServiceRisk,
   type Verdict,
 } from '../../../core/guard.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { confirmVerdict } from '../../dry-run/confirm.ts';
 import { affectsCluster, describeChange, isAllowed, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
 import { refusalFailure } from '../../dry-run/refusal.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { hostOf, probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
+import { awaitCluster } from '../await-cluster.ts';
 import type { LockClient } from '../locks.ts';
-import { reportMembers, reportView } from '../membership.ts';
+import { clusterAt, reportMembers, reportView } from '../membership.ts';
 import { concernsEtcd, hasProvenConnections, touchesOf } from '../proof/touches.ts';
-import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../rolling-restart.ts';
+import { isAsHealthyAs, isSingleRestart, planLeadershipTransfer } from '../rolling-restart.ts';
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
 import { assumeReturnsFor } from './assumed-returns.ts';
 import { withImpliedStarts } from './implied-starts.ts';
@@ -193,10 +195,14 @@ export async function recordMembership(risks: readonly Risk[], attempt: GuardedA
   const probe = probeOf(where.on, { ...withoutTaskOptions(connectionOptions), takesRecentReadings: true });
   for (const access of affectedClusters(risks)) {
     const known = safety.history.known(access);
-    const readMembers = () => guard.membership(probe, access);
-    const view = isSingleRestart(risks)
-      ? await waitForHealthyMembers(readMembers, known?.view, connectionOptions)
-      : await readMembers();
+    const { reading: view } = await awaitCluster(clusterAt(access, safety), safety, {
+      limitMs: LIMITS.effect.ms,
+      read: () => guard.membership(probe, access),
+      // No other change may start until a restarted member is back.
+      isSettled: now => !known || !isSingleRestart(risks) || isAsHealthyAs(known.view, now) || probe.signal.aborted,
+      suspect: touched[0],
+      progress: connectionOptions.progress,
+    });
     if (!view) continue;
     const drift = known ? guard.drift(known, view) : [];
     reportMembers(safety, access, { before: known?.view, view });

@@ -1,6 +1,7 @@
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import { Cancelled, Refused } from '../../../core/failure.ts';
 import { type MembershipView, type Risk, refusedVerdict, type ServiceRisk, type Verdict } from '../../../core/guard.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { saysNoChange } from '../../../core/plan.ts';
 import { CLUSTER_CHANGED, describeDifferences } from '../../dry-run/confirm.ts';
 import { describeChange, isAllowed, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
@@ -9,6 +10,7 @@ import { faultOf } from '../../interpreter/fault.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import type { Turn } from '../../interpreter/parallel.ts';
 import type { Changing } from '../../interpreter/parts.ts';
+import { awaitCluster } from '../await-cluster.ts';
 import { clusterOn, memberOn, readMembership, reportView, watchMembership } from '../membership.ts';
 import { healthyVoters } from '../proof/command-watch.ts';
 import { awaitStarts, awaitStops } from '../proof/pending-effects.ts';
@@ -20,7 +22,6 @@ import {
   type Touch,
   touchesOf,
 } from '../proof/touches.ts';
-import { waitForMembers } from '../rolling-restart.ts';
 import type { GuardedAttempt } from '../safety-state.ts';
 import { checkGuards } from './check-guards.ts';
 
@@ -168,8 +169,12 @@ async function waitForStopped(cluster: ClusterHosts, attempt: GuardedAttempt): P
   // On the same host, this command may be the one that starts the member again.
   const elsewhere = () => history.harmedVoters.filter(({ on }) => on !== where.on && isOfCluster(on));
   if (elsewhere().length === 0) return undefined;
-  const isBack = (now: MembershipView) => elsewhere().every(({ id }) => healthyVoters(now).has(id));
-  const view = await waitForMembers(isBack, () => readMembership(safety, undefined, cluster), connectionOptions);
+  const { reading: view } = await awaitCluster(cluster, safety, {
+    limitMs: LIMITS.effect.ms,
+    read: () => readMembership(safety, undefined, cluster),
+    isSettled: now => elsewhere().every(({ id }) => healthyVoters(now).has(id)) || connectionOptions.signal.aborted,
+    progress: connectionOptions.progress,
+  });
   if (view) reportView(safety, cluster.access, view);
   const [voter] = elsewhere();
   return voter && commandWatch.describeHarm(voter);

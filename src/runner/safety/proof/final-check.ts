@@ -5,10 +5,9 @@ import { Failure, Refused } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { Plan } from '../../../core/plan.ts';
-import { AGAIN, pause, poll } from '../../../host/retry.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
-import { waiterOf } from '../../interpreter/run-context.ts';
+import { awaitCluster } from '../await-cluster.ts';
 import { describeLoss, isLower, mayLower } from '../fault-tolerance.ts';
 import {
   areQuorum,
@@ -19,14 +18,13 @@ import {
   touchedHosts,
 } from '../life-cycle/cluster-record.ts';
 import { isOutOfService, type MemberRow } from '../life-cycle/member.ts';
-import { clusterAt, ownCluster, watchMembership, watchStarts } from '../membership.ts';
+import { clusterAt, ownCluster, watchMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
 import { examine, worseAmong } from './examinations.ts';
 import { awaitStops, effectLimitMs } from './pending-effects.ts';
 import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
-const POLL_MS = 1_000;
 const QUORUM_LOST = 'quorum-lost';
 const NO_QUORUM = 'the cluster has no quorum, or cannot be read';
 const HINT = 'to see the cause and the next command: quorate status';
@@ -68,18 +66,12 @@ async function compareVoters(
   const stopped = unexcusedStops(known, plan, safety);
   const isStarting = stopped.length > 0 || expectedVoters(known).some(row => row.isStarting);
   const limitMs = isStarting ? effectLimitMs(safety) : LIMITS.finalComparison.ms;
-  const starts = watchStarts(cluster, safety);
   const findLoss = (): Loss | undefined => lossIn(history.at(cluster.access) ?? known, plan, safety);
-  if (!isJustRead) await watchMembership(safety, cluster);
-  while (findLoss() && !(await starts.hasPassed(limitMs))) {
-    await pause(waiterOf(safety), POLL_MS);
-    await watchMembership(safety, cluster);
-  }
-  const loss = findLoss();
+  if (isJustRead && !findLoss()) return;
+  const read = () => watchMembership(safety, cluster).then(findLoss);
+  const { reading: loss, explain } = await awaitCluster(cluster, safety, { limitMs, read, isSettled: found => !found });
   if (loss)
-    throw new Failure('fault-tolerance-lost', starts.explain(`all tasks are done, but ${loss.what}`), {
-      hint: loss.hint,
-    });
+    throw new Failure('fault-tolerance-lost', explain(`all tasks are done, but ${loss.what}`), { hint: loss.hint });
 }
 
 interface Loss {
@@ -137,16 +129,18 @@ function shouldHaveQuorum(cluster: ClusterRecord): boolean {
 async function compareChecks(access: ClusterAccess, safety: SafetyState): Promise<void> {
   const cluster = safety.history.at(access);
   if (passedChecks(cluster).size === 0 || safety.consent.allows(MEMBER_HARMED)) return;
-  const starts = watchStarts(clusterAt(access, safety), safety);
   const connections = touchedHosts(cluster).size > 0 || safety.writeWatch.hasSeenWrites;
-  const [worse] = await poll(waiterOf(safety), POLL_MS, async () => {
-    // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
-    const checks = (await examine(access, { connections }, safety)) ?? [];
-    const ofFiles = await safety.writeWatch.measureAtEnd(access);
-    const found = worseAmong([...checks, ...ofFiles], access, safety).filter(({ kind }) => kind !== 'serves');
-    const mayPass = found.some(({ kind }) => kind !== 'alarm');
-    return mayPass && !(await starts.hasPassed(LIMITS.finalComparison.ms)) ? AGAIN : found;
+  const { reading } = await awaitCluster(clusterAt(access, safety), safety, {
+    limitMs: LIMITS.finalComparison.ms,
+    async read() {
+      // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
+      const checks = (await examine(access, { connections }, safety)) ?? [];
+      const ofFiles = await safety.writeWatch.measureAtEnd(access);
+      return worseAmong([...checks, ...ofFiles], access, safety).filter(({ kind }) => kind !== 'serves');
+    },
+    isSettled: found => found.every(({ kind }) => kind === 'alarm'),
   });
+  const [worse] = reading;
   if (worse)
     throw new Failure('cluster-harmed', `all tasks are done, but ${worse.why}, unlike before the run`, { hint: HINT });
 }

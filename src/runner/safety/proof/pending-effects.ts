@@ -6,16 +6,15 @@ import { Refused } from '../../../core/failure.ts';
 import type { Risk, ServiceRisk } from '../../../core/guard.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { AGAIN, pause, poll } from '../../../host/retry.ts';
+import { pause } from '../../../host/retry.ts';
 import { withoutReuse } from '../../../host/shared-reads.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
+import { awaitCluster } from '../await-cluster.ts';
 import type { ClusterContext } from '../cluster-context.ts';
 import { areQuorum, type ClusterRecord, expectedVoters, hasQuorum } from '../life-cycle/cluster-record.ts';
 import type { MemberRow } from '../life-cycle/member.ts';
-import { probeForRun, watchMembership, watchStarts } from '../membership.ts';
+import { probeForRun, watchMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
-
-const POLL_MS = 1_000;
 
 /** Before the kubelet starts etcd, it may try twice to reach the node's API server, which is waiting for that etcd. */
 const KUBELET_DELAY_MS = 120_000;
@@ -148,10 +147,9 @@ async function readWhile(
   cluster: ClusterHosts,
   safety: ClusterContext,
 ): Promise<void> {
-  const starts = watchStarts(cluster, safety);
-  await poll(waiterOf(safety), POLL_MS, async () => {
-    await watchMembership(safety, cluster);
-    const record = safety.history.at(cluster.access);
-    return record && (await isPending(record)) && !(await starts.hasPassed(effectLimitMs(safety))) ? AGAIN : undefined;
+  await awaitCluster(cluster, safety, {
+    limitMs: effectLimitMs(safety),
+    read: () => watchMembership(safety, cluster).then(() => safety.history.at(cluster.access)),
+    isSettled: async record => !record || !(await isPending(record)),
   });
 }

@@ -3,10 +3,9 @@ import type { ClusterAccess } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { Measurement } from '../../../core/survey/checks.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { AGAIN, poll } from '../../../host/retry.ts';
-import { waiterOf } from '../../interpreter/run-context.ts';
+import { awaitCluster } from '../await-cluster.ts';
 import { areQuorum, expectedVoters, touchedHosts } from '../life-cycle/cluster-record.ts';
-import { clusterAt, hostForRun, watchStarts } from '../membership.ts';
+import { clusterAt, hostForRun } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { examine, recordExamination, worseAmong } from './examinations.ts';
 import { awaitStarts } from './pending-effects.ts';
@@ -19,8 +18,6 @@ export const VOTER_DOWN_RISKS: readonly string[] = ['voters-down', 'voter-down',
 
 export const allowsVotersDown = ({ consent }: SafetyState): boolean =>
   VOTER_DOWN_RISKS.some(risk => consent.allows(risk));
-
-const POLL_MS = 1_000;
 
 /** Proves all members that the run has touched since their last proof. Throws `Refused` if one is harmed. */
 export async function proveTouchedMembers(safety: SafetyState): Promise<void> {
@@ -94,16 +91,21 @@ export async function proveMembers(
   const leavesDownToGuard = sequel === 'guard';
   const scope = { connections: true, linksOf: sequel === 'touch' ? hosts : undefined, writesThrough: hosts };
   const isJudgedByGuard = leavesDownToGuard || allowsVotersDown(safety);
-  const starts = watchStarts(clusterAt(access, safety), safety);
-  const { checks, worse } = await poll(waiterOf(safety), POLL_MS, async () => {
+  const read = async () => {
     const found = await examine(access, scope, safety);
     const ofFiles = await safety.writeWatch.measureForProof(access, hosts);
     const checks = [...(found ?? hosts.map(withoutQuorum)), ...ofFiles].filter(check =>
       concerns(check, hosts, touched),
     );
     const worse = worseAmong(checks, access, safety).filter(({ kind }) => !(isJudgedByGuard && kind === 'serves'));
-    return worse.length > 0 && !(await starts.hasPassed(LIMITS.proof.ms)) ? AGAIN : { checks, worse };
+    return { checks, worse };
+  };
+  const { reading } = await awaitCluster(clusterAt(access, safety), safety, {
+    limitMs: LIMITS.proof.ms,
+    read,
+    isSettled: ({ worse }) => worse.length === 0,
   });
+  const { checks, worse } = reading;
   if (worse.length > 0) refuseUnlessAllowed(worse, hosts, access, safety);
   const stayDown = leavesDownToGuard ? worseAmong(checks, access, safety).filter(({ kind }) => kind === 'serves') : [];
   const proven = hosts.filter(host => !stayDown.some(({ subjects }) => subjects.includes(host)));
