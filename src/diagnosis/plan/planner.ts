@@ -15,7 +15,7 @@ import { REPAIRS } from './repairs.ts';
 import { RESTORES } from './restore.ts';
 import { isRunSuperseded, withRestoreAtStake } from './resume.ts';
 import { withRepairedNodes } from './simulated-nodes.ts';
-import { isLost, memberOf, type PlanState, settled, without } from './state.ts';
+import { blockersOf, isLost, memberOf, type PlanState, settled, without } from './state.ts';
 import { installationBefore } from './updater.ts';
 
 export interface RepairStep {
@@ -87,9 +87,14 @@ function proposalsFor(finding: Finding, state: PlanState, evidence: ClusterEvide
     return isAdvised ? [{ ...byHand(finding, state), continuesRun: true }] : [];
   }
   const member = memberOf(state, finding);
+  const isUnwanted = blockersOf(state, member?.id).some(({ kind }) => kind === 'voter-never-started');
+  // Its node is not needed for its removal.
+  if (isUnwanted && effectOf(finding) === 'away') return [];
   const isGivenUp = member !== undefined && state.givesUp && isLost(state, member);
   const remedies = REMEDIES.filter(one => one.cures.includes(finding.kind) && one.isAvailable?.(evidence) !== false);
   const isByHand = remedies.length === 0 || finding.command !== undefined || effectOf(finding) === 'away';
+  // Once its fault is removed, a new voter can join, so the plan must not go on to remove it.
+  if (isByHand && isUnwanted) return [{ ...byHand(finding, state), isLast: true }];
   if (isByHand && !isGivenUp) return [byHand(finding, state)];
   return remedies.flatMap(remedy => remedy.propose(finding, state, evidence) ?? []);
 }

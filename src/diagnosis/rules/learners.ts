@@ -2,7 +2,7 @@
 
 import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { about, type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
-import { failedJoin, misspeltOption } from '../checks/member/joining.ts';
+import { misspeltOption } from '../checks/member/joining.ts';
 import { mistypedEntry } from '../checks/member/mistyped-entry.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
@@ -26,7 +26,9 @@ function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonl
   const common = { ...about(learner), evidence: misspelt === undefined ? undefined : [misspelt] };
   const voters = votersOf(evidence.cluster.members).length;
   const faults = faultsOfLearner(learner, evidence);
-  const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');
+  // A crash may come from the learner's data, but only if it has any.
+  const mayBeDamaged = isStarted(learner) && faults.some(({ kind }) => kind === 'etcd-crashes');
+  const isCurable = !mayBeDamaged && faults.every(fault => effectOf(fault) === 'stops');
   const leadsToThree = voters === 2 || (voters === 1 && evidence.spares.length > 0);
   const label = labelOf(learner);
   // The person has said no to the run that would promote it.
@@ -41,15 +43,8 @@ function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonl
   return [...obstacles, { kind: 'learner-unwanted', ...common, text }];
 }
 
-/** The other rules take missing data, settings or certificates for a loss, but a new member has yet to get them. */
-const BEFORE_FIRST_START = ['member/unexamined', 'node/port', 'node/loopback', 'node/storage', 'node/disk'];
-
 function faultsOfLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
   if (learner.health === 'healthy') return [];
-  const rules = MEMBER_RULES.filter(({ id }) => isStarted(learner) || BEFORE_FIRST_START.includes(id));
-  const { kept } = applyRules([...PATH_RULES, ...rules], [learner], evidence);
-  const faults = kept.filter(({ rule }) => 'findFor' in rule).map(({ finding }) => finding);
-  const isCutOff = kept.some(({ finding }) => finding.concerns?.includes(learner.node ?? ''));
-  if (isStarted(learner) || faults.length > 0 || isCutOff) return faults;
-  return failedJoin(learner, nodeOfMember(evidence, learner), evidence);
+  const { kept } = applyRules([...PATH_RULES, ...MEMBER_RULES], [learner], evidence);
+  return kept.filter(({ rule }) => 'findFor' in rule).map(({ finding }) => finding);
 }

@@ -1,7 +1,11 @@
 // The groups of rules about a member that is down. The rules of a group have the same precedence.
 
+import { isStarted } from '../../etcd/model/cluster.ts';
+import { isExamined } from '../checks/check.ts';
+import { isSetUp, keepsFailingToJoin } from '../checks/member/joining.ts';
 import { cluesFor } from '../checks/member/quotes.ts';
 import { isStopped } from '../checks/member/stopped.ts';
+import type { NodeState } from '../situation.ts';
 import { type HostRow, isDown, listOf, type MemberRule, onHost, type Subject } from './rule.ts';
 
 export type MemberRow = Omit<HostRow, 'check'>;
@@ -10,6 +14,22 @@ const all =
   (...conditions: readonly HostRow['applies'][]) =>
   (subject: Subject): boolean =>
     conditions.every(applies => applies?.(subject) !== false);
+
+const onlyIf =
+  (applies: (subject: Subject<NodeState | undefined>) => boolean) =>
+  (rule: MemberRule): MemberRule => ({ ...rule, findFor: subject => (applies(subject) ? rule.findFor(subject) : []) });
+
+const hasRun = ({ member, node, evidence }: Subject<NodeState | undefined>): boolean =>
+  isStarted(member) || (node?.report?.unit.hasProcess === true && isSetUp(member, node, evidence));
+
+/** Marks a rule about a member's data or process, of which a new member has neither before its first start. */
+export const afterFirstStart = onlyIf(hasRun);
+
+/** Marks a rule about settings or certificates. A new member gets them only while its platform tries to start it. */
+export const afterSetUp = onlyIf(subject => {
+  const { member, node, evidence } = subject;
+  return hasRun(subject) || (isExamined(node) && isSetUp(member, node, evidence) && keepsFailingToJoin(node, evidence));
+});
 
 /** These rules speak only if nothing else explains why the member is down. */
 export const LAST_RESORTS = ['member/stopped/cause', 'member/silent', 'member/unread'];

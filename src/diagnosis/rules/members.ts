@@ -6,7 +6,8 @@ import { hostUnknown, partlyExamined, whyUnexamined } from '../checks/absent.ts'
 import { certificateObstacles, certificatesForOthers } from '../checks/certificates.ts';
 import { isExamined, silentLeader } from '../checks/check.ts';
 import { hiddenData, lostSettings } from '../checks/member/hidden-data.ts';
-import { whyNotJoined } from '../checks/member/joining.ts';
+import { wrongInitialCluster } from '../checks/member/initial-cluster.ts';
+import { isSetUp, whyNotJoined } from '../checks/member/joining.ts';
 import { lostData } from '../checks/member/lost-data.ts';
 import { obstaclesToStart } from '../checks/member/next-start.ts';
 import { outOfFiles, pendingRestart, proxyInFront } from '../checks/member/process.ts';
@@ -16,7 +17,7 @@ import { cutFromLeader } from '../checks/network/links.ts';
 import * as obstacles from '../checks/obstacles.ts';
 import { misleadingName, unreachableAfterStart, wrongPeerUrl } from '../checks/peer-url.ts';
 import { wrongMachine } from '../checks/wrong-machine.ts';
-import { hidingData, LAST_RESORTS, obstacle, silent, stopped } from './member-rows.ts';
+import { afterFirstStart, afterSetUp, hidingData, LAST_RESORTS, obstacle, silent, stopped } from './member-rows.ts';
 import { AWAITS_RESTORE, OVERLAY_EMPTIED } from './platforms/head-node.ts';
 import { CONTAINER_ENDED, POD_OBSTACLES, REINSTALLED } from './platforms/kubelet.ts';
 import { MASK_WITHOUT_DATA, STOPPED_AND_MASKED, UNIT_OBSTACLES } from './platforms/systemd.ts';
@@ -38,13 +39,25 @@ const WHEREABOUTS: readonly MemberRule[] = [
   {
     id: 'member/joining',
     check: 'members',
-    kinds: ['voter-never-started', 'voter-not-joined', 'etcd-starting', 'option-wrong', 'cannot-start'],
+    kinds: ['voter-never-started', 'voter-not-joined', 'etcd-starting'],
     when: 'A voter was added, and has not joined the cluster. It is started if that can work, and else removed.',
     needs: ['role', 'log', 'data'],
-    explains: ALL_OTHERS,
-    findFor: subject =>
-      isDown(subject) && !isStarted(subject.member) ? whyNotJoined(subject.member, subject.node, subject.evidence) : [],
+    explains: { rules: ['member/host-unknown', 'member/unmanaged', 'member/unread'] },
+    findFor: ({ member, node, evidence }) =>
+      member.role === 'voter' && member.health !== 'healthy' && !isStarted(member)
+        ? whyNotJoined(member, node, evidence)
+        : [],
   },
+  onHost({
+    id: 'member/initial-cluster',
+    check: 'members',
+    kinds: ['option-wrong'],
+    when: 'A new member is turned away, because its `--initial-cluster` does not match the members.',
+    needs: ['role', 'log', 'data'],
+    explains: ALL_OTHERS,
+    applies: ({ member, node, evidence }) => !isStarted(member) && isSetUp(member, node, evidence),
+    find: ({ member, node, evidence }) => wrongInitialCluster(member, node, evidence),
+  }),
   {
     id: 'member/host-unknown',
     check: 'members',
@@ -73,7 +86,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
     applies: isDown,
     find: ({ node, evidence }) => wrongMachine(node, evidence),
   }),
-  REINSTALLED,
+  afterFirstStart(REINSTALLED),
   onHost({
     id: 'member/unmanaged',
     check: 'members',
@@ -126,7 +139,7 @@ const HIDDEN_DATA: readonly MemberRule[] = [
 ];
 
 /** The rules whose IDs begin with `node` also apply to members that serve, because these would fail next. */
-const OBSTACLES: readonly MemberRule[] = [
+const HOST_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/port',
     kinds: ['cannot-start'],
@@ -143,13 +156,6 @@ const OBSTACLES: readonly MemberRule[] = [
     find: ({ node }) => obstacles.loopbackDown(node),
   }),
   obstacle({
-    id: 'node/forced',
-    kinds: ['new-cluster-forced'],
-    when: 'The settings for the next start have `--force-new-cluster`.',
-    needs: [],
-    find: ({ node }) => obstacles.forcedCluster(node),
-  }),
-  obstacle({
     id: 'node/storage',
     kinds: ['storage-fault'],
     when: 'The data directory is read-only, or etcd has logged an error of its disk.',
@@ -163,6 +169,16 @@ const OBSTACLES: readonly MemberRule[] = [
     when: 'The file system of the data or of the log has less than 64 MiB free, or no inodes.',
     needs: [],
     find: ({ node }) => (obstacles.isFull(node.report.disk) ? obstacles.diskFull(node, node.report.disk) : undefined),
+  }),
+];
+
+const SET_UP_OBSTACLES: readonly MemberRule[] = [
+  obstacle({
+    id: 'node/forced',
+    kinds: ['new-cluster-forced'],
+    when: 'The settings for the next start have `--force-new-cluster`.',
+    needs: [],
+    find: ({ node }) => obstacles.forcedCluster(node),
   }),
   obstacle({
     id: 'node/options/rejected',
@@ -217,16 +233,17 @@ const OBSTACLES: readonly MemberRule[] = [
   }),
 ];
 
+const CRASH = stopped({
+  id: 'member/stopped/cause/crash',
+  kinds: ['etcd-crashes'],
+  when: 'The last start has failed for a reason that no other rule names, and nothing has changed since.',
+  needs: ['log'],
+  implies: ['member/stopped/state'],
+  applies: ({ node, evidence }) => !node.report.unit.masked && hasFailed(node, evidence),
+  find: ({ node, evidence }) => running.crashes(node, evidence),
+});
+
 const STOPPED: readonly MemberRule[] = [
-  stopped({
-    id: 'member/stopped/cause/crash',
-    kinds: ['etcd-crashes'],
-    when: 'The last start has failed for a reason that no other rule names, and nothing has changed since.',
-    needs: ['log'],
-    implies: ['member/stopped/state'],
-    applies: ({ node, evidence }) => !node.report.unit.masked && hasFailed(node, evidence),
-    find: ({ node, evidence }) => running.crashes(node, evidence),
-  }),
   CONTAINER_ENDED,
   OVERLAY_EMPTIED,
   STOPPED_AND_MASKED,
@@ -340,29 +357,33 @@ const SILENT: readonly MemberRule[] = [
   }),
 ];
 
+const LOSS = onHost({
+  id: 'member/loss',
+  check: 'members',
+  kinds: ['data-corrupt', 'data-gone'],
+  when: "The write-ahead log is missing, damaged or another member's, or etcd has logged that its data are unusable.",
+  needs: ['log', 'damage', 'nextStart', 'role', 'stoppedForBackup'],
+  explains: { rules: ['member/stopped', ...LAST_RESORTS] },
+  applies: isDown,
+  find: ({ member, node, evidence }) => lostData(member, node, evidence),
+});
+
+const UNREAD: MemberRule = {
+  id: 'member/unread',
+  check: 'members',
+  kinds: ['node-slow'],
+  when: 'A voter does not answer, and the facts that could tell why were not read.',
+  needs: [],
+  findFor: subject => (isDown(subject) && subject.node ? partlyExamined(subject.node) : undefined),
+};
+
 export const MEMBER_RULES: readonly MemberRule[] = [
   ...WHEREABOUTS,
-  ...HIDDEN_DATA,
-  ...OBSTACLES,
-  AWAITS_RESTORE,
-  onHost({
-    id: 'member/loss',
-    check: 'members',
-    kinds: ['data-corrupt', 'data-gone'],
-    when: "The write-ahead log is missing, damaged or another member's, or etcd has logged that its data are unusable.",
-    needs: ['log', 'damage', 'nextStart', 'role', 'stoppedForBackup'],
-    explains: { rules: ['member/stopped', ...LAST_RESORTS] },
-    applies: isDown,
-    find: ({ member, node, evidence }) => lostData(member, node, evidence),
-  }),
-  ...STOPPED,
-  ...SILENT,
-  {
-    id: 'member/unread',
-    check: 'members',
-    kinds: ['node-slow'],
-    when: 'A voter does not answer, and the facts that could tell why were not read.',
-    needs: [],
-    findFor: subject => (isDown(subject) && subject.node ? partlyExamined(subject.node) : undefined),
-  },
+  ...HIDDEN_DATA.map(afterFirstStart),
+  ...HOST_OBSTACLES,
+  ...SET_UP_OBSTACLES.map(afterSetUp),
+  ...[AWAITS_RESTORE, LOSS].map(afterFirstStart),
+  afterSetUp(CRASH),
+  ...[...STOPPED, ...SILENT].map(afterFirstStart),
+  UNREAD,
 ];

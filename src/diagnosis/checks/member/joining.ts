@@ -8,9 +8,7 @@ import { platformOf } from '../../../platforms/registry.ts';
 import { etcdCommands, manualSteps, onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { NodeState, PlacedMember } from '../../situation.ts';
-import { certificateObstacles, certificatesForOthers } from '../certificates.ts';
 import {
-  about,
   type ClusterEvidence,
   type ExaminedNode,
   examinedMembers,
@@ -23,13 +21,12 @@ import { stateOf } from '../node-states.ts';
 import { currentSigns, isRepairedSince } from '../obstacles.ts';
 import { isRegisteredOnLoopback } from '../peer-url.ts';
 import { MANY_FAILURES } from '../threats.ts';
-import { isSetToJoin, wrongInitialCluster } from './initial-cluster.ts';
+import { isSetToJoin } from './initial-cluster.ts';
 import { mistypedEntry } from './mistyped-entry.ts';
 import { restartCommand } from './process.ts';
-import { crashes } from './running.ts';
 import { LAUNCH_MS } from './stopped.ts';
 
-/** Returns nothing for a running etcd with the right list of members, because that is examined like any other. */
+/** Decides what becomes of a voter that has never started. Returns nothing while its etcd runs as that member. */
 export function whyNotJoined(
   member: PlacedMember,
   node: NodeState | undefined,
@@ -38,12 +35,9 @@ export function whyNotJoined(
   const mistyped = mistypedEntry(member, evidence);
   if (mistyped !== undefined) return [{ kind: 'voter-never-started', text: `${mistyped}, so that voter can't join` }];
   if (node && needsCleanUp(node, evidence)) return neverStarted(member, node, evidence);
-  if (node?.report?.unit.hasProcess) return wrongInitialCluster(member, node, evidence);
+  if (node?.report?.unit.hasProcess) return [];
   const pending = aboutToJoin(member, node, evidence);
-  if (pending) return [pending];
-  // Once its fault is removed, the voter can join, so the plan must not go on to remove it.
-  const faults = failedJoin(member, node, evidence).map((fault): Finding => ({ ...fault, isLast: true }));
-  return [...faults, ...neverStarted(member, node, evidence)];
+  return pending ? [pending] : neverStarted(member, node, evidence);
 }
 
 /** True if the node has the data of another cluster or member, or a role on its device. A clean-up ends its failures. */
@@ -121,7 +115,7 @@ function aboutToJoin(
   const { name, report } = node;
   const { lastFailure, unit, clockMs, changedMs } = report;
   const text = `${name} was added as a voter and is set up to join, but its etcd has not started`;
-  if (lastFailure !== undefined && !isRepairedSince(report)) return undefined;
+  if (lastFailure !== undefined && !isCauseGone(node, evidence)) return undefined;
   if (unit.state === 'activating' && !unit.needsReload)
     return clockMs - changedMs < LAUNCH_MS
       ? { kind: 'etcd-starting', text, hint: 'That can take a minute' }
@@ -147,53 +141,24 @@ export function misspeltOption(node: NodeState | undefined, { description }: Clu
   return name && `etcd on ${node.name} does not know the option --${name} of ${node.role?.name}; the playbooks drop it`;
 }
 
-/** Explains why a new member fails, if its etcd was started at all. It would fail again if it were only added again. */
-export function failedJoin(
-  member: PlacedMember,
-  node: NodeState | undefined,
-  evidence: ClusterEvidence,
-): readonly Finding[] {
-  if ((isExamined(node) && endsWithCleanUp(node, evidence)) || misspeltOption(node, evidence)) return [];
-  const ofSettings = wrongInitialCluster(member, node, evidence);
-  // Without a quorum, a new member may fail only because the others do not answer.
-  if (ofSettings.length > 0 || !isExamined(node) || !evidence.cluster.linearizable) return ofSettings;
-  const { report } = node;
-  // BCM starts a new member a few times before it has issued its certificate.
-  const mayPass = isJoining(node) && report.recentFailures <= MANY_FAILURES;
-  if (report.lastFailure === undefined || mayPass || isRepairedSince(report)) return [];
-  const [ofCertificate] = certificatesForOthers(node).length > 0 ? certificateObstacles(node, evidence) : [];
-  if (ofCertificate) {
-    const hint = `Move ${certificatesForOthers(node).join(' and ')} aside there, so that the addition gets a new one`;
-    return [{ hint, ...ofCertificate, kind: 'cannot-start', ...about(member) }];
-  }
-  if (foundVotersDown(node, evidence)) {
-    const text = `etcd on ${node.name} could not join while the voters were down, and has not tried again since`;
-    return [
-      {
-        kind: 'cannot-start',
-        ...about(member),
-        text,
-        command: { playbook: 'start-member', inputs: { node: node.name } },
-      },
-    ];
-  }
-  if (report.lastFailure.includes(NO_PEER_ANSWERED) && reachesPeers(node, evidence)) return [];
-  return [{ ...crashes(node, evidence), kind: 'cannot-start', ...about(member) }];
+/** False for a new member whose node is yet to be set up for it, because nothing there is evidence about that member. */
+export function isSetUp(member: PlacedMember, node: NodeState | undefined, evidence: ClusterEvidence): boolean {
+  if (isStarted(member)) return true;
+  if (!isExamined(node) || misspeltOption(node, evidence)) return false;
+  return !(node.report.unit.hasProcess ? needsCleanUp : endsWithCleanUp)(node, evidence);
 }
 
-const NO_PEER_ANSWERED = 'cannot fetch cluster info';
+/** True if etcd has failed on the node of a new member, and would fail again if the member were only added again. */
+export function keepsFailingToJoin(node: ExaminedNode, evidence: ClusterEvidence): boolean {
+  const { lastFailure, recentFailures } = node.report;
+  // BCM starts a new member a few times before it has issued its certificate.
+  const isUsual = isJoining(node) && recentFailures <= MANY_FAILURES;
+  // Without a quorum, a new member may fail only because the others do not answer.
+  return lastFailure !== undefined && !isUsual && evidence.cluster.linearizable && !isCauseGone(node, evidence);
+}
 
-const reachesPeers = ({ name, report }: ExaminedNode, { paths = [] }: ClusterEvidence): boolean =>
-  !report.unit.hasProcess && paths.some(({ user, from, end }) => user === 'peer' && from === name && end === 'open');
-
-/** True if the new member failed because no peer answered, and all serving voters have started since. */
-function foundVotersDown({ report }: ExaminedNode, evidence: ClusterEvidence): boolean {
-  const { lastFailure = '', lastFailureMs, clockMs } = report;
-  if (lastFailureMs === undefined || !lastFailure.includes(NO_PEER_ANSWERED)) return false;
-  const serving = votersOf(evidence.cluster.members).filter(({ health }) => health === 'healthy');
-  return serving.every(voter => {
-    const peer = nodeOfMember(evidence, voter)?.report;
-    // Ages are compared, because each host has its own clock.
-    return peer !== undefined && peer.clockMs - peer.unit.sinceMs < clockMs - lastFailureMs;
-  });
+/** A new member exits if no peer answers, as while BCM restarts the voters. */
+function isCauseGone({ name, report }: ExaminedNode, { paths = [] }: ClusterEvidence): boolean {
+  const reachesPeer = paths.some(({ user, from, end }) => user === 'peer' && from === name && end === 'open');
+  return isRepairedSince(report) || (reachesPeer && report.lastFailure?.includes('cannot fetch cluster info') === true);
 }
