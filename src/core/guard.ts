@@ -30,6 +30,8 @@ export interface OwnChange {
   readonly risks: readonly Risk[];
   /** The hosts on which the change may start etcd. */
   readonly starts: readonly string[];
+  /** True if every healthy voter of a serving cluster stays so, as when a dead member is stopped. */
+  readonly keepsVoters?: boolean;
 }
 
 /** The `risks` function for changes that affect no etcd member. */

@@ -110,6 +110,13 @@ function wayBack(run: UnfinishedRun, evidence: ClusterEvidence): string | undefi
     if (run.hasReplacedData || nodes.length === 0) return undefined;
     return cluster.linearizable ? runCommand(site, 'start-api-servers') : runCommand(site, 'start-cluster', { nodes });
   }
-  const learner = addsMember(run) && cluster.linearizable ? learnerOf(run, evidence) : undefined;
-  return learner && runCommand(site, 'cancel-add', { node: learner.node });
+  if (!cluster.linearizable) return undefined;
+  // The learner may be that of an earlier attempt.
+  const learner = addsMember(run) ? learnerOf(run, evidence) : undefined;
+  const commands = learner ? [runCommand(site, 'cancel-add', { node: learner.node })] : [];
+  for (const { playbook, inputs } of run.wayBack ?? []) {
+    const node = cluster.members.find(({ id }) => id === inputs.id)?.node;
+    commands.push(runCommand(site, playbook, node === undefined ? inputs : { node }));
+  }
+  return [...new Set(commands)].join(' && ') || undefined;
 }

@@ -1,9 +1,11 @@
 import type { ManualTask, RunResult, UndoSummary } from '../core/event.ts';
+import { findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import { canBeCausedByMachine, type RunSummary, withTrouble } from './interpreter/summarize-result.ts';
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
 import type { Assembly } from './recovery/assembly.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
+import { commandToUndo, describeWayBack } from './recovery/way-back.ts';
 import type { RunDeps, RunOutcome } from './run-deps.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 import { withoutQuorum } from './safety/without-quorum.ts';
@@ -22,8 +24,9 @@ export async function endRun(
 ): Promise<RunOutcome> {
   const { deps, emit } = own.pass;
   const { pass } = decisive;
-  const { outcome, error, next } = withWayBack(await addLikelyCause(summary, own.safety), own.safety);
-  const undo = summarizeUndo(outcome, own);
+  const undo = summarizeUndo(summary.outcome, own);
+  const explained = await addLikelyCause(summary, own.safety);
+  const { outcome, error, next } = undo ? explained : withWayBack(explained, own.safety);
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
   const { left: waiting } = pass.notifiedHandlers;
@@ -55,14 +58,15 @@ function nextAfterUndo(
   return command === undefined ? [deps.suggestions.status] : [deps.suggestions.status, command];
 }
 
-/** Says how to remove a learner that the run has left, because it blocks every other addition. */
+/** Says how to take back what a run without `undo` sections has left half done. */
 function withWayBack(summary: RunSummary, { deps, history, connections }: SafetyState): RunSummary {
   const { error, next } = summary;
-  if (!error) return summary;
-  const halfDone = deps.undo?.(history.changes, history.lastView(deps.clusters[0].access), connections);
-  const back = halfDone?.find(({ playbook, command }) => playbook === 'cancel-add' && !next.includes(command));
-  if (!back) return summary;
-  const hint = [error.hint, `${back.what}; to undo that: ${back.command}`].filter(Boolean).join('; ');
+  const [{ access }] = deps.clusters;
+  if (!error || history.memberDifferencesAt(access).length > 0) return summary;
+  const steps = findWayBack(history.changes, history.lastView(access), connections);
+  const commandOf = (step: HalfDone): string => commandToUndo(step, deps);
+  if (steps.length === 0 || steps.some(step => next.includes(commandOf(step)))) return summary;
+  const hint = [error.hint, describeWayBack(steps, commandOf)].filter(Boolean).join('; ');
   return { ...summary, error: { ...error, hint } };
 }
 

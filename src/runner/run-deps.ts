@@ -2,7 +2,7 @@ import type { Clusters } from '../core/cluster.ts';
 import type { Caller } from '../core/commands/next-command.ts';
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
-import type { ClusterAccess, Guard, MembershipView, OwnChange, PlannedChange } from '../core/guard.ts';
+import type { ClusterAccess, Guard, PlannedChange } from '../core/guard.ts';
 import type { Clock, DataPaths, Host, LocalFile, MemberPlatform, Probe } from '../core/host.ts';
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
 import type { MembershipLock } from '../core/lock.ts';
@@ -12,7 +12,6 @@ import type { ResumeCommandOptions, RunCommandOptions } from '../core/run-option
 import type { Source } from '../core/source.ts';
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
 import type { IdentityWriter } from '../core/survey/identity-writer.ts';
-import type { MemberLocator } from '../core/survey/placement.ts';
 import type { Derived, Machine } from '../core/template.ts';
 import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
@@ -122,12 +121,6 @@ export interface RunDeps {
   readonly suggestions: Suggestions;
   /** The options that all other suggested commands repeat. */
   readonly caller?: Caller | undefined;
-  /** Lists the work that these changes have left half done, each item with the command that undoes it. */
-  undo?(
-    changes: readonly OwnChange[],
-    now: MembershipView | undefined,
-    locator: MemberLocator,
-  ): readonly { readonly what: string; readonly playbook: string; readonly command: string }[];
   /** The command that resumes this run; absent if there is no journal. */
   readonly resume?: string | undefined;
   /** The command that takes this run back; absent if there is no journal. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findHalfDone } from '../../src/diagnosis/half-done.ts';
+import { findHalfDone } from '../../src/core/survey/half-done.ts';
 
 const locator = { hostAt: address => ({ '10.141.0.3': 'node003' })[address], clusterCache: { memberHosts: new Map() } };
 const member = { id: 'c3', name: 'etcd3', peerUrl: 'https://10.141.0.3:2380', role: 'voter' };

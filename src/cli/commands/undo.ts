@@ -1,7 +1,6 @@
 import { formatCommand } from '../../core/commands/next-command.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
-import { addedLearners } from '../../diagnosis/half-done.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { trustedStateDirectory } from '../../history/state.ts';
 import { forConfirmation } from '../../io/ask.ts';
@@ -11,6 +10,7 @@ import { exit, type Io } from '../../io/io.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { undoableBlocks } from '../../runner/journal/undo-state.ts';
 import { findCompletingRun } from '../../runner/recovery/earlier-runs/repeated-run.ts';
+import { describeWayBack, recordedWayBack } from '../../runner/recovery/way-back.ts';
 import { refuse } from '../choose-run.ts';
 import { oneLine } from '../output/text/format.ts';
 import { continueRun } from './resume.ts';
@@ -23,15 +23,15 @@ export async function undoCommand(process: Io, name: string, options: ResumeComm
   });
 }
 
-/** An addition has no `undo` section, because a playbook of its own takes it back. */
+/** A change of members has no `undo` section, because other playbooks take it back. */
 function otherWayBack(io: Io, { header, events }: JournalContents): string | undefined {
-  const risks = events.flatMap(event => (event.type === 'judged' ? [event.verdict.risk] : []));
-  const [learner] = addedLearners([{ risks }], events.findLast(event => event.type === 'membership')?.view);
-  if (!learner) return undefined;
+  const steps = recordedWayBack(events, events.findLast(event => event.type === 'membership')?.view);
+  if (steps.length === 0) return undefined;
   const { inputs, options } = header.about;
   const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };
-  const command = formatCommand({ ...learner, site }, callerOf(options));
-  return `${oneLine(learner.what)}; to remove it: ${withStateDirectory(io, command)}`;
+  return oneLine(
+    describeWayBack(steps, step => withStateDirectory(io, formatCommand({ ...step, site }, callerOf(options)))),
+  );
 }
 
 async function refuseUnlessConfirmed(

@@ -1,3 +1,5 @@
+import type { HalfDone } from './half-done.ts';
+
 /** A playbook run that made changes but did not finish. */
 export interface UnfinishedRun {
   readonly run: string;
@@ -12,6 +14,8 @@ export interface UnfinishedRun {
   readonly hasOtherOptions?: boolean;
   /** Set if the person has declined to go on, or if the last resume has ended in this way without progress. */
   readonly setback?: 'declined' | 'unreachable' | 'failed' | undefined;
+  /** The steps that take its changes back, in order. */
+  readonly wayBack?: readonly HalfDone[];
   /** True if a restore has begun to put the new data in place. */
   readonly hasReplacedData?: boolean;
 }

@@ -36,7 +36,6 @@ import { machineOf } from '../machine.ts';
 import { withCompleteHints } from './complete-hints.ts';
 import { connector } from './connector.ts';
 import { fullDisk } from './full-disk.ts';
-import { undoCommands } from './suggestions.ts';
 
 type Shared =
   | 'inventory'
@@ -97,7 +96,6 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     }),
     identity: io.env.QUORATE_IDENTITY === 'off' ? undefined : identityWriter(io.random(16)),
     caller,
-    undo: undoCommands(io, caller),
     localFile: (name, folders, decrypts) => readLocalFile(io, name, folders, decrypts),
     localPath: (path, folders) => localPath(io, path, folders),
     isShipped: shippedOrCopied(io),

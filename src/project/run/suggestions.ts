@@ -1,11 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
+import { formatCommand, STATUS } from '../../core/commands/next-command.ts';
 import { type RunCommandOptions, runOptions } from '../../core/run-options.ts';
-import { findHalfDone } from '../../diagnosis/half-done.ts';
 import { callerOf, commandLine, withStateDirectory } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
 import type { About } from '../../runner/journal/format.ts';
-import type { RunDeps, Suggestions } from '../../runner/run-deps.ts';
+import type { Suggestions } from '../../runner/run-deps.ts';
 import { readInputs } from '../inputs/inputs.ts';
 
 /**
@@ -26,16 +25,6 @@ export async function suggestionsFor(
     details: commandLine(io, ['runs', 'show', id]),
     prefix: withStateDirectory(io, ''),
   };
-}
-
-/** Returns the commands that undo what a run has left half done, for the same inventory and cluster. */
-export function undoCommands(io: Pick<Io, 'env'>, caller: Caller): NonNullable<RunDeps['undo']> {
-  return (changes, now, locator) =>
-    findHalfDone(changes, now, locator).map(({ what, ...run }) => ({
-      what,
-      playbook: run.playbook,
-      command: withStateDirectory(io, formatCommand(run, caller)),
-    }));
 }
 
 /**

@@ -1,6 +1,7 @@
 import { clusterKey } from '../../core/cluster.ts';
 import type { RunEvent, WatchedVoter } from '../../core/event.ts';
 import type { ClusterAccess, KnownMembership, MembershipView, OwnChange } from '../../core/guard.ts';
+import { ownChangeOf } from '../../core/survey/half-done.ts';
 import { advance, emptyRecord, findCluster, type RunRecord, verdictsAt } from './life-cycle/advance.ts';
 import { type ClusterRecord, knownMembership, type Site, touchedHosts } from './life-cycle/cluster-record.ts';
 import { differencesIn, memberDifferencesIn } from './life-cycle/differences.ts';
@@ -159,14 +160,15 @@ export class ClusterHistory {
       );
   }
 
-  #addChange({ where, changes, starts = [] }: Extract<RunEvent, { type: 'changing' }>): void {
-    const risks = verdictsAt(this.#record, where).map(({ risk }) => risk);
+  #addChange(event: Extract<RunEvent, { type: 'changing' }>): void {
+    const change = ownChangeOf(event, verdictsAt(this.#record, event.where));
+    const { risks, starts, changes } = change;
     // Keep only changes that affect members or services, since a run may have millions of others.
     if (
       risks.length > 0 ||
       starts.length > 0 ||
       changes.some(({ after }) => after === 'stopped' || after === 'started' || after === 'restarted')
     )
-      this.#changes.push({ module: where.module, on: where.on, changes, risks, starts });
+      this.#changes.push(change);
   }
 }

@@ -2,6 +2,7 @@ import { executionKey, type StampedEvent } from '../../../core/event.ts';
 import type { Guard, MembershipRisk, MembershipView } from '../../../core/guard.ts';
 import type { UnfinishedRun } from '../../../core/survey/unfinished-run.ts';
 import { endsUndone, undoableBlocks } from '../../journal/undo-state.ts';
+import { recordedWayBack } from '../way-back.ts';
 import { advisedInputs, type EarlierRun, type EarlierRuns, givenInputs, nodesOf } from './earlier-run.ts';
 import { findCompletingRun } from './repeated-run.ts';
 
@@ -31,7 +32,7 @@ export async function unfinishedRun(
         lacksOnlyApiServer(events.at(-1)) ||
         endsUndone(events.at(-1)) ||
         (await findCompletingRun(earlier, later));
-      return isOver || isOutdated(events, now, drift) ? undefined : describeRun(earlier, canUndo);
+      return isOver || isOutdated(events, now, drift) ? undefined : describeRun(earlier, canUndo, now);
     }
     if (later.push(earlier) === RECENT) break;
   }
@@ -48,7 +49,7 @@ function isGivenUpRestore({ header, events }: EarlierRun, later: readonly Earlie
   return later.some(run => run.outcome === 'done' && starts.includes(run.header.about.playbook));
 }
 
-function describeRun(earlier: EarlierRun, canUndo: boolean): UnfinishedRun {
+function describeRun(earlier: EarlierRun, canUndo: boolean, now: MembershipView | undefined): UnfinishedRun {
   const { run, header, events } = earlier;
   const { playbook, options } = header.about;
   const given = givenInputs(earlier);
@@ -62,6 +63,7 @@ function describeRun(earlier: EarlierRun, canUndo: boolean): UnfinishedRun {
     inputs,
     hasOtherOptions: inputs.size < Object.keys(given).length || selections.length > 0,
     setback: setbackOf(events, canUndo),
+    wayBack: recordedWayBack(events, now),
     hasReplacedData: hasReplacedData(events),
   };
 }

@@ -1,0 +1,99 @@
+import type { RunEvent } from '../event.ts';
+import type { MembershipRisk, MembershipView, OwnChange, Verdict } from '../guard.ts';
+import { hostOfMember, type MemberLocator } from './placement.ts';
+
+/** Something that a run has left half done, and the shipped playbook that undoes it. */
+export interface HalfDone {
+  readonly what: string;
+  readonly playbook: string;
+  readonly inputs: Readonly<Record<string, string>>;
+}
+
+/** Returns the changes that an unfinished run has left half done. `now` is undefined if the cluster cannot be read. */
+export function findHalfDone(
+  changes: readonly OwnChange[],
+  now: MembershipView | undefined,
+  locator: MemberLocator,
+): readonly HalfDone[] {
+  return [...stoppedMembers(changes, now, locator), ...addedMembers(changes, now), ...stoppedApiServers(changes)];
+}
+
+/** Returns the steps that lead back to the cluster before the run, in order. There are none once a restore has replaced data. */
+export function findWayBack(
+  changes: readonly OwnChange[],
+  now: MembershipView | undefined,
+  locator: MemberLocator,
+): readonly HalfDone[] {
+  if (changes.some(({ risks }) => risks.some(risk => risk.kind === 'service' && risk.effect === 'restore'))) return [];
+  const steps = findHalfDone(changes, now, locator);
+  // That playbook starts the API servers too.
+  const startsCluster = steps.some(({ playbook }) => playbook === 'start-cluster');
+  return steps.filter(({ playbook }) => !startsCluster || playbook !== 'start-api-servers');
+}
+
+export function ownChangeOf(
+  { where, changes, starts = [] }: Extract<RunEvent, { type: 'changing' }>,
+  verdicts: readonly Verdict[],
+): OwnChange {
+  const keepsVoters = verdicts.every(
+    ({ before, after }) => before && before.spareVoters >= 0 && before.healthy === after?.healthy,
+  );
+  return { module: where.module, on: where.on, changes, risks: verdicts.map(({ risk }) => risk), starts, keepsVoters };
+}
+
+function stoppedMembers(
+  changes: readonly OwnChange[],
+  now: MembershipView | undefined,
+  locator: MemberLocator,
+): readonly HalfDone[] {
+  const hostOf = ({ id = '', peerUrl = '', name = '' }: MembershipRisk['member']): string =>
+    hostOfMember(locator, id, [peerUrl]) ?? name;
+  const stoppedBy = new Map<string, OwnChange>();
+  for (const change of changes) {
+    for (const host of change.starts) stoppedBy.delete(host);
+    for (const risk of change.risks) {
+      if (risk.kind === 'membership' && risk.change === 'remove') stoppedBy.delete(hostOf(risk.member));
+      if (risk.kind !== 'service' || risk.anyHost) continue;
+      if (risk.effect === 'stop' && !change.keepsVoters) for (const host of risk.hosts) stoppedBy.set(host, change);
+      // Without its data a member cannot simply be started; `quorate status` knows what it needs.
+      else if (risk.effect !== 'restart') for (const host of risk.hosts) stoppedBy.delete(host);
+    }
+  }
+  const isDown = (host: string): boolean =>
+    !now?.members.some(member => hostOf(member) === host && member.health === 'healthy');
+  const hostsWhere = (isOfOverlay: boolean) =>
+    [...stoppedBy].filter(([, { module }]) => (module === 'cmsh_overlay') === isOfOverlay).map(([host]) => host);
+  const [outOfOverlay, stopped] = [hostsWhere(true), hostsWhere(false).filter(isDown)];
+  const isMinority = now !== undefined && outOfOverlay.length * 2 < now.quorumStatus.voters;
+  const [playbook, input] = isMinority ? ['start-member', 'node'] : ['start-cluster', 'nodes'];
+  return [
+    ...about(outOfOverlay, 'the run has taken the etcd role from', playbook, input),
+    ...about(stopped, 'the run has stopped etcd on', 'start-member', 'node'),
+  ];
+}
+
+/** Lists the newest member first. A voter that has taken the place of a removed one is needed, and is left out. */
+function addedMembers(changes: readonly OwnChange[], now: MembershipView | undefined): readonly HalfDone[] {
+  const made = changes.flatMap(({ risks }) => risks).filter(risk => risk.kind === 'membership');
+  const replaces = made.some(({ change }) => change === 'remove');
+  const added = new Map(
+    made.filter(({ change }) => change.startsWith('add-')).map(({ member }) => [member.peerUrl, member.name]),
+  );
+  return [...added].toReversed().flatMap(([peerUrl, name]) => {
+    const { id = '', role } = now?.members.find(member => member.peerUrl === peerUrl) ?? {};
+    if (!/^[0-9a-f]+$/.test(id) || (role === 'voter' && replaces)) return [];
+    const playbook = role === 'learner' ? 'cancel-add' : 'remove-member';
+    return [{ what: `the run has added ${name ?? peerUrl} as a ${role}`, playbook, inputs: { id } }];
+  });
+}
+
+function stoppedApiServers(changes: readonly OwnChange[]): readonly HalfDone[] {
+  const states = new Map(changes.filter(({ module }) => module === 'api_server').map(c => [c.on, c.changes[0]?.after]));
+  const hosts = [...states].filter(([, state]) => state === 'stopped').map(([host]) => host);
+  return about(hosts, 'the run has stopped the API server on', 'start-api-servers');
+}
+
+function about(hosts: readonly string[], what: string, playbook: string, input?: string): readonly HalfDone[] {
+  if (hosts.length === 0) return [];
+  return [{ what: `${what} ${hosts.join(', ')}`, playbook, inputs: input ? { [input]: hosts.join(',') } : {} }];
+}
