@@ -13,7 +13,7 @@ import type { ObservedMember } from '../etcd/model/cluster.ts';
 import { examineNode } from '../facts/host/examine.ts';
 import type { NodeReport } from '../facts/host/node-report.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
-import { type Check, type FindCause, type WaitOptions, wait } from '../host/wait.ts';
+import { type FindCause, type WaitCheck, type WaitOptions, wait } from '../host/wait.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { isFull, isRepairedSince } from './checks/obstacles.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
@@ -39,7 +39,7 @@ export interface Suspect {
 export function awaitMember<T>(
   probe: Probe,
   { code, ...options }: WaitOptions & { readonly code: Code },
-  check: Check<T, Suspect>,
+  check: WaitCheck<T, Suspect>,
 ): Promise<T> {
   return wait(probe, { ...options, findCause: watchProspects(probe, code) }, check);
 }

@@ -31,7 +31,7 @@ interface Pending<Suspect> {
 }
 
 /** One poll. `followsGap` is true if the one before it has measured nothing, which interrupts a period of observation. */
-export type Check<T, Suspect> = (
+export type WaitCheck<T, Suspect> = (
   starts: StartWatch,
   followsGap: boolean,
 ) => Promise<{ readonly result: T } | Pending<Suspect>>;
@@ -40,7 +40,7 @@ export type Check<T, Suspect> = (
 export async function wait<T, Suspect = never>(
   probe: Probe,
   { everyMs, limitMs, isEager, hosts, findCause }: WaitOptions & { readonly findCause?: FindCause<Suspect> },
-  check: Check<T, Suspect>,
+  check: WaitCheck<T, Suspect>,
 ): Promise<T> {
   const starts = new StartWatch(probe, hosts);
   let gapSinceMs: number | undefined;

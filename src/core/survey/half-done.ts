@@ -59,12 +59,17 @@ function stoppedMembers(
       else if (risk.effect !== 'restart') for (const host of risk.hosts) stoppedBy.delete(host);
     }
   }
-  const isDown = (host: string): boolean =>
-    !now?.members.some(member => hostOf(member) === host && member.health === 'healthy');
+  const isDown = (host: string): boolean => {
+    if (!now) return true;
+    const own = now.members.filter(member => hostOf(member) === host);
+    const unplaced = now.members.filter(({ id, peerUrl }) => hostOfMember(locator, id, [peerUrl]) === undefined);
+    return (own.length > 0 ? own : unplaced).some(({ health }) => health !== 'healthy');
+  };
   const hostsWhere = (isOfOverlay: boolean) =>
     [...stoppedBy].filter(([, { module }]) => (module === 'cmsh_overlay') === isOfOverlay).map(([host]) => host);
   const [outOfOverlay, stopped] = [hostsWhere(true), hostsWhere(false).filter(isDown)];
-  const isMinority = now !== undefined && outOfOverlay.length * 2 < now.quorumStatus.voters;
+  const voters = now?.members.filter(({ role }) => role === 'voter') ?? [];
+  const isMinority = outOfOverlay.length * 2 < voters.length;
   const [playbook, input] = isMinority ? ['start-member', 'node'] : ['start-cluster', 'nodes'];
   return [
     ...about(outOfOverlay, 'the run has taken the etcd role from', playbook, input),

@@ -15,7 +15,6 @@ export function whyNotContinued(state: PlanState, evidence: ClusterEvidence): st
     const effect = effectOf(finding);
     if (effect === undefined || memberOf(state, finding)?.health === 'healthy') return false;
     if (effect === 'away') return !canDoWithout(run, finding.node);
-    if (finding.kind === 'etcd-crashes' && memberOf(state, finding)?.role === 'learner') return true;
     // An addition puts its own nodes in order, but needs all other voters.
     return addsMember(run) && !run.nodes.includes(finding.node ?? '');
   };

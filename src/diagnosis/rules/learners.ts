@@ -26,9 +26,7 @@ function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonl
   const common = { ...about(learner), evidence: misspelt === undefined ? undefined : [misspelt] };
   const voters = votersOf(evidence.cluster.members).length;
   const faults = faultsOfLearner(learner, evidence);
-  // A crash may come from the learner's data, but only if it has any.
-  const mayBeDamaged = isStarted(learner) && faults.some(({ kind }) => kind === 'etcd-crashes');
-  const isCurable = !mayBeDamaged && faults.every(fault => effectOf(fault) === 'stops');
+  const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');
   const leadsToThree = voters === 2 || (voters === 1 && evidence.spares.length > 0);
   const label = labelOf(learner);
   // The person has said no to the run that would promote it.

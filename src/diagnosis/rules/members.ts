@@ -235,12 +235,16 @@ const SET_UP_OBSTACLES: readonly MemberRule[] = [
 
 const CRASH = stopped({
   id: 'member/stopped/cause/crash',
-  kinds: ['etcd-crashes'],
+  kinds: ['etcd-crashes', 'cannot-start'],
   when: 'The last start has failed for a reason that no other rule names, and nothing has changed since.',
   needs: ['log'],
   implies: ['member/stopped/state'],
   applies: ({ node, evidence }) => !node.report.unit.masked && hasFailed(node, evidence),
-  find: ({ node, evidence }) => running.crashes(node, evidence),
+  // A new member has no data that could be to blame, so it would fail again if it were set up anew.
+  find: ({ member, node, evidence }) => ({
+    ...running.crashes(node, evidence),
+    kind: isStarted(member) ? 'etcd-crashes' : 'cannot-start',
+  }),
 });
 
 const STOPPED: readonly MemberRule[] = [
