@@ -93,6 +93,13 @@ export function isAssumedStopped({ check, assumed }: Pick<Probe, 'check' | 'assu
   return check && last?.kind === 'service' && last.effect !== 'restart';
 }
 
+/** True in check mode for a data directory that an earlier task would have emptied, while etcd stays stopped. */
+export function isAssumedEmpty(probe: Probe, path: string): boolean {
+  const { assumed, name } = probe;
+  const wasEmptied = assumed.some(risk => risk.kind === 'service' && risk.path === path && risk.hosts.includes(name));
+  return wasEmptied && isAssumedStopped(probe, name) && dataAfter(assumed, name) === false;
+}
+
 /** Whether a host has the data of its member after these changes; undefined if none of them touches its data. */
 function dataAfter(changes: readonly Risk[], host: string): boolean | undefined {
   const last = changes.findLast(

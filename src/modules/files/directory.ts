@@ -8,12 +8,13 @@ import { Mismatch, PARAMETERS } from '../../core/modules/mismatch.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
+import { isAssumedEmpty, isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { accessParams, ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { MODE, OWNER, octal, PATH, pathRefusal, plainPath, timeName } from '../common/paths.ts';
 import { applyRetention, describeRetention, keepParam, NOTHING_DELETED, retentionFields } from '../common/retention.ts';
 import { runChecked } from '../common/run-checked.ts';
-import { serviceNamed, stillRunning } from '../common/services.ts';
+import { isEtcdUnit, serviceNamed, stillRunning } from '../common/services.ts';
 
 const params = Type.Object(
   {
@@ -100,8 +101,9 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   async observe(probe, given) {
     const wrong = pathRefusal(given.path, given.state === 'empty' || changesMode(given)) ?? refusalOfAside(given);
     if (wrong !== undefined) throw new Mismatch(PARAMETERS, 'invalid-value', wrong);
-    const found = await readDirectory(probe, given.path);
-    if ('why' in found) return { kind: 'unknown', why: found.why };
+    const seen = await readDirectory(probe, given.path);
+    if ('why' in seen) return { kind: 'unknown', why: seen.why };
+    const found = isAssumedEmpty(probe, given.path) ? { ...seen, contents: [] } : seen;
     const changes = changesFrom(found, given);
     if (changes.length === 0)
       return { kind: 'same', state: found, result: { path: given.path, moved_to: '', ...NOTHING_DELETED } };
@@ -234,7 +236,7 @@ function changesFrom(found: DirectoryState, given: Params): readonly Change[] {
 }
 
 async function refuseWhileActive(probe: Probe, { path, unless_active }: Params): Promise<void> {
-  if (unless_active === undefined) return;
+  if (unless_active === undefined || (isEtcdUnit(unless_active) && isAssumedStopped(probe, probe.name))) return;
   const service = serviceNamed(probe, unless_active);
   const state = await service.readState(probe);
   if (isStopped(state)) return;
