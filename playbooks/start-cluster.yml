@@ -40,9 +40,8 @@
         - include_tasks: platforms/{{ site.steps }}/start-members.yml
           vars: { refill: "{{ earlier.refill }}" }
           when: nodes is not subset(site.nodes)
-        # A platform that manages the members' settings starts a stopped etcd by itself.
         - include_tasks: platforms/{{ site.steps }}/start-etcd.yml
-          when: nodes is subset(site.nodes) and not site.traits.writes_settings
+          when: nodes is subset(site.nodes)
         # Check mode still sees the stopped members.
         - name: Wait until {{ item }} is healthy
           wait_for_member:

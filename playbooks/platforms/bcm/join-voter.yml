@@ -12,6 +12,7 @@
         categories: []
         nodes_present: ["{{ node }}"]
         roles: [{ name: Etcd::Host, options: "{{ site.learner_options }}" }]
+    started: ["{{ node }}"]
   allow: [voters-down, unseen]
 
 - name: Say what is left to do for {{ node }}

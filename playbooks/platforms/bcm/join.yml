@@ -25,27 +25,23 @@
             categories: []
             nodes: ["{{ node }}"]
             roles: [{ name: Etcd::Host, options: "{{ site.learner_options }}" }]
-      register: assigned
-    # A dry run can look at the unit only if an earlier run, or this one before a resume, has made that commit.
-    - name: Note whether BCM was told to start {{ node }}
-      set_fact: { is_assigned: "{{ not check_mode or assigned is not changed }}" }
+        started: ["{{ node }}"]
     # The next two conditions only have to be met once here. Their stability is checked before the promotion.
-    # Only a new commit has BCM make new attempts, so a failed unit is not waited for otherwise.
     - name: Wait until etcd runs on {{ node }}
       systemd_check: { unit: etcd, timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}", db_size: "{{ plan.db_size }}",
-        accept_failed: true, tolerate_for: "{{ omit if not check_mode and assigned is changed else 0 }}" }
+        accept_failed: "{{ not check_mode }}" }
       delegate_to: "{{ node }}"
       register: attempted
     - name: Wait until all voters are healthy again
       etcd_health: { stable_for: 0, timeout: "{{ start_timeout }}" }
-    # BCM may have used up its attempts while the voters were starting, or before a fault was repaired.
-    - when: is_assigned and attempted.state == 'failed'
+    # BCM may have used up its attempts while the voters were starting.
+    - when: not check_mode and attempted.state == 'failed'
       delegate_to: "{{ node }}"
       block:
         - name: Start etcd on {{ node }} once more
           systemd_service: { name: etcd, state: started, no_block: true }
         - name: Wait until etcd runs on {{ node }} after all
-          systemd_check: { unit: etcd, tolerate_for: "{{ 0 if assigned is changed else omit }}", timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}", db_size: "{{ plan.db_size }}" }
+          systemd_check: { unit: etcd, tolerate_for: 0, timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}", db_size: "{{ plan.db_size }}" }
 
 - when: "'give-role' in steps"
   block:
@@ -76,6 +72,7 @@
           - { name: "{{ site.overlay }}", nodes_present: ["{{ node }}"] }
           - { name: "{{ site.overlay }}-new-options", nodes_absent: ["{{ node }}"] }
         unassign_from: ["{{ node }}"]
+        started: ["{{ node }}"]
       register: moved
 
 - when: moved is changed

@@ -17,4 +17,5 @@
         nodes_present: "{{ refill.nodes_present | default(nodes) }}"
         categories: "{{ refill.categories | default(omit) }}"
         all_head_nodes: "{{ refill.all_head_nodes | default(omit) }}"
+    started: "{{ nodes }}"
   allow: [voters-down]

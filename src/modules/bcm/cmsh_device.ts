@@ -6,8 +6,9 @@ import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { AGAIN, pause, poll } from '../../host/retry.ts';
+import { pause } from '../../host/retry.ts';
 import { lastingRead } from '../../host/shared-reads.ts';
+import { wait } from '../../host/wait.ts';
 import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
@@ -229,19 +230,15 @@ function installerFailed(node: string): Failure {
 
 /** Waits for the requested status. In check mode, returns the device as it is. */
 async function waitForStatus(probe: Probe, given: Params): Promise<Provisioning> {
-  const startedMs = probe.clock.now();
-  return await poll(probe, POLL_MS, async () => {
+  const limitMs = given.timeout * 1000;
+  const wanted = probe.check || given.provision !== undefined ? undefined : given.status?.toUpperCase();
+  return await wait(probe, { everyMs: POLL_MS, limitMs, hosts: [] }, async starts => {
     const device = await read(probe, given);
-    const wanted = given.status?.toUpperCase();
-    if (wanted === undefined || device.status === wanted || probe.check || given.provision !== undefined) return device;
-    if (probe.clock.now() - startedMs >= given.timeout * 1000) {
-      const shown = device.status || 'in an unknown status';
-      throw new Failure('timed-out', `${given.node} is ${shown} after ${given.timeout} s, not ${wanted}`, {
-        hint: `cmsh -c "device; status -n ${given.node}"`,
-      });
-    }
-    probe.progress({ text: `${given.node} is ${device.status}`, limitMs: given.timeout * 1000 });
-    return AGAIN;
+    if (wanted === undefined || device.status === wanted) return { result: device };
+    const text = `${given.node} is ${device.status || 'in an unknown status'}`;
+    if (!(await starts.hasPassed(limitMs))) return { progress: { text, limitMs } };
+    const hint = `cmsh -c "device; status -n ${given.node}"`;
+    throw new Failure('timed-out', `${text} after ${given.timeout} s, not ${wanted}`, { hint });
   });
 }
 

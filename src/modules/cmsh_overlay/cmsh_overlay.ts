@@ -17,6 +17,7 @@ import {
   unassignment,
 } from '../../platforms/bcm/roles/device-role.ts';
 import { readDevices, readEffectiveRoles } from '../../platforms/bcm/session.ts';
+import { runChecked } from '../common/run-checked.ts';
 import {
   contradictions,
   type DesiredOverlay,
@@ -32,6 +33,7 @@ import {
   type NodeRoles,
   possibleRestartOf,
 } from './effects.ts';
+import { findFailedUnits, START_COMMANDS } from './failed-units.ts';
 
 const params = Type.Object(
   {
@@ -43,6 +45,12 @@ const params = Type.Object(
       Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$' }), {
         description:
           'Nodes that must not have the etcd role on their own device, where it overrides the overlays. It is unassigned after the overlays are committed.',
+      }),
+    ),
+    started: Type.Optional(
+      Type.Array(Type.String(), {
+        description:
+          'Nodes on which etcd is to run. If there is nothing to commit, BCM makes no new attempt, so a failed unit on one of them is started directly.',
       }),
     ),
     etcd_role: Type.String({
@@ -93,6 +101,8 @@ interface State {
   readonly effects: Effects;
   /** True if all overlays that change have the etcd role, and the task names no other role. */
   readonly isOnlyForEtcd?: boolean;
+  /** The nodes whose failed etcd is started, if there is nothing to commit. */
+  readonly failed?: readonly string[];
 }
 
 export const cmshOverlay = converge<typeof params, typeof returns, State>({
@@ -155,13 +165,14 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
   ],
   guarded: true,
   lint: given => contradictions(given.overlays),
-  async observe(probe, given) {
+  async observe(probe, given, applied) {
     const contradiction = contradictions(given.overlays)[0];
     if (contradiction !== undefined) {
       throw new Mismatch(PARAMETERS, 'invalid-value', contradiction.message, hintOf(contradiction.hint));
     }
     try {
-      return await look(probe, given);
+      // A start is attempted only once. If etcd fails again, the task that waits for it says why.
+      return await look(probe, applied ? { ...given, started: [] } : given);
     } catch (error) {
       if (error instanceof Unreadable) return { kind: 'unknown', why: error.message } satisfies NotSeen;
       throw error;
@@ -169,11 +180,15 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
   },
   risks: (_given, { risks }) => risks,
   writes: (_given, state) => (state?.isOnlyForEtcd ? [] : undefined),
-  async apply(host, given, { commands, effects }) {
-    await change(host, given.cmsh, commands);
+  async apply(host, given, { commands, effects, failed }) {
+    if (!failed) await change(host, given.cmsh, commands);
+    for (const node of failed ?? []) for (const argv of START_COMMANDS) await runChecked(host.peer(node), argv);
     return done(commands, effects);
   },
-  byHand: (given, { host }, { commands }) => [{ host, command: shellCommand([given.cmsh, '-c', commands.join('; ')]) }],
+  byHand: (given, { host }, { commands, failed }) =>
+    failed?.flatMap(node => START_COMMANDS.map(argv => ({ host: node, command: shellCommand(argv) }))) ?? [
+      { host, command: shellCommand([given.cmsh, '-c', commands.join('; ')]) },
+    ],
   // The next cmsh process sees a commit at once, unless CMDaemon is busy.
   settleMs: () => 30_000,
 });
@@ -208,9 +223,8 @@ async function look(probe: Probe, given: Params) {
       { hint: `to see where its roles come from: cmsh -c "device use ${shadow.node}; roles; list -p"` },
     );
   }
-  if (changes.length === 0 || seen === undefined || effects === undefined) {
-    return { kind: 'same', state: { commands: [], risks: [], effects: NO_EFFECTS }, result } as const;
-  }
+  if (changes.length === 0 || seen === undefined || effects === undefined)
+    return withoutCommit(result, await findFailedUnits(probe, given.started ?? []));
   refuseUnknownNodes(steps, seen);
   const commands = [
     ...changeCommands(steps, knownOf(found)),
@@ -224,6 +238,14 @@ async function look(probe: Probe, given: Params) {
     names.every(name => sameName(name, role)) && changed.every(([, overlay]) => overlay?.roles.length !== 0);
   const state = { commands, risks, effects, isOnlyForEtcd };
   return { kind: 'differs', state, changes, foreseen } as const;
+}
+
+function withoutCommit(result: Result, failed: readonly string[]) {
+  const idle: State = { commands: [], risks: [], effects: NO_EFFECTS };
+  if (failed.length === 0) return { kind: 'same', state: idle, result } as const;
+  const state: State = { ...idle, risks: [{ kind: 'start', hosts: failed }], failed, isOnlyForEtcd: true };
+  const changes = failed.map(node => ({ what: `etcd on ${node}`, before: 'failed', after: 'started' }));
+  return { kind: 'differs', state, changes, foreseen: result } as const;
 }
 
 /** With `--diff`, the first change includes the whole overlay. */

@@ -9,6 +9,7 @@ import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { UndoLog } from '../undo/undo-log.ts';
 import { findCompletedAction } from './completed-action.ts';
 import { Decisions } from './interrupted-task.ts';
+import { isOpenStart } from './open-start.ts';
 import { recoverJob } from './recorded-job.ts';
 import { ResumeState } from './resume-state.ts';
 
@@ -44,7 +45,7 @@ export class Resumption implements Resume {
     // An undo needs the values of that time, so a result that lacks some cannot be read again.
     if (this.#undo.isReplaying)
       return record.withheld && task.register !== undefined ? undefined : { record, runsAgain: false };
-    const runsAgain = this.#isInsufficient(record, task);
+    const runsAgain = this.#isInsufficient(record, task) || isOpenStart(record, task, this.#run.deps.recordedRun);
     if (runsAgain && !record.notMade) this.results.reopen(where, record);
     return { record, runsAgain };
   }
