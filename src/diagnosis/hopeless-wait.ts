@@ -13,6 +13,7 @@ import type { ObservedMember } from '../etcd/model/cluster.ts';
 import { examineNode } from '../facts/host/examine.ts';
 import type { NodeReport } from '../facts/host/node-report.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
+import { memberHosts } from '../host/start-watch.ts';
 import { type FindCause, type WaitCheck, type WaitOptions, wait } from '../host/wait.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { isFull, isRepairedSince } from './checks/obstacles.ts';
@@ -53,22 +54,36 @@ export function watchProspects(probe: Probe, code: Code = 'stalled'): FindCause<
   const { clock } = probe;
   let examinedMs = clock.now();
   let hopelessMs: number | undefined;
-  let problem: Problem | undefined;
+  let cause: string | undefined;
   return async (suspect, starts) => {
     const { host, result } = suspect;
-    if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return causeOn(host, problem);
+    if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return cause;
     examinedMs = clock.now();
     // A new member fails for as long as the voters that it asks are starting.
     const awaitsOthers = starts.starting.some(name => name !== host.name);
-    problem = awaitsOthers ? undefined : await lastingProblem(suspect);
+    const problem = awaitsOthers ? undefined : await lastingProblem(suspect);
     hopelessMs = problem && (hopelessMs ?? examinedMs);
     if (problem && examinedMs - (hopelessMs ?? examinedMs) >= (problem.graceMs ?? EXAMINE_EVERY_MS))
       throw new Failure(code, `${host.name} cannot become healthy: ${problem.why}`, {
         hint: 'to see the cause and what to do: quorate status',
         ...(result && { result }),
       });
-    return causeOn(host, problem);
+    cause = causeOn(host, problem) ?? (starts.starting.length > 0 ? await findFailedPeer(host) : undefined);
+    return cause;
   };
+}
+
+/** A start does not end without a quorum, so the cause may be on another member's host. */
+async function findFailedPeer(host: Probe): Promise<string | undefined> {
+  for (const name of memberHosts(host)) {
+    const cause = await orNothing(async () => {
+      const peer = host.peer(name);
+      if (name === host.name || (await host.platform.etcd.readState(peer)) !== 'failed') return undefined;
+      return causeOn(peer, await lastingProblem({ host: peer, toleratesFailures: true }));
+    });
+    if (cause !== undefined) return cause;
+  }
+  return undefined;
 }
 
 const causeOn = ({ name }: Probe, problem: Problem | undefined): string | undefined =>

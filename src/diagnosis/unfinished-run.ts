@@ -3,7 +3,7 @@
 import type { NextRun } from '../core/commands/next-command.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
-import { learnersOf } from '../etcd/model/cluster.ts';
+import { learnersOf, votersOf } from '../etcd/model/cluster.ts';
 import { type ClusterEvidence, nodeOfMember } from './checks/check.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
 import { commandText, runCommand } from './commands.ts';
@@ -56,10 +56,19 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   if (run.canUndo && !isWhole(evidence) && awaitsResume(evidence))
     return { ...finding, concerns: run.nodes, command: back, hint: `To continue it instead: ${commandText(on, site)}` };
   const instead = back && `To take its changes back instead: ${back}`;
-  if (awaitsResume(evidence)) return { ...finding, concerns: run.nodes, command: on, hint: instead };
+  if (awaitsResume(evidence)) return { ...finding, concerns: nodesInHand(run, evidence), command: on, hint: instead };
   if (run.setback !== 'declined' && !isHalfway(run, evidence)) return undefined;
   const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
   return { ...finding, hint: [`To finish it ${when}: ${commandText(on, site)}`, instead].filter(Boolean).join('. ') };
+}
+
+/** Leaves out the voters that have failed after an addition was done with them, because no resume starts those. */
+function nodesInHand(run: UnfinishedRun, evidence: ClusterEvidence): readonly string[] {
+  const failed = votersOf(evidence.cluster.members).filter(voter => {
+    const node = nodeOfMember(evidence, voter);
+    return node?.report?.unit.state === 'failed' && node.role !== null && !canDoWithout(run, node.name);
+  });
+  return run.nodes.filter(node => !addsMember(run) || !nodesOf(failed).includes(node));
 }
 
 function describeRun({ run, playbook, setback }: UnfinishedRun): string {

@@ -132,7 +132,7 @@ export class StartWatch {
   }
 }
 
-function memberHosts({ clusterCache, cluster, group }: Probe): ReadonlySet<string> {
+export function memberHosts({ clusterCache, cluster, group }: Probe): ReadonlySet<string> {
   const seen = [...clusterCache.members.values()].flatMap(({ hosts }) => hosts);
   return new Set([...group(cluster.group), ...seen]);
 }

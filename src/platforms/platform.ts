@@ -71,6 +71,8 @@ export interface ApiServerUpdater {
   isInstalled(probe: Probe): Promise<boolean>;
   /** Throws Failure `task-failed` if the host lacks it. `otherwise` is appended to the hint. */
   check(probe: Probe, otherwise?: string): Promise<void>;
+  /** Returns the command that writes the manifest of a host's API server anew. */
+  rewriteArgv(etcdCluster: string, host: string): readonly string[];
 }
 
 /** The service that would run etcd on a host. */

@@ -63,7 +63,11 @@ function withWayBack(summary: RunSummary, { deps, history, connections }: Safety
   const { error, next } = summary;
   const [{ access }] = deps.clusters;
   if (!error || history.memberDifferencesAt(access).length > 0) return summary;
-  const steps = findWayBack(history.changes, history.lastView(access), connections);
+  // The members that a run has stopped may be the reason why the cluster cannot be read any more.
+  const { latest } = history.at(access) ?? {};
+  const [steps = []] = [latest, history.lastView(access)]
+    .map(view => findWayBack(history.changes, view, connections))
+    .filter(found => found.length > 0);
   const commandOf = (step: HalfDone): string => commandToUndo(step, deps);
   if (steps.length === 0 || steps.some(step => next.includes(commandOf(step)))) return summary;
   const hint = [error.hint, describeWayBack(steps, commandOf)].filter(Boolean).join('; ');

@@ -6,7 +6,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { onNode } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
 import type { ApiServerReport } from '../situation.ts';
-import { awaitsResume } from '../unfinished-run.ts';
+import { awaitsResume, isRestore } from '../unfinished-run.ts';
 import { type Check, type ClusterEvidence, silentLeader, WITHOUT_QUORUM } from './check.ts';
 import { cutOffApiServers } from './network/clients.ts';
 import { hiddenFailure, quote, whyFailing } from './service/api-server-faults.ts';
@@ -98,8 +98,9 @@ export function leftStopped(evidence: ClusterEvidence): readonly Finding[] {
 }
 
 export function missing(evidence: ClusterEvidence): readonly Finding[] {
-  const { apiServersMissing = [], lock } = evidence;
-  if (lock || awaitsResume(evidence)) return [];
+  const { apiServersMissing = [], lock, unfinishedRun: run } = evidence;
+  // A restore needs the API servers that it has stopped, whereas another run may yet set one up.
+  if (lock || (run && !isRestore(run) && awaitsResume(evidence))) return [];
   const hosts = apiServersMissing.filter(host => hasEtcd(host, evidence));
   return hosts.map(node => ({
     kind: 'api-server-missing',

@@ -12,6 +12,7 @@ export function whyNotContinued(state: PlanState, evidence: ClusterEvidence): st
   const { unfinishedRun: run, unfitSpares } = evidence;
   if (!run || run.canUndo) return undefined;
   const isInTheWay = (finding: Finding): boolean => {
+    if (finding.kind === 'api-server-missing') return true;
     const effect = effectOf(finding);
     if (effect === undefined || memberOf(state, finding)?.health === 'healthy') return false;
     if (effect === 'away') return !canDoWithout(run, finding.node);

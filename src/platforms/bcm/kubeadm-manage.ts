@@ -33,6 +33,7 @@ export const kubeadmManage: ApiServerUpdater = {
   howToInstall: HOW_TO_INSTALL,
   isInstalled,
   check: requireKubeadmManage,
+  rewriteArgv: (etcdCluster, host) => kubeadmManageArgv(etcdCluster.replace(/^kube-/, ''), ['update_apiserver', host]),
 };
 
 export const kubeadmManageArgv = (kubeCluster: string, words: readonly string[]): readonly string[] => [

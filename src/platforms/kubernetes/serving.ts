@@ -1,7 +1,10 @@
 // Measures which of a cluster's API servers serve, for the checks that every run makes by itself.
+
+import type { EtcdCluster } from '../../core/cluster.ts';
 import type { OwnChange } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
 import type { ApiServerReading } from '../../core/survey/checks.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { MANIFEST, UNIT } from '../../host/scripts/find-api-server.ts';
@@ -39,8 +42,9 @@ export function isStoppedOnPurpose(host: Probe, changes: readonly OwnChange[], h
 }
 
 /** Says how to get an API server back of which nothing is left on its host. */
-export function howToRebuild(cluster: Parameters<typeof platformOf>[0], host: string): string {
-  const { provisioner, starter } = platformOf(cluster);
-  if (!provisioner) return `If it ran as a static pod, put its manifest back as ${MANIFEST}`;
-  return `If ${host} was reinstalled and ${starter} does not set its control plane up again, have it join Kubernetes anew by the vendor's procedure, and reinstall no other node until then. If only the manifest is gone, put it back as ${MANIFEST}`;
+export function howToRebuild(cluster: Pick<EtcdCluster, 'name' | 'platform'> | undefined, host: string): string {
+  const { apiServerUpdater, starter } = platformOf(cluster);
+  if (!apiServerUpdater) return `If it ran as a static pod, put its manifest back as ${MANIFEST}`;
+  const rewrite = shellCommand(apiServerUpdater.rewriteArgv(cluster?.name ?? 'default', host));
+  return `If ${host} was reinstalled and ${starter} does not set its control plane up again, have it join Kubernetes anew by the vendor's procedure, and reinstall no other node until then. If only the manifest is gone, put it back as ${MANIFEST}, or write it anew: ${rewrite}`;
 }

@@ -18,17 +18,15 @@ export async function unfinishedRun(
   now: MembershipView | undefined,
   drift: Guard['drift'],
 ): Promise<UnfinishedRun | undefined> {
-  const hasLearner = now?.members.some(({ role }) => role === 'learner');
   const later: EarlierRun[] = [];
   for await (const earlier of runs) {
-    const { outcome, header, events } = earlier;
+    const { outcome, events } = earlier;
     const canUndo = undoableBlocks(events).length > 0;
-    // To start a member neither finishes an addition nor gives it up.
-    const isRepair = hasLearner && outcome === 'done' && header.about.playbook === 'start-member';
-    if (outcome !== 'running' && !isRepair && (canUndo || changedMembers(events))) {
+    if (outcome !== 'running' && !hasStartedMember(earlier) && (canUndo || changedMembers(events))) {
       const isOver =
         outcome === 'done' ||
         isGivenUpRestore(earlier, later) ||
+        (later.some(hasStartedMember) && !outlastsStart(events, now)) ||
         lacksOnlyApiServer(events.at(-1)) ||
         endsUndone(events.at(-1)) ||
         (await findCompletingRun(earlier, later));
@@ -38,6 +36,13 @@ export async function unfinishedRun(
   }
   return undefined;
 }
+
+const hasStartedMember = ({ outcome, header }: EarlierRun): boolean =>
+  outcome === 'done' && header.about.playbook === 'start-member';
+
+/** To start a member neither finishes an addition nor gives it up. */
+const outlastsStart = (events: readonly StampedEvent[], now: MembershipView | undefined): boolean =>
+  now?.members.some(({ role }) => role === 'learner') || recordedWayBack(events, now)[0]?.playbook === 'remove-member';
 
 const hasReplacedData = (events: readonly StampedEvent[]): boolean =>
   events.some(event => event.type === 'changing' && event.where.module === 'etcd_restore');

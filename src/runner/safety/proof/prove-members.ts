@@ -142,5 +142,6 @@ function refuseUnlessAllowed(
     return;
   }
   const hint = `repair ${harmed} before any other member is changed. For more: quorate doc ${MEMBER_HARMED}`;
-  throw new Refused(`${message} (${MEMBER_HARMED})`, hint, [], [safety.deps.suggestions.status]);
+  const { suggestions, resume = [] } = safety.deps;
+  throw new Refused(`${message} (${MEMBER_HARMED})`, hint, [], [suggestions.status, resume].flat());
 }
