@@ -25,7 +25,7 @@ export function operatorAt(cluster: MemoryCluster) {
       const { exitCode, said } = await stageOn(cluster).type(command);
       return { events: [], error: exitCode === 0 ? undefined : { code: 'command-failed', message: said } };
     }
-    const allow = [...command.matchAll(/--allow (\S+)/g)].map(([, risk]) => risk);
+    const allow = [...command.matchAll(/--allow (\S+)/g)].flatMap(([, risks]) => risks.split(','));
     if (verb === 'resume') {
       const run = runs.get(name);
       run.last = await run.last.resume({ allow, at });
