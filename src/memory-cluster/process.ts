@@ -87,7 +87,7 @@ export class RunProcess {
 
   async #cancellable<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const own = new AbortController();
-    const cancel = (): void => own.abort();
+    const cancel = (): void => own.abort(signal.reason);
     if (signal.aborted) cancel();
     signal.addEventListener('abort', cancel);
     this.#waits.add(own);
