@@ -1,49 +1,19 @@
-// The chain of CI on a real control plane of kubeadm, judged by kubectl and plain etcdctl.
+// The main job on a real control plane of kubeadm, judged by kubectl and plain etcdctl.
 
 import { expect, test } from 'vitest';
-import { withChain } from '../support/chain.ts';
-import { configMapsAt, describeWithKubernetes, kubectlAt, secretsAt, whileCreating } from '../support/kubeadm-lab.ts';
-import { inputs, killRun, resumeNewest, runPlaybook, runPlaybookUntil } from '../support/runs.ts';
-import { mustRun, newestSnapshot, votersAt } from '../support/systemd-lab.ts';
+import { describeWithKubernetes, secretsAt, whileCreating } from '../support/kubeadm-lab.ts';
+import { withLab } from '../support/lab.ts';
+import { inputs } from '../support/runs.ts';
+import { mustRun } from '../support/systemd-lab.ts';
 
 const NODES = ['node001', 'node002', 'node003'];
-const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 
 describeWithKubernetes('etcd under kubeadm', () => {
-  const lab = withChain('e2e-kubeadm', '--platform', 'kubeadm', '--nodes', '3', '--members', '1');
+  const lab = withLab('e2e-kubeadm', '--platform', 'kubeadm', '--nodes', '3', '--members', '1');
 
   test('one control plane becomes three, and no token is left behind', async () => {
     const before = await secretsAt(lab, 'node001');
     await whileCreating(lab, NODES, () => mustRun(lab, 'extend-to-three', ...inputs(`nodes=${NODES}`)));
     expect(await secretsAt(lab, 'node001')).toBe(before);
-  });
-
-  test('a disk that is emptied after an upgrade founds no cluster, and the member is replaced', async () => {
-    await lab.must('node003', ['kubeadm', 'upgrade', 'node']);
-    await whileCreating(lab, NODES, async () => {
-      const stop = `mv ${MANIFEST} /etc/kubernetes/etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.2; done`;
-      await lab.must('node003', ['sh', '-ec', `${stop}; rm -r /var/lib/etcd/member`]);
-      const { said } = await runPlaybook(lab, ['start-member', ...inputs('node=node003')]);
-      expect(said).toContain('would bootstrap a new cluster');
-      const { stdout: status } = await lab.exec('headnode', ['quorate', 'status']);
-      expect(status).toContain('quorate run replace-failed-member -e node=node003');
-      await mustRun(lab, 'replace-failed-member', ...inputs('node=node003'));
-    });
-  });
-
-  test('a restore is killed while everything is stopped, and resumed', async () => {
-    const before = await configMapsAt(lab, 'node002');
-    await mustRun(lab, 'snapshot');
-    const snapshot = await newestSnapshot(lab, 'node002');
-    await kubectlAt(lab, 'node002', 'create', 'configmap', 'later');
-    const given = inputs(`nodes=${NODES}`, `snapshot=${snapshot}`, 'despite_quorum=true');
-    const words = ['restore-cluster', ...given, '--allow', 'newer-data,quorum-lost'];
-    await runPlaybookUntil(lab, words, 'Restore the snapshot', () => killRun(lab));
-    for (const node of NODES) expect((await lab.exec(node, ['pgrep', '-x', 'etcd|kube-apiserver'])).stdout).toBe('');
-    await resumeNewest(lab);
-    for (const node of NODES) {
-      expect(await votersAt(lab, node)).toEqual(NODES);
-      expect(await configMapsAt(lab, node)).toEqual(before);
-    }
   });
 });

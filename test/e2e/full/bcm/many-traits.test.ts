@@ -1,10 +1,10 @@
-// A site that differs from the article's in every way that the practice cluster knows. full/bcm/sites extends such a one.
+// A site that differs from the article's in every way that the practice cluster knows. sites.test.ts extends such a one.
 
 import { expect, test } from 'vitest';
-import { drawnTraits } from '../../src/lab/site/traits.ts';
-import { withChain } from '../support/chain.ts';
-import { describeOnLab } from '../support/lab.ts';
-import { cmsh, runPlaybook, runTasks } from '../support/runs.ts';
+import { drawnTraits } from '../../../../src/lab/site/traits.ts';
+import { withChain } from '../../../support/chain.ts';
+import { describeOnLab } from '../../../support/lab.ts';
+import { cmsh, runPlaybook, runTasks } from '../../../support/runs.ts';
 
 const SITE = drawnTraits;
 const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
