@@ -19,8 +19,8 @@ const IMPORTS_SAMPLING = /^import \{[^}]*\b(full|shareOf|sweepSize)\b[^}]*\} fro
 /** These files run a sample of their cases in the step `slow`, and leave the others to `npm run sweeps`. */
 const sweeps = globSync(slow).filter(path => IMPORTS_SAMPLING.test(readFileSync(path, 'utf8')));
 
-/** The chains and the pairs of faults of the three platforms take longest. */
-const LONG_FILE = /\/(e2e|pairs)\/(kubeadm|bcm|systemd)\./;
+/** The end-to-end tests of the three platforms take longest. */
+const LONG_FILE = /\/e2e\/(kubeadm|bcm|systemd)\./;
 
 /** Starts the long files first, so that none of them ends up running alone. */
 class LongestFirst extends BaseSequencer {
@@ -39,6 +39,9 @@ export const inMemory = {
   // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
   isolate: false,
 };
+
+/** Node loads the sources itself. Vite would transform each file, and turn each use of an import into a call. */
+const withoutVite = { ...inMemory, experimental: { viteModuleRunner: false, nodeLoader: false } };
 
 const withPrograms = {
   globalSetup: ['test/support/declared-path.ts'],
@@ -59,11 +62,11 @@ export default defineConfig({
     hookTimeout: 180_000,
     coverage: { include: ['src/**/*.ts'], exclude: ['src/generated/**'], reporter: ['text-summary', 'html', 'json'] },
     projects: [
-      { extends: true, test: { ...inMemory, name: 'unit', exclude: [...inMemory.exclude, slow] } },
-      { extends: true, test: { ...inMemory, name: 'slow', include: [slow] } },
+      { extends: true, test: { ...withoutVite, name: 'unit', exclude: [...inMemory.exclude, slow] } },
+      { extends: true, test: { ...withoutVite, name: 'slow', include: [slow] } },
       {
         test: {
-          ...inMemory,
+          ...withoutVite,
           name: 'sweeps',
           include: [...sweeps, onlyInSweeps],
           exclude: [],

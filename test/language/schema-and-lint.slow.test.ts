@@ -22,6 +22,7 @@ import { lint } from '../../src/lint/lint.ts';
 import { modules } from '../../src/modules/index.ts';
 import { publishedSchema } from '../../src/reference/schemas.ts';
 import { writtenSchema } from '../../src/sdk/custom/params.ts';
+import { shareOf } from '../support/full.ts';
 import { foldersOf } from '../support/playbook-world.ts';
 
 const world = { modules: new Map(modules.map(module => [module.name, module])), validators, shipped: 'playbooks' };
@@ -167,8 +168,9 @@ describe('with a value of each kind, the schema accepts what lint accepts', () =
     const playbookOf = (given: unknown) => [
       { hosts: 'headnode', tasks: [{ include_procedure: 'add-member', inputs: given }] },
     ];
+    const sample = shareOf([...values, ...inputs], { every: 5, turn: 0 });
     expect(await isSound(JSON.stringify(playbookOf({ node: 'node003' })))).toBe(true);
-    expect(await wronglyRejected([...values, ...inputs].map(playbookOf))).toEqual([]);
+    expect(await wronglyRejected(sample.map(playbookOf))).toEqual([]);
   });
 
   test.each(modules)('parameters of $name', async ({ name, params, examples }) => {

@@ -119,7 +119,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     };
   }
 
-  const STRIDE = sweepSize({ ci: 23, full: 7, exhaustive: 1 });
+  const STRIDE = sweepSize({ ci: 41, full: 7, exhaustive: 1 });
 
   test.each(['resumed', 'run again'])(
     'killed at any step and %s, it ends in one cluster',

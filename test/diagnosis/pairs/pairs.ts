@@ -3,18 +3,19 @@
 // pairs, and `npm run sweeps` all of them. QUORATE_SEED lets them strike other members.
 
 import { expect, test } from 'vitest';
-import type { PlatformName } from '../../../src/core/cluster.ts';
+import { PLATFORM_NAMES, type PlatformName } from '../../../src/core/cluster.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { faults } from '../../../src/stage/faults.ts';
 import { nodesUpTo, type Stage } from '../../../src/stage/stage.ts';
 import { randomFrom, shuffled } from '../../campaigns/random.ts';
 import { strikesOn } from '../../faults/strikes-on.ts';
+import { shareOf } from '../../support/full.ts';
 import { stageOn } from '../../support/memory-cluster/runs.ts';
 import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../../support/stage/trials.ts';
 import { copiesIn } from '../../support/whereabouts.ts';
 import { flawsOfPlans } from '../plan-rules.ts';
 
-const SAMPLE = 10;
+const SAMPLE = 4;
 const seed = Number(process.env.QUORATE_SEED ?? 0);
 
 interface Trial {
@@ -129,7 +130,8 @@ async function leadsToHealth(platform: PlatformName, { title, voters, strikes }:
 
 /** Declares the tests of a platform. Each platform has a file of its own, so that they can run side by side. */
 export function testFaultsOn(platform: PlatformName, { allPairs }: { readonly allPairs: boolean }): void {
-  for (const [name, fault] of faultsOn(platform))
+  const turn = PLATFORM_NAMES.indexOf(platform);
+  for (const [name, fault] of shareOf(faultsOn(platform), { every: 3, turn }))
     test(`a member ${name}`, async () => {
       const [, stage] = await knownCluster(platform, 3);
       await healsAlone(stage, fault);

@@ -20,6 +20,6 @@ test.each(FOUND)('the history %j ends well', judgeHistory);
 
 test('exit code 0 is true after any history, and the advice leads to health', { timeout: 3_600_000 }, async () => {
   const seed = Number(process.env.QUORATE_SEED ?? 1);
-  const numRuns = sweepSize({ ci: 25, full: 100, exhaustive: 600 });
+  const numRuns = sweepSize({ ci: 8, full: 100, exhaustive: 600 });
   await fc.assert(fc.asyncProperty(histories, judgeHistory), { seed, numRuns, unbiased: true });
 });

@@ -1,6 +1,6 @@
 // From the state that each slip leaves, the advice of `status` and the intended playbook must both lead to health.
 import { test } from 'vitest';
-import { sweepSize } from '../../support/full.ts';
+import { shareOf, sweepSize } from '../../support/full.ts';
 import {
   judgeAdvice,
   judgePlaybook,
@@ -49,9 +49,9 @@ const FOUND = [
 const slips = [...SINGLE_SLIPS, ...pairsOfSlips(200, Number(process.env.QUORATE_SEED ?? 86))];
 const all = slips.flatMap(trial => [trial, monitored(trial)]);
 // The steps are odd, so that a sample has trials with and without an earlier status.
-const every = sweepSize({ ci: 53, full: 11, exhaustive: 1 });
+const every = sweepSize({ ci: 211, full: 11, exhaustive: 1 });
 const trials = [
-  ...FOUND.map(trialCalled),
+  ...shareOf(FOUND, { every: 2, turn: 0 }).map(trialCalled),
   ...all.filter(({ title }, at) => at % every === 0 && !FOUND.includes(title)),
 ];
 

@@ -4,6 +4,7 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { flagsOf } from '../../../src/memory-cluster/settings.ts';
 import { MACHINES } from '../../../src/stage/stage.ts';
+import { shareOf } from '../../support/full.ts';
 import { type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { said, undoOf, watch } from '../maintenance/watch.ts';
 import { TUNE, tunePlaybook, withHiddenEffects } from './hidden-effects.ts';
@@ -39,7 +40,7 @@ function expectAsBefore(cluster: MemoryCluster, voters = 3): void {
   expect([cluster.healthyVoters.length, runningWith(cluster), configuredWith(cluster)]).toEqual([voters, [], []]);
 }
 
-describe.each(MACHINES)('set-options on %s', platform => {
+describe.each(shareOf(MACHINES, { every: MACHINES.length, turn: 0 }))('set-options on %s', platform => {
   const site = (voters = 3) => memoryCluster({ platform, voters });
 
   test('is taken back after a failure, on the harmed member first, and a resume makes the changes again', async () => {

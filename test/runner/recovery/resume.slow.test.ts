@@ -9,6 +9,7 @@ import { createEventSink } from '../../../src/runner/journal/event-sink.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
 import type { RunOptions } from '../../../src/runner/run-deps.ts';
+import { shareOf } from '../../support/full.ts';
 import { faultsIn } from '../../support/journal-lines.ts';
 import {
   acts,
@@ -235,7 +236,7 @@ describe('killed anywhere', () => {
     const kills = Array.from({ length: lines - 1 }, (_, index) => index + 1).flatMap(last =>
       (['before', 'after'] as const).map(dies => ({ last, dies })),
     );
-    for (const { last, dies } of kills) {
+    for (const { last, dies } of shareOf(kills, { every: 3, turn: 0 })) {
       const site = representative();
       const first = await process(site, [], (_, told) => told === last, { dies });
       expect(first.outcome, `killed at ${last}`).toBe('killed');

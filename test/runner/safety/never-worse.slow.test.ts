@@ -9,6 +9,7 @@ import { majorityOf, votersOf } from '../../../src/memory-cluster/etcd.ts';
 import { ETCD_UNIT } from '../../../src/memory-cluster/machine.ts';
 import { assetsOf, endStateOf } from '../../playbooks/judge.ts';
 import { saveSnapshot } from '../../support/changes-by-hand.ts';
+import { shareOf } from '../../support/full.ts';
 import { type Inputs, type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
 import { clusterOf, type StateName } from '../../support/memory-cluster/states.ts';
 
@@ -182,35 +183,33 @@ async function notBegun(cluster: MemoryCluster, run: () => Promise<MemoryRun>): 
 }
 
 describe.each(Object.entries(playbooks))('%s', (playbook, { tried, inputs, meanwhile, ends }) => {
-  test.each(STATES.flatMap(state => tried.map(numbers => [state, numbers] as const)))(
-    'of %s, with %s',
-    async (state, numbers) => {
-      const cluster = await clusterOf(state);
-      cluster.write();
-      const nodes = nodesIn(numbers);
-      const end = ends[state]?.[numbers];
-      if (end === undefined)
-        return expectTrueReason(
-          cluster,
-          nodes,
-          await notBegun(cluster, () => runOn(cluster, playbook, inputs(nodes, cluster))),
-        );
+  const trials = STATES.flatMap(state => tried.map(numbers => [state, numbers] as const));
+  test.each(shareOf(trials, { every: 4, turn: 0 }))('of %s, with %s', async (state, numbers) => {
+    const cluster = await clusterOf(state);
+    cluster.write();
+    const nodes = nodesIn(numbers);
+    const end = ends[state]?.[numbers];
+    if (end === undefined)
+      return expectTrueReason(
+        cluster,
+        nodes,
+        await notBegun(cluster, () => runOn(cluster, playbook, inputs(nodes, cluster))),
+      );
 
-      const before = keptVoters(cluster);
-      let fewest = before;
-      const run = await runOn(cluster, playbook, inputs(nodes, cluster), {
-        at: moment => {
-          if ('event' in moment && moment.event.type === 'ended' && moment.event.status === 'changed')
-            fewest = Math.min(fewest, keptVoters(cluster));
-          return undefined;
-        },
-      });
-      expect(run.error).toBeUndefined();
-      expect([run.outcome, numbersOf(cluster)]).toEqual(['done', end]);
-      expect(assetsOf(cluster).keys).toEqual(cluster.acknowledged);
-      expect(fewest).toBeGreaterThanOrEqual(before - meanwhile);
-    },
-  );
+    const before = keptVoters(cluster);
+    let fewest = before;
+    const run = await runOn(cluster, playbook, inputs(nodes, cluster), {
+      at: moment => {
+        if ('event' in moment && moment.event.type === 'ended' && moment.event.status === 'changed')
+          fewest = Math.min(fewest, keptVoters(cluster));
+        return undefined;
+      },
+    });
+    expect(run.error).toBeUndefined();
+    expect([run.outcome, numbersOf(cluster)]).toEqual(['done', end]);
+    expect(assetsOf(cluster).keys).toEqual(cluster.acknowledged);
+    expect(fewest).toBeGreaterThanOrEqual(before - meanwhile);
+  });
 });
 
 describe('restore-member', () => {

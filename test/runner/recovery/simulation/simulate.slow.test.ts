@@ -8,6 +8,7 @@ import { CachingConnections } from '../../../../src/runner/recovery/simulation/c
 import type { SimulateOptions } from '../../../../src/runner/recovery/simulation/simulate.ts';
 import { run } from '../../../../src/runner/run.ts';
 import { simulate } from '../../../../src/runner/simulate.ts';
+import { shareOf } from '../../../support/full.ts';
 import { checkOn } from '../../../support/memory-cluster/runs.ts';
 import { clusterOf, type StateName } from '../../../support/memory-cluster/states.ts';
 
@@ -48,7 +49,7 @@ const told = (findings: readonly SimulationFinding[]) =>
   ]);
 
 describe('shipped playbooks', () => {
-  test.each<[string, StateName, Record<string, Json>, number]>([
+  const cases: [string, StateName, Record<string, Json>, number][] = [
     ['extend-to-three', 'one', { nodes: ['node001', 'node002', 'node003'] }, 60],
     ['add-member', 'two', { node: 'node003' }, 35],
     ['remove-member', 'three', { node: 'node003' }, 20],
@@ -61,14 +62,20 @@ describe('shipped playbooks', () => {
     ['replace-failed-member', 'three, one failed', { node: 'node003', replacement: 'node004' }, 50],
     ['cancel-add', 'two and a learner', { node: 'node003' }, 20],
     ['replace-online-member', 'three', { node: 'node003', boot: '00000000-0000-0000-0000-000000000003' }, 50],
-  ])('%s comes to the same end from everywhere, and asks no host again', async (name, state, inputs, states) => {
-    const report = await simulated(name, state, inputs);
-    expect(told(report.findings)).toEqual([]);
-    expect(told(report.anew)).toEqual([]);
-    expect([report.asks, report.undecided, report.askedAgain]).toEqual([[], 0, []]);
-    expect(report.states).toBeGreaterThanOrEqual(states);
-    expect(report.boundaries).toBeGreaterThan(report.states);
-  });
+  ];
+  const sample = shareOf(cases, { every: 3, turn: 2 });
+
+  test.each(sample)(
+    '%s comes to the same end from everywhere, and asks no host again',
+    async (name, state, inputs, states) => {
+      const report = await simulated(name, state, inputs);
+      expect(told(report.findings)).toEqual([]);
+      expect(told(report.anew)).toEqual([]);
+      expect([report.asks, report.undecided, report.askedAgain]).toEqual([[], 0, []]);
+      expect(report.states).toBeGreaterThanOrEqual(states);
+      expect(report.boundaries).toBeGreaterThan(report.states);
+    },
+  );
 
   test('killed again and again at random, resumes included; the same seed is the same walk', async () => {
     const walk = () => simulated('add-member', 'two', { node: 'node003' }, { kills: 300, seed: 7 });
