@@ -16,7 +16,7 @@ const namesOf = jobs => jobs.map(({ name }) => name);
 test('every file of test/e2e/full belongs to a part', () => {
   const files = globSync('test/e2e/full/**/*.test.ts');
   expect(namesOf(Object.keys(PARTS).flatMap(jobsOf))).toEqual(expect.arrayContaining(files));
-  expect(jobsOf('kubeadm').map(({ isHeavy }) => isHeavy)).toEqual([true, true]);
+  expect(jobsOf('kubeadm').map(({ isHeavy }) => isHeavy)).toEqual([true, true, true]);
 });
 
 test('a second call runs what is missing or was skipped, and a failure is not tried again', () => {
