@@ -1,6 +1,6 @@
 // Keeps the answers that a run has got from its hosts, so that it does not ask the same thing again. `freshness.ts`
 // decides how long they stand.
-import { Cancelled } from '../core/failure.ts';
+import { Cancelled, Unreachable } from '../core/failure.ts';
 import type { Out, Probe, ReadCommand } from '../core/host.ts';
 import { type ClusterCache, discardStore, type Store, storeIn } from '../core/survey/cluster-cache.ts';
 import {
@@ -52,6 +52,33 @@ export async function sharedRead<T>(probe: Probe, { key, topic, host }: Question
     const isKept = own.endedMs !== undefined && mayLeave(topic, readPolicy);
     if (!isKept && reads.get(key) === own) reads.delete(key);
   }
+}
+
+/** A login that fails sooner costs little to repeat, and may only have met a busy sshd. */
+const SLOW_FAILURE_MS = 1000;
+
+/**
+ * Calls `connect`, but does not wait for it if the last attempt was slow to fail and that answer still stands. It then
+ * throws the same error at once, and the new attempt informs the next caller.
+ */
+export async function unlessSilent<T>(
+  { name, clock, clusterCache, readPolicy = 'anew' }: Pick<Probe, 'name' | 'clock' | 'clusterCache' | 'readPolicy'>,
+  key: string,
+  connect: () => Promise<T>,
+): Promise<T> {
+  const reads = storeIn(clusterCache, answers);
+  const last = reads.get(key);
+  const startedMs = clock.now();
+  const answer = connect();
+  const note = (outcome: unknown): void => {
+    const endedMs = clock.now();
+    if (!(outcome instanceof Unreachable)) reads.delete(key);
+    else if (endedMs - startedMs >= SLOW_FAILURE_MS)
+      reads.set(key, { answer, topic: 'silence', host: name, readPolicy, startedMs, endedMs });
+  };
+  answer.then(note, note);
+  if (last && mayTake(last, readPolicy, startedMs)) await last.answer;
+  return await answer;
 }
 
 const prompts: Store<{ count: number }> = () => ({ count: 0 });

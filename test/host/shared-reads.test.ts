@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Cancelled } from '../../src/core/failure.ts';
+import { Cancelled, Unreachable } from '../../src/core/failure.ts';
 import { computeOnce, newClusterCache } from '../../src/core/survey/cluster-cache.ts';
 import { pause } from '../../src/host/retry.ts';
 import {
@@ -9,6 +9,7 @@ import {
   reusingReads,
   sharedOutput,
   sharedRead,
+  unlessSilent,
 } from '../../src/host/shared-reads.ts';
 import { forgettingReads } from '../../src/runner/interpreter/prompts.ts';
 
@@ -174,4 +175,30 @@ test('a lasting read that has failed is tried again', async () => {
   const ask = lastingRead.bind(undefined, hostWithMemo().probe, 'constant', 'question');
   await expect(ask(() => Promise.reject(new Error('no answer')))).rejects.toThrow('no answer');
   expect(await ask(async () => 'an answer')).toBe('an answer');
+});
+
+test('one reading of the set-up serves a slow dry run, but not the real run after it', async () => {
+  const { clock, real, dry, check } = runWithHosts();
+  await check(dry);
+  clock.ms += 60_000;
+  expect([await check(dry), await check(real)]).toEqual([1, 2]);
+});
+
+test.each([
+  ['the next task', 'silent', () => {}],
+  ['the task after that', 'back', ({ logIn }) => logIn()],
+  ['a guard', 'back', ({ task }) => Object.assign(task, { readPolicy: 'anew' })],
+  ['a task after a change', 'back', ({ task }) => noteChange(task.clusterCache, 'headnode', 'site')],
+  ['a task after a wait', 'back', ({ task }) => pause(task, 1)],
+  ['a task after ten seconds', 'back', ({ clock }) => Object.assign(clock, { ms: clock.ms + 10_000 })],
+])('if a host returns right after a slow failure, %s finds it %s', async (_, expected, happen) => {
+  const { clock, real } = runWithHosts();
+  const task = { ...real, readPolicy: 'recent' };
+  const logIn = (connect = async () => 'back') => unlessSilent(task, 'login', connect).catch(() => 'silent');
+  await logIn(async () => {
+    clock.ms += 3000;
+    throw new Unreachable('node001', 'no route');
+  });
+  await happen({ clock, task, logIn });
+  expect(await logIn()).toBe(expected);
 });

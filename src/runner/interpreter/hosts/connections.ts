@@ -4,7 +4,6 @@ import type { Inventory, InventoryHost, Login } from '../../../core/inventory.ts
 import { type ClusterCache, newClusterCache } from '../../../core/survey/cluster-cache.ts';
 import type { Connection } from '../../../core/transport.ts';
 import type { RunDeps } from '../../run-deps.ts';
-import { SilentHosts } from './silent-hosts.ts';
 
 /** The hosts of a run: one connection for each host and user, opened at first use, and the run's cache. */
 export class Connections {
@@ -22,7 +21,6 @@ export class Connections {
   defaultLogin: Login | undefined;
   /** The sudo password for each host, as set by play variables. */
   readonly becomePasswords = new Map<string, string>();
-  readonly silentHosts = new SilentHosts();
   readonly #connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>;
   readonly #process: string;
   readonly #open = new Map<string, Promise<Connection>>();

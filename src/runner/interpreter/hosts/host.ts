@@ -19,7 +19,7 @@ import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import type { Reach } from '../../../host/freshness.ts';
-import { noteChange } from '../../../host/shared-reads.ts';
+import { noteChange, unlessSilent } from '../../../host/shared-reads.ts';
 import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
@@ -203,10 +203,9 @@ function watchingStorage<T>(
  * Returns the connection to a host. The signal also cancels the wait for it, so that a task's `timeout` applies even if
  * the host does not answer.
  */
-export async function connectionTo(
-  name: string,
-  { connections, login: given, signal, isPeer, ofTask, check, clock }: ConnectionOptions,
-): Promise<Connection> {
+export async function connectionTo(name: string, connectionOptions: ConnectionOptions): Promise<Connection> {
+  const { connections, login: given, signal, isPeer, ofTask, check, clock } = connectionOptions;
+  const { clusterCache } = connections;
   // A task's login includes `ansible_become` only for its own host, so apply it here for others.
   const asRoot = (isPeer || !ofTask) && connections.inventoryHost(name).becomesRoot;
   const login = asRoot ? { become: AS_ROOT, ...given } : given;
@@ -215,11 +214,11 @@ export async function connectionTo(
     stop = () => reject(new Cancelled(`cancelled while connecting to ${name}`));
   });
   signal.addEventListener('abort', stop, { once: true });
-  const connect = () => connections.to(name, login);
+  // A real run relies on an earlier failure only if the host's etcd is silent too.
+  const readPolicy = check || clusterCache.unresponsive.has(name) ? readPolicyOf(connectionOptions) : 'anew';
+  const key = JSON.stringify([name, login]);
   try {
-    const connecting = check
-      ? connections.silentHosts.connect(JSON.stringify([name, login]), clock, connect)
-      : connect();
+    const connecting = unlessSilent({ name, clock, clusterCache, readPolicy }, key, () => connections.to(name, login));
     return await Promise.race([connecting, stopped]);
   } finally {
     signal.removeEventListener('abort', stop);
