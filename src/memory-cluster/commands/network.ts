@@ -55,7 +55,7 @@ export const curl: Program = (words, shell) => {
   const [url = ''] = optionsOf(words, 'q disable silent show-error fail http1.1 max-time= cacert= cert= key=').operands;
   const { pathname } = new URL(url);
   const refused = failed(7, `curl: (7) Failed to connect to ${url}`);
-  if (pathname === '/readyz') return shell.cluster.isApiServerReadyOn(shell.machine) ? 'ok' : refused;
+  if (pathname === '/readyz') return shell.cluster.isApiServerReady ? 'ok' : refused;
   const page = pages[pathname] ?? unknown('page');
   const server = serverAt(url, shell);
   return server?.isReady ? page(server, shell.cluster.etcd) : refused;

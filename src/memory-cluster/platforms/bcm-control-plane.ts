@@ -87,7 +87,8 @@ const getConfiguration: Program = (_, { cluster, machine }) =>
 const editEtcdServers: Program = ([, edit = '', path = ''], { machine: { disk } }) => {
   const [, pattern = '', replacement = ''] = edit.split('|');
   const { mode, owner } = disk.get(path);
-  disk.writeText(path, (disk.text(path) ?? '').replace(new RegExp(pattern), replacement), mode, owner);
+  const lines = (disk.text(path) ?? '').split('\n').map(line => line.replace(new RegExp(pattern), replacement));
+  disk.writeText(path, lines.join('\n'), mode, owner);
   return '';
 };
 
