@@ -62,13 +62,13 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   return { ...finding, hint: [`To finish it ${when}: ${commandText(on, site)}`, instead].filter(Boolean).join('. ') };
 }
 
-/** Leaves out the voters that have failed after an addition was done with them, because no resume starts those. */
+/** Leaves out the voters whose etcd has failed, because only the resume of a restore would start those. */
 function nodesInHand(run: UnfinishedRun, evidence: ClusterEvidence): readonly string[] {
   const failed = votersOf(evidence.cluster.members).filter(voter => {
     const node = nodeOfMember(evidence, voter);
     return node?.report?.unit.state === 'failed' && node.role !== null && !canDoWithout(run, node.name);
   });
-  return run.nodes.filter(node => !addsMember(run) || !nodesOf(failed).includes(node));
+  return run.nodes.filter(node => isRestore(run) || !nodesOf(failed).includes(node));
 }
 
 function describeRun({ run, playbook, setback }: UnfinishedRun): string {
