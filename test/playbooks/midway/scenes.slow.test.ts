@@ -1,5 +1,7 @@
 // Something breaks during a run, and the printed commands lead on or back.
 import { expect, test } from 'vitest';
+import { RunProgress } from '../../../src/cli/output/run-progress.ts';
+import { renderUnfinished } from '../../../src/cli/output/unfinished-run.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { stageOn } from '../../support/memory-cluster/runs.ts';
 import { after, nextOf, operatorAt, printedRestore, rollBackCommand } from './operator.ts';
@@ -12,13 +14,19 @@ async function scene(voters: number, platform = 'bcm') {
   return { cluster, ...operatorAt(cluster) };
 }
 
+function storyOf(events) {
+  const story = new RunProgress();
+  for (const event of events) story.update(event);
+  return story;
+}
+
 const votersOf = cluster => cluster.healthyVoters.map(({ host }) => host.name).toSorted();
 const textsOf = (events, wanted) => JSON.stringify(events.filter(({ type }) => type === wanted));
 
 test.each([
   ['bcm', 'status'],
   ['bcm', 'the run'],
-  ['systemd', 'status'],
+  ['systemd', 'the run'],
 ])(
   'under %s, a closed peer port is named, and once it is open, the command of %s finishes',
   async (platform, source) => {
@@ -37,6 +45,8 @@ test.each([
     const { error, events } = await type(command);
     expect(error).toBeUndefined();
     expect(textsOf(events, 'warning')).not.toContain('the plan is incomplete');
+    const firstStart = events.find(({ type, where }) => type === 'changing' && where.module !== 'etcd_snapshot');
+    expect(firstStart.atMs - events[0].atMs).toBeLessThan(30_000);
     expect(votersOf(cluster)).toEqual(['node002']);
   },
 );
@@ -96,6 +106,24 @@ test('after Ctrl-C in a migration, the run and status name the way back, and a d
   expect((await type(back)).error).toBeUndefined();
   expect((await status()).causes.map(({ kind }) => kind)).toEqual(['voters-few']);
 });
+
+test.each(['bcm', 'systemd', 'kubeadm'])(
+  'under %s, the last lines and status lead back from a stopped old member',
+  async platform => {
+    const { cluster, status, type } = await scene(3, platform);
+    const stop = after('Wait until etcd has stopped on node003', () => 'stop');
+    const { events } = await type('quorate run migrate-member -e from=node003 -e to=node004', stop);
+    const lines = renderUnfinished(storyOf(events), events.at(-1), { paint: (_, text) => text, columns: 200 }).flat();
+    expect(lines.join('\n')).toMatch(
+      /to undo that: quorate run start-member -e node=node003 && quorate run remove-member -e id=\w+\nnext:\n {2}quorate resume/,
+    );
+    await cluster.pass(90);
+    const back = ['quorate run start-member -e node=node003', 'quorate run remove-member -e node=node004'];
+    expect((await status()).advice.reason).toContain(back.join(' && '));
+    for (const command of back) expect((await type(command)).error).toBeUndefined();
+    expect(votersOf(cluster)).toEqual(['node001', 'node002', 'node003']);
+  },
+);
 
 test('a login that is rejected after a reinstallation ends the wait for the node', async () => {
   const { cluster, type } = await scene(3);

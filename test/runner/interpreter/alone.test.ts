@@ -17,6 +17,7 @@ const IDLE_PARTS: LaterParts = {
     assumed: [],
     hasSkippedChanges: false,
     allowed: [],
+    failedWaits: new Map(),
     assumeChange: nothing,
     assumeWrites: nothing,
     assessFailure: async () => false,

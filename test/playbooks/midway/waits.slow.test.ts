@@ -1,0 +1,58 @@
+// A wait looks for its cause, outlasts a reading that comes too late, and is not sat out twice.
+import { expect, test } from 'vitest';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
+
+const play = (...tasks) => `- hosts: node002\n  tasks:\n${tasks.map(task => `    - ${task}\n`).join('')}`;
+const RESTART = 'systemd_service: { name: etcd, state: restarted, no_block: true }';
+const secondsOf = ({ events }) => events.at(-1).durationMs / 1000;
+
+function fillDisk(machine) {
+  machine.isFull = true;
+  machine.disk.freeMb = 0;
+}
+
+test.each([
+  ['a snapshot', 'etcd_snapshot: { member: node001 }'],
+  ['a skipped change', 'directory: { path: /srv/new }'],
+])('a wait in vain after %s takes its time only once', async (_, first) => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const run = await runOn(cluster, play(first, 'etcd_health: { voters: 4, timeout: 60 }', RESTART));
+  expect(run.error.message).toContain('there are 3 voters, not 4');
+  expect(secondsOf(run)).toBeGreaterThan(60);
+  expect(secondsOf(run)).toBeLessThan(90);
+});
+
+test.each([
+  [200, undefined],
+  [Infinity, 'unknown-state'],
+])('if etcd cannot be asked for %d s, a wait of 400 s ends with the error %s', async (seconds, code) => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const untilMs = cluster.clock.now() + seconds * 1000;
+  cluster.hangs = (_, { argv }) => cluster.clock.now() < untilMs && argv.join(' ').includes('etcdctl');
+  const run = await runOn(cluster, play('etcd_health: { timeout: 400 }'));
+  expect(run.error?.code).toBe(code);
+  expect(JSON.stringify(run.events.filter(({ type }) => type === 'progress'))).toContain('could not be asked in time');
+});
+
+test("the runner's own wait for a restarted member names a full disk", async () => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+  const at = ({ event }) => void (event?.type === 'changing' && fillDisk(cluster.machine('node002')));
+  const { outcome, events } = await runOn(cluster, play(RESTART), {}, { at });
+  expect(outcome).not.toBe('done');
+  const named = events.find(({ message }) => message?.includes('no space left'));
+  expect(named.atMs - events.findLast(({ type }) => type === 'changing').atMs).toBeLessThan(30_000);
+});
+
+test.each([
+  ['disk-full', fillDisk, null],
+  ['node-unreachable', machine => machine.powerOff(), 'quorate run remove-member -e node=node004'],
+])('a voter that never started gets the finding %s like any other', async (kind, strike, command) => {
+  const cluster = await memoryCluster({ voters: 3 });
+  await stageOn(cluster).etcdctl('node001', ['member', 'add', 'node004', '--peer-urls=https://10.141.0.4:2380']);
+  strike(cluster.machine('node004'));
+  const { causes, advice } = await statusOn(cluster);
+  expect(causes.map(cause => cause.kind)).toEqual(expect.arrayContaining([kind, 'voter-never-started']));
+  expect(advice.command).toBe(command);
+});
