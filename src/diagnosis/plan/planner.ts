@@ -112,5 +112,10 @@ function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   const unmet =
     why ?? (down ? 'all members must serve first' : 'it needs a free node, and all members in the inventory');
   const hint = (why === undefined && finding.hint) || sentence(`no playbook can fix this now: ${unmet}`);
-  return { action: actionFor(finding.kind, subjectsOf([finding])), hint, finding, cures: [finding] };
+  const isHeldUp = finding.kind === 'run-unfinished' && why !== undefined;
+  const ways = isHeldUp
+    ? [`To finish it after that: ${commandText(finding.command, evidence.site)}`, finding.hint]
+    : [];
+  const action = actionFor(finding.kind, subjectsOf([finding]));
+  return { action, hint: [hint, ...ways].filter(Boolean).join('. '), finding, cures: [finding] };
 }

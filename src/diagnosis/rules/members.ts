@@ -42,7 +42,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
     kinds: ['voter-never-started', 'voter-not-joined', 'etcd-starting'],
     when: 'A voter was added, and has not joined the cluster. It is started if that can work, and else removed.',
     needs: ['role', 'log', 'data'],
-    explains: { rules: ['member/host-unknown', 'member/unmanaged', 'member/unread'] },
+    explains: { rules: ['member/unread'] },
     findFor: ({ member, node, evidence }) =>
       member.role === 'voter' && member.health !== 'healthy' && !isStarted(member)
         ? whyNotJoined(member, node, evidence)
@@ -58,14 +58,14 @@ const WHEREABOUTS: readonly MemberRule[] = [
     applies: ({ member, node, evidence }) => !isStarted(member) && isSetUp(member, node, evidence),
     find: ({ member, node, evidence }) => wrongInitialCluster(member, node, evidence),
   }),
-  {
+  afterFirstStart({
     id: 'member/host-unknown',
     check: 'members',
     kinds: ['host-unknown'],
     when: 'A voter does not answer, and no host that answers has its address.',
     needs: [],
     findFor: subject => (isDown(subject) && !subject.node ? hostUnknown(subject.member, subject.evidence) : undefined),
-  },
+  }),
   {
     id: 'member/unexamined',
     check: 'members',
@@ -95,7 +95,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
     needs: [],
     explains: ALL_OTHERS,
     applies: subject => isDown(subject) && !platformOf(subject.evidence.site.cluster).traits.starts_members,
-    find: ({ node }) => (node.report.unit.hasProcess ? undefined : notRunning(node)),
+    find: ({ member, node }) => (node.report.unit.hasProcess || !isStarted(member) ? undefined : notRunning(node)),
   }),
 ];
 
