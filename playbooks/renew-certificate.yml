@@ -3,26 +3,10 @@
 # of etcdctl and of the API servers. Under kubeadm, it names the certificates of Kubernetes that are due, and renews them with `control_plane`.
 #
 # One member after the other, the leader last; each must be healthy before the next is stopped. Without quorum, all are renewed at the same
-# time, because none can join the others before these have valid certificates too.
+# time, because none can join the others before these have valid certificates too. docs/reference/platforms.md has the exact rules.
 #
 #   quorate run renew-certificate
 #   quorate run renew-certificate -e node=node002
-#
-# A certificate that was issued within the last day is not renewed again. An old one that was wrong or has expired is never put back. A
-# replaced file keeps its owner, mode, ACL and links, and its old contents stay beside it as `FILE.~N~`. With etcd 3.4, a member that was
-# cut off forces an election when it returns, which pauses writes for some seconds.
-#
-# A certificate that quorate signs keeps its subject, names, type of key and lifetime, gains the member's present address, and is backdated
-# by up to an hour. It gets a new key unless another certificate shares the old one. One with a field that quorate cannot copy, such as an
-# `otherName`, is refused. Certificates beside the authority's with `admin` or `client` in their name are renewed too. Under systemd, a
-# member that has missed a change of the authority also gets the present authorities.
-#
-# BCM does not document how it renews certificates. quorate moves the old one aside, stops etcd, and expects BCM to issue a new one;
-# otherwise it puts the old one back and fails. A single member needs `--allow quorum-lost` for this. Afterwards, check the API server with
-# `quorate status`, because it may share that file.
-#
-# `control_plane` runs `kubeadm certs renew` on one node after the other, and works even after the certificates have expired. It renews
-# neither the authorities of Kubernetes nor the kubelet's certificate.
 - name: Renew the certificates of members of an etcd cluster
   hosts: headnode
   expect_hosts: 1

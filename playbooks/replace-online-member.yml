@@ -14,8 +14,6 @@
 #
 #   quorate run replace-online-member -e node=node003
 #   quorate run replace-online-member -e node=node003 -e boot=7b0c2f6e-… -e way=rsync --allow voters-down
-#
-# If BCM reports INSTALLER_FAILED, the run fails at once. You can resume it when the node answers again.
 - name: Replace an online member of an etcd cluster
   hosts: headnode
   expect_hosts: 1
@@ -27,7 +25,7 @@
       type: string
       enum: [learner, rsync]
       default: learner
-    provision_timeout: { type: number, default: 3600, description: Timeout in seconds for the installation }
+    provision_timeout: { type: number, default: 3600, description: Timeout in seconds for the installation. INSTALLER_FAILED ends the wait at once }
   common_params: [copies_dir, overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
     stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout]
   tasks:

@@ -22,13 +22,6 @@
 # If the passive head node is off, add `--limit headnode`, and run the playbook again later. Members that quorate adds inherit the schedule,
 # but you must install age and rclone on them. Run the playbook again after you have added a member by other means, or removed one. After a
 # boot, the service waits up to ten minutes for etcd.
-#
-# The run asks before a lower `keep` deletes snapshots. A `command` runs as root, and its failure counts like that of an off-site copy.
-#
-# An off-site copy may take an hour. Each host sends its own, and they count together for `remote_keep`. The hosts get all remotes in
-# `rclone_config`, but none of your environment, so set a proxy with `systemctl edit`. With the storage service Box, each host needs a token
-# of its own. If the remote cannot take a stream, as with OneDrive or Nextcloud, `backup_dir` needs room for the copy. Without a head node,
-# `kubernetes_files` needs an API server on each member's host.
 - name: Schedule snapshots of an etcd cluster
   hosts: headnode,passive_headnode
   params:
@@ -38,7 +31,7 @@
       enum: ["", "1", "2", "3", "4", "6", "8", "12", "24", never]
       default: ""
     keep:
-      description: How many of the newest scheduled snapshots to keep. By default as before, or 28
+      description: How many of the newest scheduled snapshots to keep; the run asks before a lower number deletes any. By default as before, or 28
       type: integer
       minimum: 0
       default: 0
@@ -47,7 +40,7 @@
       type: string
       default: ""
     command:
-      description: A program on the hosts with the schedule that gets the path of each verified snapshot; by default the one set before; `none` removes it
+      description: A program on the hosts with the schedule that gets the path of each verified snapshot; by default the one set before; `none` removes it. It runs as root, and no snapshot is deleted while it fails
       type: string
       pattern: "^(/[A-Za-z0-9_./+-]+|none)?$"
       default: ""
@@ -56,7 +49,7 @@
       type: string
       default: ""
     remote:
-      description: The remote of rclone, as NAME:PATH, that gets a compressed and encrypted copy of each snapshot; by default as before; `none` ends that
+      description: The remote of rclone, as NAME:PATH, that gets a compressed and encrypted copy of each snapshot; by default as before; `none` ends that. A copy may take an hour. If the remote cannot take a stream, as with OneDrive or Nextcloud, `backup_dir` needs room for the copy
       type: string
       default: ""
     recipient:
@@ -64,16 +57,16 @@
       type: string
       default: ""
     rclone_config:
-      description: The absolute path of a configuration of rclone on this machine, which the hosts get; by default as before, or root's own on each host
+      description: The absolute path of a configuration of rclone on this machine, which the hosts get; by default as before, or root's own on each host. The hosts get all its remotes, but none of your environment, so set a proxy with `systemctl edit`. With the storage service Box, each host needs a token of its own
       type: string
       pattern: "^(/.*)?$"
       default: ""
     remote_keep:
-      description: How many of this cluster's newest copies to keep on the remote, beside `keep_days`; 0 deletes none. By default as before, or 0
+      description: How many of this cluster's newest copies to keep on the remote, beside `keep_days`; 0 deletes none. The copies of all hosts count together. By default as before, or 0
       type: string
       default: ""
     kubernetes_files:
-      description: With `true`, the copies also have the authorities, the manifests and the key for encryption at rest. By default as before, or `false`
+      description: With `true`, the copies also have the authorities, the manifests and the key for encryption at rest. Without a head node, this needs an API server on each member's host. By default as before, or `false`
       type: string
       enum: ["", "true", "false"]
       default: ""
