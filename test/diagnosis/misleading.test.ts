@@ -8,7 +8,7 @@ import { statusReport } from '../../src/diagnosis/report.ts';
 import { readLog } from '../../src/facts/host/log/node-log.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { settingsPrinted } from '../support/settings-printed.ts';
-import { after, announced, idOf, inData, NODES, NOW_MS, spared, wiped } from './edits.ts';
+import { after, announced, idOf, inCertificates, inData, NODES, NOW_MS, spared, wiped } from './edits.ts';
 import {
   added,
   crashedWith,
@@ -70,6 +70,14 @@ test.each([
     ),
   );
   expect(causes.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test.each(['voter', 'learner'])('a %s that a bad certificate keeps from joining gets a new one, and stays', role => {
+  const neverStarted = member(() => ({ name: '', clientUrls: [], role }));
+  const expired = inCertificates(['node003'], { validToMs: NOW_MS - 1000 });
+  const { plan } = statusOf(after(silent, neverStarted, crashedWith('it broke'), expired));
+  expect(plan[0].command).toBe('quorate run renew-certificate -e node=node003');
+  expect(JSON.stringify(plan)).not.toMatch(/remove-member|cancel-add/);
 });
 
 test('a member whose address has come late is only started', () => {

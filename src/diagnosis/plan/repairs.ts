@@ -1,7 +1,7 @@
 // Remedies that keep all members and their data.
 
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
-import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
+import { votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { hasOnlyStaleAlarms, isFullOfData, isNear, spaceOf } from '../checks/alarms.ts';
 import { issuesCertificates } from '../checks/certificates.ts';
@@ -10,16 +10,7 @@ import { isLinkDown } from '../checks/network/links.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { Proposal, Remedy } from './remedy.ts';
-import {
-  blockersOf,
-  majorityLost,
-  memberOf,
-  type PlanState,
-  settled,
-  withMembers,
-  without,
-  withoutAlarms,
-} from './state.ts';
+import { blockersOf, majorityLost, type PlanState, settled, withMembers, without, withoutAlarms } from './state.ts';
 
 const STOPPED: readonly FindingKind[] = ['etcd-stopped', 'overlay-emptied', 'unit-masked', 'etcd-hangs'];
 const isStop = ({ kind, command }: Finding): boolean => STOPPED.includes(kind) && command === undefined;
@@ -100,7 +91,7 @@ const start: Remedy = {
   },
 };
 
-/** A renewal would wait in vain for a member without data. Its successor gets new certificates if it finds none. */
+/** A renewal would wait in vain for a member that has lost its data. Its successor gets new certificates if it finds none. */
 function discardCertificates(finding: Finding, { nodes }: ClusterEvidence): Proposal | undefined {
   const node = nodes.filter(isExamined).find(({ name }) => name === finding.node);
   if (!node) return undefined;
@@ -117,9 +108,10 @@ const renewWrong: Remedy = {
   cures: ['certificate-wrong'],
   propose(finding, state, evidence) {
     const hasQuorum = state.cluster.linearizable;
-    const member = memberOf(state, finding);
-    const isLost = blockersOf(state, finding.memberId).some(one => effectOf(one) === 'lost');
-    const isReplaced = hasQuorum && (isLost || (member !== undefined && !isStarted(member)));
+    // A new voter joins as soon as it has its certificate.
+    const isCured = (one: Finding): boolean => isStop(one) || one.kind === 'voter-never-started';
+    const isReplaced =
+      hasQuorum && blockersOf(state, finding.memberId).some(one => effectOf(one) === 'lost' && !isCured(one));
     if (isReplaced && !platformOf(evidence.site.cluster).advice.createCertificate)
       return discardCertificates(finding, evidence);
     // The renewal starts the member and waits for it, so nothing else may block the start.
@@ -136,7 +128,7 @@ const renewWrong: Remedy = {
         : 'The renewal stops etcd there until new certificates are issued, for a minute or so',
       run: { playbook: 'renew-certificate', inputs: { node }, allow: hasQuorum ? [] : ['unseen'] },
       change: hasQuorum ? { kind: 'restart', ids, together: false } : undefined,
-      cures: [...wrong, ...ids.flatMap(id => blockersOf(state, id).filter(isStop))],
+      cures: [...wrong, ...ids.flatMap(id => blockersOf(state, id).filter(isCured))],
     };
   },
 };
