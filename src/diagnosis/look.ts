@@ -19,7 +19,7 @@ import { isUnchanged, withSurroundings } from './evidence/survey-surroundings.ts
 import { isMalfunction } from './finding.ts';
 import { updatesApiServers } from './plan/updater.ts';
 import type { Recording } from './recording/recording.ts';
-import { type Overview, reportOf, type StatusReport } from './report.ts';
+import { reportOf, type StatusReport } from './report.ts';
 import type { HealthyState, NodeState, PlacedCluster, Situation } from './situation.ts';
 
 export interface Look extends Pick<Gathered, 'failure'> {
@@ -32,8 +32,8 @@ export interface Look extends Pick<Gathered, 'failure'> {
 }
 
 export interface LookSurroundings extends Surroundings {
-  /** Called before the advice waits for the checksum of a large snapshot. The overview does not depend on that. */
-  readonly onVerifying?: ((overview: Overview, path: string) => void) | undefined;
+  /** Called with the provisional report, before its plan waits for the checksum of a large snapshot. */
+  readonly onVerifying?: ((report: StatusReport, path: string) => void) | undefined;
   /** Monitoring needs the verdict in time, and never waits for that checksum. */
   readonly isForMonitoring?: boolean;
 }

@@ -8,7 +8,7 @@ import { acceptClusterOn } from '../../diagnosis/evidence/accept.ts';
 import { inBackground } from '../../diagnosis/evidence/in-background.ts';
 import { acceptedAt, type Memory, readOnly } from '../../diagnosis/evidence/memory.ts';
 import { type Look, type LookSurroundings, lookAt } from '../../diagnosis/look.ts';
-import { type Overview, overviewOf } from '../../diagnosis/report.ts';
+import { overviewOf } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
 import { describeActiveRun } from '../../history/active-run.ts';
 import { changeMemory, readMemory } from '../../history/cluster-memory.ts';
@@ -29,7 +29,7 @@ import { withVisibleText } from '../output/text/visible-events.ts';
 import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '../status/monitoring.ts';
 import { runAsPlugin } from '../status/plugin.ts';
 import { replay, writeRecording } from '../status/recordings.ts';
-import { renderOverview, renderStatus } from '../status/status-report.ts';
+import { renderOverview, renderStatus, renderVerdict } from '../status/status-report.ts';
 
 export interface StatusOptions extends Wanted {
   readonly format?: 'text' | 'json' | 'prometheus' | 'nagios';
@@ -126,15 +126,15 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
         return active === undefined ? await looked : await onPassiveHead(looked, active, connections.to(active));
       };
       let begun = '';
-      const begin = (overview: Overview): void => {
+      const begin = (text: string): void => {
         if (format !== 'text' || begun !== '') return;
-        begun = renderOverview(withVisibleText(overview), paintOf(io), columnsOf(io));
+        begun = text;
         io.out.write(begun);
       };
       const early: EarlyOutput = {
-        onQuorum: cluster => begin(overviewOf(cluster)),
-        onVerifying(overview, path) {
-          begin(overview);
+        onQuorum: cluster => begin(renderOverview(withVisibleText(overviewOf(cluster)), paintOf(io), columnsOf(io))),
+        onVerifying(report, path) {
+          begin(renderVerdict(withVisibleText(report), paintOf(io), options.details, columnsOf(io)));
           if (format === 'text') io.err.write(`quorate: verifying ${withVisibleText(path)}, which the plan needs\n`);
         },
       };

@@ -27,13 +27,10 @@ export function renderStatus(
   columns = Number.POSITIVE_INFINITY,
   caller: Caller = {},
 ): string {
-  const { advice, fallback, notes, remarks = [], relevantRemarks = [], otherClusters } = report;
+  const { fallback, notes, remarks = [], relevantRemarks = [], otherClusters } = report;
   const isShown = ({ canWait }: { readonly canWait?: true }): boolean => details || !canWait;
-  const [causes, plan] = [report.causes.filter(isShown), report.plan.filter(isShown)];
+  const plan = report.plan.filter(isShown);
   const lines = [
-    ...(causes.length === 0
-      ? [advice.reason]
-      : withoutRepeatedHints(causes).flatMap(cause => causeLines(cause, paint, details, columns))),
     ...(details ? detailLines(report) : checkSummary(report)),
     ...(details ? [...remarks, ...notes] : relevantRemarks).map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
     ...otherClusters.map(
@@ -45,6 +42,19 @@ export function renderStatus(
       : []),
     lastLine(report, paint),
   ];
+  return `${renderVerdict(report, paint, details, columns)}${lines.join('\n')}\n`;
+}
+
+/** Renders the beginning of the report: the overview, and the causes with their hints. */
+export function renderVerdict(
+  report: StatusReport,
+  paint: Paint,
+  details = false,
+  columns = Number.POSITIVE_INFINITY,
+): string {
+  const causes = withoutRepeatedHints(report.causes.filter(({ canWait }) => details || !canWait));
+  const lines =
+    causes.length === 0 ? [report.advice.reason] : causes.flatMap(cause => causeLines(cause, paint, details, columns));
   return `${renderOverview(report, paint, columns)}${lines.join('\n')}\n`;
 }
 
