@@ -6,9 +6,9 @@ import type { UnfinishedRun } from '../../core/survey/unfinished-run.ts';
 import { revisionOf, sameUrl } from '../../etcd/model/cluster.ts';
 import { type Backups, hostsInUrls, type SnapshotDisks, type SnapshotStore } from '../../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../../facts/snapshots/schedule.ts';
+import type { SnapshotChecks } from '../../facts/snapshots/snapshot-checks.ts';
 import type { NodeState, PlacedCluster, Sighting, Situation, StoppedForBackup } from '../situation.ts';
 import type { Memory } from './memory.ts';
-import type { SnapshotChecks } from './snapshot-checks.ts';
 
 /** The last member list that a run saw. It may belong to any cluster. */
 export interface RecordedView {

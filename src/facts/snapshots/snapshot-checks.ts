@@ -1,12 +1,5 @@
 // In an outage, the checksum of a large snapshot is read only after the verdict, and only if the advice needs it.
-import {
-  type Backups,
-  chooseBackups,
-  type Lineage,
-  type Snapshot,
-  type SnapshotStore,
-  whyDamaged,
-} from '../../facts/snapshots/choose.ts';
+import { type Backups, chooseBackups, type Lineage, type Snapshot, type SnapshotStore, whyDamaged } from './choose.ts';
 
 export class SnapshotChecks {
   /** The results of the postponed checks, by path. */
