@@ -56,6 +56,11 @@
       vars: { steps: [hand-over, stop, remove-entry, set-data-aside] }
       when: way == 'learner' and plan.boot_id in [boot, '']
 
+    # An earlier run has reinstalled the node, and its new member has failed before the promotion.
+    - include_tasks: steps/remove-member.yml
+      vars: { steps: "{{ plan.node_steps[node] }}" }
+      when: plan.boot_id not in [boot, ''] and node in plan.to_free and node not in plan.voter_nodes
+
     # Section 5 of the vendor's article, which knows only `way=rsync`.
     - name: Reinstall {{ node }}
       block:

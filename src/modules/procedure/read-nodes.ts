@@ -50,7 +50,8 @@ export async function withNodesRead(
   via: readonly string[] | undefined,
 ): Promise<StartingState> {
   const startsWithoutQuorum = given.of === 'start-member' && !listed.linearizable;
-  if (probe.assumed.length > 0 || !(CLEANING.includes(given.of) || startsWithoutQuorum)) return listed;
+  const rejoins = given.of === 'replace-online-member' && memberOn(given.node, listed)?.role === 'learner';
+  if (probe.assumed.length > 0 || !(CLEANING.includes(given.of) || rejoins || startsWithoutQuorum)) return listed;
   const situation = listed.members.length > 0 ? listed : await withStoredMembers(probe, listed, via);
   const isHealthy = (node: string): boolean => memberOn(node, situation)?.health === 'healthy';
   const isKnown = (node: string): boolean => probe.hostAt(node) === node;

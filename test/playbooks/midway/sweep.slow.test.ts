@@ -7,7 +7,7 @@ import { PROCEDURES, runWithFault } from './trials.ts';
 const SERIES = PROCEDURES.flatMap(procedure => procedure.faults.map(fault => ({ procedure, fault })));
 
 const every = sweepSize({
-  ci: { series: 37, change: 23 },
+  ci: { series: SERIES.length, change: 23 },
   full: { series: 1, change: 23 },
   exhaustive: { series: 1, change: 1 },
 });
@@ -23,3 +23,14 @@ for (const [turn, { procedure, fault }] of SERIES.entries()) {
       expect.soft(await judge(procedure, fault, change), `after change ${change}`).toEqual({});
   });
 }
+
+test.each([
+  ['BCM 9, extend-to-three', 'the disk of node002 fills', 8],
+  ['BCM 9, extend-to-three', 'the peer port of node001 closes', 5],
+  ['BCM 11, replace-online-member', 'the disk of node003 fills', 8],
+  ['BCM 11, restore-cluster', 'node001 loses power', 12],
+  ['systemd, restore-cluster', 'the operator wants to go back', 10],
+])('%s: %s after change %d', async (procedureName, faultName, change) => {
+  const { procedure, fault } = SERIES.find(one => one.procedure.name === procedureName && one.fault.name === faultName);
+  expect(await judge(procedure, fault, change)).toEqual({});
+});
