@@ -18,7 +18,7 @@ const scenes = [
 for (const [name, state, inputs] of scenes) {
   const { plan, deps } = await checkOn(await clusterOf(state), name, inputs);
   const remembered = new CachingConnections(deps);
-  await run(plan, { ...deps, connect: (host, signal) => remembered.connect(host, signal) });
+  await run(plan, remembered.filledBy(deps));
   const before = process.cpuUsage();
   const report = await simulate(plan, deps, remembered, { stopwatch: () => performance.now() });
   const { user, system } = process.cpuUsage(before);

@@ -140,6 +140,8 @@ export interface Probe {
   readonly diff?: true;
   /** True in a simulation: the hosts never change, so nothing needs to be read twice. */
   readonly frozen?: true;
+  /** True in a simulation and in the dry run before it, whose answers it finds only under the very same commands. */
+  readonly keepsAnswers?: true;
   /** Decides which earlier answers the probe takes. The default is `anew`. */
   readonly readPolicy?: ReadPolicy;
   /** @deprecated Use `readPolicy`. Set if a reading of the cluster that has only just ended will do. */

@@ -52,6 +52,8 @@ export interface RunDeps {
    * Connects to a host; throws `Unreachable`. The runner closes the connection. The signal cancels a pending attempt.
    */
   connect(host: InventoryHost, signal: AbortSignal): Promise<Connection>;
+  /** True if the connections keep the output of each command for a simulation. */
+  readonly keepsAnswers?: true;
   readonly guard: Guard;
   /** Prevents other runs from changing the same cluster. */
   readonly lock: MembershipLock;

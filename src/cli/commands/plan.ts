@@ -94,7 +94,7 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
 async function runAndSimulate(io: Io, plan: Plan, deps: RunDeps, { kills, seed }: PlanCommandOptions) {
   const cache = new CachingConnections(deps);
   try {
-    const { outcome } = await run(plan, { ...deps, connect: (host, signal) => cache.connect(host, signal) });
+    const { outcome } = await run(plan, cache.filledBy(deps));
     if (outcome !== 'done') return { outcome };
     const chains = kills === undefined ? {} : { chains: { kills, seed: seed ?? Number.parseInt(io.random(3), 16) } };
     const stopwatch = () => performance.now();

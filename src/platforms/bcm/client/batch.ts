@@ -57,7 +57,7 @@ export class Batches {
 
   async run(probe: Probe, query: Query): Promise<CmshOutput> {
     // A simulation keeps the output of each command for all of its passes, which would form different batches.
-    if (probe.frozen || !this.suitsBatch(query)) return await this.#runAlone(probe, query);
+    if (probe.keepsAnswers || !this.suitsBatch(query)) return await this.#runAlone(probe, query);
     const { queries, outputs } = this.#open.get(probe.signal) ?? this.#begin(probe);
     const index = queries.push(query) - 1;
     return (await outputs)[index] ?? (await this.#runAlone(probe, query));

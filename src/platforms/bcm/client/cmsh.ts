@@ -54,7 +54,7 @@ export class CmshReading {
   async run(query: Query): Promise<CmshOutput> {
     const path = await pathOf(this.probe, this.#program);
     const batches = await this.probe.memo(`batches of ${path}`, async () => new Batches(path));
-    if (this.#subject !== undefined && !this.probe.frozen) {
+    if (this.#subject !== undefined && !this.probe.keepsAnswers) {
       const usual = await this.probe.memo(`queries about ${this.#subject}`, async () => new Map<string, Query>());
       for (const earlier of usual.values()) if (batches.suitsBatch(earlier)) readAhead(this.#runOnce(batches, earlier));
       usual.set(scriptText(query), query);

@@ -17,6 +17,7 @@ export class Connections {
   readonly clusterCache: ClusterCache;
   /** If true, cached facts remain valid for the whole run. */
   readonly frozen: boolean;
+  readonly keepsAnswers: RunDeps['keepsAnswers'];
   /** The login with which the run reads a cluster outside of any task. If undefined, the inventory's login is used. */
   defaultLogin: Login | undefined;
   /** The sudo password for each host, as set by play variables. */
@@ -39,13 +40,14 @@ export class Connections {
   constructor(
     site: Pick<
       RunDeps,
-      'inventory' | 'clusters' | 'platform' | 'learnAddresses' | 'readDataPaths' | 'caller' | 'memory'
+      'inventory' | 'clusters' | 'platform' | 'learnAddresses' | 'readDataPaths' | 'caller' | 'memory' | 'keepsAnswers'
     >,
     process: string,
     connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
     still = false,
   ) {
     this.frozen = still;
+    this.keepsAnswers = still || site.keepsAnswers;
     this.#process = process;
     this.inventory = site.inventory;
     this.clusters = site.clusters;

@@ -92,6 +92,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     readPolicy: readPolicyOf(connectionOptions),
     ...withoutUndefined({
       frozen: connections.frozen || undefined,
+      keepsAnswers: connections.keepsAnswers,
       takesRecentReadings: connectionOptions.takesRecentReadings,
       diff: connectionOptions.diff,
       paramsForm: connectionOptions.paramsForm,

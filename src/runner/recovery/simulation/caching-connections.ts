@@ -22,6 +22,11 @@ export class CachingConnections {
     this.#deps = deps;
   }
 
+  /** Returns the dependencies for the dry run that fills the cache. */
+  filledBy(deps: RunDeps): RunDeps {
+    return { ...deps, connect: (host, signal) => this.connect(host, signal), keepsAnswers: true };
+  }
+
   /** Serves all repeated reads from the cache from now on. */
   freeze(): void {
     this.#frozen = true;

@@ -20,7 +20,7 @@ async function simulated(
 ): Promise<SimulationReport & { readonly askedAgain: readonly string[] }> {
   const { plan, deps, commands: asked } = await checkOn(await clusterOf(state), playbook, inputs);
   const remembered = new CachingConnections(deps);
-  const { outcome } = await run(plan, { ...deps, connect: (host, signal) => remembered.connect(host, signal) });
+  const { outcome } = await run(plan, remembered.filledBy(deps));
   expect(outcome).toBe('done');
   const before = asked.length;
   const how = { stopwatch: () => 0, ...(chains ? { chains } : {}) };
