@@ -80,7 +80,8 @@ test('extend-to-three takes one snapshot, and watches the cluster after the last
 
 test.each([
   ['is reused', 10, false, 1],
-  ['is not reused after five minutes', 301, false, 2],
+  ['is still reused after five minutes', 301, false, 1],
+  ['is not reused after ten minutes', 601, false, 2],
   ['is not reused if it is gone', 10, true, 2],
 ])('a snapshot %s', async (_, seconds, isDeleted, taken) => {
   const cluster = await settled(3);
