@@ -431,10 +431,13 @@ test('what a killed run left on a host is removed by the next run there, once it
   await disturbed(/task +waits/, kill, 'run', 'site.yml', '-i', 'hosts.yml');
   const [{ run } = { run: '' }] = await runs();
   const look = () => quorate('run', 'look.yml', '-i', 'hosts.yml');
+  const lock = join(folder, 'state', 'runs', run, 'lock');
+  // Its lock has not expired, however long the next run takes to start.
+  await utimes(lock, new Date(), new Date(Date.now() + 600_000));
   expect(await look()).toMatchObject({ exitCode: 0 });
   expect(existsSync(join(RECORDS, run))).toBe(true);
   // Nobody has renewed its lock for a minute.
-  await utimes(join(folder, 'state', 'runs', run, 'lock'), new Date(), new Date(Date.now() - 60_000));
+  await utimes(lock, new Date(), new Date(Date.now() - 60_000));
   expect(await look()).toMatchObject({ exitCode: 0 });
   expect(existsSync(join(RECORDS, run))).toBe(false);
   expect(await quorate('resume', run)).toMatchObject({ exitCode: 0 });
