@@ -26,6 +26,9 @@ export const isRestore = ({ playbook }: UnfinishedRun): boolean => playbook === 
 
 const namedBy = ({ inputs }: UnfinishedRun, input = ''): readonly string[] => inputs?.get(input)?.split(',') ?? [];
 
+const namedNodes = (run: UnfinishedRun): readonly string[] =>
+  ['node', 'nodes', 'from', 'to', 'replacement'].flatMap(input => namedBy(run, input));
+
 export function canDoWithout(run: UnfinishedRun, node = ''): boolean {
   const isSetUpAgain = addsMember(run) && namedBy(run, 'replacement').every(other => other === node);
   return !isSetUpAgain && namedBy(run, DISPENSABLE.get(run.playbook)).includes(node);
@@ -40,7 +43,7 @@ export function awaitsResume({ unfinishedRun: run, nodes, spares, silentHosts = 
   if (run?.setback !== 'unreachable') return run !== undefined && run.setback === undefined;
   // The plan brings a member's node back before the resume, but it has no such step for any other host.
   const known = [...nodes.map(({ name }) => name), ...spares];
-  const needed = ['node', 'nodes', 'from', 'to', 'replacement'].flatMap(input => namedBy(run, input));
+  const needed = namedNodes(run);
   return (
     needed.length > 0 && [...needed, ...silentHosts].every(node => known.includes(node) || canDoWithout(run, node))
   );
@@ -91,8 +94,11 @@ const isWhole = ({ cluster }: ClusterEvidence): boolean =>
 function isHalfway(run: UnfinishedRun, evidence: ClusterEvidence): boolean {
   const { cluster, apiServersAside = [] } = evidence;
   if (isRestore(run)) return !isWhole(evidence) || apiServersAside.length > 0;
-  const isStillThere = namedBy(run, 'from').some(node => nodesOf(cluster.members).includes(node));
-  return addsMember(run) && (isStillThere || learnerOf(run, evidence) !== undefined);
+  const members = nodesOf(cluster.members);
+  const isStillThere = namedBy(run, 'from').some(node => members.includes(node));
+  const isEven = votersOf(cluster.members).length % 2 === 0;
+  const lacksMember = isEven && namedNodes(run).some(node => !members.includes(node) && !canDoWithout(run, node));
+  return addsMember(run) && (isStillThere || lacksMember || learnerOf(run, evidence) !== undefined);
 }
 
 const learnerOf = ({ nodes }: UnfinishedRun, { cluster }: ClusterEvidence): PlacedMember | undefined =>

@@ -86,6 +86,21 @@ test('a restore is remembered after a failed resume, and so is the API server th
   expect((await status()).advice.command).toBe('quorate run start-api-servers');
 });
 
+test('an extension that has stopped at two voters is remembered after a failed resume', async () => {
+  const { cluster, status, type } = await scene(1, 'systemd');
+  const stopped = await type(
+    'quorate run extend-to-three -e nodes=node001,node002,node005',
+    after('Promote node002', () => 'stop'),
+  );
+  cluster.machine('node005').powerOff();
+  expect((await type(nextOf(stopped).at(-1))).error).toBeDefined();
+  const { causes, advice } = await status();
+  expect(causes.find(({ kind }) => kind === 'run-unfinished')?.hint).toContain('To finish it once the cause is gone');
+  expect((await type(advice.command)).error).toBeUndefined();
+  expect(votersOf(cluster)).toHaveLength(3);
+  expect((await status()).causes.map(({ kind }) => kind)).not.toContain('run-unfinished');
+});
+
 test('after Ctrl-C in a migration, the run and status name the way back, and a declined resume is not advised', async () => {
   const { cluster, status, type } = await scene(1);
   const stopped = await type(
