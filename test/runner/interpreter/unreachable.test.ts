@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { AnswerLost, Unreachable } from '../../../src/core/failure.ts';
+import { VirtualClock } from '../../../src/runner/recovery/simulation/virtual-clock.ts';
 import { run } from '../../../src/runner/run.ts';
 import { ends, eventsOf, lit, looks, notes, plan, play, task, world } from '../../support/world.ts';
 
@@ -39,34 +40,42 @@ describe('ignore_unreachable', () => {
 });
 
 describe('a host that does not answer', () => {
-  /** Counts the attempts to connect in three reads, with a pause before the last. */
-  async function attemptsOf({ check, attemptMs, pauseMs = 0 }) {
+  /** Makes three reads, with a pause before the last. Returns how long each took, and whether it reached the host. */
+  async function readThrice({ check, attemptMs, pauseMs = 0, failures = 3 }) {
+    const clock = new VirtualClock(0, async () => {});
     let attempts = 0;
     const connect = async (host, signal) => {
       attempts += 1;
-      await outside.deps.clock.sleep(attemptMs, signal);
+      if (attempts > failures) return { readFile: async () => undefined, close: async () => {} };
+      await clock.sleep(attemptMs, signal);
       throw new Unreachable(host.name, 'gone');
     };
     const outside = world({ connect, options: { check } });
+    const waitedMs = [];
     const readsAfter = ms =>
       looks(async probe => {
         await probe.clock.sleep(ms, probe.signal);
-        await probe.readFile('/etc/hostname');
+        const startMs = probe.clock.now();
+        await probe.readFile('/etc/hostname').finally(() => waitedMs.push(probe.clock.now() - startMs));
         return {};
       });
     const steps = [0, 0, pauseMs].map(ms => task(readsAfter(ms), ignoring));
-    await run(plan(play(steps)), outside.deps);
-    expect(eventsOf(outside.events, 'ended').map(({ result }) => result.unreachable)).toEqual([true, true, true]);
-    return attempts;
+    await run(plan(play(steps)), { ...outside.deps, clock });
+    return { waitedMs, reached: eventsOf(outside.events, 'ended').map(({ result }) => !result.unreachable) };
   }
 
   test('is waited for only once in check mode', async () => {
-    expect(await attemptsOf({ check: true, attemptMs: 3000 })).toBe(1);
+    const reads = await readThrice({ check: true, attemptMs: 3000 });
+    expect(reads).toEqual({ waitedMs: [3000, 0, 0], reached: [false, false, false] });
   });
 
-  test('is tried again in a real run, after a quick refusal, and after a while', async () => {
-    expect(await attemptsOf({ check: false, attemptMs: 3000 })).toBe(3);
-    expect(await attemptsOf({ check: true, attemptMs: 10 })).toBe(3);
-    expect(await attemptsOf({ check: true, attemptMs: 3000, pauseMs: 11_000 })).toBe(2);
+  test('is waited for again in a real run, and after a quick refusal', async () => {
+    expect((await readThrice({ check: false, attemptMs: 3000 })).waitedMs).toEqual([3000, 3000, 3000]);
+    expect((await readThrice({ check: true, attemptMs: 10 })).waitedMs).toEqual([10, 10, 10]);
+  });
+
+  test('is used once an attempt in the background has reached it', async () => {
+    const { reached } = await readThrice({ check: true, attemptMs: 3000, pauseMs: 11_000, failures: 1 });
+    expect(reached).toEqual([false, false, true]);
   });
 });

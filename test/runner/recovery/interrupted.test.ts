@@ -1,6 +1,7 @@
 // How a resume treats the tasks that an earlier process did not complete.
 import { expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
+import { newClusterCache } from '../../../src/core/survey/cluster-cache.ts';
 import { recoverJob } from '../../../src/runner/recovery/resume/recorded-job.ts';
 import { resumedEvent, settleInterruptedChanges } from '../../../src/runner/recovery/resume/resume.ts';
 
@@ -27,8 +28,9 @@ test('only an unreachable host is blamed for an interrupted change that cannot b
 
 test('the record of a job is not looked for on another host than the one that ran it', async () => {
   const connection = { recover: async () => 'never' };
-  const connections = { to: async () => connection };
-  const connectionOptions = { connections, ofTask: true, signal: new AbortController().signal };
+  const connections = { to: async () => connection, clusterCache: newClusterCache() };
+  const clock = { now: () => 0 };
+  const connectionOptions = { connections, clock, ofTask: true, signal: new AbortController().signal };
   const interrupted = { where: taskOn('node001'), job: { id: 'job', directory: '/run/quorate' } };
   const outcomeOn = (on: string) => recoverJob(interrupted, { where: taskOn(on), connectionOptions });
   expect([await outcomeOn('node001'), await outcomeOn('node002')]).toEqual(['never', undefined]);
