@@ -20,11 +20,7 @@
   params:
     node: { type: node, description: The node to reinstall }
     boot: { type: string, default: "", description: "The ID of the node's current boot, from /proc/sys/kernel/random/boot_id" }
-    way:
-      description: How the member gets its data back; `learner` from the other members, `rsync` from a copy
-      type: string
-      enum: [learner, rsync]
-      default: learner
+    way: { type: string, enum: [learner, rsync], default: learner, description: Whether the data come from the other members or from a copy }
     provision_timeout: { type: number, default: 3600, description: Timeout in seconds for the installation. INSTALLER_FAILED ends the wait at once }
   common_params: [copies_dir, overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
     stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout]
