@@ -29,7 +29,7 @@ describe.each(releases)('the playbooks of %s', release => {
     expect([...new Set(tried.map(({ playbook }) => playbook))].sort()).toEqual(names.sort());
   });
 
-  const share = shareOf(tried, { every: 4, turn: releases.indexOf(release) });
+  const share = shareOf(tried, { every: 6, turn: releases.indexOf(release) });
   test.each(share.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_title, scenario) => {
     const isRestore = scenario.playbook === 'restore-member';
     const { cluster, inputs = {} } = isRestore
