@@ -93,6 +93,12 @@ export function isAssumedStopped({ check, assumed }: Pick<Probe, 'check' | 'assu
   return check && last?.kind === 'service' && last.effect !== 'restart';
 }
 
+/** Returns the hosts on which a change starts, restarts or stops etcd. */
+export function switchedHosts(risk: Risk): readonly string[] {
+  if (risk.kind === 'configuration') return risk.starts ?? [];
+  return risk.kind === 'start' || (risk.kind === 'service' && risk.effect !== 'wipe') ? risk.hosts : [];
+}
+
 /** True in check mode for a data directory that an earlier task would have emptied, while etcd stays stopped. */
 export function isAssumedEmpty(probe: Probe, path: string): boolean {
   const { assumed, name } = probe;

@@ -2,6 +2,7 @@
 
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { switchedHosts } from '../../etcd/client/assumed.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
 
 /** systemd refuses to start a unit that has failed too often, also once the cause is gone. */
@@ -13,6 +14,9 @@ export const START_COMMANDS: readonly (readonly string[])[] = [
 /** Returns the nodes whose etcd has failed. One that does not answer is left to the task that waits for it. */
 export async function findFailedUnits(probe: Probe, nodes: readonly string[]): Promise<readonly string[]> {
   const { readState } = systemdUnit('etcd');
-  const states = await Promise.all(nodes.map(node => orNothing(() => readState(probe.peer(node)))));
-  return nodes.filter((_, at) => states[at] === 'failed');
+  // After a change that is only assumed, the unit still shows its state from before.
+  const switched = probe.assumed.flatMap(switchedHosts);
+  const untouched = nodes.filter(node => !switched.includes(node));
+  const states = await Promise.all(untouched.map(node => orNothing(() => readState(probe.peer(node)))));
+  return untouched.filter((_, at) => states[at] === 'failed');
 }

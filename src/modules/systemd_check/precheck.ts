@@ -1,9 +1,10 @@
 // Finds, in a dry run, the waits for a unit that none of the planned changes could end.
+
 import { Failure } from '../../core/failure.ts';
-import type { Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { Mismatch, SETUP } from '../../core/modules/mismatch.ts';
+import { switchedHosts } from '../../etcd/client/assumed.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
 import { isEtcdUnit } from '../common/services.ts';
@@ -36,11 +37,6 @@ export async function precheckUnit(probe: Probe, unit: string, wanted: 'active' 
   // This is only a doubt, because the task may look before BCM has carried out the stop.
   if (last?.kind === 'service' && last.mayRestart)
     throw new Failure('task-failed', `an earlier task takes the etcd role from ${host}`, { hint: HINT });
-}
-
-function switchedHosts(risk: Risk): readonly string[] {
-  if (risk.kind === 'configuration') return risk.starts ?? [];
-  return risk.kind === 'start' || (risk.kind === 'service' && risk.effect !== 'wipe') ? risk.hosts : [];
 }
 
 /** The overlay of etcd may have other roles too. The nodes that are in it already then have their units. */
