@@ -194,9 +194,10 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
 });
 
 async function look(probe: Probe, given: Params) {
-  const { unassign_from: devices = [], etcd_role: role } = given;
+  const { unassign_from: devices = [], started = [], etcd_role: role } = given;
+  const namesNodes = devices.length + started.length > 0;
   const cmsh = new CmshReading(probe, given.cmsh, 'overlays');
-  const nodeRoles = given.overlays.every(isReadOnly) && devices.length === 0 ? undefined : readNodeRoles(cmsh, given);
+  const nodeRoles = given.overlays.every(isReadOnly) && !namesNodes ? undefined : readNodeRoles(cmsh, given);
   const [found] = await Promise.all([readOverlays(cmsh, given), Promise.allSettled([nodeRoles])]);
   const steps = given.overlays.map(entry => stepOf(entry, found, probe));
   const changes: Change[] = steps.flatMap(step => changesOf(step, probe));
@@ -204,7 +205,8 @@ async function look(probe: Probe, given: Params) {
   const names = steps.flatMap(step => [...(step.before?.roles ?? []), ...(step.after?.roles ?? [])]).map(r => r.name);
   const touchesEtcd = names.some(name => sameName(name, given.etcd_role));
   const isNeeded = changes.length + devices.length > 0;
-  const seen = isNeeded || touchesEtcd ? await nodeRoles?.catch(error => unreadable(error, isNeeded)) : undefined;
+  const seen =
+    isNeeded || namesNodes || touchesEtcd ? await nodeRoles?.catch(error => unreadable(error, isNeeded)) : undefined;
   const assumed = assumedOverlays(probe);
   const before: KnownOverlays = new Map([...assumed, ...steps.map(step => [step.name, step.before] as const)]);
   const after: KnownOverlays = new Map([...before, ...steps.map(step => [step.name, step.after] as const)]);
@@ -223,9 +225,9 @@ async function look(probe: Probe, given: Params) {
       { hint: `to see where its roles come from: cmsh -c "device use ${shadow.node}; roles; list -p"` },
     );
   }
+  if (seen) refuseUnknownNodes(steps, started, seen);
   if (changes.length === 0 || seen === undefined || effects === undefined)
-    return withoutCommit(result, await findFailedUnits(probe, given.started ?? []));
-  refuseUnknownNodes(steps, seen);
+    return withoutCommit(result, await findFailedUnits(probe, started));
   const commands = [
     ...changeCommands(steps, knownOf(found)),
     ...assigned.flatMap(node => unassignCommands(node, role)),
@@ -310,20 +312,19 @@ function unreadable(error: unknown, isNeeded: boolean): undefined {
   throw error;
 }
 
-function refuseUnknownNodes(steps: readonly OverlayStep[], { devices }: NodeRoles): void {
+function refuseUnknownNodes(steps: readonly OverlayStep[], started: readonly string[], { devices }: NodeRoles): void {
+  const known = devices.map(device => device.name);
+  const check = (nodes: readonly string[], consequence: string): void => {
+    const unknown = nodes.find(node => !known.includes(node));
+    if (unknown === undefined) return;
+    const hint = `the known nodes: ${known.join(', ')}`;
+    throw new Mismatch(SETUP, 'bcm-refused', `BCM has no node ${unknown}, so ${consequence}`, { hint });
+  };
   for (const { name, before, after } of steps) {
     const added = (after?.nodes ?? []).filter(node => !(before?.nodes ?? []).includes(node));
-    const unknown = added.find(node => !devices.some(device => device.name === node));
-    if (unknown === undefined) continue;
-    throw new Mismatch(
-      SETUP,
-      'bcm-refused',
-      `BCM has no node ${unknown}, so it cannot be added to the overlay ${name}`,
-      {
-        hint: `the known nodes: ${devices.map(device => device.name).join(', ')}`,
-      },
-    );
+    check(added, `it cannot be added to the overlay ${name}`);
   }
+  check(started, 'etcd cannot be started there');
 }
 
 const NO_EFFECTS: Effects = { start: [], stop: [], restart: [], mayRestart: [], shadowed: [], roleOptions: {} };
