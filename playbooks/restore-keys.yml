@@ -41,7 +41,7 @@
       when: planned.create_count + planned.overwrite_count + planned.too_large_count > 0
       block:
         - name: Ask before keys are written
-          pause: { prompt: "Create {{ planned.create_count }} keys, and overwrite {{ planned.overwrite_count }}?", confirm: true }
+          pause: { prompt: "Create {{ planned.create_count }} {{ 'key' if planned.create_count == 1 else 'keys' }}, and overwrite {{ planned.overwrite_count }}?", confirm: true }
         - name: Put the keys back
           etcd_restore_keys:
             prefix: "{{ prefix }}"
@@ -56,6 +56,6 @@
         - name: Report the result
           debug:
             msg: >-
-              {{ restored.restored_count }} keys are restored{% if restored.kept_count > 0 %}; {{ restored.kept_count }} stay as a client has
-              left them since the plan: {{ restored.kept | join(', ') }}{% endif %}
+              {{ restored.restored_count }} {{ 'key is' if restored.restored_count == 1 else 'keys are' }} restored{% if restored.kept_count > 0 %};
+              {{ restored.kept_count }} stay as a client has left them since the plan: {{ restored.kept | join(', ') }}{% endif %}
           when: not check_mode

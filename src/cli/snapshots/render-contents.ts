@@ -1,4 +1,5 @@
 import { formatBytes } from '../../core/units/bytes.ts';
+import { countOf } from '../../core/units/count-of.ts';
 import type { Contents, NamedUsage } from '../../etcd/model/contents/contents.ts';
 import type { Differences } from '../../etcd/model/contents/differences.ts';
 import type { Advice } from '../../snapshots/inspect/advice.ts';
@@ -53,7 +54,10 @@ export function renderInspection(inspection: Inspection, paint: Paint): string {
   const indented = prefixes.map(one => ({ ...one, name: '  '.repeat(one.depth) + one.prefix }));
   const steps = advice.flatMap(({ text, command }) => (command ? [`${text}:`, `  ${command}`] : [`${text}.`]));
   return joinSections([
-    [paint('bold', `${name}: ${size(sizeBytes)}, ${keys} keys, revision ${revision}`), ...unverified(inspection)],
+    [
+      paint('bold', `${name}: ${size(sizeBytes)}, ${countOf(keys, 'key')}, revision ${revision}`),
+      ...unverified(inspection),
+    ],
     table(shares, [0, 1]),
     usages('PREFIX', 'prefixes', indented),
     usages('RESOURCE', 'resources', inspection.resources),

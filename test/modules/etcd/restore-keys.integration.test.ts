@@ -142,7 +142,7 @@ describeOnLab('restore-keys', () => {
       about: [expect.stringContaining('has 3 keys at revision 2')],
       summary: expect.arrayContaining([expect.stringContaining('cannot write /app/a (3.0 MB)')]),
     });
-    await expect(apply()).rejects.toThrow(/1 keys are restored.*: \/app\/a \(3.0 MB\), \/app\/b/);
+    await expect(apply()).rejects.toThrow(/1 key is restored.*: \/app\/a \(3.0 MB\), \/app\/b/);
     expect(await etcd.etcdctl('get', '--prefix', '/app/')).toBe('/app/c\nx');
   });
 

@@ -2,6 +2,7 @@ import { Failure } from '../../../core/failure.ts';
 import { noRisks } from '../../../core/guard.ts';
 import { act } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
+import { countOf } from '../../../core/units/count-of.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { putUnlessChanged } from '../../../etcd/client/keys/put.ts';
 import { readRange } from '../../../etcd/client/keys/range.ts';
@@ -80,7 +81,7 @@ export const etcdRestoreKeys = act<typeof params, typeof returns>({
     const changed = kept.length > 0 ? `, and ${kept.length} stay as a client has left them since the plan` : '';
     throw new Failure(
       'task-failed',
-      `${result.restored_count} keys are restored${changed}, but these are too large to be written: ${missing.map(withSize).join(', ')}`,
+      `${countOf(result.restored_count, 'key is', 'keys are')} restored${changed}, but these are too large to be written: ${missing.map(withSize).join(', ')}`,
       {
         hint: "a request may have at most etcd's --max-request-bytes, and etcdctl sends at most 2 MiB. Restore the snapshot into a separate etcd, and copy these keys with the client that wrote them",
         result,
