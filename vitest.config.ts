@@ -6,6 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const slow = 'test/**/*.slow.test.ts';
 const smoke = 'test/**/*.smoke.test.ts';
 const integration = 'test/**/*.integration.test.ts';
+const long = 'test/**/*.long.test.ts';
 const e2e = 'test/e2e/**';
 const mainJob = 'test/e2e/main-job/*.test.ts';
 /** What releases made, which includes tests for `quorate test`. */
@@ -33,7 +34,7 @@ class LongestFirst extends BaseSequencer {
 /** All tests that start no process, the quick and the slow ones. */
 export const inMemory = {
   include: ['test/**/*.test.ts'],
-  exclude: [smoke, integration, e2e, fixtures, onlyInSweeps],
+  exclude: [smoke, integration, long, e2e, fixtures, onlyInSweeps],
   setupFiles: ['test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
   maxWorkers: '100%',
   // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
@@ -88,6 +89,7 @@ export default defineConfig({
       },
       { extends: true, test: { ...onThisMachine, name: 'smoke', include: [smoke] } },
       { extends: true, test: { ...onThisMachine, name: 'integration', include: [integration] } },
+      { extends: true, test: { ...onThisMachine, name: 'long', include: [long] } },
       { test: { ...onPracticeClusters, name: 'main-job', include: [mainJob] } },
       { test: { ...onPracticeClusters, name: 'e2e', include: ['test/e2e/*.test.ts'] } },
       { test: { ...onPracticeClusters, name: 'full', include: ['test/e2e/full/*/*.test.ts'] } },

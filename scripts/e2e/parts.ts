@@ -1,4 +1,4 @@
-// The parts of `npm run e2e:full`, and the jobs of which they consist. Each part but `ci` is a folder of test/e2e/full.
+// The parts of `npm run e2e:full`, and the jobs of which they consist. Most parts are folders of test/e2e/full.
 import { globSync, readFileSync } from 'node:fs';
 
 export const PARTS: Readonly<Record<string, string>> = {
@@ -12,6 +12,7 @@ export const PARTS: Readonly<Record<string, string>> = {
   backups: 'schedules, retention, copies off the site, and single keys',
   runner: 'gateways, modules of Ansible, checks of etcd versions, and `quorate test --lab`',
   bench: 'the practice cluster, the stand-in and the in-memory cluster, compared with what they imitate',
+  long: 'the integration tests that take too long for CI, such as the comparisons with Ansible',
   ci: 'the steps of `.ci/run` that start real programs',
 };
 
@@ -30,17 +31,24 @@ export interface Job {
 /** The first has two practice clusters at a time, and the second asserts how long writes pause. */
 const NEED_ROOM = ['test/e2e/full/bench/two-labs.test.ts', 'test/e2e/full/bcm/playbooks.test.ts'];
 
+/** This file is short, but its slow hosts make it take several times as long as any other. */
+const SLOW_SITE = 'test/e2e/full/bcm/slow-site.test.ts';
+
 export function jobsOf(part: string): readonly Job[] {
+  if (part === 'long') return [stepJob(part, 'long')];
   if (part !== 'ci') return globSync(`test/e2e/full/${part}/*.test.ts`).map(path => fileJob(part, 'full', path));
-  const steps = ['smoke', 'main-job', 'integration'].map(
-    (name): Job => ({ name, part, vitestArgs: ['--project', name], isHeavy: name === 'integration', size: 0 }),
-  );
+  const steps = ['smoke', 'main-job', 'integration'].map(name => stepJob(part, name));
   return [...steps, ...globSync('test/e2e/*.test.ts').map(path => fileJob(part, 'e2e', path))];
+}
+
+function stepJob(part: string, name: string): Job {
+  return { name, part, vitestArgs: ['--project', name], isHeavy: ['integration', 'long'].includes(name), size: 0 };
 }
 
 function fileJob(part: string, project: string, path: string): Job {
   const source = readFileSync(path, 'utf8');
   // A control plane keeps most of a core busy.
   const isHeavy = source.includes('describeWithKubernetes') || NEED_ROOM.includes(path);
-  return { name: path, part, vitestArgs: ['--project', project, path], isHeavy, size: source.length };
+  const size = path === SLOW_SITE ? Number.MAX_SAFE_INTEGER : source.length;
+  return { name: path, part, vitestArgs: ['--project', project, path], isHeavy, size };
 }

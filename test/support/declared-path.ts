@@ -33,6 +33,7 @@ export default async function makeDeclaredPath(project: TestProject): Promise<()
 
 function stepOf({ name }: TestProject): Step {
   if (name === 'record') return 'full';
+  if (name === 'long') return 'integration';
   if (isStepWithPrograms(name)) return name;
   throw new Error(`scripts/programs.ts has no step ${name}`);
 }
