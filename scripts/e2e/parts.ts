@@ -28,8 +28,14 @@ export interface Job {
   readonly size: number;
 }
 
-/** The first has two practice clusters at a time, and the second asserts how long writes pause. */
-const NEED_ROOM = ['test/e2e/full/bench/two-labs.test.ts', 'test/e2e/full/bcm/playbooks.test.ts'];
+const NEED_ROOM = [
+  // It has two practice clusters at a time.
+  'test/e2e/full/bench/two-labs.test.ts',
+  // It asserts how long writes pause.
+  'test/e2e/full/bcm/playbooks.test.ts',
+  // Its 200 hosts must all log in within the limit of one login.
+  'test/e2e/full/runner/gateways.test.ts',
+];
 
 /** This file is short, but its slow hosts make it take several times as long as any other. */
 const SLOW_SITE = 'test/e2e/full/bcm/slow-site.test.ts';
