@@ -28,13 +28,21 @@ async function built(release: string): Promise<string> {
 /** Installs such an archive beside today's quorate. */
 const UNPACK = 'mkdir /opt/old && base64 -d | tar -xz -C /opt/old && ln -s /opt/quorate/node_modules /opt/old/';
 
+/** Nobody knows how long its script takes, so the estimate of its time has all fields, including the optional one. */
+const OPEN_ENDED = `- hosts: headnode
+  tasks:
+    - include_procedure: remove-member
+      inputs: { node: node003 }
+    - shell: echo removed >> /root/log
+`;
+
 describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
   let archive = '';
   beforeAll(async () => {
     archive = await built(NEWEST_RELEASE);
   });
   const lab = withLab('e2e-upgrade', '--nodes', '3', '--members', '1');
-  const json = async (...words: string[]): Promise<unknown> =>
+  const json = async (...words: string[]): Promise<object> =>
     JSON.parse((await lab.exec('headnode', ['quorate', ...words, '--json'])).stdout);
 
   test('is resumed to three healthy voters, without a question about the shipped playbooks', async () => {
@@ -61,9 +69,10 @@ describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
   });
 
   test('and the commands print every field of JSON that it or the first releases printed', async () => {
-    // Without the times of earlier runs, the estimate is open, and so has all its fields.
-    const planning = 'QUORATE_STATE_DIR=/root/new-state quorate plan remove-member -e node=node003 --simulate --json';
-    const plan = JSON.parse((await lab.exec('headnode', ['sh', '-c', planning])).stdout);
+    await lab.must('headnode', ['tee', '/root/open-ended.yml'], OPEN_ENDED);
+    const planning = 'QUORATE_STATE_DIR=/root/new-state quorate plan /root/open-ended.yml --json';
+    const { runTime } = JSON.parse(await lab.must('headnode', ['sh', '-c', planning]));
+    const plan = { ...(await json('plan', 'remove-member', '-e', 'node=node003', '--simulate')), runTime };
     const outputs = { plan, 'status-healthy': await json('status'), inventory: await json('inventory') };
     for (const release of [...releases, `../later-releases/${NEWEST_RELEASE}`])
       for (const [name, output] of Object.entries(outputs))
