@@ -4,6 +4,7 @@ import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Connection, Job, JobRecord } from '../../core/transport.ts';
+import { isTimeout } from '../timeouts.ts';
 import type { ByteJob, ByteOut } from './byte-job.ts';
 import { type Channel, ChannelLost, MOST_OUTPUT_MIB, type Reply, tooMuchOutput } from './channel.ts';
 import { commandText, keptScriptOf } from './driver.ts';
@@ -271,9 +272,15 @@ export class Jobs implements Connection {
    * Kills a job whose reply is awaited on another channel. If the host is unreachable, that channel reports the error.
    */
   async #end(id: string, job: ByteJob): Promise<void> {
+    const acquire = (): Promise<Channel> =>
+      job.isPipelined ? this.#pool.acquireShared('end') : this.#pool.acquireAtOnce();
     let channel: Channel | undefined;
     try {
-      channel = await (job.isPipelined ? this.#pool.acquireShared('end') : this.#pool.acquireAtOnce());
+      channel = await acquire().catch((error: unknown) => {
+        // A host that is merely busy would go on with its change, so it gets a second login.
+        if (isTimeout(error) && !onlyLooks(id)) return acquire();
+        throw error;
+      });
       await channel.request(`end ${id}`);
     } catch (error) {
       if (!(error instanceof ChannelLost || error instanceof Unreachable)) throw error;

@@ -150,8 +150,9 @@ describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind
   test('a task ends at its time limit on all nodes', async () => {
     const open = await close('during');
     const tasks = '[{ ping: }, { shell: flock -s ~/gate.during true, timeout: 2 }]';
-    expect(await outputOf(run(`- { hosts: all, tasks: ${tasks} }`), 4)).toContain('timed-out');
-    expect(await site.shell('grep -l -x flock /proc/*/comm | wc -l')).toBe('0');
+    const output = await outputOf(run(`- { hosts: all, tasks: ${tasks} }`), 4);
+    expect(output).toContain('timed-out');
+    expect(await site.shell('grep -l -x flock /proc/*/comm | wc -l'), output).toBe('0');
     open();
   });
 
