@@ -44,6 +44,8 @@ const FOUND = [
   'systemd, add to 2: skip enable for node003',
   'systemd, remove one of 2: name node001 in member remove for node002',
   'systemd, replace a failed one of 3: stop after member add for node003',
+  'bcm, replace a failed one of 3: give the wrong scheme in 6.2 for node003, and forget --learner in 6.2 for node003',
+  'systemd, add to 2: give the client port in member add for node003, and forget --learner in member add for node003',
 ];
 
 const slips = [...SINGLE_SLIPS, ...pairsOfSlips(200, Number(process.env.QUORATE_SEED ?? 86))];

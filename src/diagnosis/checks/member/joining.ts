@@ -145,6 +145,8 @@ export function misspeltOption(node: NodeState | undefined, { description }: Clu
 export function isSetUp(member: PlacedMember, node: NodeState | undefined, evidence: ClusterEvidence): boolean {
   if (isStarted(member)) return true;
   if (!isExamined(node) || misspeltOption(node, evidence)) return false;
+  // No start can succeed under a wrong peer URL, and the node is set up anew when the member is added again.
+  if (mistypedEntry(member, evidence) !== undefined) return false;
   return !(node.report.unit.hasProcess ? needsCleanUp : endsWithCleanUp)(node, evidence);
 }
 
