@@ -1,9 +1,9 @@
-import { globSync, readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 // The name of a test file decides which step runs it. Each step is one project. CONTRIBUTING.md says what belongs where.
 const slow = 'test/**/*.slow.test.ts';
+const sweep = 'test/**/*.sweep.test.ts';
 const smoke = 'test/**/*.smoke.test.ts';
 const integration = 'test/**/*.integration.test.ts';
 const long = 'test/**/*.long.test.ts';
@@ -13,12 +13,7 @@ const mainJob = 'test/e2e/main-job/*.test.ts';
 const fixtures = 'test/compatibility/*releases/**';
 
 /** It takes too long for CI. */
-const onlyInSweeps = 'test/playbooks/maintenance/kills.slow.test.ts';
-
-const IMPORTS_SAMPLING = /^import \{[^}]*\b(full|shareOf|sweepSize)\b[^}]*\} from '[./]+support\/full\.ts'/m;
-
-/** These files run a sample of their cases in the step `slow`, and leave the others to `npm run sweeps`. */
-const sweeps = globSync(slow).filter(path => IMPORTS_SAMPLING.test(readFileSync(path, 'utf8')));
+const onlyInSweeps = 'test/playbooks/maintenance/kills.sweep.test.ts';
 
 /** The end-to-end tests of the three platforms take longest. */
 const LONG_FILE = /\/e2e\/(kubeadm|bcm|systemd)\./;
@@ -63,15 +58,15 @@ export default defineConfig({
     hookTimeout: 180_000,
     coverage: { include: ['src/**/*.ts'], exclude: ['src/generated/**'], reporter: ['text-summary', 'html', 'json'] },
     projects: [
-      { extends: true, test: { ...withoutVite, name: 'unit', exclude: [...inMemory.exclude, slow] } },
-      { extends: true, test: { ...withoutVite, name: 'slow', include: [slow] } },
+      { extends: true, test: { ...withoutVite, name: 'unit', exclude: [...inMemory.exclude, slow, sweep] } },
+      { extends: true, test: { ...withoutVite, name: 'slow', include: [slow, sweep] } },
       {
         test: {
           ...withoutVite,
           name: 'sweeps',
-          include: [...sweeps, onlyInSweeps],
+          include: [sweep],
           exclude: [],
-          env: { QUORATE_SWEEPS: process.env.QUORATE_SWEEPS ?? 'full' },
+          env: { QUORATE_SWEEPS: process.env.QUORATE_SWEEPS ?? 'wide' },
           testTimeout: 600_000,
           hookTimeout: 300_000,
         },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
-import { exhaustive } from '../support/full.ts';
+import { exhaustive } from '../support/sweeps.ts';
 import { tasksThatCreateFolders, tasksWithResults } from './combinations.ts';
 
 /** Runs every `step`th task with both programs. They write into the folders `theirs` and `ours`. */

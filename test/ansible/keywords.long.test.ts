@@ -1,7 +1,7 @@
 // Keywords have the effect that they have under ansible-playbook. A sample runs unless QUORATE_SWEEPS=all.
 import { expect, test } from 'vitest';
 import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
-import { exhaustive } from '../support/full.ts';
+import { exhaustive } from '../support/sweeps.ts';
 import { keywordCases } from './keyword-values.ts';
 import { OVERLOOKED_TIMEOUT, outcomePlays } from './task-outcomes.ts';
 

@@ -120,7 +120,7 @@ test('the test file that `quorate new playbook` made still passes', async () => 
   expect([exitCode, said]).toEqual([0, expect.stringMatching(/[1-9]\d* passed, 0 failed/)]);
 });
 
-/** shipped-tests.slow.test.ts runs the examples that have not changed since. */
+/** shipped-tests.sweep.test.ts runs the examples that have not changed since. */
 const changedExamples = readdirSync(fixturePath(release, 'playbook-tests')).filter(name => {
   const today = `docs/playbook-tests/${name}`;
   return !existsSync(today) || readFileSync(today, 'utf8') !== fixture(release, `playbook-tests/${name}`);

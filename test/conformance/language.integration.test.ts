@@ -1,10 +1,10 @@
 // One folder a keyword: a playbook, and what must happen when it is run by real shells, on this machine and through ssh.
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { exhaustive } from '../support/full.ts';
 import { played } from '../support/language.ts';
 import { type Sshd, sshdMissing, startSshd } from '../support/sshd.ts';
 import { sudoMissing } from '../support/sudo.ts';
+import { exhaustive } from '../support/sweeps.ts';
 
 const root = 'test/conformance';
 const entries = await readdir(root, { withFileTypes: true });

@@ -1,5 +1,5 @@
 // Each shipped playbook once on the in-memory cluster, where that one run is judged by its result, its number of
-// commands, the check of its goal and its trace. platforms.slow.test.ts has the other platforms and the variants.
+// commands, the check of its goal and its trace. platforms.sweep.test.ts has the other platforms and the variants.
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';

@@ -1,4 +1,4 @@
-// Cases that only rare seeds of resume.slow.test.ts reach. What a seed does changes with the playbook, so they are written out.
+// Cases that only rare seeds of resume.sweep.test.ts reach. What a seed does changes with the playbook, so they are written out.
 import { expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';

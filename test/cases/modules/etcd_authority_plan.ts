@@ -1,4 +1,4 @@
-// The stages run on the in-memory cluster, in test/playbooks/maintenance/rotate-authority.slow.test.ts.
+// The stages run on the in-memory cluster, in test/playbooks/maintenance/rotate-authority.sweep.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { WITHOUT_TLS } from '../../support/without-tls.ts';
 

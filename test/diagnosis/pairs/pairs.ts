@@ -9,9 +9,9 @@ import { faults } from '../../../src/stage/faults.ts';
 import { nodesUpTo, type Stage } from '../../../src/stage/stage.ts';
 import { randomFrom, shuffled } from '../../campaigns/random.ts';
 import { strikesOn } from '../../faults/strikes-on.ts';
-import { shareOf } from '../../support/full.ts';
 import { stageOn } from '../../support/memory-cluster/runs.ts';
 import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../../support/stage/trials.ts';
+import { shareOf } from '../../support/sweeps.ts';
 import { copiesIn } from '../../support/whereabouts.ts';
 import { flawsOfPlans } from '../plan-rules.ts';
 

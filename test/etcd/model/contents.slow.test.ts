@@ -13,7 +13,7 @@ import { openBolt } from '../../../src/etcd/model/database/bolt.ts';
 import { pagesOf } from '../../../src/memory-cluster/commands/bolt.ts';
 import { EMPTY_DATABASE } from '../../../src/memory-cluster/database.ts';
 import { unlessInUse } from '../../../src/snapshots/inspect/in-use.ts';
-import { exhaustive } from '../../support/full.ts';
+import { exhaustive } from '../../support/sweeps.ts';
 
 /** A database of etcd 3.5 with a tree of three levels, overflow pages, history and deletions. */
 const REAL = gunzipSync(readFileSync(new URL('tree.db.gz', import.meta.url)));

@@ -1,0 +1,4 @@
+import { isWideSweep } from '../../support/sweeps.ts';
+import { testFaultsOn } from './pairs.ts';
+
+testFaultsOn('kubeadm', { allPairs: isWideSweep });

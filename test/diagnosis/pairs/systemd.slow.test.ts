@@ -1,4 +1,0 @@
-import { full } from '../../support/full.ts';
-import { testFaultsOn } from './pairs.ts';
-
-testFaultsOn('systemd', { allPairs: full });

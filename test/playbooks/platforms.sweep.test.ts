@@ -1,0 +1,66 @@
+// The scenarios on every platform of the in-memory cluster, apart from those of each-playbook.test.ts. CI runs each on
+// half of its platforms. `npm run sweeps` has the rest, the other sizes on one platform each, and all ways to write the settings.
+
+import { describe, expect, test } from 'vitest';
+import { PLATFORM_NAMES, type PlatformName } from '../../src/core/cluster.ts';
+import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
+import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
+import { isWideSweep, shareOf, sweepSize } from '../support/sweeps.ts';
+import { play, type Scenario, titleOf } from './scenario.ts';
+import { allScenarios, usualScenarios } from './scenarios.ts';
+import { clusterFor, fitsInMemory, onceEach, runsOn } from './staged.ts';
+
+const otherSizes = allScenarios.filter(scenario => !usualScenarios.includes(scenario));
+
+function hasTurn(platform: PlatformName, scenario: Scenario, row: number): boolean {
+  const possible = PLATFORM_NAMES.filter(one => runsOn(scenario, one));
+  return possible[row % possible.length] === platform;
+}
+
+function platformsFor(scenario: Scenario, row: number): readonly PlatformName[] {
+  const others = PLATFORM_NAMES.filter(one => runsOn(scenario, one) && one !== onceEach.get(scenario));
+  return shareOf(others, { every: Math.min(2, others.length), turn: row });
+}
+
+describe.each(PLATFORM_NAMES)('on %s', platform => {
+  const usual = usualScenarios.filter((scenario, row) => platformsFor(scenario, row).includes(platform));
+  const scenarios = sweepSize({
+    ci: usual,
+    wide: [...usual, ...otherSizes.filter((scenario, row) => hasTurn(platform, scenario, row))],
+    exhaustive: allScenarios,
+  });
+  for (const scenario of scenarios.filter(one => fitsInMemory(one) && runsOn(one, platform)))
+    test(titleOf(scenario), async () => {
+      await play(stageOn(await clusterFor(scenario, { platform })), scenario);
+    });
+
+  test('status finds nothing wrong with a healthy cluster', async () => {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    await runOn(cluster, 'snapshot');
+    const report = await statusOn(cluster);
+    expect(report.causes).toEqual([]);
+    expect(report.members).toHaveLength(3);
+  });
+});
+
+const INSTALLATIONS: readonly Partial<ClusterOptions>[] = [{ settings: 'flags' }, { settings: 'file', tls: false }];
+
+describe.each(INSTALLATIONS)('on systemd with the settings in $settings', installation => {
+  const writesSettings = ['extend-to-three', 'restore-cluster'];
+  const chosen = usualScenarios.filter(({ playbook, variant }) => writesSettings.includes(playbook) && !variant);
+  for (const scenario of isWideSweep
+    ? usualScenarios.filter(one => runsOn(one, 'systemd') && !readsLaunch(one.playbook))
+    : chosen)
+    test(titleOf(scenario), async () => {
+      await play(stageOn(await clusterFor(scenario, { ...installation, platform: 'systemd' })), scenario);
+    });
+
+  /** Their checks look for a setting in the process, which a configuration file does not show there. */
+  function readsLaunch(playbook: string): boolean {
+    return (
+      installation.settings === 'file' &&
+      ['rotate-authority', 'raise-quota', 'set-options', 'renew-certificate'].includes(playbook)
+    );
+  }
+});
