@@ -34,6 +34,12 @@ export interface View {
   close?(): Promise<void>;
 }
 
+/**
+ * True for a step of a shipped playbook, or of an unchanged copy. Such steps declare their effects and check their own
+ * goals. Events and journals show this only by the phase, so no other step may be given one.
+ */
+export const isShippedStep = ({ phase }: InPhase): boolean => phase !== undefined;
+
 /** Identifies an execution of a task: two events are about the same one if their keys are equal. */
 export function executionKey({ task, host, within, item }: Where): string {
   return JSON.stringify([task, host, within, item ?? null]);

@@ -1,5 +1,5 @@
 // Follows a run through its planned changes, by its events alone. The terminal, the log and `status` share it.
-import type { RunEvent, Status, Where } from '../event.ts';
+import { isShippedStep, type RunEvent, type Status, type Where } from '../event.ts';
 import type { PlannedChange, Verdict } from '../guard.ts';
 
 export interface PlanStep extends PlannedChange {
@@ -101,7 +101,7 @@ export class PlanTracker {
     if (steps.length === 0) return;
     this.#finishSettling();
     if (state === 'done') this.made += steps.filter(({ number }) => number !== undefined).length;
-    if (state === 'done' && where.phase !== undefined) this.#settling = where;
+    if (state === 'done' && isShippedStep(where)) this.#settling = where;
     else this.#report(where, state);
   }
 

@@ -1,4 +1,4 @@
-import type { RunEvent } from '../../core/event.ts';
+import { isShippedStep, type RunEvent } from '../../core/event.ts';
 import { Failure, type Refused } from '../../core/failure.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { TaskFault } from '../interpreter/fault.ts';
@@ -75,7 +75,7 @@ export async function runDry<P extends CheckPass>(
   // A guard's refusal ends the run, so no later change is reached.
   if (refusedChanges(dryRun.plannedChanges, dryRun.allowed).length > 0) return { checked };
   const doubt = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
-  const hasFailedCall = dryRun.assumedAt.some(({ phase }) => phase === undefined) && events.some(isFailedShippedStep);
+  const hasFailedCall = dryRun.assumedAt.some(where => !isShippedStep(where)) && events.some(isFailedShippedStep);
   return { checked, doubt, hasFailedCall };
 }
 
@@ -92,9 +92,9 @@ function throwUnreachable(faults: readonly TaskFault[]): void {
   });
 }
 
-/** Only shipped steps have a phase. The caller may rescue the failure, and then fail with a message of its own. */
+/** The caller may rescue the failure, and then fail with a message of its own. */
 const isFailedShippedStep = (event: RunEvent): boolean =>
-  event.type === 'ended' && event.where.phase !== undefined && ['failed', 'rescued'].includes(event.status);
+  event.type === 'ended' && isShippedStep(event.where) && ['failed', 'rescued'].includes(event.status);
 
 function skippedNothing({ pass, dryRun }: CheckPass): boolean {
   const assumedNothing = !dryRun.hasSkippedChanges && pass.evidence.length === 0 && dryRun.plannedChanges.length === 0;

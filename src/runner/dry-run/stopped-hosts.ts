@@ -1,3 +1,4 @@
+import { isShippedStep } from '../../core/event.ts';
 import type { SkippedEffect } from './skipped-effects.ts';
 
 /** Returns the hosts on which the skipped changes leave etcd stopped, each with the changes from its stop on. */
@@ -37,6 +38,6 @@ export function possibleStarts(effects: readonly SkippedEffect[]): readonly Poss
   });
 }
 
-/** Only shipped steps have a phase, and they declare their starts. */
+/** Shipped steps declare their starts. */
 const mayStartEtcd = ({ where, risks, isUndecided = false }: SkippedEffect): boolean =>
-  where?.phase === undefined && (isUndecided || risks.some(({ kind }) => kind === 'opaque'));
+  !(where && isShippedStep(where)) && (isUndecided || risks.some(({ kind }) => kind === 'opaque'));

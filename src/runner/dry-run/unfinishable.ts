@@ -1,5 +1,5 @@
 // Tells a dry run that shows that a playbook cannot be finished from one that merely cannot predict a step.
-import { executionKey, type RunEvent, type Where } from '../../core/event.ts';
+import { executionKey, isShippedStep, type RunEvent, type Where } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
 import { formatSpan, type TaskFault } from '../interpreter/fault.ts';
@@ -63,7 +63,7 @@ async function isConclusive(run: FailedDryRun): Promise<boolean> {
 }
 
 /**
- * True if the failed check is a shipped step or a copy of one, which alone have a phase, and takes all changes before it
+ * True if the failed check is a shipped step or a copy of one, and takes all changes before it
  * into account. It does so for those of shipped steps and those of the member list, unless one could not be planned.
  */
 function isTestedForecast(
@@ -75,8 +75,8 @@ function isTestedForecast(
     tasks.get(task)?.module.kind === 'converge' &&
     plannedChanges.some(change => change.task === task) &&
     plannedChanges.every(change => change.task !== task || OF_LIST.includes(change.verdict.risk.kind));
-  const isForeseen = (where: Where): boolean => where.phase !== undefined || changesOnlyList(where);
-  if (failed.where.phase === undefined || !assumedAt.every(isForeseen)) return false;
+  const isForeseen = (where: Where): boolean => isShippedStep(where) || changesOnlyList(where);
+  if (!isShippedStep(failed.where) || !assumedAt.every(isForeseen)) return false;
   const assumed = new Set(assumedAt.map(executionKey));
   const isUnplanned = (where: Where): boolean => !assumed.has(executionKey(where)) && !harmlessTasks.has(where.task);
   return !ended.some(({ status, where }) => status === 'unknown' && isUnplanned(where));

@@ -1,5 +1,6 @@
 // The calls that the interpreter makes around each task and each change.
 
+import { isShippedStep } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { faultOf } from '../interpreter/fault.ts';
@@ -35,8 +36,8 @@ export function safetyOf(safety: SafetyState): Safety {
     async beforeChange(declared, attempt) {
       const guarded = { ...attempt, safety };
       const risks = await locateRisks(declared, guarded);
-      // Shipped steps, which alone have a phase, check their own goals. Other files than etcd's need no measurement either.
-      const isMeasured = attempt.where.phase === undefined && (risks.length > 0 || declared.length === 0);
+      // Shipped steps check their own goals. Other files than etcd's need no measurement either.
+      const isMeasured = !isShippedStep(attempt.where) && (risks.length > 0 || declared.length === 0);
       return guardedChange(risks, guarded, isMeasured);
     },
 

@@ -1,4 +1,6 @@
 // Tells the time limits that a user has set from quorate's own, which give way to a member that is starting.
+
+import { isShippedStep } from '../../../core/event.ts';
 import { START_TIMEOUT, startLimit } from '../../../core/platform/starting.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import type { Execution } from './execution.ts';
@@ -9,13 +11,13 @@ export function isChosenByUser(execution: Execution, parameter: string): boolean
   if (!task.args.entries) return true;
   const [, value] = task.args.entries.find(([name]) => name === parameter) ?? [];
   if (!value) return false;
-  return where.phase === undefined || value.uses().some(({ name }) => !hasShippedDefault(execution, name));
+  return !isShippedStep(where) || value.uses().some(({ name }) => !hasShippedDefault(execution, name));
 }
 
 /** Makes the input `start_timeout` of the task's playbook or procedure the run's limit for a start. */
 export function adoptStartLimit(execution: Execution): void {
   const { play, names, where, pass } = execution;
-  const seconds = where.phase === undefined ? play.params[START_TIMEOUT] : names.get(START_TIMEOUT);
+  const seconds = !isShippedStep(where) ? play.params[START_TIMEOUT] : names.get(START_TIMEOUT);
   if (typeof seconds === 'number' && !hasShippedDefault(execution, START_TIMEOUT))
     storeIn(pass.connections.clusterCache, startLimit).ms = seconds * 1000;
 }

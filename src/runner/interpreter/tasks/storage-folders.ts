@@ -1,3 +1,4 @@
+import { isShippedStep } from '../../../core/event.ts';
 import type { StorageFolder } from '../../../host/storage.ts';
 import type { Execution } from './execution.ts';
 
@@ -11,7 +12,7 @@ const INPUTS = ['backup_dir', 'copies_dir'];
 export function storageFolders({ task, where, names, play, pass }: Execution): readonly StorageFolder[] {
   const { sharedStorage } = pass.connections.platform;
   const shared = sharedStorage === undefined ? [] : [{ path: sharedStorage }];
-  if (where.phase === undefined) return /^(etcd_|rsync_dir$)/.test(task.module.name) ? shared : [];
+  if (!isShippedStep(where)) return /^(etcd_|rsync_dir$)/.test(task.module.name) ? shared : [];
   const chosen = INPUTS.flatMap(input => {
     const path = names.get(input);
     if (typeof path !== 'string' || !path.startsWith('/')) return [];

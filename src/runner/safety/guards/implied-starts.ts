@@ -1,5 +1,7 @@
 // A static pod is started by putting its manifest in place, or by starting the kubelet. Only its host shows whether a
 // task does that.
+
+import { isShippedStep } from '../../../core/event.ts';
 import type { Risk } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
@@ -15,7 +17,7 @@ export async function withImpliedStarts(declared: readonly Risk[], attempt: Guar
   const { safety, where, connectionOptions } = attempt;
   const { supervisor } = attempt.probe.platform.etcd;
   // Shipped steps declare their starts.
-  if (supervisor === undefined || where.phase !== undefined || !clusterOn(where.on, safety)) return declared;
+  if (supervisor === undefined || isShippedStep(where) || !clusterOn(where.on, safety)) return declared;
   const probe = probeOf(where.on, withoutTaskOptions(connectionOptions));
   const start: Risk = { kind: 'start', hosts: [where.on] };
   const risks: Risk[] = [];

@@ -1,3 +1,4 @@
+import { isShippedStep } from '../../../../core/event.ts';
 import { AnswerLost, EffectFailed, Failure } from '../../../../core/failure.ts';
 import type { Risk } from '../../../../core/guard.ts';
 import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
@@ -112,8 +113,8 @@ async function predictFailure(
 ): Promise<ModuleOutcome> {
   const { pass, where, params, probe } = attempt;
   if (!pass.check || failure.code === 'unreachable') throw failure;
-  // Only shipped steps have a phase, and their commands are known to leave the members alone.
-  const isForeseen = where.phase !== undefined && failure instanceof Mismatch && failure.subject.kind === 'members';
+  // The commands of shipped steps are known to leave the members alone.
+  const isForeseen = isShippedStep(where) && failure instanceof Mismatch && failure.subject.kind === 'members';
   const endsTask = !pass.dryRun.hasSkippedChanges || isForeseen;
   if ((await isSureFailure(failure, attempt, endsTask)) || endsTask) throw failure;
   const paths = module.writes?.(params);

@@ -1,4 +1,4 @@
-import { executionKey } from '../../../../core/event.ts';
+import { executionKey, isShippedStep } from '../../../../core/event.ts';
 import { Failure } from '../../../../core/failure.ts';
 import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ObserveModule } from '../../../../core/module.ts';
@@ -66,7 +66,7 @@ export async function precheck(
 ): Promise<void> {
   const { pass, where, probe, params } = attempt;
   // Shipped steps have their preconditions, and after a resume the effects of earlier changes may still be to come.
-  if (where.phase !== undefined || pass.deps.recordedRun || probe.frozen || pass.dryRun.isBlind) return;
+  if (isShippedStep(where) || pass.deps.recordedRun || probe.frozen || pass.dryRun.isBlind) return;
   try {
     await module.precheck?.(probe, params, unknown);
   } catch (error) {
