@@ -4,11 +4,12 @@ import { waitWhileProgressing } from '../../src/lab/waiting/patience.ts';
 const MINUTE_MS = 60_000;
 
 /** Waits for hosts that become ready after the given minutes. The lab works until `worksUntil`, and is idle after it. */
-async function wait(readyAfter: readonly number[], worksUntil: number) {
+async function wait(readyAfter: readonly number[], worksUntil: number, { pauses = [], reports = [] } = {}) {
   let nowMs = 0;
   const machine = {
     nowMs: () => nowMs,
     async sleep(ms: number) {
+      pauses.push(ms);
       nowMs += ms;
     },
     signal: new AbortController().signal,
@@ -17,6 +18,7 @@ async function wait(readyAfter: readonly number[], worksUntil: number) {
     patienceMs: MINUTE_MS,
     isReady: async minutes => nowMs >= minutes * MINUTE_MS,
     isWorking: async () => nowMs < worksUntil * MINUTE_MS,
+    report: hosts => reports.push(hosts),
   });
   return { late, minutes: Math.round(nowMs / MINUTE_MS) };
 }
@@ -35,4 +37,11 @@ test('the wait ends once the lab has been idle for as long as the patience lasts
 
 test('a host that works for ever is given up too', async () => {
   expect(await wait([99], 99)).toEqual({ late: [99], minutes: 15 });
+});
+
+test('a long wait polls less often, and reports the hosts that are still missing', async () => {
+  const seen = { pauses: [], reports: [] };
+  await wait([0, 1], 1, seen);
+  expect([seen.pauses[0], seen.pauses.at(-1)]).toEqual([100, 2000]);
+  expect(seen.reports).toEqual([[1], [1], [1]]);
 });

@@ -88,9 +88,6 @@ export function describeOnLab(title: string, suite: () => void): void {
   else describe.skip(`${title} (no practice cluster here: lacks ${missing.map(one => one.what).join(', ')})`, suite);
 }
 
-/** The default key exchange of OpenSSH takes about a tenth of the processor time of an end-to-end test. */
-const CHEAP_KEY_EXCHANGE = 'KexAlgorithms curve25519-sha256\n';
-
 /** Within a suite: a lab of this name is made before it, with what `up` is given besides, and removed after it. */
 export function withLab(name: string, ...upOptions: string[]): TestLab {
   const lab = labNamed(name);
@@ -98,7 +95,6 @@ export function withLab(name: string, ...upOptions: string[]): TestLab {
     if (missing.length > 0) throw new Error(`the practice cluster lacks ${missing.map(one => one.what).join(', ')}`);
     if (!existsSync(`${projectRoot}/dist/cmdaemon.js`)) throw new Error('dist/ is not built: npm run build');
     await startLab(lab, upOptions);
-    await lab.must('headnode', ['tee', '/etc/ssh/ssh_config.d/tests.conf'], CHEAP_KEY_EXCHANGE);
   }, 900_000);
   afterAll(async () => {
     await lab.lab('down');

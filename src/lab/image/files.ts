@@ -48,6 +48,8 @@ const ssh = `# The practice cluster: known_hosts has every name and address; che
 Host *
   HashKnownHosts no
   GSSAPIAuthentication no
+  # The default key exchange takes eight times as much of the processor, which all hosts share.
+  KexAlgorithms curve25519-sha256
 `;
 
 const journald = `[Journal]

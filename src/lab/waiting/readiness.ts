@@ -52,7 +52,7 @@ export async function waitForBcm(lab: Lab, patienceMs: number): Promise<void> {
     lab,
     [headOf(lab.record)],
     patienceMs,
-    'keep etcd and the API server by BCM',
+    'finish setting up etcd and the API server',
     (host, limitS) => succeeds(lab, host, argv, limitS),
     () => [`quorate lab exec${nameOption(lab.record.name)} headnode -- journalctl --no-pager -u cmd`],
   );
@@ -111,10 +111,13 @@ async function waitForAll(
   look: (host: HostRecord) => string[],
 ): Promise<void> {
   const startedMs = machine.nowMs();
+  const seconds = (): number => Math.round((machine.nowMs() - startedMs) / 1000);
+  const names = (some: readonly HostRecord[]): string => some.map(host => host.name).join(', ');
   const late = await waitWhileProgressing(machine, hosts, {
     patienceMs,
     // On a busy machine a login alone can take many seconds, so each check may take longer as the wait goes on.
     isReady: (host, waitedMs) => isReady(host, Math.min(QUICK_S + Math.floor(waitedMs / 3000), 30)),
+    report: missing => machine.say(`waiting for ${names(missing)} to ${what} (${seconds()} s)`),
     async isWorking() {
       const processes = await labProcesses(machine, record.name);
       return (await Promise.all(processes.map(isWorking))).includes(true);
@@ -122,7 +125,5 @@ async function waitForAll(
   });
   const [first] = late;
   if (first === undefined) return;
-  const names = late.map(host => host.name).join(', ');
-  const seconds = Math.round((machine.nowMs() - startedMs) / 1000);
-  throw new LabProblem('failed', `after ${seconds} s these do not ${what}: ${names}`, look(first)[0]);
+  throw new LabProblem('failed', `after ${seconds()} s these do not ${what}: ${names(late)}`, look(first)[0]);
 }

@@ -134,10 +134,15 @@ export class Reconciler {
   }
 
   async #cameUp(record: NodeRecord): Promise<void> {
+    const { generation } = record;
     const booted = await record.node.inspect();
-    if (booted === undefined || !(await this.#provisioning.provision(record, booted.bootId))) return;
-    const found = await record.node.inspect();
-    if (found === undefined) return;
+    if (booted && !(await this.#provisioning.provision(record, booted.bootId))) return;
+    const found = booted && (await record.node.inspect());
+    if (found === undefined) {
+      // The monitor reports a node as up only once, unless it has gone down in between.
+      if (record.generation === generation) this.#after(record, 1, () => this.#cameUp(record), SHORTEST_RETRY_MS);
+      return;
+    }
     const state = await this.#store.load();
     record.generation += 1;
     Object.assign(record, takeStock(found));

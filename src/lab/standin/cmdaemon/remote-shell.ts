@@ -8,6 +8,8 @@ import type { News } from './managed-node.ts';
 const RUN_DIR = '/run/cmd';
 /** A node that is silent for this long is considered down. */
 const SILENCE_MS = 4_000;
+/** A login on a busy machine takes much longer, and to begin it anew would only add to the load. */
+const LOGIN_MS = 60_000;
 const RECONNECT_MS = 300;
 
 /**
@@ -18,9 +20,9 @@ const PREAMBLE = `PATH=/usr/sbin:/usr/bin; printf '${BEGIN}'\n`;
 
 const OPTIONS = [
   'BatchMode=yes',
-  'ConnectTimeout=2',
+  'ConnectTimeout=15',
   'ServerAliveInterval=1',
-  'ServerAliveCountMax=2',
+  'ServerAliveCountMax=20',
   'LogLevel=ERROR',
 ];
 
@@ -69,14 +71,13 @@ export function monitor(host: string, heard: (news: News) => void, signal: Abort
   rmSync(socketOf(host), { force: true });
   const child = spawn('ssh', [...sshOptions(host, 'yes'), host, 'bash', '-s'], { stdio: ['pipe', 'pipe', 'ignore'] });
   let up = false;
-  const silence = () => after(SILENCE_MS, () => child.kill('SIGKILL'));
-  let spoke = silence();
   const stop = (): boolean => child.kill('SIGKILL');
+  let spoke = after(LOGIN_MS, stop);
   signal.addEventListener('abort', stop);
   createInterface({ input: child.stdout }).on('line', line => {
     if (line !== 'running' && line !== 'stopped') return;
     spoke();
-    spoke = silence();
+    spoke = after(SILENCE_MS, stop);
     if (!up) heard('up');
     up = true;
     heard(line);

@@ -5,7 +5,7 @@ import type { NodeFile } from './node-file.ts';
 import { runScript } from './remote-shell.ts';
 
 const SPOOL = '/var/lib/etcd';
-const QUICK_MS = 10_000;
+const QUICK_MS = 30_000;
 const SYNC_MS = 60_000;
 /** If etcd is still waiting for a quorum after this time, its start counts as successful. */
 const START_WAIT_S = 15;

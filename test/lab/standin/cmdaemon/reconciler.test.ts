@@ -441,3 +441,12 @@ it('takes no death for one that it stops itself, however long that takes', async
   await vi.advanceTimersByTimeAsync(30_000);
   expect(log().map(line => line.replace(/^\S+ /, ''))).toEqual(['node003: Service etcd was stopped']);
 });
+
+it('inspects a node again after an attempt has failed', async () => {
+  const { node, reconciler, store } = await running(['node001']);
+  await reconciler.heard('node002', 'down');
+  vi.spyOn(node('node002'), 'inspect').mockResolvedValueOnce(undefined);
+  void reconciler.heard('node002', 'up');
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(store.state.objects.device.find(({ name }) => name === 'node002').values.status).toBe('UP');
+});
