@@ -25,9 +25,15 @@ interface Setting {
   readonly text: string;
 }
 
+/** A wait reads the same few manifests again and again, and parsing one costs more than all else that it does. */
+const specs = new Map<string, unknown>();
+
 function specOf(manifest: string): unknown {
-  const document = parseDocument(manifest);
-  return fieldOf(document.errors.length === 0 ? document.toJS() : undefined, 'spec');
+  if (!specs.has(manifest)) {
+    const document = parseDocument(manifest);
+    specs.set(manifest, fieldOf(document.errors.length === 0 ? document.toJS() : undefined, 'spec'));
+  }
+  return specs.get(manifest);
 }
 
 /** Returns the values of a manifest's options, by their names with the leading dashes. */
