@@ -23,6 +23,7 @@ const RELEASES = [
   { commit: '784cf994', killedIn: 'Start node002' },
   { commit: 'e306d91a', killedIn: 'Start node002' },
   { commit: 'acffd98d', killedIn: 'Start node002' },
+  { commit: '93da7241', killedIn: 'Start node002' },
 ];
 
 const nodes = ['node001', 'node002', 'node003'];
