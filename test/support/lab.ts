@@ -12,6 +12,7 @@ import { thisMachine } from '../../src/lab/machine.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
 import { etcdctlArgv, type LabDriver, labDriver, succeeded, withEtcdctl } from '../../src/stage/lab/driver.ts';
 import type { Finished } from '../../src/stage/stage.ts';
+import { NEWER_ETCD } from './chosen-etcd.ts';
 import { startLab } from './start-lab.ts';
 
 export const projectRoot = fileURLToPath(new URL('../..', import.meta.url));
@@ -54,7 +55,7 @@ export function labNamed(name: string): TestLab {
   return { ...labDriver(machine, name, words => quorate(['lab', ...words])), runWords: quickly };
 }
 
-const imageWithEtcd35 = async () => await withEtcd(machine, 'tests', await ensureImage(machine, 'tests'), '3.5');
+const imageWithEtcd35 = async () => await withEtcd(machine, 'tests', await ensureImage(machine, 'tests'), NEWER_ETCD);
 
 /** The programs and the container images of a control plane. */
 export async function kubeadmInstallation(): Promise<KubeadmInstallation> {

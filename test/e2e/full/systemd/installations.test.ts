@@ -79,7 +79,7 @@ describeOnLab('flags in the unit, with certificates for peers and for clients', 
 describeOnLab("Debian's unit with a configuration file, without TLS, with a password", () => {
   const options = ['--platform', 'systemd', '--settings', 'file', '--no-tls', '--nodes', '3'];
   // From 3.5.28 on, a learner answers otherwise. QUORATE_ETCD may name a folder with such programs.
-  options.push('--etcd', process.env.QUORATE_ETCD ?? '3.5');
+  options.push('--etcd', '3.5');
   const lab = withChain('e2e-systemd-file', ...options);
   const PASSWORD = 'correct-horse';
 
