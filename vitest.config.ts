@@ -12,6 +12,8 @@ const mainJob = 'test/e2e/main-job/*.test.ts';
 /** What releases made, which includes tests for `quorate test`. */
 const fixtures = 'test/compatibility/*releases/**';
 
+const compileCache = 'test/support/compile-cache.ts';
+
 /** It takes too long for CI. */
 const onlyInSweeps = 'test/playbooks/maintenance/kills.sweep.test.ts';
 
@@ -30,22 +32,23 @@ class LongestFirst extends BaseSequencer {
 export const inMemory = {
   include: ['test/**/*.test.ts'],
   exclude: [smoke, integration, long, e2e, fixtures, onlyInSweeps],
-  setupFiles: ['test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
+  setupFiles: [compileCache, 'test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
   maxWorkers: '100%',
   // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
   isolate: false,
 };
 
 /** Node loads the sources itself. Vite would transform each file, and turn each use of an import into a call. */
-const withoutVite = { ...inMemory, experimental: { viteModuleRunner: false, nodeLoader: false } };
+const experimental = { viteModuleRunner: false, nodeLoader: false };
+const withoutVite = { ...inMemory, experimental };
 
 const withPrograms = {
   globalSetup: ['test/support/declared-path.ts'],
-  setupFiles: ['test/support/use-declared-path.ts'],
+  setupFiles: [compileCache, 'test/support/use-declared-path.ts'],
 };
 
 /** Most of these tests wait for processes that they started. */
-const onThisMachine = { ...withPrograms, maxWorkers: 4 };
+const onThisMachine = { ...withPrograms, experimental, isolate: false, maxWorkers: 4 };
 
 /** Each file has labs of its own, which wait for about half of the time. Three of them keep two cores busy. */
 const onPracticeClusters = { ...withPrograms, maxWorkers: 3, testTimeout: 600_000, hookTimeout: 300_000 };
