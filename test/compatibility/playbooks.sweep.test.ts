@@ -8,7 +8,7 @@ import { healthyAtEnd, titleOf } from '../playbooks/scenario.ts';
 import { usualScenarios } from '../playbooks/scenarios.ts';
 import { clusterFor, runsOn, staged } from '../playbooks/staged.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
-import { shareOf } from '../support/sweeps.ts';
+import { fixedTest, shareOf } from '../support/sweeps.ts';
 import { copyOfPlaybook, fixturePath, releases } from './releases.ts';
 
 /** Other variants are for what playbooks have learned since. */
@@ -25,7 +25,7 @@ describe.each(releases)('the playbooks of %s', release => {
     cluster.machine('node003').disk.remove('/var/lib/etcd/member');
   }
 
-  test('all have a scenario', () => {
+  fixedTest('all have a scenario', () => {
     expect([...new Set(tried.map(({ playbook }) => playbook))].sort()).toEqual(names.sort());
   });
 
@@ -45,7 +45,7 @@ describe.each(releases)('the playbooks of %s', release => {
     expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(healthyAtEnd(scenario));
   });
 
-  test("make a backup that today's restore-member puts back", async () => {
+  fixedTest("make a backup that today's restore-member puts back", async () => {
     const cluster = await memoryCluster({ voters: 3 });
     await backUp(cluster);
     const { outcome } = await runOn(cluster, 'restore-member', { node: 'node003' }, { allow: ['voters-down'] });
@@ -66,6 +66,8 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['e306d91a', 'systemd'],
   ['acffd98d', 'bcm'],
   ['acffd98d', 'systemd'],
+  ['93da7241', 'bcm'],
+  ['93da7241', 'systemd'],
 ];
 
 describe.each(COPIES.map((copy, turn) => [...copy, turn] as const))(
@@ -82,11 +84,17 @@ describe.each(COPIES.map((copy, turn) => [...copy, turn] as const))(
       ({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)) && !wasRefused(playbook),
     );
 
-    test.each(['schedule-snapshots'].filter(wasRefused))('%s is still refused before any change', async playbook => {
-      const cluster = await memoryCluster({ voters: 3, platform });
-      const { error } = await runOn(cluster, copyOfPlaybook(release, playbook));
-      expect(error).toMatchObject({ code: 'condition-not-met', message: expect.stringContaining('needs a head node') });
-    });
+    fixedTest.each(['schedule-snapshots'].filter(wasRefused))(
+      '%s is still refused before any change',
+      async playbook => {
+        const cluster = await memoryCluster({ voters: 3, platform });
+        const { error } = await runOn(cluster, copyOfPlaybook(release, playbook));
+        expect(error).toMatchObject({
+          code: 'condition-not-met',
+          message: expect.stringContaining('needs a head node'),
+        });
+      },
+    );
 
     const share = shareOf(released, { every: 5, turn });
     test.each(share.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {

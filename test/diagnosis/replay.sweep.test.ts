@@ -4,13 +4,13 @@ import { renderStatus } from '../../src/cli/status/status-report.ts';
 import { diagnose, evidenceOf } from '../../src/diagnosis/diagnose.ts';
 import { applyRules } from '../../src/diagnosis/rules/apply.ts';
 import { RULES } from '../../src/diagnosis/rules/table.ts';
-import { isWideSweep } from '../support/sweeps.ts';
+import { fixedTest, isWideSweep } from '../support/sweeps.ts';
 import { flawsOfPlans } from './plan-rules.ts';
 import { recordingNames, recordingText, replayed, reportOfText } from './recordings.ts';
 
 const names = recordingNames();
 
-test('each recording has the findings and the first step that are on file', async () => {
+fixedTest('each recording has the findings and the first step that are on file', async () => {
   const results = names.map(name => {
     const { causes, plan } = replayed(name).report;
     const [step] = plan;
@@ -28,7 +28,7 @@ describe.each(names)('%s', name => {
   const { report, recording } = replayed(name);
   const lines = renderStatus(report).trimEnd().split('\n');
 
-  test('the screen is short, and ends with one command or one sentence', () => {
+  fixedTest('the screen is short, and ends with one command or one sentence', () => {
     const height = lines.reduce((sum, line) => sum + Math.ceil(line.length / 120), 0);
     if (!SEVERAL_CAUSES.test(name)) expect(height, lines.join('\n')).toBeLessThanOrEqual(24);
     expect(lines.at(-1)).toMatch(/^(nothing to do|type next: .+|do next: ((?!\. [A-Z]).)+)$/);
@@ -36,7 +36,7 @@ describe.each(names)('%s', name => {
     for (const { hint = '' } of report.causes) expect(hint.split('Possible cause:').length).toBeLessThanOrEqual(2);
   });
 
-  test('the first line does not contradict a finding', () => {
+  fixedTest('the first line does not contradict a finding', () => {
     const has = (...kinds) => report.causes.some(({ kind }) => kinds.includes(kind));
     if (has('alarm-raised', 'majority-lost', 'no-leader', 'addresses-changed'))
       expect(report.impact.service).not.toBe('read-write');
@@ -45,9 +45,9 @@ describe.each(names)('%s', name => {
     expect(lines.includes('nothing to do')).toBe(report.causes.length === 0);
   });
 
-  test('the plans obey their rules', () => expect(flawsOfPlans(report)).toEqual([]));
+  fixedTest('the plans obey their rules', () => expect(flawsOfPlans(report)).toEqual([]));
 
-  test('every rule reports only the kinds that it declares', () => {
+  fixedTest('every rule reports only the kinds that it declares', () => {
     const evidence = evidenceOf(recording.situation, recording.site, recording.atMs);
     const voters = evidence.cluster.members.filter(({ role }) => role === 'voter');
     const { kept, explained } = applyRules(RULES, voters, evidence);
@@ -96,7 +96,7 @@ test.each(names.filter(isSampled))('no missing fact makes %s look healthy, or ma
   expect(flaws).toEqual([]);
 });
 
-test('a later check says since when a finding has been seen', () => {
+fixedTest('a later check says since when a finding has been seen', () => {
   const { situation, site, atMs } = replayed('a-member-with-a-masked-unit').recording;
   const firstSeen = [{ kind: 'unit-masked', node: 'node002', atMs: 1000 }];
   expect(diagnose({ ...situation, firstSeen }, site, atMs).findings).toMatchObject([{ sinceMs: 1000 }]);

@@ -8,7 +8,7 @@ import { cmshRead } from '../../src/platforms/bcm/read-cmsh.ts';
 import { readBcmSite } from '../../src/platforms/bcm/site.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { SLOW_SITES } from '../support/memory-cluster/slow-sites.ts';
-import { sweepSize } from '../support/sweeps.ts';
+import { fixedTest, sweepSize } from '../support/sweeps.ts';
 
 /** The model has no packages and no files of the system, about which only doctor asks. */
 function answerAboutSystem([program, ...words]: readonly string[]): string | undefined {
@@ -144,19 +144,19 @@ describe('if etcdctl hangs on every host', () => {
     return cluster;
   }
 
-  test('status does not deny the quorum, and advises no command', async () => {
+  fixedTest('status does not deny the quorum, and advises no command', async () => {
     const report = await statusOn(await blindCluster());
     expect(report.impact.service).toBe('unknown');
     expect(stepsOf(report).flatMap(({ command }) => command ?? [])).toEqual([]);
   });
 
-  test('a guard refuses a restart as unseen', async () => {
+  fixedTest('a guard refuses a restart as unseen', async () => {
     const play = '- hosts: node001\n  tasks: [systemd_service: { name: etcd, state: restarted }]\n';
     expect((await runOn(await blindCluster(), play)).error?.message).toMatch(/asked in time.*unseen/);
   });
 });
 
-test('a check of the proof that has passed before and now times out stops the run', async () => {
+fixedTest('a check of the proof that has passed before and now times out stops the run', async () => {
   const cluster = await clusterWith({ platform: 'systemd' });
   let restarts = 0;
   cluster.hangs = (_, { argv }) => {

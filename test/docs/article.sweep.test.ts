@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { project, testFile } from '../playbook-tests/project.ts';
-import { isWideSweep } from '../support/sweeps.ts';
+import { fixedTest, isWideSweep } from '../support/sweeps.ts';
 
 const read = path => readFileSync(path, 'utf8');
 const sectionsIn = file => [...read(`playbooks/${file}`).matchAll(/# Section (\d(?:\.\d)?)/g)].map(match => match[1]);
@@ -28,19 +28,19 @@ const rows = [
   ...read('docs/reference/playbooks.md').matchAll(/^\| ([\d.]+) .* \| `(.+)` \| \[(.+)\]\(.+\) \| (.+) \|$/gm),
 ];
 
-test('the table of the manual has every section that a step names', () => {
+fixedTest('the table of the manual has every section that a step names', () => {
   const named = globSync('**/*.yml', { cwd: 'playbooks' }).flatMap(sectionsIn);
   expect(named).toContain('6.3');
   expect(new Set(rows.map(([, section]) => section))).toEqual(new Set(named));
 });
 
-test.each(rows.map(row => row.slice(1)))('section %s is in %s, in %s', (section, playbook, file, modules) => {
+fixedTest.each(rows.map(row => row.slice(1)))('section %s is in %s, in %s', (section, playbook, file, modules) => {
   expect(filesOf(`${playbook}.yml`)).toContain(file);
   expect(sectionsIn(file)).toContain(section);
   for (const module of modules.match(/\w+/g)) expect(read(`playbooks/${file}`)).toContain(` ${module}:`);
 });
 
-test.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replace-online-member', 'snapshot'])(
+fixedTest.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replace-online-member', 'snapshot'])(
   'under BCM, %s can be followed in nine files, with two levels of includes',
   name => {
     const files = filesOf(`${name}.yml`);
@@ -51,7 +51,7 @@ test.each(['extend-to-three', 'replace-failed-member', 'migrate-member', 'replac
 
 const [, excerpt] = /## The five modules.*?```yaml\n([^`]*)/s.exec(read('docs/writing-playbooks.md'));
 
-test("the manual's excerpt uses the five modules, and runs as it is printed", async () => {
+fixedTest("the manual's excerpt uses the five modules, and runs as it is printed", async () => {
   for (const [, name] of read('docs/reference/modules/article.md').matchAll(/^## (\w+)$/gm))
     expect(excerpt).toContain(` ${name}:`);
   const keys = [
@@ -63,7 +63,7 @@ test("the manual's excerpt uses the five modules, and runs as it is printed", as
   expect((await here.quorate('test', '--strict')).said).toContain('1 passed, 0 failed');
 });
 
-test("the named tasks of the manual's excerpt are those of the first example, in their order", () => {
+fixedTest("the named tasks of the manual's excerpt are those of the first example, in their order", () => {
   // Section 6 of the article has no use for rsync.
   const shown = parse(excerpt)[0].tasks.filter(task => 'name' in task && !('rsync_dir' in task));
   const tasks = parse(read('docs/article/add-member.yml'))[0].tasks.flatMap(task => task.block ?? task);

@@ -23,7 +23,7 @@ import { modules } from '../../src/modules/index.ts';
 import { publishedSchema } from '../../src/reference/schemas.ts';
 import { writtenSchema } from '../../src/sdk/custom/params.ts';
 import { foldersOf } from '../support/playbook-world.ts';
-import { shareOf } from '../support/sweeps.ts';
+import { fixedTest, shareOf } from '../support/sweeps.ts';
 
 const world = { modules: new Map(modules.map(module => [module.name, module])), validators, shipped: 'playbooks' };
 const read = (path: string): string | undefined =>
@@ -41,7 +41,7 @@ function load(path: string) {
 
 const accepts = load('schemas/playbook.schema.json');
 
-test.each(globSync('schemas/**/*.json'))(
+fixedTest.each(globSync('schemas/**/*.json'))(
   '%s loads in a strict validator',
   path => {
     expect(load(path)).toBeTypeOf('function');
@@ -54,7 +54,7 @@ describe('the schemas for validators reject what the schema for editors rejects'
   const editorAccepts = new Ajv2020({ strict: false }).compile(forEditors);
   const acceptsTasks = load('schemas/tasks.schema.json');
 
-  test.each([
+  fixedTest.each([
     '{ include_procedure: add-membr, inputs: { node: node003 } }',
     'include_procedure: add-member',
     '{ include_procedure: add-member, inputs: { node: node003, evn: true } }',
@@ -68,7 +68,7 @@ describe('the schemas for validators reject what the schema for editors rejects'
     expect(verdicts).toEqual([false, false, false]);
   });
 
-  test.each([
+  fixedTest.each([
     'systemd_check: { state: active }',
     'ansible.builtin.template: { src: a }',
     '{ block: [ping: ], rescue: [{ block: [template: { src: a }] }] }',
@@ -77,7 +77,7 @@ describe('the schemas for validators reject what the schema for editors rejects'
     expect([editorAccepts(play(task)), accepts(play(task)), acceptsTasks([task])]).toEqual([false, false, true]);
   });
 
-  test.each([
+  fixedTest.each([
     'lineinfile: { path: /a, lin: b }',
     'ansible.posix.sysctl: { nme: a }',
     'community.general.ini_file: { path: /a, backup: perhaps }',
@@ -86,12 +86,12 @@ describe('the schemas for validators reject what the schema for editors rejects'
     expect([editorAccepts(play(task)), accepts(play(task)), acceptsTasks([task])]).toEqual([false, true, true]);
   });
 
-  test('except a choice that a newer collection has', () => {
+  fixedTest('except a choice that a newer collection has', () => {
     expect(accepts(play({ 'community.general.nmcli': { conn_name: 'ib0', state: 'up' } }))).toBe(true);
   });
 });
 
-test('every sound playbook and file of tasks in the repository is valid', async () => {
+fixedTest('every sound playbook and file of tasks in the repository is valid', async () => {
   const lists = globSync('{playbooks,docs,test,bench}/**/*.yml').flatMap(path => {
     const document = parseDocument(read(path) ?? '', { merge: true, logLevel: 'silent' });
     const value: unknown = document.errors.length === 0 && document.toJS();
@@ -141,7 +141,7 @@ const values = [...scalars, [], ['a'], [2], [['a']], [{ a: 1 }], {}, { a: 1 }];
 const play = (task: object) => [{ hosts: 'all', tasks: [task] }];
 
 describe('with a value of each kind, the schema accepts what lint accepts', () => {
-  test.each<[string, Keywords, (given: object) => unknown]>([
+  fixedTest.each<[string, Keywords, (given: object) => unknown]>([
     ['a play', playKeywords, given => [{ hosts: 'all', tasks: [{ ping: null }], ...given }]],
     ['an imported playbook', importPlaybookKeywords, given => [{ import_playbook: 'other.yml', ...given }]],
     ['a role', roleEntryKeywords, given => [{ hosts: 'all', roles: [{ role: 'a', ...given }] }]],
@@ -173,7 +173,7 @@ describe('with a value of each kind, the schema accepts what lint accepts', () =
     expect(await wronglyRejected(sample.map(playbookOf))).toEqual([]);
   });
 
-  test.each(modules)('parameters of $name', async ({ name, params, examples }) => {
+  fixedTest.each(modules)('parameters of $name', async ({ name, params, examples }) => {
     const tasks: readonly Record<string, unknown>[] = examples.flatMap(({ yaml }) => parse(yaml));
     const example = tasks.map(task => task[name]).find(given => typeof given === 'object');
     const maps = Object.keys(writtenSchema(params).properties ?? {}).flatMap(key =>
@@ -183,7 +183,7 @@ describe('with a value of each kind, the schema accepts what lint accepts', () =
   });
 });
 
-test('forms that are rarely written are sound and valid', async () => {
+fixedTest('forms that are rarely written are sound and valid', async () => {
   const text = `
 - hosts: localhost
   user: root

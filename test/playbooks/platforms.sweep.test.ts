@@ -6,7 +6,7 @@ import { PLATFORM_NAMES, type PlatformName } from '../../src/core/cluster.ts';
 import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
-import { isWideSweep, shareOf, sweepSize } from '../support/sweeps.ts';
+import { fixedTest, isWideSweep, shareOf, sweepSize } from '../support/sweeps.ts';
 import { play, type Scenario, titleOf } from './scenario.ts';
 import { allScenarios, usualScenarios } from './scenarios.ts';
 import { clusterFor, fitsInMemory, onceEach, runsOn } from './staged.ts';
@@ -35,7 +35,7 @@ describe.each(PLATFORM_NAMES)('on %s', platform => {
       await play(stageOn(await clusterFor(scenario, { platform })), scenario);
     });
 
-  test('status finds nothing wrong with a healthy cluster', async () => {
+  fixedTest('status finds nothing wrong with a healthy cluster', async () => {
     const cluster = await memoryCluster({ voters: 3, platform });
     await runOn(cluster, 'snapshot');
     const report = await statusOn(cluster);

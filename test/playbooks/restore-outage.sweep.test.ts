@@ -6,7 +6,7 @@ import { statusOn } from '../../src/memory-cluster/status.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
 import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
-import { sweepSize } from '../support/sweeps.ts';
+import { fixedTest, sweepSize } from '../support/sweeps.ts';
 import { servingClusters } from '../support/whereabouts.ts';
 
 const ALLOW = { allow: ['quorum-lost'] };
@@ -44,7 +44,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     };
   }
 
-  test('the new data are built on all nodes at once, while the old cluster serves', async () => {
+  fixedTest('the new data are built on all nodes at once, while the old cluster serves', async () => {
     const { cluster, inputs } = await prepared();
     const seen: string[] = [];
     const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: watchBuilds(cluster, seen) });
@@ -54,7 +54,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(builtData(cluster)).toEqual([]);
   });
 
-  test('if a disk has no room for both, the plan says so, and etcd stops first', async () => {
+  fixedTest('if a disk has no room for both, the plan says so, and etcd stops first', async () => {
     const { cluster, inputs } = await prepared();
     cluster.machine('node002').disk.freeMb = 200;
     const seen: string[] = [];
@@ -66,7 +66,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     );
   });
 
-  test('a write that arrives meanwhile brings the old cluster back, and no next command discards it', async () => {
+  fixedTest('a write that arrives meanwhile brings the old cluster back, and no next command discards it', async () => {
     const { cluster, inputs, nodes } = await prepared();
     const oldIds = clusterIdsOf(cluster);
     const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: writeAfterBuild(cluster) });
@@ -84,13 +84,13 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(servingClusters(cluster)).toMatchObject([{ nodes, missing: cluster.acknowledged.slice(1) }]);
   });
 
-  test('five members need no other --allow than three', async () => {
+  fixedTest('five members need no other --allow than three', async () => {
     const { cluster, inputs } = await prepared(5);
     expect(endOf(await runOn(cluster, 'restore-cluster', inputs, ALLOW))).toBe('done');
     expect(cluster.healthyVoters).toHaveLength(5);
   });
 
-  test('start-cluster removes the data of a restore that is given up', async () => {
+  fixedTest('start-cluster removes the data of a restore that is given up', async () => {
     const { cluster, inputs, nodes } = await prepared();
     const at: AtMoment = moment => (isEvent(moment, 'changing', 'Record which') ? 'kill' : undefined);
     await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at });
@@ -100,7 +100,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(builtData(cluster)).toEqual([]);
   });
 
-  test('an unfinished restore is not taken for one onto other nodes', async () => {
+  fixedTest('an unfinished restore is not taken for one onto other nodes', async () => {
     const { cluster, inputs } = await prepared();
     const at: AtMoment = moment => (isEvent(moment, 'ended', 'Take a first snapshot') ? 'kill' : undefined);
     await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at });
@@ -179,7 +179,7 @@ describe.each([1, 3])('under BCM, one of %i members that was started by hand out
     return { cluster, inputs: { nodes, snapshot: saveSnapshot(cluster), despite_quorum: true } };
   }
 
-  test('is stopped for the restore', async () => {
+  fixedTest('is stopped for the restore', async () => {
     const { cluster, inputs } = await prepared();
     const oldIds = clusterIdsOf(cluster);
     expect(endOf(await runOn(cluster, 'restore-cluster', inputs, ALLOW))).toBe('done');
@@ -187,7 +187,7 @@ describe.each([1, 3])('under BCM, one of %i members that was started by hand out
     expect(clusterIdsOf(cluster)).not.toEqual(oldIds);
   });
 
-  test('is started again if a write arrives meanwhile', async () => {
+  fixedTest('is started again if a write arrives meanwhile', async () => {
     const { cluster, inputs } = await prepared();
     const oldIds = clusterIdsOf(cluster);
     const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: writeAfterBuild(cluster) });
@@ -197,7 +197,7 @@ describe.each([1, 3])('under BCM, one of %i members that was started by hand out
   });
 });
 
-test('the API servers of kubeadm are started at once', async () => {
+fixedTest('the API servers of kubeadm are started at once', async () => {
   const cluster = await memoryCluster({ voters: 3, platform: 'kubeadm', version: '3.5.16' });
   const nodes = cluster.healthyVoters.map(({ host }) => host.name);
   const inputs = { nodes, snapshot: saveSnapshot(cluster), despite_quorum: true };

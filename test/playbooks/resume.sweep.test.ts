@@ -3,7 +3,7 @@
 // as an uninterrupted run does. Each platform gets two seeds, or all of QUORATE_SEEDS. CI runs the first seed on one platform of
 // each scenario, and `npm run sweeps` the rest.
 //
-//   QUORATE_SEEDS=0-599 npm run unit -- test/playbooks/resume -t 'restore-cluster.*systemd'
+//   QUORATE_SEEDS=0-599 npm run slow -- test/playbooks/resume -t 'restore-cluster.*systemd'
 import { beforeAll, describe, test } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
 import { exhaustive, isWideSweep, shareOf } from '../support/sweeps.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { replayText } from '../../../src/cli/status/recordings.ts';
 import { anonymized } from '../../../src/diagnosis/recording/anonymize.ts';
 import { recordingNames, recordingText, reportOfText } from '../../diagnosis/recordings.ts';
-import { sweepSize } from '../../support/sweeps.ts';
+import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 
 const MASKED = recordingText('a member with a masked unit');
 const every = sweepSize({ ci: 6, wide: 1, exhaustive: 1 });
@@ -49,7 +49,7 @@ test.each(SAMPLE)('no marker is left in %s, and the findings are the same', name
   expect(kindsOf(text)).toEqual(kindsOf(marked));
 });
 
-test.each(['bcm', 'systemd', 'voter', 'healthy', 'masked', 'listen', 'quorate'])(
+fixedTest.each(['bcm', 'systemd', 'voter', 'healthy', 'masked', 'listen', 'quorate'])(
   'a host called %s changes nothing but names',
   host => {
     const text = anonymous(MASKED.replaceAll('node001', host));
@@ -61,7 +61,7 @@ test.each(['bcm', 'systemd', 'voter', 'healthy', 'masked', 'listen', 'quorate'])
   },
 );
 
-test.each([
+fixedTest.each([
   'node002; device; list',
   'node002 node003',
   'node002,node003',
@@ -75,7 +75,7 @@ test.each([
   });
 });
 
-test.each(['kv_2.example.org', '10.0.0.2', 'fd00::2', 'nœud2'])('the host name %j is accepted', name => {
+fixedTest.each(['kv_2.example.org', '10.0.0.2', 'fd00::2', 'nœud2'])('the host name %j is accepted', name => {
   expect(kindsOf(MASKED.replaceAll('"node002"', `"${name}"`))).toContain('unit-masked');
 });
 
@@ -94,7 +94,7 @@ test.each(SAMPLE)('no value in %s can add to an advised command', name => {
 
 const inputs = { $map: [['api_hosts', 'zqone,zqtwo']] };
 
-test.each([
+fixedTest.each([
   ['lock', { run: '20300101-000000-zqplay-a843', who: 'zqadmin on zqdesk', sinceMs: 1, process: '1' }],
   ['unfinishedRun', { run: '20300101-000000-zqplay-a843', playbook: 'zqplay', nodes: ['zqnode'] }],
   ['failedRun', { playbook: 'add-member', inputs, allow: [], why: 'zqone does not answer' }],

@@ -9,7 +9,7 @@ import { takeAway } from '../../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { PACE_FILE } from '../../../src/platforms/bcm/commits/pace.ts';
 import { type MemoryRun, type ProcessOptions, runOn } from '../../support/memory-cluster/runs.ts';
-import { sweepSize } from '../../support/sweeps.ts';
+import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 import { warningsOf } from './site.ts';
 
 const siteWith = (...site: SiteTraits): Promise<MemoryCluster> => memoryCluster({ voters: 3, site });
@@ -24,29 +24,32 @@ const breakNextStart = (cluster: MemoryCluster, node: string): void =>
   cluster.machine(node).disk.remove('/cm/local/apps/etcd/var/etc/etcdca-kube-default.pem');
 
 describe('taking the role from a node', () => {
-  test('is announced as a possible restart, and a voter that would not come back causes only a warning', async () => {
-    const cluster = await siteWith();
-    takeAway(cluster, 'node003');
-    breakNextStart(cluster, 'node002');
-    const run = await remove(cluster);
-    expect(run.error).toBeUndefined();
-    const { steps } = run.events.find(event => event.type === 'planned-changes');
-    expect(new Set(steps.map(({ verdict }) => verdict.kind))).toEqual(new Set(['safe']));
-    expect(renderPlannedChanges(steps, { isBrief: true })).toContain(
-      'BCM may restart etcd on node001, node002 within 40 s',
-    );
-    expect(warningsOf(run)).toContain(
-      'BCM may restart the remaining voters, and etcd on node002 would not start again',
-    );
-  });
+  fixedTest(
+    'is announced as a possible restart, and a voter that would not come back causes only a warning',
+    async () => {
+      const cluster = await siteWith();
+      takeAway(cluster, 'node003');
+      breakNextStart(cluster, 'node002');
+      const run = await remove(cluster);
+      expect(run.error).toBeUndefined();
+      const { steps } = run.events.find(event => event.type === 'planned-changes');
+      expect(new Set(steps.map(({ verdict }) => verdict.kind))).toEqual(new Set(['safe']));
+      expect(renderPlannedChanges(steps, { isBrief: true })).toContain(
+        'BCM may restart etcd on node001, node002 within 40 s',
+      );
+      expect(warningsOf(run)).toContain(
+        'BCM may restart the remaining voters, and etcd on node002 would not start again',
+      );
+    },
+  );
 
-  test('fails the run if a voter does not come back from a late restart', async () => {
+  fixedTest('fails the run if a voter does not come back from a late restart', async () => {
     const cluster = await siteWith('removal-restarts-late');
     await cluster.bcm.update(({ faults }) => Boolean(Object.assign(faults, { peerStaysDown: 'node002' })));
     expect((await remove(cluster)).error?.code).toBe('fault-tolerance-lost');
   });
 
-  test.each(['kill', 'stop'] as const)('is waited out by the resume after a %s', async how => {
+  fixedTest.each(['kill', 'stop'] as const)('is waited out by the resume after a %s', async how => {
     const cluster = await siteWith();
     const first = await remove(cluster, {
       at: moment => ('event' in moment && moment.event.type === 'waiting' ? how : undefined),
@@ -58,7 +61,7 @@ describe('taking the role from a node', () => {
     expect((cluster.clock.now() - commitOf(first)) / 1000).toBeCloseTo(40, -1);
   });
 
-  test('is waited out at the pace that the head node states', async () => {
+  fixedTest('is waited out at the pace that the head node states', async () => {
     const cluster = await siteWith();
     cluster.machine('headnode').disk.writeText(PACE_FILE, 'slow\n');
     expect((await remove(cluster)).error?.message).toContain(`${PACE_FILE} on headnode must hold a number`);
@@ -68,7 +71,7 @@ describe('taking the role from a node', () => {
     expect((cluster.clock.now() - commitOf(run)) / 1000).toBeCloseTo(120, -1);
   });
 
-  test('is reported with unknown effects if cmsh shows no past events', async () => {
+  fixedTest('is reported with unknown effects if cmsh shows no past events', async () => {
     const { events, outcome } = await remove(await siteWith('removal-restarts', 'no-past-events'));
     expect(outcome).toBe('done');
     expect(commitsOf(events, changesOf(events))?.rows).toMatchObject([
@@ -76,7 +79,7 @@ describe('taking the role from a node', () => {
     ]);
   });
 
-  test('is reported with what BCM did, beside what the plan expected', async () => {
+  fixedTest('is reported with what BCM did, beside what the plan expected', async () => {
     const { events } = await remove(await siteWith('removal-restarts'));
     expect(commitsOf(events, changesOf(events))?.rows).toMatchObject([
       {
@@ -113,7 +116,7 @@ function restartAt(number: number, cluster: MemoryCluster): AtMoment {
 const upTo = (last: number, step: number): number[] => Array.from({ length: last / step }, (_, at) => 1 + at * step);
 
 describe('a restart of the remaining voters', () => {
-  test('makes the copy of a reinstalled member stale, so that it joins as a new one', async () => {
+  fixedTest('makes the copy of a reinstalled member stale, so that it joins as a new one', async () => {
     const cluster = await siteWith('removal-restarts');
     const inputs = { node: 'node003', way: 'rsync', boot: cluster.machine('node003').bootId };
     const { error, commands } = await runOn(cluster, 'replace-online-member', inputs, { allow: ['voters-down'] });
@@ -122,7 +125,7 @@ describe('a restart of the remaining voters', () => {
     expect(cluster.healthyVoters).toHaveLength(3);
   });
 
-  test("makes a task of a user's playbook that fails for it run once more", async () => {
+  fixedTest("makes a task of a user's playbook that fails for it run once more", async () => {
     const playbook = `
 - hosts: headnode
   lowers_fault_tolerance: true
@@ -169,13 +172,16 @@ describe('a restart of the remaining voters', () => {
   );
 });
 
-test('an etcd that was not restarted is not accepted while it runs with other settings than its unit has', async () => {
-  const cluster = await siteWith();
-  const node = cluster.machine('node002');
-  const check = `{ unit: etcd, other_than_pid: ${node.pids.get('etcd.service')}, restart_within: 2, timeout: 4 }`;
-  const playbook = `- hosts: node002\n  tasks:\n    - systemd_check: ${check}\n`;
-  expect((await runOn(cluster, playbook)).outcome).toBe('done');
-  const unit = '/etc/systemd/system/etcd.service';
-  node.disk.writeText(unit, node.disk.text(unit).replace('=5000', '=1000'));
-  expect((await runOn(cluster, playbook)).error?.message).toContain('has not been restarted yet');
-});
+fixedTest(
+  'an etcd that was not restarted is not accepted while it runs with other settings than its unit has',
+  async () => {
+    const cluster = await siteWith();
+    const node = cluster.machine('node002');
+    const check = `{ unit: etcd, other_than_pid: ${node.pids.get('etcd.service')}, restart_within: 2, timeout: 4 }`;
+    const playbook = `- hosts: node002\n  tasks:\n    - systemd_check: ${check}\n`;
+    expect((await runOn(cluster, playbook)).outcome).toBe('done');
+    const unit = '/etc/systemd/system/etcd.service';
+    node.disk.writeText(unit, node.disk.text(unit).replace('=5000', '=1000'));
+    expect((await runOn(cluster, playbook)).error?.message).toContain('has not been restarted yet');
+  },
+);

@@ -16,7 +16,7 @@ import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { connectClient } from '../../support/cluster-events.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { sweepSize } from '../../support/sweeps.ts';
+import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 import { CLIENT, filesOf, MEMBERS, pathOf, read, site } from './certificate-site.ts';
 import { said, watch } from './watch.ts';
 
@@ -97,20 +97,23 @@ function expireAuthority(cluster: MemoryCluster, days: number): void {
 }
 
 describe('rotate-authority', () => {
-  test('locks nobody out, drops the old authority only in a second run, and leaves a key that can add members', async () => {
-    const cluster = await site();
-    const at = checking(trustCheck(cluster));
-    expect(said(await runOn(cluster, 'rotate-authority', { drop_old: true }))).toContain('no old one to drop');
-    const first = await runOn(cluster, 'rotate-authority', {}, { at });
-    expect(said(first)).toBe('');
-    expect(JSON.stringify(first.events)).toContain(`the API server with ${CLIENT} on control1`);
-    expect(read(cluster, 'node001', FILES.cert)).toHaveLength(2);
-    const second = await runOn(cluster, 'rotate-authority', { drop_old: true }, { at });
-    expect(said(second)).toBe('');
-    expect(JSON.stringify([first, second])).not.toContain('PRIVATE KEY');
-    expectRotated(cluster);
-    expect(said(await runOn(cluster, 'migrate-member', { from: 'node003', to: 'node004' }))).toBe('');
-  });
+  fixedTest(
+    'locks nobody out, drops the old authority only in a second run, and leaves a key that can add members',
+    async () => {
+      const cluster = await site();
+      const at = checking(trustCheck(cluster));
+      expect(said(await runOn(cluster, 'rotate-authority', { drop_old: true }))).toContain('no old one to drop');
+      const first = await runOn(cluster, 'rotate-authority', {}, { at });
+      expect(said(first)).toBe('');
+      expect(JSON.stringify(first.events)).toContain(`the API server with ${CLIENT} on control1`);
+      expect(read(cluster, 'node001', FILES.cert)).toHaveLength(2);
+      const second = await runOn(cluster, 'rotate-authority', { drop_old: true }, { at });
+      expect(said(second)).toBe('');
+      expect(JSON.stringify([first, second])).not.toContain('PRIVATE KEY');
+      expectRotated(cluster);
+      expect(said(await runOn(cluster, 'migrate-member', { from: 'node003', to: 'node004' }))).toBe('');
+    },
+  );
 
   const everyKill = Array.from({ length: 40 }, (_, i) => i + 1);
   const kills = sweepSize({ ci: [9], wide: [2, 15, 28], exhaustive: everyKill });
@@ -130,7 +133,7 @@ describe('rotate-authority', () => {
     expectRotated(cluster);
   });
 
-  test('changes separate authorities of peers and clients one at a time', async () => {
+  fixedTest('changes separate authorities of peers and clients one at a time', async () => {
     const cluster = await site();
     separatePeerAuthority(cluster);
     await cluster.pass(10);
@@ -152,7 +155,7 @@ describe('rotate-authority', () => {
     expect(issuer && read(cluster, 'node003', PEERS.cert)[0]?.verify(issuer.publicKey)).toBe(true);
   });
 
-  test('extends the authority with its key, and keeps all certificates', async () => {
+  fixedTest('extends the authority with its key, and keeps all certificates', async () => {
     const cluster = await site();
     const before = read(cluster, 'control1', CLIENT).join();
     const at = checking(trustCheck(cluster));
@@ -161,14 +164,14 @@ describe('rotate-authority', () => {
     expect(read(cluster, 'control1', CLIENT).join()).toBe(before);
   });
 
-  test('is what status advises for an authority that expires soon', async () => {
+  fixedTest('is what status advises for an authority that expires soon', async () => {
     const cluster = await site();
     expireAuthority(cluster, 60);
     await runOn(cluster, 'renew-certificate');
     expect((await statusOn(cluster)).advice.command).toBe('quorate run rotate-authority -e extend=true');
   });
 
-  test('refuses under BCM, and without the key', async () => {
+  fixedTest('refuses under BCM, and without the key', async () => {
     expect(said(await runOn(await memoryCluster({ voters: 3 }), 'rotate-authority'))).toContain(
       'BCM owns this authority',
     );
@@ -177,7 +180,7 @@ describe('rotate-authority', () => {
     expect(said(await runOn(cluster, 'rotate-authority'))).toContain('the key of the authority is not in');
   });
 
-  test.each(['systemd', 'kubeadm'] as const)(
+  fixedTest.each(['systemd', 'kubeadm'] as const)(
     'on %s, plans and makes the changes of one host at a time',
     async platform => {
       const cluster = await memoryCluster({ voters: 3, platform });
@@ -192,7 +195,7 @@ describe('rotate-authority', () => {
     },
   );
 
-  test('stops after trusting, and goes on from there without another restart', async () => {
+  fixedTest('stops after trusting, and goes on from there without another restart', async () => {
     const cluster = await site();
     const certificates = () => filesOf(cluster).map(files => files.slice(0, 4));
     const before = certificates();
@@ -205,7 +208,7 @@ describe('rotate-authority', () => {
     expect(certificates()).not.toEqual(before);
   });
 
-  test('shows the change of each host in its plan, and warns that other clients will be locked out', async () => {
+  fixedTest('shows the change of each host in its plan, and warns that other clients will be locked out', async () => {
     const { events } = await runOn(await site(), 'rotate-authority', {}, { prompts: { ask: async () => false } });
     const warnings = events.flatMap(event => (event.type === 'warning' ? event.message : []));
     expect(warnings).toContainEqual(expect.stringMatching(/lock out every other client.*-e trust_only=true/));
@@ -216,7 +219,7 @@ describe('rotate-authority', () => {
       );
   });
 
-  test.each([
+  fixedTest.each([
     ['', 'CN=ca'],
     ['issue', expect.stringMatching(/^CN=ca-\d+$/)],
   ])('after trusting, the answer "%s" decides whether it issues', async (answer, issuer) => {
@@ -227,7 +230,7 @@ describe('rotate-authority', () => {
     expect(read(cluster, 'control1', CLIENT)[0]?.issuer).toEqual(issuer);
   });
 
-  test('needs --allow to issue while a client is connected that it does not know', async () => {
+  fixedTest('needs --allow to issue while a client is connected that it does not know', async () => {
     const cluster = await site();
     connectClient(cluster, 'patroni', 'node002', 'node001');
     const before = filesOf(cluster);
@@ -240,7 +243,7 @@ describe('rotate-authority', () => {
     expectRotated(cluster);
   });
 
-  test('does not issue if such a client connects while the members restart', async () => {
+  fixedTest('does not issue if such a client connects while the members restart', async () => {
     const cluster = await site();
     const before = read(cluster, 'node001', pathOf(cluster, 'node001', 'cert-file')).join();
     const at: AtMoment = moment => {
@@ -251,23 +254,26 @@ describe('rotate-authority', () => {
     expect(read(cluster, 'node001', pathOf(cluster, 'node001', 'cert-file')).join()).toBe(before);
   });
 
-  test('gives the new key to the hosts that have the old one, so that it survives the loss of the first', async () => {
-    const cluster = await site();
-    cluster.machine('headnode').disk.remove(FILES.key);
-    for (const node of ['node001', 'node002']) cluster.machine(node).disk.writeText(FILES.key, AUTHORITY_KEY, 0o600);
-    expect(said(await runOn(cluster, 'rotate-authority'))).toBe('');
-    const holders = cluster.machines.filter(({ disk }) => disk.find(`${FILES.key}.next`)).map(({ name }) => name);
-    expect(holders).toEqual(['node001', 'node002']);
-    cluster.machine('node001').powerOff();
-    await cluster.pass(10);
-    expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node001', replacement: 'node004' }))).toBe('');
-    expect(said(await runOn(cluster, 'rotate-authority', { drop_old: true }))).toBe('');
-    for (const node of ['node002', 'node003', 'node004']) expect(read(cluster, node, FILES.cert)).toHaveLength(1);
-    expect(cluster.machine('node002').disk.text(FILES.key)).not.toBe(AUTHORITY_KEY);
-    expect(cluster.machine('node004').disk.find(FILES.key)).toBeUndefined();
-  });
+  fixedTest(
+    'gives the new key to the hosts that have the old one, so that it survives the loss of the first',
+    async () => {
+      const cluster = await site();
+      cluster.machine('headnode').disk.remove(FILES.key);
+      for (const node of ['node001', 'node002']) cluster.machine(node).disk.writeText(FILES.key, AUTHORITY_KEY, 0o600);
+      expect(said(await runOn(cluster, 'rotate-authority'))).toBe('');
+      const holders = cluster.machines.filter(({ disk }) => disk.find(`${FILES.key}.next`)).map(({ name }) => name);
+      expect(holders).toEqual(['node001', 'node002']);
+      cluster.machine('node001').powerOff();
+      await cluster.pass(10);
+      expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node001', replacement: 'node004' }))).toBe('');
+      expect(said(await runOn(cluster, 'rotate-authority', { drop_old: true }))).toBe('');
+      for (const node of ['node002', 'node003', 'node004']) expect(read(cluster, node, FILES.cert)).toHaveLength(1);
+      expect(cluster.machine('node002').disk.text(FILES.key)).not.toBe(AUTHORITY_KEY);
+      expect(cluster.machine('node004').disk.find(FILES.key)).toBeUndefined();
+    },
+  );
 
-  test('a former member that was off gets the present authority when it is added again', async () => {
+  fixedTest('a former member that was off gets the present authority when it is added again', async () => {
     const cluster = await site();
     expect(said(await runOn(cluster, 'migrate-member', { from: 'node003', to: 'node004' }))).toBe('');
     cluster.machine('node003').powerOff();
@@ -281,20 +287,23 @@ describe('rotate-authority', () => {
     expect(authority && own?.verify(authority.publicKey)).toBe(true);
   });
 
-  test('a member that returns with the files from before gets the present ones from renew-certificate', async () => {
-    const cluster = await site();
-    const { disk } = cluster.machine('node003');
-    const old = [...disk.below(dirname(FILES.cert))];
-    for (const inputs of [{}, { drop_old: true }])
-      expect(said(await runOn(cluster, 'rotate-authority', inputs))).toBe('');
-    for (const [name, entry] of old) disk.set(`${dirname(FILES.cert)}/${name}`, entry);
-    const watched = watch(cluster);
-    expect(said(await runOn(cluster, 'renew-certificate', {}, watched))).toBe('');
-    expect(watched.starts).toEqual(['node003']);
-    expectRotated(cluster);
-  });
+  fixedTest(
+    'a member that returns with the files from before gets the present ones from renew-certificate',
+    async () => {
+      const cluster = await site();
+      const { disk } = cluster.machine('node003');
+      const old = [...disk.below(dirname(FILES.cert))];
+      for (const inputs of [{}, { drop_old: true }])
+        expect(said(await runOn(cluster, 'rotate-authority', inputs))).toBe('');
+      for (const [name, entry] of old) disk.set(`${dirname(FILES.cert)}/${name}`, entry);
+      const watched = watch(cluster);
+      expect(said(await runOn(cluster, 'renew-certificate', {}, watched))).toBe('');
+      expect(watched.starts).toEqual(['node003']);
+      expectRotated(cluster);
+    },
+  );
 
-  test('a renewal between the runs does not go back to the old authority', async () => {
+  fixedTest('a renewal between the runs does not go back to the old authority', async () => {
     const cluster = await site();
     expect(said(await runOn(cluster, 'rotate-authority'))).toBe('');
     const path = pathOf(cluster, 'node002', 'cert-file');
@@ -303,7 +312,7 @@ describe('rotate-authority', () => {
     expect(read(cluster, 'node002', path)[0]?.issuer).toMatch(/^CN=ca-\d{14}$/);
   });
 
-  test.each([
+  fixedTest.each([
     ['a copy of the released playbook', RELEASED],
     ["today's playbook", 'rotate-authority'],
   ])('a rotation that a copy of the released playbook has begun is finished by %s', async (_, second) => {
@@ -313,7 +322,7 @@ describe('rotate-authority', () => {
     expectRotated(cluster);
   });
 
-  test('finishes a rotation whose new key an earlier release has left on one host only', async () => {
+  fixedTest('finishes a rotation whose new key an earlier release has left on one host only', async () => {
     const cluster = await site();
     expect(said(await runOn(cluster, 'rotate-authority'))).toBe('');
     const { disk } = cluster.machine('node002');
@@ -323,14 +332,14 @@ describe('rotate-authority', () => {
     expectRotated(cluster);
   });
 
-  test('refuses an extension that would shorten the authority', async () => {
+  fixedTest('refuses an extension that would shorten the authority', async () => {
     const cluster = await site();
     const before = filesOf(cluster);
     expect(said(await runOn(cluster, 'rotate-authority', { extend: true, days: 400 }))).toContain('would shorten it');
     expect(filesOf(cluster)).toEqual(before);
   });
 
-  test('extends an authority that has expired, although the cluster cannot be read', async () => {
+  fixedTest('extends an authority that has expired, although the cluster cannot be read', async () => {
     const cluster = await site();
     expireAuthority(cluster, -1);
     for (const node of MEMBERS) cluster.machine(node).stop();
@@ -340,7 +349,7 @@ describe('rotate-authority', () => {
     expect(Date.parse(read(cluster, 'node002', FILES.cert)[0]?.validTo ?? '')).toBeGreaterThan(cluster.clock.now());
   });
 
-  test('fails if the files are right but a running member has not loaded them', async () => {
+  fixedTest('fails if the files are right but a running member has not loaded them', async () => {
     const cluster = await site();
     expect(said(await runOn(cluster, 'rotate-authority', { trust_only: true }))).toBe('');
     const check = `- hosts: headnode\n  tasks:\n    - etcd_authority_check: { state: STATE, members: [${MEMBERS}] }\n`;

@@ -1,6 +1,6 @@
 // Something breaks after each change of a procedure. The printed commands must then lead to health, or to a named repair.
 import { expect, test } from 'vitest';
-import { sweepSize } from '../../support/sweeps.ts';
+import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 import { judge } from './judge.ts';
 import { PROCEDURES, runWithFault } from './trials.ts';
 
@@ -24,7 +24,7 @@ for (const [turn, { procedure, fault }] of SERIES.entries()) {
   });
 }
 
-test.each([
+fixedTest.each([
   ['BCM 9, extend-to-three', 'the disk of node002 fills', 8],
   ['BCM 9, extend-to-three', 'the peer port of node001 closes', 5],
   ['BCM 11, replace-online-member', 'the disk of node003 fills', 8],

@@ -1,7 +1,7 @@
 // Draws histories of a cluster, and judges them by the in-memory cluster's own state. QUORATE_SEED draws others.
 import fc from 'fast-check';
 import { test } from 'vitest';
-import { sweepSize } from '../../support/sweeps.ts';
+import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 import { type History, histories, judgeHistory } from './histories.ts';
 
 /** The histories that once failed, shrunk. */
@@ -16,7 +16,7 @@ const FOUND: readonly History[] = [
   { voters: 1, events: [{ playbook: 'add-member', end: 'a node dies', step: 6, sequel: 'nothing', choice: 0 }] },
 ];
 
-test.each(FOUND)('the history %j ends well', judgeHistory);
+fixedTest.each(FOUND)('the history %j ends well', judgeHistory);
 
 test('exit code 0 is true after any history, and the advice leads to health', { timeout: 3_600_000 }, async () => {
   const seed = Number(process.env.QUORATE_SEED ?? 1);

@@ -5,7 +5,7 @@ import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { flagsOf } from '../../../src/memory-cluster/settings.ts';
 import { MACHINES } from '../../../src/stage/stage.ts';
 import { type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
-import { shareOf } from '../../support/sweeps.ts';
+import { fixedTest, shareOf } from '../../support/sweeps.ts';
 import { said, undoOf, watch } from '../maintenance/watch.ts';
 import { TUNE, tunePlaybook, withHiddenEffects } from './hidden-effects.ts';
 
@@ -149,7 +149,7 @@ describe.each(shareOf(MACHINES, { every: MACHINES.length, turn: 0 }))('set-optio
 describe('under systemd', () => {
   const site = () => memoryCluster({ platform: 'systemd', voters: 3 });
 
-  test('a refusal between writing the options and the restart takes them back without a restart', async () => {
+  fixedTest('a refusal between writing the options and the restart takes them back without a restart', async () => {
     const cluster = await site();
     const at: AtMoment = () => {
       if (configuredWith(cluster).includes('node002')) cluster.machine('node003').stop();
@@ -161,7 +161,7 @@ describe('under systemd', () => {
     expect(cluster.machine('node002').server).toBe(server);
   });
 
-  test('after a dead member was replaced, the undo needs --allow, and takes back what it can reach', async () => {
+  fixedTest('after a dead member was replaced, the undo needs --allow, and takes back what it can reach', async () => {
     const cluster = await site();
     const run = await runOn(cluster, 'set-options', OPTIONS, { at: onceConfigured(cluster, 'node003', 'kill') });
     cluster.machine('node003').powerOff();
@@ -179,14 +179,14 @@ describe('under systemd', () => {
     });
   });
 
-  test('a member that was stopped on purpose is not started by other options', async () => {
+  fixedTest('a member that was stopped on purpose is not started by other options', async () => {
     const cluster = await site();
     await stageOn(cluster).stop('node003');
     const run = await runOn(cluster, 'set-options', OPTIONS);
     expect([run.outcome, configuredWith(cluster), cluster.healthyVoters.length]).toEqual(['failed', [], 2]);
   });
 
-  test('an undo does not return to a quota that is exceeded', async () => {
+  fixedTest('an undo does not return to a quota that is exceeded', async () => {
     const cluster = await site();
     const stage = stageOn(cluster);
     await stage.configure('quota-backend-bytes', String(8 * 2 ** 20));
@@ -199,21 +199,24 @@ describe('under systemd', () => {
     expect(cluster.machine('node002').server?.settings.quotaBytes).toBe(2 ** 30);
   });
 
-  test('a called procedure is taken back before the rescue of its caller, and is final once it has succeeded', async () => {
-    const cluster = await site();
-    const call = '{ include_procedure: set-options, inputs: { options: { max-wals: 9 } } }';
-    const play = (tasks: string) => `- hosts: headnode\n  tasks: [${tasks}]\n`;
-    rejectOption(cluster, 'node003');
-    expect(said(await runOn(cluster, play(`{ block: [${call}], rescue: [{ debug: { msg: handled } }] }`)))).toBe('');
-    expectAsBefore(cluster);
-    Reflect.deleteProperty(cluster.machine('node003'), 'start');
-    expect((await runOn(cluster, play(`${call}, { fail: { msg: later }, when: not check_mode }`))).outcome).toBe(
-      'failed',
-    );
-    expect(runningWith(cluster)).toHaveLength(3);
-  });
+  fixedTest(
+    'a called procedure is taken back before the rescue of its caller, and is final once it has succeeded',
+    async () => {
+      const cluster = await site();
+      const call = '{ include_procedure: set-options, inputs: { options: { max-wals: 9 } } }';
+      const play = (tasks: string) => `- hosts: headnode\n  tasks: [${tasks}]\n`;
+      rejectOption(cluster, 'node003');
+      expect(said(await runOn(cluster, play(`{ block: [${call}], rescue: [{ debug: { msg: handled } }] }`)))).toBe('');
+      expectAsBefore(cluster);
+      Reflect.deleteProperty(cluster.machine('node003'), 'start');
+      expect((await runOn(cluster, play(`${call}, { fail: { msg: later }, when: not check_mode }`))).outcome).toBe(
+        'failed',
+      );
+      expect(runningWith(cluster)).toHaveLength(3);
+    },
+  );
 
-  test("a user's block is taken back when its own change harms the member", async () => {
+  fixedTest("a user's block is taken back when its own change harms the member", async () => {
     const cluster = await site();
     const effects = withHiddenEffects(cluster);
     const run = await runOn(cluster, tunePlaybook('blocks-peers', true));
@@ -224,7 +227,7 @@ describe('under systemd', () => {
     ]);
   });
 
-  test('the journal notes a block before its first change, and never one that changes nothing', async () => {
+  fixedTest('the journal notes a block before its first change, and never one that changes nothing', async () => {
     const cluster = await site();
     withHiddenEffects(cluster);
     const undo = 'undo: [{ debug: { msg: back } }]';

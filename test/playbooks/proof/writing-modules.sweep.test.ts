@@ -8,7 +8,7 @@ import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { modules } from '../../../src/modules/index.ts';
 import { MACHINES } from '../../../src/stage/stage.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { shareOf } from '../../support/sweeps.ts';
+import { fixedTest, shareOf } from '../../support/sweeps.ts';
 import { said } from '../maintenance/watch.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-writing-modules-'));
@@ -72,7 +72,7 @@ async function aim(tasks, target, platform = 'systemd') {
   return { run, harmed: members.filter(({ isHarmed }) => isHarmed()).length };
 }
 
-test('every module that makes changes is aimed at a member, or has a reason why not', () => {
+fixedTest('every module that makes changes is aimed at a member, or has a reason why not', () => {
   const changing = modules.filter(({ kind }) => kind === 'act' || kind === 'converge').map(({ name }) => name);
   const covered = [...Object.keys(AIMED), ...Object.values(EXEMPT).flatMap(names => names.split(/\s+/))];
   expect(covered.toSorted()).toEqual(changing);
@@ -89,7 +89,7 @@ for (const [turn, [module, params]] of Object.entries(AIMED).entries())
       },
     );
 
-test.each(Object.keys(TARGETS))('a module that declares no risk and harms the %s fails the run', async target => {
+fixedTest.each(Object.keys(TARGETS))('a module that declares no risk and harms the %s fails the run', async target => {
   const risks = vi
     .spyOn(
       modules.find(({ name }) => name === 'file'),
@@ -105,12 +105,12 @@ describe('settings that are incomplete between two tasks', () => {
   const copy = (src, dest) => ({ copy: { src, dest, remote_src: true } });
   const spoil = [copy('{{ path }}', '/tmp/saved'), { copy: AIMED.copy }];
 
-  test('are accepted if the second task completes them', async () => {
+  fixedTest('are accepted if the second task completes them', async () => {
     const { run, harmed } = await aim([...spoil, copy('/tmp/saved', '{{ path }}')], 'settings');
     expect([said(run), harmed]).toEqual(['', 0]);
   });
 
-  test('fail the run if it does not', async () => {
+  fixedTest('fail the run if it does not', async () => {
     const { run } = await aim([...spoil, copy('/tmp/saved', '/tmp/elsewhere')], 'settings');
     expect([run.error?.code, said(run)]).toEqual(['cluster-harmed', expect.stringContaining('would not start again')]);
   });

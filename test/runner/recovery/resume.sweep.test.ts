@@ -10,7 +10,7 @@ import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
 import type { RunOptions } from '../../../src/runner/run-deps.ts';
 import { faultsIn } from '../../support/journal-lines.ts';
-import { shareOf } from '../../support/sweeps.ts';
+import { fixedTest, shareOf } from '../../support/sweeps.ts';
 import {
   acts,
   args,
@@ -250,7 +250,7 @@ describe('killed anywhere', () => {
     }
   });
 
-  test('again and again, at every other place of each process', async () => {
+  fixedTest('again and again, at every other place of each process', async () => {
     const whole = representative();
     await process(whole, []);
     for (const step of [2, 3, 5, 7]) {
@@ -286,37 +286,40 @@ function answer(log: readonly string[]): (what: string) => 'done' | 'again' {
 }
 
 describe('handlers', () => {
-  test('that were notified before a failure are done in the resume, and those that were done are not', async () => {
-    const log: string[] = [];
-    let broken = true;
-    const act = (name: string) =>
-      acts(async () => {
-        log.push(name);
+  fixedTest(
+    'that were notified before a failure are done in the resume, and those that were done are not',
+    async () => {
+      const log: string[] = [];
+      let broken = true;
+      const act = (name: string) =>
+        acts(async () => {
+          log.push(name);
+          return {};
+        });
+      const flaky = acts(async () => {
+        if (broken) throw new Failure('command-failed', 'rc 1');
         return {};
       });
-    const flaky = acts(async () => {
-      if (broken) throw new Failure('command-failed', 'rc 1');
-      return {};
-    });
-    const handlers = ['a', 'b'].map((name, i) => task(act(`handler ${name}`), { id: `p0.h${i}`, name }));
-    const steps = [
-      task(act('one'), { id: 'p0.t0', notify: ['p0.h0'] }),
-      flush({ id: 'p0.t1' }),
-      task(act('two'), { id: 'p0.t2', notify: ['p0.h1'] }),
-      task(flaky, { id: 'p0.t3' }),
-    ];
-    const site: Site = { plan: plan(play(steps, { handlers })), log, state: () => log };
-    const first = await process(site, []);
-    expect(first.outcome).toBe('failed');
-    expect(log).toEqual(['one', 'handler a', 'two']);
-    expect(first.journal.at(-1)).toMatchObject({ waiting: [{ handler: 'b', hosts: ['node001'] }] });
-    expect(faultsIn(first.journal)).toEqual([]);
-    broken = false;
-    const second = await process(site, first.journal);
-    expect(second.outcome).toBe('done');
-    expect(log).toEqual(['one', 'handler a', 'two', 'handler b']);
-    expect(second.journal.at(-1)).not.toHaveProperty('waiting');
-  });
+      const handlers = ['a', 'b'].map((name, i) => task(act(`handler ${name}`), { id: `p0.h${i}`, name }));
+      const steps = [
+        task(act('one'), { id: 'p0.t0', notify: ['p0.h0'] }),
+        flush({ id: 'p0.t1' }),
+        task(act('two'), { id: 'p0.t2', notify: ['p0.h1'] }),
+        task(flaky, { id: 'p0.t3' }),
+      ];
+      const site: Site = { plan: plan(play(steps, { handlers })), log, state: () => log };
+      const first = await process(site, []);
+      expect(first.outcome).toBe('failed');
+      expect(log).toEqual(['one', 'handler a', 'two']);
+      expect(first.journal.at(-1)).toMatchObject({ waiting: [{ handler: 'b', hosts: ['node001'] }] });
+      expect(faultsIn(first.journal)).toEqual([]);
+      broken = false;
+      const second = await process(site, first.journal);
+      expect(second.outcome).toBe('done');
+      expect(log).toEqual(['one', 'handler a', 'two', 'handler b']);
+      expect(second.journal.at(-1)).not.toHaveProperty('waiting');
+    },
+  );
 });
 
 describe('what is recalled', () => {
@@ -330,7 +333,7 @@ describe('what is recalled', () => {
       { name, repeat: () => 'never', ...more },
     );
 
-  test('a retry is followed by its always section again, and by nothing that was done before it', async () => {
+  fixedTest('a retry is followed by its always section again, and by nothing that was done before it', async () => {
     const log: string[] = [];
     let broken = true;
     const flaky = acts(async () => {
@@ -354,7 +357,7 @@ describe('what is recalled', () => {
     expect([third.outcome, log.length]).toEqual(['done', 5]);
   });
 
-  test('of a loop, the items that are done, whichever of them failed', async () => {
+  fixedTest('of a loop, the items that are done, whichever of them failed', async () => {
     const log: string[] = [];
     let broken = true;
     const each = acts(
@@ -372,42 +375,45 @@ describe('what is recalled', () => {
     expect(log).toEqual(['1', '2', '2', '3', '2', '2']);
   });
 
-  test('not a result that is secret: looking is done again, and what must happen once is asked about', async () => {
-    const log: string[] = [];
-    const hidden = { noLog: true, register: 'kept' };
-    const site = (name: string, module: Module) =>
-      siteOf(
-        log,
-        task(module, { id: 't0', name, ...hidden }),
-        task(act(log, 'use'), { id: 't1', args: args({ it: ref('kept.changed') }) }),
-      );
-    for (const [name, module, times] of [
-      ['looks', looks(async () => ({ at: log.push('looks') })), 2],
-      ['safe', act(log, 'safe', { repeat: () => 'safe' }), 2],
-      ['done', act(log, 'done', { done: async () => (log.includes('done') ? {} : undefined) }), 1],
-      ['once', act(log, 'once'), 1],
-    ] as const) {
-      const first = await process(
-        site(name, module),
-        [],
-        event => event.type === 'task-started' && event.task === 't1',
-      );
-      expect(first.outcome).toBe('killed');
-      const asked: string[] = [];
-      const decide = (what: string) => {
-        asked.push(what);
-        return 'done' as const;
-      };
-      expect((await process(site(name, module), first.journal, undefined, { decide })).outcome).toBe('done');
-      expect(
-        log.filter(text => text === name),
-        name,
-      ).toHaveLength(times);
-      expect(asked).toHaveLength(name === 'once' ? 1 : 0);
-    }
-  });
+  fixedTest(
+    'not a result that is secret: looking is done again, and what must happen once is asked about',
+    async () => {
+      const log: string[] = [];
+      const hidden = { noLog: true, register: 'kept' };
+      const site = (name: string, module: Module) =>
+        siteOf(
+          log,
+          task(module, { id: 't0', name, ...hidden }),
+          task(act(log, 'use'), { id: 't1', args: args({ it: ref('kept.changed') }) }),
+        );
+      for (const [name, module, times] of [
+        ['looks', looks(async () => ({ at: log.push('looks') })), 2],
+        ['safe', act(log, 'safe', { repeat: () => 'safe' }), 2],
+        ['done', act(log, 'done', { done: async () => (log.includes('done') ? {} : undefined) }), 1],
+        ['once', act(log, 'once'), 1],
+      ] as const) {
+        const first = await process(
+          site(name, module),
+          [],
+          event => event.type === 'task-started' && event.task === 't1',
+        );
+        expect(first.outcome).toBe('killed');
+        const asked: string[] = [];
+        const decide = (what: string) => {
+          asked.push(what);
+          return 'done' as const;
+        };
+        expect((await process(site(name, module), first.journal, undefined, { decide })).outcome).toBe('done');
+        expect(
+          log.filter(text => text === name),
+          name,
+        ).toHaveLength(times);
+        expect(asked).toHaveLength(name === 'once' ? 1 : 0);
+      }
+    },
+  );
 
-  test('what is done once, though the host on which it would be first now had failed then', async () => {
+  fixedTest('what is done once, though the host on which it would be first now had failed then', async () => {
     const log: string[] = [];
     let broken = true;
     const flaky = acts(async host => {
@@ -427,7 +433,7 @@ describe('what is recalled', () => {
     expect(log).toEqual(['node002']);
   });
 
-  test('what was begun stays unknown through refusals, until somebody says what became of it', async () => {
+  fixedTest('what was begun stays unknown through refusals, until somebody says what became of it', async () => {
     const log: string[] = [];
     const changedWhen = [ref('it.stdout')];
     const site = siteOf(log, task(act(log, 'once'), { id: 't0', name: 'once', register: 'it', changedWhen }));

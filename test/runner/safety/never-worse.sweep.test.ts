@@ -11,7 +11,7 @@ import { assetsOf, endStateOf } from '../../playbooks/judge.ts';
 import { saveSnapshot } from '../../support/changes-by-hand.ts';
 import { type Inputs, type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
 import { clusterOf, type StateName } from '../../support/memory-cluster/states.ts';
-import { shareOf } from '../../support/sweeps.ts';
+import { fixedTest, shareOf } from '../../support/sweeps.ts';
 
 const STATES: readonly StateName[] = ['one', 'two', 'three', 'three, one failed', 'two and a learner'];
 
@@ -221,7 +221,7 @@ describe('restore-member', () => {
     return cluster;
   }
 
-  test('puts a member back, and stops none that runs', async () => {
+  fixedTest('puts a member back, and stops none that runs', async () => {
     const cluster = await backedUp();
     cluster.machine('node003').disk.remove('/var/lib/etcd/member');
     const ofStranger = await notBegun(cluster, () => runOn(cluster, 'restore-member', { node: 'node004' }, { allow }));
@@ -232,7 +232,7 @@ describe('restore-member', () => {
     expect(numbersOf(cluster)).toBe('123');
   });
 
-  test('a copy that the member has outrun stays where it is', async () => {
+  fixedTest('a copy that the member has outrun stays where it is', async () => {
     const cluster = await backedUp();
     cluster.machine('node003').start(ETCD_UNIT);
     cluster.write();
@@ -250,18 +250,18 @@ describe('restore-cluster', () => {
     return { restore: () => runOn(cluster, 'restore-cluster', inputs, { allow }), cluster };
   }
 
-  test.each(['1', '145'])('gives a cluster that lost its majority the members %s', async numbers => {
+  fixedTest.each(['1', '145'])('gives a cluster that lost its majority the members %s', async numbers => {
     const { restore, cluster } = await staged(numbers, '23', ['quorum-lost', 'unseen']);
     expect((await restore()).error).toBeUndefined();
     expect(numbersOf(cluster)).toBe(numbers);
   });
 
-  test('refuses an even number of members', async () => {
+  fixedTest('refuses an even number of members', async () => {
     const { restore, cluster } = await staged('14', '23', ['quorum-lost', 'unseen']);
     expect(await notBegun(cluster, restore)).toContain('odd');
   });
 
-  test.each<StateName>(['three', 'three, one failed'])('stops nothing of %s, whatever is allowed', async state => {
+  fixedTest.each<StateName>(['three', 'three, one failed'])('stops nothing of %s, whatever is allowed', async state => {
     const { restore, cluster } = await staged('123', '', ['quorum-lost', 'voters-down', 'newer-data', 'unseen'], state);
     expect(await notBegun(cluster, restore)).toContain('has a quorum');
   });

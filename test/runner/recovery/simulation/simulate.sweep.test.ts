@@ -10,7 +10,7 @@ import { run } from '../../../../src/runner/run.ts';
 import { simulate } from '../../../../src/runner/simulate.ts';
 import { checkOn } from '../../../support/memory-cluster/runs.ts';
 import { clusterOf, type StateName } from '../../../support/memory-cluster/states.ts';
-import { shareOf } from '../../../support/sweeps.ts';
+import { fixedTest, shareOf } from '../../../support/sweeps.ts';
 
 async function simulated(
   playbook: string,
@@ -77,7 +77,7 @@ describe('shipped playbooks', () => {
     },
   );
 
-  test('killed again and again at random, resumes included; the same seed is the same walk', async () => {
+  fixedTest('killed again and again at random, resumes included; the same seed is the same walk', async () => {
     const walk = () => simulated('add-member', 'two', { node: 'node003' }, { kills: 300, seed: 7 });
     const [one, two] = [await walk(), await walk()];
     expect(told(one.findings)).toEqual([]);
@@ -88,20 +88,23 @@ describe('shipped playbooks', () => {
 });
 
 describe('playbooks that cannot be killed anywhere', () => {
-  test('what must happen once is asked about, and what uses more of its result than was journalled fails', async () => {
-    const { asks, findings } = await custom(
-      '- name: set up\n  command: /opt/setup --once\n  register: out',
-      '- name: say\n  debug: { msg: "{{ out.stdout }}" }',
-    );
-    expect(asks.map(({ moment, where }) => [moment, where?.name])).toEqual([
-      ['announced', 'set up'],
-      ['made', 'set up'],
-    ]);
-    expect(told(findings)).toEqual([['stops', expect.stringMatching(/^say: .*stdout/), 'made set up']]);
-    expect(findings[0]).toMatchObject({ outcome: 'failed' });
-  });
+  fixedTest(
+    'what must happen once is asked about, and what uses more of its result than was journalled fails',
+    async () => {
+      const { asks, findings } = await custom(
+        '- name: set up\n  command: /opt/setup --once\n  register: out',
+        '- name: say\n  debug: { msg: "{{ out.stdout }}" }',
+      );
+      expect(asks.map(({ moment, where }) => [moment, where?.name])).toEqual([
+        ['announced', 'set up'],
+        ['made', 'set up'],
+      ]);
+      expect(told(findings)).toEqual([['stops', expect.stringMatching(/^say: .*stdout/), 'made set up']]);
+      expect(findings[0]).toMatchObject({ outcome: 'failed' });
+    },
+  );
 
-  test('a command that looks first whether it was done is not asked about once it was', async () => {
+  fixedTest('a command that looks first whether it was done is not asked about once it was', async () => {
     const { asks, findings } = await custom(
       '- name: set up\n  command: { cmd: /opt/setup --once, creates: /opt/made }\n  register: out',
       '- name: say\n  debug: { msg: "{{ out.stdout }}" }',
@@ -110,7 +113,7 @@ describe('playbooks that cannot be killed anywhere', () => {
     expect(findings).toEqual([]);
   });
 
-  test('a member that is added twice by a command that says it may be repeated', async () => {
+  fixedTest('a member that is added twice by a command that says it may be repeated', async () => {
     const { findings } = await custom(
       '- name: add\n  command: { cmd: "etcdctl member add node002 --peer-urls=https://10.141.0.2:2380 --learner", repeatable: true }',
     );
@@ -120,7 +123,7 @@ describe('playbooks that cannot be killed anywhere', () => {
   const looksAgain = '- name: look\n  etcd_status: {}\n  no_log: true\n  register: seen';
   const unlessThere = '\n  when: "\'https://10.141.0.2:2380\' not in seen.peer_urls"';
 
-  test('a resume that leaves out the rest, because it sees what the run itself has changed', async () => {
+  fixedTest('a resume that leaves out the rest, because it sees what the run itself has changed', async () => {
     const { findings, anew } = await custom(
       looksAgain,
       `${SNAPSHOT}`,
@@ -136,13 +139,13 @@ describe('playbooks that cannot be killed anywhere', () => {
     expect(anew).toEqual([]);
   });
 
-  test('a resume that a guard would refuse', async () => {
+  fixedTest('a resume that a guard would refuse', async () => {
     const { findings } = await custom(looksAgain, `${ADD}${unlessThere}`, `${SNAPSHOT}${unlessThere}`, START);
     expect(told(findings)).toMatchObject([['stops', expect.stringMatching(/^start: .*no snapshot/), 'made add']]);
     expect(findings[0]).toMatchObject({ outcome: 'refused', hint: expect.stringContaining('etcd_snapshot') });
   });
 
-  test('a playbook that must not be begun anew, and can be resumed', async () => {
+  fixedTest('a playbook that must not be begun anew, and can be resumed', async () => {
     const { findings, anew } = await custom(
       '- name: look\n  etcd_status: {}\n  register: seen',
       SNAPSHOT,
@@ -161,7 +164,7 @@ describe('playbooks that cannot be killed anywhere', () => {
   });
 });
 
-test('handlers are done once, and hosts in batches, wherever the run is killed', async () => {
+fixedTest('handlers are done once, and hosts in batches, wherever the run is killed', async () => {
   const playbook = [
     '- hosts: [node001, node002, node003]',
     '  serial: 2',
@@ -187,7 +190,7 @@ test('handlers are done once, and hosts in batches, wherever the run is killed',
   expect(states).toBeGreaterThan(15);
 });
 
-test('what depends on a change is done too where a resume finds that change made', async () => {
+fixedTest('what depends on a change is done too where a resume finds that change made', async () => {
   const { findings } = await custom(
     SNAPSHOT,
     `${ADD}\n  register: added`,
@@ -196,7 +199,7 @@ test('what depends on a change is done too where a resume finds that change made
   expect(findings).toEqual([]);
 });
 
-test('a learner that something else starts is found by its name', async () => {
+fixedTest('a learner that something else starts is found by its name', async () => {
   const { findings } = await custom(
     SNAPSHOT,
     ADD,
@@ -215,7 +218,7 @@ test('a learner that something else starts is found by its name', async () => {
   expect(alone.findings).toEqual([]);
 });
 
-test('the exit status', () => {
+fixedTest('the exit status', () => {
   const finding = (outcome?: 'refused' | 'failed'): SimulationFinding => ({
     kind: outcome ? 'stops' : 'twice',
     message: '',

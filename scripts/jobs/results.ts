@@ -1,16 +1,17 @@
-// The results of `npm run e2e:full`, which are kept under git's hash of the tree that was tested.
+// The results of jobs, each of which is kept under the key of its inputs.
 import { globSync, readFileSync } from 'node:fs';
 import { copyFile, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { StepReport } from '../run-step.ts';
+import type { KeyedJob, Tree } from './inputs.ts';
 
 export const RESULTS = '.e2e-results';
 
 export interface JobResult extends StepReport {
   readonly name: string;
-  readonly tree: string;
+  readonly key: string;
   readonly endedAtMs: number;
 }
 
@@ -30,17 +31,22 @@ export async function workingTree(): Promise<string> {
   }
 }
 
+export async function listTree(hash: string): Promise<Tree> {
+  const { stdout } = await execa('git', ['ls-tree', '-r', '-z', hash]);
+  return new Map(stdout.matchAll(/([^\t]+)\t([^\0]+)\0/g).map(([, entry = '', path = '']) => [path, entry]));
+}
+
 /** The path of a job's files, without their endings. */
-export const stemOf = (tree: string, name: string): string =>
-  join(RESULTS, tree, name.replace(/^test\/e2e\/|\.test\.ts$/g, '').replaceAll('/', '-'));
+export const stemOf = ({ name, key }: Pick<KeyedJob, 'name' | 'key'>): string =>
+  join(RESULTS, name.replace(/^test\/(e2e\/full\/)?|\.test\.ts$/g, '').replaceAll('/', '-'), key);
 
 export async function keepResult(result: JobResult): Promise<void> {
-  const path = `${stemOf(result.tree, result.name)}.result`;
+  const path = `${stemOf(result)}.result`;
   await writeFile(`${path}.new`, JSON.stringify(result));
   await rename(`${path}.new`, path);
 }
 
-/** Reads the results of all trees, the newest first. */
+/** Reads all results, the newest first. */
 export function readResults(): readonly JobResult[] {
   return globSync(`${RESULTS}/*/*.result`)
     .map((path): JobResult => JSON.parse(readFileSync(path, 'utf8')))

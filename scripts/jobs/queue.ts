@@ -1,4 +1,5 @@
-// Decides which jobs of `npm run e2e:full` are due, in which order they run, and what their results mean for a tree.
+// Decides which jobs are due, in which order they run, and what their results mean for a tree.
+import type { KeyedJob } from './inputs.ts';
 import type { Job } from './parts.ts';
 import type { JobResult } from './results.ts';
 
@@ -11,34 +12,35 @@ export function stateOf(result: JobResult | undefined): JobState {
   return statuses.has('skipped') || statuses.size === 0 ? 'skipped' : 'passed';
 }
 
-export const resultOf = (job: Job, tree: string, results: readonly JobResult[]): JobResult | undefined =>
-  results.find(result => result.name === job.name && result.tree === tree);
+export const resultOf = (job: KeyedJob, results: readonly JobResult[]): JobResult | undefined =>
+  results.find(result => result.name === job.name && result.key === job.key);
 
 /**
- * Returns the jobs that have neither passed nor failed on this tree. Those that failed on an earlier tree come first.
+ * Returns the jobs that have neither passed nor failed with their present inputs. Those that failed last time come first.
  * The heavy jobs follow, because they can only run one after the other, and among equals the longest starts first.
  */
-export function dueJobs(jobs: readonly Job[], tree: string, newestFirst: readonly JobResult[]): readonly Job[] {
+export function dueJobs(jobs: readonly KeyedJob[], newestFirst: readonly JobResult[]): readonly KeyedJob[] {
   const resultsOf = (job: Job): readonly JobResult[] => newestFirst.filter(({ name }) => name === job.name);
   const hasFailed = (job: Job): boolean => stateOf(resultsOf(job)[0]) === 'failed';
   const timeMs = (job: Job): number =>
     resultsOf(job).find(result => stateOf(result) === 'passed')?.durationMs ?? Number.MAX_SAFE_INTEGER;
   return jobs
-    .filter(job => ['not run', 'skipped'].includes(stateOf(resultOf(job, tree, newestFirst))))
+    .filter(job => ['not run', 'skipped'].includes(stateOf(resultOf(job, newestFirst))))
     .toSorted(
       (a, b) =>
-        Number(hasFailed(b)) - Number(hasFailed(a)) ||
-        Number(b.isHeavy) - Number(a.isHeavy) ||
-        timeMs(b) - timeMs(a) ||
-        b.size - a.size,
+        Number(hasFailed(b)) - Number(hasFailed(a)) || b.places - a.places || timeMs(b) - timeMs(a) || b.size - a.size,
     );
 }
 
-/** Runs the jobs in their order, as many at a time as there are places. A heavy job takes two places. */
-export async function runQueue(jobs: readonly Job[], places: number, run: (job: Job) => Promise<void>): Promise<void> {
-  const placesOf = (job: Job): number => Math.min(job.isHeavy ? 2 : 1, places);
-  const waiting = new Set(jobs);
-  const running = new Map<Job, Promise<Job>>();
+/** Runs the jobs in their order, as many at a time as there are places. One that needs no place starts at once. */
+export async function runQueue<J extends Job>(
+  jobs: readonly J[],
+  places: number,
+  run: (job: J) => Promise<void>,
+): Promise<void> {
+  const placesOf = (job: Job): number => Math.min(job.places, places);
+  const waiting = new Set([...jobs.filter(job => job.places === 0), ...jobs]);
+  const running = new Map<J, Promise<J>>();
   let free = places;
   while (waiting.size > 0 || running.size > 0) {
     for (const job of waiting) {
@@ -51,7 +53,7 @@ export async function runQueue(jobs: readonly Job[], places: number, run: (job: 
         );
       }
       // If light jobs took each place that becomes free, the heavy ones would all be left for the end.
-      else if (!running.keys().some(({ isHeavy }) => isHeavy)) break;
+      else if (!running.keys().some(other => other.places === 2)) break;
     }
     const ended = await Promise.race(running.values());
     running.delete(ended);

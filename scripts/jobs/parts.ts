@@ -1,6 +1,7 @@
-// The parts of `npm run e2e:full`, and the jobs of which they consist. Most parts are folders of test/e2e/full.
+// The jobs of `npm run e2e:full` and `npm run sweeps`. Neither repeats what `.ci/run` has run.
 import { globSync, readFileSync } from 'node:fs';
 
+/** The parts of `e2e:full`. Most are folders of test/e2e/full. */
 export const PARTS: Readonly<Record<string, string>> = {
   kubeadm: 'failures on a real control plane, and routine changes on Kubernetes 1.30',
   'kubeadm-sites': "unusual control planes, copies off the site, and BCM's API servers under a real kubelet",
@@ -13,7 +14,6 @@ export const PARTS: Readonly<Record<string, string>> = {
   runner: 'gateways, modules of Ansible, checks of etcd versions, and `quorate test --lab`',
   bench: 'the practice cluster, the stand-in and the in-memory cluster, compared with what they imitate',
   long: 'the integration tests that take too long for CI, such as the comparisons with Ansible',
-  ci: 'the steps of `.ci/run` that start real programs',
 };
 
 /** One call of vitest, whose result is kept as a whole. */
@@ -22,8 +22,10 @@ export interface Job {
   readonly name: string;
   readonly part: string;
   readonly vitestArgs: readonly string[];
-  /** A heavy job counts as two, so it never runs beside another heavy one. */
-  readonly isHeavy: boolean;
+  /** The test files that it runs. */
+  readonly files: readonly string[];
+  /** Its share of the queue: two places if it needs much of the processor, and none if it mostly sleeps. */
+  readonly places: 0 | 1 | 2;
   /** The length of its source, which stands in for its time until that is known. */
   readonly size: number;
 }
@@ -37,24 +39,28 @@ const NEED_ROOM = [
   'test/e2e/full/runner/gateways.test.ts',
 ];
 
-/** This file is short, but its slow hosts make it take several times as long as any other. */
+/** This file is short, but it sleeps for longer than any other one runs. */
 const SLOW_SITE = 'test/e2e/full/bcm/slow-site.test.ts';
 
 export function jobsOf(part: string): readonly Job[] {
-  if (part === 'long') return [stepJob(part, 'long')];
-  if (part !== 'ci') return globSync(`test/e2e/full/${part}/*.test.ts`).map(path => fileJob(part, 'full', path));
-  const steps = ['smoke', 'main-job', 'integration'].map(name => stepJob(part, name));
-  return [...steps, ...globSync('test/e2e/*.test.ts').map(path => fileJob(part, 'e2e', path))];
+  if (part !== 'long') return globSync(`test/e2e/full/${part}/*.test.ts`).map(path => fileJob(part, 'full', path));
+  const files = globSync('test/**/*.long.test.ts');
+  return [{ name: 'long', part, vitestArgs: ['--project', 'long'], files, places: 2, size: 0 }];
 }
 
-function stepJob(part: string, name: string): Job {
-  return { name, part, vitestArgs: ['--project', name], isHeavy: ['integration', 'long'].includes(name), size: 0 };
+/** The part of a sweep is its folder directly below `test`. */
+export function sweepJobs(): readonly Job[] {
+  return globSync('test/**/*.sweep.test.ts').map(path => fileJob(path.split('/')[1] ?? '', 'sweeps', path));
 }
 
 function fileJob(part: string, project: string, path: string): Job {
   const source = readFileSync(path, 'utf8');
+  const vitestArgs = ['--project', project, path];
+  return { name: path, part, vitestArgs, files: [path], places: placesOf(path, source), size: source.length };
+}
+
+function placesOf(path: string, source: string): Job['places'] {
+  if (path === SLOW_SITE) return 0;
   // A control plane keeps most of a core busy.
-  const isHeavy = source.includes('describeWithKubernetes') || NEED_ROOM.includes(path);
-  const size = path === SLOW_SITE ? Number.MAX_SAFE_INTEGER : source.length;
-  return { name: path, part, vitestArgs: ['--project', project, path], isHeavy, size };
+  return source.includes('describeWithKubernetes') || NEED_ROOM.includes(path) ? 2 : 1;
 }
