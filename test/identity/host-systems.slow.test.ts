@@ -8,7 +8,7 @@ import type { Lack } from '../../src/memory-cluster/machine.ts';
 import { writeData } from '../../src/memory-cluster/settings.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
-import { startEtcd } from '../support/cluster-events.ts';
+import { setLogin, startEtcd } from '../support/cluster-events.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { errorsIn } from './operator.ts';
 
@@ -191,6 +191,34 @@ test.each([
   await restoreByHand(cluster);
   const { error } = await runOn(cluster, `- ${JSON.stringify({ hosts: 'node001', tasks: [task] })}\n`);
   expect([error?.message, cluster.etcd.servers.has('node001')]).toEqual([expect.stringContaining('(only-copy'), false]);
+});
+
+describe.each([
+  ['refuses the login', (cluster: MemoryCluster) => setLogin(cluster, 'node002', 'refused')],
+  [
+    'is slow to read its data',
+    (cluster: MemoryCluster) => {
+      cluster.hangs = (host, { argv }) => host === 'node002' && argv[3] === 'data';
+    },
+  ],
+])('beside a serving host that %s', (_, hideHost) => {
+  test('the survivor of a restore by hand stays stopped', async () => {
+    const cluster = await clusterWithout([]);
+    await restoreByHand(cluster);
+    hideHost(cluster);
+    const { error } = await runOn(cluster, 'start-member', { node: 'node001' });
+    expect(cluster.etcd.servers.has('node001')).toBe(false);
+    expect(error?.message).toContain('(only-copy');
+    expect(JSON.stringify((await statusOn(cluster)).plan)).not.toContain('start-member');
+  });
+
+  test('an ordinary stopped member starts', async () => {
+    const cluster = await clusterWithout([]);
+    await stopFirst(cluster);
+    put(cluster, 'later');
+    hideHost(cluster);
+    expect(await runOn(cluster, 'start-member', { node: 'node001' })).toMatchObject({ outcome: 'done' });
+  });
 });
 
 test('start-member fails if the member then serves other data', async () => {

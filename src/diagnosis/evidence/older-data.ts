@@ -1,5 +1,6 @@
 import type { Probe } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
+import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readPeersWithoutData } from '../../etcd/client/survey/last-write.ts';
 import type { Database } from '../../etcd/model/database/database.ts';
 import { type OlderDataSearch, searchOlderData } from '../../facts/older-data.ts';
@@ -29,10 +30,18 @@ export async function withStoppedCompared(
   probe: Probe,
   situation: Situation,
   databases: ReadonlyMap<string, Database | undefined>,
+  view: ClusterView | undefined,
 ): Promise<Situation> {
-  const { cluster, nodes, settledMs = 0 } = situation;
-  if (!cluster?.linearizable) return situation;
-  const comparison = { access: probe.cluster.access, installations: new Map(nodes.flatMap(installationOf)), settledMs };
+  const { nodes, settledMs = 0 } = situation;
+  if (!view?.cluster.linearizable) return situation;
+  const examined = new Map(nodes.flatMap(installationOf));
+  const installations = new Map(
+    nodes.map(({ name }) => {
+      const value = examined.get(name);
+      return [name, value ? { value } : { why: `${name} could not be examined` }];
+    }),
+  );
+  const comparison = { access: probe.cluster.access, installations, settledMs, view };
   const compared = nodes.map(async node => {
     const database = databases.get(node.name);
     if (!database) return node;

@@ -274,7 +274,7 @@ export async function readSituation(
     metrics: new Map(readings.map(reading => [reading.memberId, overWindow(reading, records.memory.samples)])),
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),
   };
-  const situation = await withStoppedCompared(probe, gathered, nodes.databases);
+  const situation = await withStoppedCompared(probe, gathered, nodes.databases, quorate);
   const [survivorSnapshots, withData, olderData, spares] = await Promise.all([
     readSurvivorSnapshots(probe, situation),
     withSurplus(probe, situation),

@@ -1,28 +1,33 @@
 // Finds out whether the serving cluster has what a stopped member last committed. That needs no earlier record, no journal and
 // no clock. The member's database is compared, and not its log, which may end with entries that were never committed.
 import type { ClusterAccess } from '../../../core/cluster.ts';
+import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
-import type { ValueOrReason } from '../../model/answer.ts';
-import { votersOf } from '../../model/cluster.ts';
+import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
+import { type Cluster, displayName, revisionOf, votersOf } from '../../model/cluster.ts';
 import { lastWriteIn } from '../../model/database/compare.ts';
 import type { Database, StoredChange } from '../../model/database/database.ts';
 import { quorumOf } from '../../model/quorum-status.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
 import { fieldsOf } from '../../model/wal.ts';
-import { type Client, lastLine, openClient, otherHost, readEtcdctl } from '../client.ts';
+import { lastLine, readEtcdctl } from '../client.ts';
+import { nodeOf } from '../find-member.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson } from '../json.ts';
-import { attempt, listMembers } from '../reads.ts';
+import { type ClusterView, readCluster } from '../read-cluster.ts';
+import { attempt } from '../reads.ts';
 import { attemptToRead, databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { hasServed } from './member-data.ts';
 
 export interface Comparison {
   readonly access: ClusterAccess;
-  /** The installations on all hosts that could be read. */
-  readonly installations: ReadonlyMap<string, Installation>;
+  /** The installation on each host, or the reason why it could not be read. */
+  readonly installations: ReadonlyMap<string, ValueOrReason<Installation>>;
   /** When the cluster was last accepted, restored or verified. */
   readonly settledMs: number;
   /** The member's database, if it is open already. */
   readonly database?: Database | undefined;
+  /** The serving cluster, if it has just been read. */
+  readonly view?: ClusterView;
 }
 
 type Peer = MemberData & { readonly host: string };
@@ -38,12 +43,15 @@ export async function readPeersWithoutData(
   comparison: Comparison,
 ): Promise<ValueOrReason<readonly string[]>> {
   const { installations, access, settledMs } = comparison;
-  const installation = installations.get(probe.name);
+  const own = installations.get(probe.name);
+  const installation = own && valueIfRead(own);
   if (!installation?.data || installation.settings.running) return NONE;
   const { data, dataDir } = installation;
   const running = runningPeers(data, installations);
   const kinship = kinshipOf(data, running);
-  if (running.length === 0 || kinship === 'younger' || isSettled(data, running, kinship, settledMs)) return NONE;
+  const unread = [...installations.values()].filter(answer => 'why' in answer);
+  if (running.length + unread.length === 0) return NONE;
+  if (kinship === 'younger' || isSettled(data, running, kinship, settledMs)) return NONE;
 
   const opened = comparison.database
     ? { value: comparison.database }
@@ -53,21 +61,50 @@ export async function readPeersWithoutData(
   const database = opened.value;
   const voterIds = votersOf(database.members).map(({ id }) => id);
   const hosts = running.filter(({ memberId }) => voterIds.includes(memberId)).map(({ host }) => host);
-  if (hosts.length < quorumOf(voterIds.length)) return NONE;
+  const quorum = quorumOf(voterIds.length);
+  // A host that could not be read may run a voter too.
+  if (hosts.length + unread.length < quorum) return NONE;
   const last = await attemptToRead(databaseIn(dataDir), () => lastWritesIn(database, kinship));
   if ('why' in last) return kinship === 'older' ? last : NONE;
   const writes = last.value;
   if (!writes) return NONE;
-  if (kinship === 'older') return { value: hosts };
+  if (kinship === 'older' && hosts.length >= quorum) return { value: hosts };
 
-  const [asked = ''] = hosts;
-  const open = () => openClient(otherHost(probe, asked), access);
-  const lacks = await attempt(async () => await lacksWrites(await open(), writes));
-  if ('why' in lacks) return kinship === 'same' || NO_QUORUM.test(lacks.why) ? NONE : lacks;
-  if (lacks.value) return { value: hosts };
-  const isForgotten = await attempt(async () => await hasForgotten(await open(), probe, installation));
-  if ('why' in isForgotten) return isForgotten;
-  return isForgotten.value ? { value: hosts } : NONE;
+  const serving = comparison.view ? { value: comparison.view } : await readServing(probe, access);
+  if ('why' in serving) {
+    const mayServe = hosts.length + unread.filter(({ isUnreachable }) => !isUnreachable).length >= quorum;
+    return mayServe && kinship !== 'same' ? serving : NONE;
+  }
+  if (serving.value?.cluster.id !== data.clusterId) return NONE;
+  const { cluster } = serving.value;
+  const voters = cluster.members.filter(({ id, health }) => voterIds.includes(id) && health === 'healthy');
+  // A member that was restarted with --force-new-cluster keeps the cluster's ID, but no longer talks to its peers.
+  if (voters.length < quorum && !cluster.members.some(({ id }) => id === data.memberId)) return NONE;
+  const peers = { value: voters.map(member => nodeOf(probe, member) ?? displayName(member)).toSorted() };
+  if (kinship === 'older') return peers;
+  const view = serving.value;
+  return await attempt(async () => {
+    if (isAwaited(cluster, data.memberId) && (await hasServed(probe, installation))) return peers;
+    const lacks = await lacksWrites(view, writes);
+    if ('why' in lacks) return lacks;
+    return lacks.value ? peers : NONE;
+  });
+}
+
+/**
+ * Reads the cluster as it really is, also in a dry run. The value is undefined if there is no quorum: such members
+ * overwrite nothing, and the stopped member may be the one that they need.
+ */
+function readServing(probe: Probe, access: ClusterAccess): Promise<ValueOrReason<ClusterView | undefined>> {
+  return attempt(async () => {
+    try {
+      const view = await readCluster({ ...probe, assumed: [] }, access);
+      return { value: view.cluster.linearizable ? view : undefined };
+    } catch (error) {
+      if (error instanceof Failure && error.code === 'no-quorum') return { value: undefined };
+      throw error;
+    }
+  });
 }
 
 /** True if the data with which the peers serve were accepted or verified in spite of this member's. */
@@ -78,25 +115,20 @@ function isSettled({ writtenMs }: MemberData, peers: readonly Peer[], kinship: K
 }
 
 /**
- * True if the member has served, although the cluster lists it as a voter that never started. The cluster was
- * then restored or bootstrapped without it. Unlike a write, this evidence outlasts a compaction and a bumped revision.
+ * True if the cluster lists the member as a voter that never started. If that member has served, the cluster was
+ * restored or bootstrapped without it. Unlike a write, this evidence outlasts a compaction and a bumped revision.
  */
-async function hasForgotten(client: Client, host: Probe, installation: Installation): Promise<ValueOrReason<boolean>> {
-  const list = await listMembers(client);
-  if ('why' in list) return list;
-  const listed = list.value.members.find(({ id }) => id === installation.data?.memberId);
+function isAwaited({ members }: Cluster, memberId: string): boolean {
+  const listed = members.find(({ id }) => id === memberId);
   // A member publishes its client URLs when it has joined. A learner can receive data before that.
-  const isAwaited = listed?.role === 'voter' && listed.clientUrls.length === 0;
-  return { value: isAwaited && (await hasServed(host, installation)) };
+  return listed?.role === 'voter' && listed.clientUrls.length === 0;
 }
 
-/** Members without a quorum overwrite nothing, and the stopped member may be the one that they need. */
-const NO_QUORUM = /deadline exceeded|no leader|request timed out/;
-
-function runningPeers({ clusterId }: MemberData, installations: ReadonlyMap<string, Installation>): readonly Peer[] {
-  return [...installations].flatMap(([host, { settings, data }]) =>
-    settings.running && data?.clusterId === clusterId ? [{ ...data, host }] : [],
-  );
+function runningPeers({ clusterId }: MemberData, installations: Comparison['installations']): readonly Peer[] {
+  return [...installations].flatMap(([host, answer]) => {
+    const { settings, data } = valueIfRead(answer) ?? {};
+    return settings?.running && data?.clusterId === clusterId ? [{ ...data, host }] : [];
+  });
 }
 
 /** Whether a member's history is that of its peers, or another one that is older or younger. */
@@ -131,7 +163,11 @@ const creationOf = ({ record }: StoredChange): number => Number(fieldsOf(record)
 /** True for a put whose key can be an argument of etcdctl. */
 const isPlainPut = (change: StoredChange): boolean => /^(?!-)[ -~]+$/.test(change.key) && creationOf(change) > 0;
 
-async function lacksWrites(client: Client, { revision, put }: LastWrites): Promise<ValueOrReason<boolean>> {
+async function lacksWrites(
+  { client, cluster }: ClusterView,
+  { revision, put }: LastWrites,
+): Promise<ValueOrReason<boolean>> {
+  if (!put && revisionOf(cluster) >= revision) return { value: false };
   const get = (...flags: readonly string[]) =>
     readEtcdctl(client, ['get', put?.key ?? 'health', '--keys-only', ...flags], { timeoutS: 3 });
   const then = await get(`--rev=${put?.revision ?? 0}`);

@@ -3,7 +3,7 @@ import type { Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
-import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
+import { type NoAnswer, type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { votersOf } from '../../model/cluster.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { Installation } from '../../model/survey/host.ts';
@@ -50,11 +50,16 @@ export async function readLostData(
 ): Promise<LostData> {
   const hosts = [...new Set([...etcdctlHosts(probe, access), ...moreHosts])];
   const reads = new Map(hosts.map(host => [host, justRead.get(host) ?? readInstallation(otherHost(probe, host))]));
+  const awaited = reachableHosts(probe, hosts);
   const [known, answers] = await Promise.all([
     readKnownCluster(probe, access),
-    valuesWithin(probe, LIMITS.examination.ms, reads, reachableHosts(probe, hosts)),
+    valuesWithin(probe, LIMITS.examination.ms, reads, awaited),
   ]);
-  const installations = new Map([...answers].flatMap(([name, one]) => ('value' in one ? [[name, one.value]] : [])));
+  const silenceOf = (host: string): NoAnswer =>
+    awaited.includes(host)
+      ? { why: `${host} could not be read in time`, isUnmeasured: true }
+      : { why: `${host} does not answer`, isUnreachable: true };
+  const installations = new Map(hosts.map(host => [host, answers.get(host) ?? silenceOf(host)]));
   const voters =
     (await countFoundersVoters(probe, installations, known)) ??
     probe.clusterCache.members.get(cacheKey(access))?.memberIds.length;
@@ -66,8 +71,8 @@ export async function readLostData(
     if ('why' in peers) uncompared.set(host, peers.why);
     else lacking.set(host, peers.value);
   }
-  const all = new Map(hosts.map(name => [name, answers.get(name) ?? { why: 'it does not answer' }]));
-  return { refounding: withComparisons(await refoundingByAge(probe, all, { known, voters }), lacking), uncompared };
+  const byAge = await refoundingByAge(probe, installations, { known, voters });
+  return { refounding: withComparisons(byAge, lacking), uncompared };
 }
 
 /**
@@ -76,13 +81,13 @@ export async function readLostData(
  */
 async function countFoundersVoters(
   probe: Probe,
-  installations: ReadonlyMap<string, Installation>,
+  installations: ReadonlyMap<string, ValueOrReason<Installation>>,
   { loss }: KnownCluster,
 ): Promise<number | undefined> {
-  const founders = [...installations].filter(([, { data }]) => isOfRefounding(data, loss?.foundedMs));
   const counts = await Promise.all(
-    founders.map(async ([host, { dataDir }]) => {
-      const database = valueIfRead(await readDatabaseOn(otherHost(probe, host), databaseIn(dataDir)));
+    [...installations].map(async ([host, answer]) => {
+      if ('why' in answer || !isOfRefounding(answer.value.data, loss?.foundedMs)) return 0;
+      const database = valueIfRead(await readDatabaseOn(otherHost(probe, host), databaseIn(answer.value.dataDir)));
       return votersOf(database?.members ?? []).length;
     }),
   );
