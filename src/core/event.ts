@@ -35,8 +35,8 @@ export interface View {
 }
 
 /**
- * True for a step of a shipped playbook, or of an unchanged copy. Such steps declare their effects and check their own
- * goals. Events and journals show this only by the phase, so no other step may be given one.
+ * True for a step of a shipped playbook, or of a copy that differs only in comments. Such steps declare their effects and
+ * check their own goals. Events and journals show this only by the phase, so no other step may be given one.
  */
 export const isShippedStep = ({ phase }: InPhase): boolean => phase !== undefined;
 

@@ -197,6 +197,8 @@ export interface ListsWrites<P extends TObject, S> {
 export interface AwaitsOthers {
   /** True if a person or another program may change the site meanwhile, so that no later failure of a dry run is sure. */
   readonly awaitsOthers?: true;
+  /** True if the module shortens a wait in check mode, so that a dry run cannot take the place of the run. */
+  waitsLessInCheckMode?(params: { readonly [name: string]: unknown }): boolean;
 }
 
 /** Says what an action would do without doing it. */

@@ -29,6 +29,7 @@ export const waitForConnection = observe({
     },
   ],
   foresees: true,
+  waitsLessInCheckMode: ({ delay }) => delay !== 0,
   async observe(probe, { timeout, delay, sleep }) {
     const startedMs = probe.clock.now();
     if (delay > 0 && !probe.check) await pause(probe, delay * 1000);

@@ -1,5 +1,4 @@
 import { executionKey, type ManualTask, type Status, type Where } from '../../core/event.ts';
-import type { Failure } from '../../core/failure.ts';
 import type { PlannedChange, Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Clock, Probe } from '../../core/host.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
@@ -38,7 +37,6 @@ export class DryRunState implements DryRun {
   /** What the skipped tasks would have done, in order. */
   readonly effects: SkippedEffect[] = [];
   readonly failures = new FailureForecast(this.effects);
-  readonly failedWaits = new Map<string, Failure>();
   readonly expectedOverlays = new ExpectedOverlays();
   readonly proofForecast = new ProofForecast();
   readonly guardWarnings = new Set<string>();
@@ -50,6 +48,7 @@ export class DryRunState implements DryRun {
   readonly #manualTasks = new Map<string, ManualTask>();
   readonly #surroundings: DryRunSurroundings;
   #hasSkippedChanges = false;
+  #isExact = true;
 
   constructor(surroundings: DryRunSurroundings) {
     this.#surroundings = surroundings;
@@ -57,6 +56,10 @@ export class DryRunState implements DryRun {
 
   get hasSkippedChanges(): boolean {
     return this.#hasSkippedChanges;
+  }
+
+  get isExact(): boolean {
+    return this.#isExact && !this.#hasSkippedChanges;
   }
 
   get isBlind(): boolean {
@@ -106,7 +109,6 @@ export class DryRunState implements DryRun {
   adopt(dryRun: DryRunState): void {
     for (const [execution, task] of dryRun.#manualTasks) this.#manualTasks.set(execution, task);
     for (const [host, task] of dryRun.assumedReturns) this.assumedReturns.set(host, task);
-    for (const [execution, failure] of dryRun.failedWaits) this.failedWaits.set(execution, failure);
     this.expectedOverlays.merge(dryRun.expectedOverlays);
   }
 
@@ -145,6 +147,10 @@ export class DryRunState implements DryRun {
     return this.failures.assess(failure, probe);
   }
 
+  noteDifference(): void {
+    this.#isExact = false;
+  }
+
   noteDivergence(): void {
     this.failures.noteDivergence();
   }
@@ -153,6 +159,7 @@ export class DryRunState implements DryRun {
     const { clock, recorder } = this.#surroundings;
     const assumedAfter = this.assumed.length;
     const evidence = { kind: 'snapshot', takenAtMs: clock.now(), path: '', membership: '', assumedAfter } as const;
+    this.noteDifference();
     recorder?.evidenceAssumed(where, evidence);
     return evidence;
   }

@@ -16,7 +16,7 @@ const SHOW_WAIT_EVERY_MS = 10_000;
 export interface DryRunResult<P extends CheckPass> {
   readonly checked: P;
   /**
-   * Defined if no change was skipped. The dry run has then done everything that the real run would do, so its events
+   * Defined if the dry run was exact. It has then done everything that the real run would do, so its events
    * stand for the run's and no second pass is needed.
    */
   readonly events?: readonly RunEvent[];
@@ -29,8 +29,8 @@ export interface DryRunResult<P extends CheckPass> {
 }
 
 /**
- * Runs the plan in check mode, with the same engine, to find the planned changes. A failure before the first skipped
- * change would also stop the real run, so the run fails. A later failure refuses the run if it is certain.
+ * Runs the plan in check mode, with the same engine, to find the planned changes. A failure of an exact dry run
+ * would also stop the real run, so the run fails. A later failure refuses the run if it is certain.
  * Otherwise the remaining changes are unknown. Throws Failure `unreachable` if a host of the plan is unreachable.
  */
 export async function runDry<P extends CheckPass>(
@@ -52,16 +52,16 @@ export async function runDry<P extends CheckPass>(
   const checked = beginPass(deps, collect, { isBlind: false });
   const { pass, dryRun } = checked;
   await runPlays(plan, pass);
-  if (skippedNothing(checked)) return { checked, events };
+  if (dryRun.isExact && dryRun.plannedChanges.length === 0 && !pass.halted(false)) return { checked, events };
   for (const message of dryRun.warnings) deps.emit({ type: 'warning', message });
 
   const faults = [...pass.failedHosts.values()];
-  throwUnreachable(faults);
+  // The playbook may pause so that somebody can start a host.
+  const hasPaused = dryRun.effects.some(({ where }) => where?.module === 'pause' && !isShippedStep(where));
+  if (!hasPaused) throwUnreachable(faults);
   const undecided = faults.find(({ failure }) => failure.code === 'outcome-unknown');
   if (undecided) throw undecided.failure;
   const fault = faults[0];
-  // After a failure that the playbook gets past, a prompt may follow, and the state can change meanwhile.
-  if (!fault || dryRun.hasSkippedChanges) dryRun.failedWaits.clear();
   if (!fault || fault.kind === 'interrupted') return { checked };
   const refusal = await refusalIfUnfinishable({
     dryRun,
@@ -95,8 +95,3 @@ function throwUnreachable(faults: readonly TaskFault[]): void {
 /** The caller may rescue the failure, and then fail with a message of its own. */
 const isFailedShippedStep = (event: RunEvent): boolean =>
   event.type === 'ended' && isShippedStep(event.where) && ['failed', 'rescued'].includes(event.status);
-
-function skippedNothing({ pass, dryRun }: CheckPass): boolean {
-  const assumedNothing = !dryRun.hasSkippedChanges && pass.evidence.length === 0 && dryRun.plannedChanges.length === 0;
-  return assumedNothing && !pass.variables.hasReadCheckMode && !pass.halted(false);
-}

@@ -66,17 +66,19 @@ export interface DryRun {
   readonly assumed: readonly Risk[];
   /** After the first skipped change, the real state of the hosts may differ from the assumed one. */
   readonly hasSkippedChanges: boolean;
+  /** True as long as each task has done just what it does in a real run. */
+  readonly isExact: boolean;
   /** True in the pass that looks for certain errors. It treats as unknown whatever may differ in the real run. */
   readonly isBlind: boolean;
   /** The risks that the user accepts with `--allow`. */
   readonly allowed: readonly string[];
-  /** The failures of the waits that the dry run has sat out, by execution. They stand until the run changes something. */
-  readonly failedWaits: Map<string, Failure>;
   assumeChange(change: SkippedChange): void;
   /** Notes that a task whose outcome is unknown writes at most these paths. */
   assumeWrites(where: Where, paths: readonly string[]): void;
   /** Returns true if the real run would fail in the same way. */
   assessFailure(failure: DryFailure, probe: Probe): Promise<boolean>;
+  /** Notes that check mode has made a task do less than in a real run, or something else. */
+  noteDifference(): void;
   /** Notes that the real run may reach other tasks from here on, or give them other parameters. */
   noteDivergence(): void;
   /** Returns the evidence that a skipped task would have provided. */

@@ -130,7 +130,8 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
     [
       'check_mode',
       () => {
-        pass.variables.hasReadCheckMode = true;
+        pass.dryRun.noteDifference();
+        pass.dryRun.noteDivergence();
         return pass.dryRun.isBlind ? new Unknown('check mode') : pass.check;
       },
     ],

@@ -12,7 +12,6 @@ type TaskEnd = Pick<EndedEvent, 'where' | 'status' | 'durationMs' | 'result'> & 
 /** Records a change before it is made, so that it is known even after a power failure. Throws Failure `journal-failed`. */
 export async function recordChange(event: Changing, pass: Pass): Promise<void> {
   pass.undo.beforeChange(event.where.host);
-  if (event.where.module !== 'etcd_snapshot') pass.dryRun.failedWaits.clear();
   pass.emit(event);
   await pass.deps.persisted?.();
 }

@@ -10,7 +10,7 @@ import { ownDiff } from '../variables/values.ts';
 import { adoptStartLimit, isChosenByUser } from './chosen-limits.ts';
 import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
-import type { Mode } from './mode.ts';
+import { leavesWaitsToRun, type Mode } from './mode.ts';
 import { storageFolders } from './storage-folders.ts';
 import { delegateOf } from './target.ts';
 
@@ -63,7 +63,7 @@ export async function attemptContext(
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),
       variable: name => execution.names.get(name),
-      isForecast: pass.dryRun.hasSkippedChanges && pass.check && !deps.options.check,
+      isForecast: leavesWaitsToRun(execution),
       isChosenByUser: parameter => isChosenByUser(execution, parameter),
     },
     login: where.as,

@@ -1,3 +1,4 @@
+import { isShippedStep } from '../../../core/event.ts';
 import { saysNoChange, type Task } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
 import { switchIfKnown } from '../variables/values.ts';
@@ -27,6 +28,21 @@ export function modeOf({ task, names, pass }: Execution, params: Params): Mode {
 export function isReadOnly(task: Task, params: Params): boolean {
   const changes = (task.module.kind === 'act' && task.module.changes?.(params)) || 'yes';
   return changes === 'no' || (changes === 'unknown' && saysNoChange(task));
+}
+
+/** True if the task is known to do the same in check mode as in a real run, provided that it finds nothing to change. */
+export function isSameInCheckMode({ task: { module, poll }, where }: Execution, params: Params): boolean {
+  if (poll) return false;
+  if (module.kind === 'control') return !module.awaitsOthers;
+  // Shipped steps shorten only their waits for the effects of changes.
+  if (isShippedStep(where)) return true;
+  const isForeign = module.file !== undefined || (module.kind === 'act' && module.isOfAnsible);
+  return !isForeign && !module.waitsLessInCheckMode?.(params);
+}
+
+/** True in a dry run that a real pass is sure to follow. */
+export function leavesWaitsToRun({ pass }: Execution): boolean {
+  return pass.check && !pass.deps.options.check && !pass.dryRun.isExact;
 }
 
 /** True if a blind pass must treat the task's result as unknown, because the real run may get another one. */

@@ -14,7 +14,7 @@ import { acceptedFailure } from './failures/failed-attempt.ts';
 import { startTaskTimeout } from './failures/time-limit.ts';
 import { applyModule } from './kinds/apply-module.ts';
 import { checkKnownParameters } from './known-parameters.ts';
-import { isOutOfSight, modeOf } from './mode.ts';
+import { isOutOfSight, isSameInCheckMode, modeOf } from './mode.ts';
 
 /** Records whether an action that must run only once has started. */
 export interface OnceOnly {
@@ -49,6 +49,7 @@ export async function runAttempt(
   if (pass.dryRun.isBlind && task.module.kind !== 'control') pass.connections.inventoryHost(execution.where.on);
   if (isOutOfSight(execution, params)) return unseenOutcome(execution);
   const mode = modeOf(execution, params);
+  if (pass.check && !isSameInCheckMode(execution, params)) pass.dryRun.noteDifference();
   const timeout = startTaskTimeout(execution);
   let outcome: ModuleOutcome;
   let isAccepted = false;

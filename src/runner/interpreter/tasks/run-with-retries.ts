@@ -8,6 +8,7 @@ import { allHold, numberIfKnown, withRegister } from '../variables/values.ts';
 import type { Retry } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
 import { isFinalTimeout } from './failures/time-limit.ts';
+import { leavesWaitsToRun } from './mode.ts';
 import { type OnceOnly, runAttempt } from './run-attempt.ts';
 
 /** Ansible's defaults for a task with `until` but without `retries`. */
@@ -71,9 +72,10 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
  * Returns the maximum number of attempts. Once check mode has skipped a change, there is only one attempt, because that
  * change will never take effect.
  */
-function attemptsOf({ task, names, pass }: Execution): number {
+function attemptsOf(execution: Execution): number {
+  const { task, names, pass } = execution;
   const retries = numberIfKnown(task.retries, names, 'retries') ?? (task.until.length > 0 ? RETRIES_OF_UNTIL : 0);
-  return pass.dryRun.hasSkippedChanges ? 1 : 1 + Math.max(0, Math.floor(retries));
+  return pass.dryRun.hasSkippedChanges || leavesWaitsToRun(execution) ? 1 : 1 + Math.max(0, Math.floor(retries));
 }
 
 /**

@@ -5,8 +5,6 @@ import { RoleExports } from './role-exports.ts';
 
 /** The variables that tasks set. They outlive a play. */
 export class Variables {
-  /** True once an expression has read `check_mode`. A real pass may then differ from this one. */
-  hasReadCheckMode = false;
   readonly #hostVars = new Map<string, Map<string, Value>>();
   readonly #facts = new Map<string, Map<string, Value>>();
   /** The hosts whose facts were gathered, and on which nothing has changed since. */

@@ -45,12 +45,12 @@ export async function startReadAhead(
 }
 
 /** Returns the module's prefetched result, or runs the module now. */
-export function observeOrTakeAnswer(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
+export async function observeOrTakeAnswer(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
   const window = attempt.pass.readAhead.windows.get(attempt.where.host);
   const stands = window && isFresh('series', attempt.probe.clock.now() - window.requestedAtMs);
   const answer = stands ? window.answers.get(keyOf(attempt)) : undefined;
   window?.answers.delete(keyOf(attempt));
-  return answer ?? module.observe(probeForObservation(attempt), attempt.params);
+  return await (answer ?? module.observe(probeForObservation(attempt), attempt.params));
 }
 
 /**

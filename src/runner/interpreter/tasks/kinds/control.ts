@@ -4,11 +4,11 @@ import { unreachable } from '../../../../core/event.ts';
 import { Cancelled, Failure } from '../../../../core/failure.ts';
 import type { ControlModule } from '../../../../core/module.ts';
 import type { RunEffect } from '../../../../core/modules/run-effect.ts';
-import { type Json, mergedMaps, type ValueMap } from '../../../../core/value.ts';
+import { type Json, mergedMaps, Unknown, type ValueMap } from '../../../../core/value.ts';
 import { pause } from '../../../../host/retry.ts';
 import type { ModuleOutcome } from '../../result.ts';
 import { jsonOf } from '../../variables/values.ts';
-import type { AttemptContext } from '../attempt-context.ts';
+import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import { factsHost } from '../facts.ts';
 import { growInventory } from '../grow-inventory.ts';
 import { includeVars } from '../included-vars.ts';
@@ -52,9 +52,7 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         changed ||= result.changed === true;
         break;
       case 'ask':
-        if (effect.unattended !== undefined && isUnattended(attempt))
-          result = { ...result, user_input: effect.unattended };
-        else if (!attempt.probe.check) result = { ...result, user_input: await ask(effect.text, attempt) };
+        result = { ...result, user_input: await answerTo(effect, attempt) };
         break;
       case 'confirm':
         await confirm(effect.question, attempt);
@@ -93,8 +91,19 @@ function show(effect: Extract<RunEffect, { kind: 'show' }>, attempt: AttemptCont
   return [];
 }
 
-const isUnattended = ({ probe, pass: { deps } }: AttemptContext): boolean =>
-  probe.check || deps.options.yes === true || deps.prompts.prompt === undefined;
+/** Returns the answer to a prompt. Check mode asks nobody, and a dry run cannot know what the user will type. */
+async function answerTo(
+  { text, unattended }: Extract<RunEffect, { kind: 'ask' }>,
+  attempt: AttemptContext,
+): Promise<string | Unknown> {
+  const { pass, mode, where } = attempt;
+  const { options, prompts } = pass.deps;
+  if (unattended !== undefined && (options.yes || !prompts.prompt)) return unattended;
+  if (mode === 'real') return await ask(text, attempt);
+  if (mode === 'alone' || options.check) return unattended ?? '';
+  if (unattended !== undefined) pass.dryRun.noteDivergence();
+  return unattended ?? new Unknown(describeResult(where));
+}
 
 /** Adds the play's cluster and site inputs to a command that a task suggests. */
 function forSite(next: NextCommand | undefined, { probe }: AttemptContext): NextCommand | undefined {
@@ -137,7 +146,6 @@ async function wait(ms: number, { probe }: AttemptContext): Promise<void> {
   await pause(probe, ms);
 }
 
-/** Prompts the user once, for the first host. The other hosts reuse the answer. */
 /** Throws Failure `not-confirmed` if there is no terminal, and `Cancelled` if the answer is no. */
 async function confirm(question: string, attempt: AttemptContext): Promise<void> {
   const { options, prompts } = attempt.pass.deps;
@@ -150,6 +158,7 @@ async function confirm(question: string, attempt: AttemptContext): Promise<void>
     throw new Cancelled(`the answer was no: ${question}`);
 }
 
+/** Prompts the user once, for the first host. The other hosts reuse the answer. */
 async function ask(text: string, { pass, where, play, batch }: AttemptContext): Promise<string> {
   const { prompts } = pass.deps;
   if (!prompts.prompt) {

@@ -20,7 +20,7 @@ export async function isSureFailure(failure: Failure, attempt: AttemptContext, e
     {
       where,
       subject: subject ?? filesOn(where.on, ...pathsIn(attempt)),
-      isFinal: subject !== undefined && !mayBeHandled && !isInHandler && !pass.variables.hasReadCheckMode,
+      isFinal: subject !== undefined && !mayBeHandled && !isInHandler,
       message: isQuiet ? undefined : message,
     },
     probe,

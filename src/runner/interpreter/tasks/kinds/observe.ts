@@ -1,5 +1,4 @@
-import { executionKey, isShippedStep } from '../../../../core/event.ts';
-import { Failure } from '../../../../core/failure.ts';
+import { isShippedStep } from '../../../../core/event.ts';
 import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ObserveModule } from '../../../../core/module.ts';
 import { Mismatch } from '../../../../core/modules/mismatch.ts';
@@ -30,32 +29,15 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
   }
   // A verdict on the members never rests on a reading from before its task.
   if (module.members === 'judged' && !pass.check) forgetLiveReads(pass.connections.clusterCache);
-  const returned = await observeUnlessInVain(module, attempt);
+  const returned = await observeOrTakeAnswer(module, attempt).catch(async (error: unknown) => {
+    if (pass.check && error instanceof Mismatch) await isSureFailure(error, attempt, true);
+    throw error;
+  });
   if (pass.check && module.awaitsStart) pass.dryRun.assumeStarted();
   const result = resultMap(returned);
   const facts = addFacts(module, result, attempt);
   const registered = facts && attempt.task.register ? withAnsibleNames(result) : result;
   return { kind: 'done', changed: false, changes: [], result: registered, facts };
-}
-
-/** A task that takes this long to fail has waited. */
-const WAIT_MS = 15_000;
-
-/** If the dry run has just waited in vain, the run takes over that failure and does not wait a second time. */
-async function observeUnlessInVain(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
-  const { check, dryRun, deps } = attempt.pass;
-  const execution = executionKey(attempt.where);
-  const failure = dryRun.failedWaits.get(execution);
-  if (dryRun.failedWaits.delete(execution) && !check) throw failure;
-  const startMs = deps.clock.now();
-  try {
-    return await observeOrTakeAnswer(module, attempt);
-  } catch (error) {
-    if (!check || !(error instanceof Failure)) throw error;
-    if (!dryRun.hasSkippedChanges && deps.clock.now() - startMs >= WAIT_MS) dryRun.failedWaits.set(execution, error);
-    if (error instanceof Mismatch) await isSureFailure(error, attempt, true);
-    throw error;
-  }
 }
 
 /** Throws if a task that check mode cannot run would surely fail. The parameters in `unknown` have no value yet. */
