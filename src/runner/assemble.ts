@@ -4,6 +4,7 @@ import type { RunEvent } from '../core/event.ts';
 import { Consent } from './dry-run/consent.ts';
 import { DryRunState } from './dry-run/dry-run-state.ts';
 import { faultOf, type TaskFault } from './interpreter/fault.ts';
+import type { LaterParts } from './interpreter/parts.ts';
 import type { RunContext } from './interpreter/run-context.ts';
 import { Halting } from './interpreter/state/halting.ts';
 import { HiddenTasks } from './interpreter/state/no-log.ts';
@@ -46,12 +47,13 @@ export function assemble(deps: RunDeps, options: PassOptions): Assembly {
   const safety = newSafetyState(run, consent, dryRun);
   const undo: UndoLog = new UndoLog(run);
   const resumption = new Resumption(run, undo, options.completed);
-  const parts = {
+  const parts: LaterParts = {
     dryRun,
     safety: safetyOf(safety),
     resume: resumption,
     undo: undoOf({ undo, safety }, resumption),
     recorder,
+    runCall: (_, runSteps) => runSteps(),
   };
   const pass = newPass({ ...run, ...parts, failedHosts, hiddenTasks, waitSignal }, options.hosts);
   return { pass, dryRun, safety, resumption, undo };

@@ -211,10 +211,18 @@ export interface TaskRecorder {
   taskRecalled(record: RecordedResult, again: boolean): void;
 }
 
+/** A call of a shipped playbook, as a play of its own with the inputs of this call. */
+export interface Call {
+  readonly play: Play;
+  readonly within: readonly string[];
+}
+
 export interface LaterParts {
   readonly dryRun: DryRun;
   readonly safety: Safety;
   readonly resume: Resume;
   readonly undo: Undo;
   readonly recorder?: TaskRecorder | undefined;
+  /** Carries a call out with `run`. If the confirmed plan lacked the call, the user may be asked first. */
+  runCall(call: Call, run: () => Promise<Faults>): Promise<Faults>;
 }

@@ -54,6 +54,7 @@ const IDLE_PARTS: LaterParts = {
     outcomeOf: nothing,
     settled: nothing,
   },
+  runCall: (_, run) => run(),
   undo: {
     isReplaying: false,
     runBlock: (_sections, run) => run(),
