@@ -52,7 +52,7 @@ async function askForDecision(
   const name = items.length === 0 ? where.name : `${where.name} (${items.join(', ')})`;
   const message = `“${name}” on ${where.on} must run only once; it was started at ${at}, and its outcome is unknown`;
   const turn = await promptTurns.acquire();
-  const answer = await prompts.decide?.(mask(message), where).finally(turn.release);
+  const answer = await Promise.resolve(prompts.decide?.(mask(message), where)).finally(turn.release);
   if (answer === 'done' || answer === 'again') return { decision: answer, how: 'typed' };
   const command = resume ?? 'quorate resume';
   throw new Failure('outcome-unknown', message, {
