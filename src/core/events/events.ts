@@ -22,7 +22,7 @@ import {
   watchedVoter,
   where,
 } from './parts.ts';
-import { membershipView, plannedChange, verdict } from './risks.ts';
+import { membershipView, planNote, plannedChange, verdict } from './risks.ts';
 import {
   access,
   anything,
@@ -92,6 +92,7 @@ export const events = {
   },
   'planned-changes': {
     steps: list(plannedChange),
+    notes: optional(list(planNote, 'What else the run does or leaves behind, such as a restart of API servers.')),
     leavesStopped: optional(texts('The hosts on which the plan stops etcd, and has no start for it.')),
   },
   confirmed: { how: words(['--yes', 'typed', '--allow']), to: texts() },
@@ -239,6 +240,7 @@ export const events = {
     totals: byName(hostTotals),
     error: optional(errorReport),
     next: texts('The commands to type next.'),
+    back: optional(texts('The commands that lead back to the cluster before the run instead, in order.')),
     undo: optional(undoSummary),
     details: optional(text('The command that shows all details. Absent in check mode, which has no journal.')),
     remaining: optional(list(manualTask, 'The planned changes that remain, if the run stopped after its first task.')),

@@ -179,6 +179,11 @@ export const plannedChange = object({
   verdict,
 });
 
+export const planNote = object({
+  step: optional(integer('The number of the step that it belongs to, from 1. Absent for a note on the whole plan.')),
+  text: text(),
+});
+
 const member = object({
   id: text('In hex.'),
   name: text('Empty for a member that never started.'),
