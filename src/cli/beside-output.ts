@@ -2,7 +2,6 @@
 import { IDENTITY_ANNOUNCEMENT, type View } from '../core/event.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { Interrupts, Io, Terminal } from '../io/io.ts';
-import { plannedChange } from '../runner/dry-run/planned-changes.ts';
 import type { Detail } from './output/detail.ts';
 import { renderPlannedChanges } from './output/planned-changes.ts';
 import { type RunEnded, RunProgress } from './output/run-progress.ts';
@@ -12,7 +11,7 @@ import { oneLine, visible } from './output/text/format.ts';
 import { withVisibleText } from './output/text/visible-events.ts';
 
 interface BesideOutput extends View {
-  changesToConfirm(terminal: Terminal): string;
+  changesToConfirm(steps: readonly PlannedChange[], terminal: Terminal): string;
 }
 
 /** `isLive` is true if the output is the live view, which shows the plan and answers Ctrl-C itself. */
@@ -23,7 +22,7 @@ export function besideOutput(
 ): BesideOutput {
   const isBrief = detail.brief !== undefined;
   const story = new RunProgress();
-  let unseenChanges: readonly PlannedChange[] = [];
+  let hasBegun = false;
   let unseenWarnings: string[] = [];
   let end: RunEnded | undefined;
   stop.addEventListener('abort', () => {
@@ -32,17 +31,16 @@ export function besideOutput(
   return {
     event(event) {
       story.update(event);
-      if (event.type === 'planned-changes' && !isLive) unseenChanges = event.steps;
       if (event.type === 'warning' && !isLive && event.message !== IDENTITY_ANNOUNCEMENT)
         unseenWarnings.push(`warning: ${oneLine(event.message)}\n`);
       if (event.type === 'confirmed') unseenWarnings = [];
-      // A later question is about one change, whose verdict differs from the plan.
-      if (event.type === 'judged') unseenChanges = [plannedChange(event.where, event.verdict)];
+      if (event.type === 'play-started' || event.type === 'judged') hasBegun = true;
       if (event.type === 'run-ended') end = event;
     },
-    changesToConfirm({ columns }) {
-      if (unseenChanges.length === 0) return unseenWarnings.join('');
-      const table = renderPlannedChanges(withVisibleText(unseenChanges), {
+    changesToConfirm(steps, { columns }) {
+      // A later question is about changes that the plan lacked, or whose verdict differs from it.
+      if (isLive && !hasBegun) return '';
+      const table = renderPlannedChanges(withVisibleText(steps), {
         ...detail,
         isBrief,
         writesIdentity: story.writesIdentity,

@@ -7,6 +7,7 @@ import { stateDirectory } from '../history/state.ts';
 import { ask, canAsk, forConfirmation } from '../io/ask.ts';
 import { askYesNo } from '../io/ask-yes-no.ts';
 import type { Interrupts, Io } from '../io/io.ts';
+import { describeLosses } from '../runner/dry-run/planned-changes.ts';
 import type { Prompts } from '../runner/run-deps.ts';
 import type { Shown } from './views.ts';
 
@@ -40,7 +41,7 @@ export function terminalPrompts(
   return {
     async ask(steps) {
       const text = visibleText(await confirmationText(io, steps));
-      const isConfirmed = await inPeace(() => askYesNo(io, changesToConfirm(io.out) + text, stop));
+      const isConfirmed = await inPeace(() => askYesNo(io, changesToConfirm(steps, io.out) + text, stop));
       if (isConfirmed) interrupts.outliveTerminal?.();
       return isConfirmed === true;
     },
@@ -55,7 +56,6 @@ export function terminalPrompts(
 }
 
 async function confirmationText(io: Io, steps: readonly PlannedChange[]): Promise<string> {
-  if (steps.length === 0) return `${AFTER_HANG_UP}\nThe dry run has failed, see above. Begin all the same?`;
   const lines = [AFTER_HANG_UP];
   const wiped = [...new Set(steps.flatMap(({ verdict }) => wipedHosts(verdict)))];
   for (const host of wiped) {
@@ -65,6 +65,6 @@ async function confirmationText(io: Io, steps: readonly PlannedChange[]): Promis
     lines.push(`quorate has reinstalled ${host} before, at ${time} UTC.`);
   }
   const what = steps.length === 1 ? 'this step' : `these ${steps.length} steps`;
-  const wipe = wiped.length === 0 ? '' : `, and wipe the disks of ${wiped.join(', ')}`;
-  return [...lines, `Go ahead with ${what}${wipe}?`].join('\n');
+  const question = [`Go ahead with ${what}`, describeLosses(steps)].filter(Boolean).join(', and ');
+  return [...lines, `${question}?`].join('\n');
 }

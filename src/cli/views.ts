@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { withBothNames } from '../compatibility/both-names.ts';
 import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
+import type { PlannedChange } from '../core/guard.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { type Interrupts, type Io, type Terminal, wantsColour } from '../io/io.ts';
 import { shippedOrCopied } from '../io/playbook-paths.ts';
@@ -19,7 +20,7 @@ interface PausableView extends View {
 export interface Shown extends Pick<PausableView, 'quiet'> {
   readonly views: readonly View[];
   /** Renders the changes that await confirmation, unless the output has just shown them at this terminal. */
-  changesToConfirm(terminal: Terminal): string;
+  changesToConfirm(steps: readonly PlannedChange[], terminal: Terminal): string;
 }
 
 /** Returns the views of a run that this process carries out. */

@@ -14,6 +14,7 @@ import type { Assembly, PassOptions } from './recovery/assembly.ts';
 import { Resumption } from './recovery/resume/resumption.ts';
 import { undoOf } from './recovery/undo/undo.ts';
 import { UndoLog } from './recovery/undo/undo-log.ts';
+import { runCall } from './run-call.ts';
 import type { RunDeps } from './run-deps.ts';
 import { manualStepsOf } from './safety/manual-steps.ts';
 import { safetyOf } from './safety/safety.ts';
@@ -53,10 +54,11 @@ export function assemble(deps: RunDeps, options: PassOptions): Assembly {
     resume: resumption,
     undo: undoOf({ undo, safety }, resumption),
     recorder,
-    runCall: (_, runSteps) => runSteps(),
+    runCall: (call, work) => runCall(call, work, own, assemble),
   };
   const pass = newPass({ ...run, ...parts, failedHosts, hiddenTasks, waitSignal }, options.hosts);
-  return { pass, dryRun, safety, resumption, undo };
+  const own: Assembly = { pass, dryRun, safety, resumption, undo };
+  return own;
 
   /** The one sink of the events of all parts. */
   function emit(event: RunEvent): void {

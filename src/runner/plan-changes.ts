@@ -3,13 +3,7 @@ import type { MembershipView } from '../core/guard.ts';
 import { hostsOf, type Plan } from '../core/plan.ts';
 import { assemble } from './assemble.ts';
 import type { BeginPass } from './dry-run/check-pass.ts';
-import {
-  CLUSTER_CHANGED,
-  confirmChanges,
-  confirmDespiteFailure,
-  describeDifferences,
-  showPlannedChanges,
-} from './dry-run/confirm.ts';
+import { CLUSTER_CHANGED, confirmChanges, describeDifferences, showPlannedChanges } from './dry-run/confirm.ts';
 import { type DryRunResult, runDry } from './dry-run/dry-run.ts';
 import { needsConfirmation } from './dry-run/guarded-tasks.ts';
 import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
@@ -58,6 +52,7 @@ export async function planChanges(
   const memberChange = plannedChanges.find(({ verdict }) => changesMembers(verdict.risk));
   if (memberChange && !safety.halted(false)) await recordApiServers(memberChange.host, safety);
   if (!safety.halted(false)) await handOver();
+  safety.consent.plannedCalls = checked.safety.consent.plannedCalls;
   real.dryRun.adopt(checked.dryRun);
   real.resumption.decisions.adopt(checked.resumption.decisions);
   return undefined;
@@ -86,7 +81,7 @@ function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): 
 
 async function confirmPlannedChanges(
   plan: Plan,
-  { checked: { dryRun, pass }, doubt, hasFailedCall }: DryRunResult<Assembly>,
+  { checked: { dryRun, pass }, doubt }: DryRunResult<Assembly>,
   safety: SafetyState,
 ): Promise<void> {
   const changes = dryRun.plannedChanges;
@@ -101,10 +96,7 @@ async function confirmPlannedChanges(
   showPlannedChanges(plan, changes, safety, pass.failedHosts.size === 0 ? leftStopped(dryRun.effects) : []);
   // The doubts come last, so that they stand right above the prompt.
   for (const message of dryRun.doubts.concat(doubt ?? [])) safety.emit({ type: 'warning', message });
-  if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) {
-    if (hasFailedCall) await confirmDespiteFailure(safety);
-    return;
-  }
+  if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) return;
   await confirmChanges(changes, safety);
   if (!safety.deps.options.yes) await refuseIfChangedMeanwhile(safety);
   if (writesIdentity) await safety.locks.writeIdentity();

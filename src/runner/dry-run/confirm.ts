@@ -6,7 +6,7 @@ import type { Plan } from '../../core/plan.ts';
 import { tasksOfPlay } from '../../core/plan.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { Consent } from './consent.ts';
-import { describeChange, refusedChanges } from './planned-changes.ts';
+import { describeChange, describeLosses, refusedChanges } from './planned-changes.ts';
 import { refusalFailure } from './refusal.ts';
 
 /** The `--allow` name for continuing a run although somebody else has changed the cluster. */
@@ -28,21 +28,15 @@ export async function confirmChanges(changes: readonly PlannedChange[], confirmi
   confirming.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
 }
 
-/** Asks at a terminal whether to begin a run whose dry run has failed. Throws `Cancelled` if the answer is no. */
-export async function confirmDespiteFailure({ deps: { options, prompts }, emit }: Confirming): Promise<void> {
-  if (options.yes || (await prompts.ask?.([])) !== false) return;
-  emit({ type: 'declined', to: [] });
-  throw new Cancelled('the user did not confirm the run, whose dry run has failed');
-}
-
 /**
  * Ensures that the user has confirmed a change under the guard's latest verdict. Returns true if it had to prompt,
  * because the verdict may be outdated by then. Throws the same errors as `confirmChanges`, and `Refused` if the cluster
- * has changed since `--allow` or `--yes` was given. `outsideChanges` describes how it has.
+ * has changed since `--allow` or `--yes` was given. `outsideChanges` describes how it has. `isCovered` is true if an earlier
+ * answer covers the change even though the plan lacked it.
  */
 export async function confirmVerdict(
   change: PlannedChange,
-  outsideChanges: readonly string[],
+  { outsideChanges, isCovered }: { readonly outsideChanges: readonly string[]; readonly isCovered: boolean },
   confirming: Confirming,
 ): Promise<boolean> {
   const { verdict } = change;
@@ -54,6 +48,7 @@ export async function confirmVerdict(
     if (verdict.kind === 'safe' || verdict.kind === 'refused') return false;
     if (confirmed.some(other => other.kind === verdict.kind || isMilder(verdict, other))) return false;
     if (confirmed.length === 0 && options.yes) return await confirmChanges([change], confirming).then(() => false);
+    if (confirmed.length === 0 && isCovered) return false;
   }
   if (verdict.kind === 'safe' && !costsHealthyVoter(verdict)) return false;
   if (verdict.kind === 'refused' || (options.yes && !prompts.ask)) throw notCovered(change, differences);
@@ -89,16 +84,21 @@ function notCovered({ name, verdict }: PlannedChange, differences: readonly stri
   return new Refused(`${describeDifferences(differences)}. ${now}`, hint, []);
 }
 
-async function ask(changes: readonly PlannedChange[], { deps: { prompts }, emit }: Confirming): Promise<void> {
+async function ask(changes: readonly PlannedChange[], { deps: { prompts, mask }, emit }: Confirming): Promise<void> {
   const only = changes.length === 1 ? changes[0] : undefined;
   const subject = only ? `“${only.name}”` : `the ${changes.length} planned steps`;
   const reason = only ? ` (${only.verdict.kind}: ${only.verdict.reason})` : '';
+  const losses = describeLosses(changes);
   if (!prompts.ask) {
-    throw new Failure('not-confirmed', `there is no terminal to confirm ${subject}${reason}`, {
-      hint: 'run it at a terminal, or add --yes to accept the planned changes',
-    });
+    throw new Failure(
+      'not-confirmed',
+      `there is no terminal to confirm ${subject}${reason}${losses && `, which would ${losses}`}`,
+      {
+        hint: 'run it at a terminal, or add --yes to accept the planned changes',
+      },
+    );
   }
-  if (await prompts.ask(changes)) return;
+  if (await prompts.ask(mask(changes))) return;
   emit({ type: 'declined', to: changes.map(describeChange) });
   throw new Cancelled(`the user did not confirm ${subject}${reason}`);
 }

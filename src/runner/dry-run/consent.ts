@@ -1,9 +1,14 @@
-import type { PlannedChange, Verdict } from '../../core/guard.ts';
+import { isShippedStep, type Where } from '../../core/event.ts';
+import type { PlannedChange, Risk, Verdict } from '../../core/guard.ts';
 
-/** The risks that the user has accepted with `--allow`, and the verdicts that the user has confirmed. */
+/** The risks that the user has accepted with `--allow`, and the changes and calls that the user has confirmed. */
 export class Consent {
   /** The risks that `--allow` accepts in the cluster's current state. */
   allowed: readonly string[];
+  /** The calls of shipped playbooks that the plan has shown, and whether they had a step to confirm. */
+  plannedCalls = new Map<string, boolean>();
+  /** True while a shipped playbook runs whose plan was confirmed. */
+  isInConfirmedCall = false;
   readonly #verdicts = new Map<string, Verdict[]>();
 
   constructor(allowed: readonly string[]) {
@@ -22,6 +27,21 @@ export class Consent {
   confirmedVerdicts(change: PlannedChange): readonly Verdict[] {
     return this.#verdicts.get(keyOf(change)) ?? [];
   }
+
+  /** One answer covers a shipped playbook with all its detours, because the run may have outlived its terminal. */
+  coversUnplanned(where: Where): boolean {
+    return this.isInConfirmedCall && isShippedStep(where);
+  }
 }
 
-const keyOf = ({ task, within, host }: PlannedChange): string => JSON.stringify([task, within, host]);
+const keyOf = ({ task, within, host, verdict }: PlannedChange): string =>
+  JSON.stringify([task, within, host, lossOf(verdict.risk)]);
+
+/** Identifies the member that a change removes, or the data that it destroys. Data that are moved aside are not lost. */
+export function lossOf(risk: Risk): string | undefined {
+  if (risk.kind === 'membership' && risk.change === 'remove')
+    return `member ${risk.member.peerUrl ?? risk.member.name ?? risk.member.id}`;
+  if (risk.kind !== 'service' || risk.effect === 'stop' || risk.effect === 'restart' || risk.movesAside)
+    return undefined;
+  return `${risk.wipesDisks ? 'disks' : 'data'} of ${risk.hosts.toSorted()}`;
+}

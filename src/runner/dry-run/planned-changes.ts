@@ -7,6 +7,7 @@ import {
   type ServiceRisk,
   type Verdict,
 } from '../../core/guard.ts';
+import { lossOf } from './consent.ts';
 
 /** Combines a verdict with the execution it belongs to. */
 export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
@@ -45,4 +46,17 @@ export function needsGuard(risks: readonly Risk[]): boolean {
 
 export function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk {
   return risk.kind === 'membership' || risk.kind === 'service';
+}
+
+/** Names what the changes take away, as in "remove node003, and wipe the disks of node003". Empty if they take nothing. */
+export function describeLosses(changes: readonly PlannedChange[]): string {
+  const risks = changes.map(({ verdict }) => verdict.risk).filter(risk => lossOf(risk) !== undefined);
+  return [...new Set(risks.filter(affectsCluster).map(describeLoss))].join(', and ');
+}
+
+function describeLoss(risk: MembershipRisk | ServiceRisk): string {
+  if (risk.kind === 'membership')
+    return `remove ${risk.member.name ?? risk.member.peerUrl ?? risk.member.id ?? 'a member'}`;
+  if (risk.effect === 'restore') return 'replace the data by a snapshot';
+  return `wipe ${risk.wipesDisks ? 'the disks of' : "etcd's data on"} ${risk.hosts.join(', ') || 'the members'}`;
 }

@@ -101,7 +101,7 @@ function playOnMembersOf({ hosts, steps, lastStart }, members, site) {
 }
 
 /** Under BCM, the node must also lose its role, or no other member could join. */
-function removalOf(node, platform) {
+export function removalOf(node, platform) {
   const overlays = [{ name: 'kube-default-etcd', nodes_absent: [node] }];
   const stop = platform === 'bcm' ? [{ cmsh_overlay: { overlays } }] : [];
   return [{ etcd_move_leader: { away_from: node } }, ...stop, { etcdctl_member: { name: node, state: 'absent' } }];

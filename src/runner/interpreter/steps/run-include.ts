@@ -234,7 +234,7 @@ async function runIteration(
   const nested = first?.kind === 'block' && first.play ? { ...first.play, tasks: first.body } : undefined;
   const run = (context: StepContext): Promise<Faults> =>
     nested ? runNestedPlay(nested, contexts, context, enter) : enter(include.body, contexts, context);
-  return await (include.procedure ? runApart(contexts, inside, run) : run(inside));
+  return await (include.procedure ? runApart(include, contexts, inside, run) : run(inside));
 }
 
 /**

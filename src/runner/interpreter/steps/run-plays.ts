@@ -59,7 +59,9 @@ async function runBatch(play: Play, hosts: readonly string[], isLast: boolean, p
     forks: play.forks ?? forksOf(pass),
   };
   const contexts = hostContexts(stepContext, hosts);
-  const faults = play.free ? await runFree(contexts, stepContext) : await runSteps(play.tasks, contexts, stepContext);
+  const run = (): Promise<Faults> =>
+    play.free ? runFree(contexts, stepContext) : runSteps(play.tasks, contexts, stepContext);
+  const faults = await (pass.deps.isShipped?.(play.span.source) ? pass.runCall({ play, within: [] }, run) : run());
   const handlerFaults = await runFinalHandlers(hosts, faults, stepContext);
   for (const [host, fault] of [...handlerFaults, ...faults])
     if (!stepContext.batch.isForgiven(host)) pass.failedHosts.set(host, fault);

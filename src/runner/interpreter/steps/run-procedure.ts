@@ -1,4 +1,4 @@
-import type { Procedure } from '../../../core/plan.ts';
+import type { Include, Play, Procedure } from '../../../core/plan.ts';
 import { type Json, OMIT, Unknown, unknownIn } from '../../../core/value.ts';
 import type { Faults } from '../fault.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
@@ -30,6 +30,7 @@ export function namesInProcedure(
  * again.
  */
 export async function runApart(
+  include: Include,
   contexts: readonly HostContext[],
   stepContext: StepContext,
   run: (inside: StepContext) => Promise<Faults>,
@@ -39,11 +40,25 @@ export async function runApart(
   const ofCaller = results.map(live => ({ live, saved: new Map(live) }));
   for (const live of results) live.clear();
   try {
-    return await stepContext.pass.undo.runProcedure(() => run({ ...stepContext, play, conditions: [] }));
+    const { pass, within } = stepContext;
+    return await pass.runCall({ play: playOfCall(include, contexts, play), within }, () =>
+      pass.undo.runProcedure(() => run({ ...stepContext, play, conditions: [] })),
+    );
   } finally {
     for (const { live, saved } of ofCaller) {
       live.clear();
       for (const [name, value] of saved) live.set(name, value);
     }
   }
+}
+
+/** Returns a play that does what the call does. Its params are the variables that the procedure does not set itself. */
+function playOfCall({ id, span, body, procedure }: Include, contexts: readonly HostContext[], caller: Play): Play {
+  const { name, login, semantics = 'quorate' } = caller;
+  const vars = procedure?.vars ?? new Map();
+  const names = contexts[0]?.names;
+  const inputs = [...(names?.namesOfPlaybook() ?? [])].filter(variable => !vars.has(variable));
+  const params = Object.fromEntries(inputs.map(input => [input, jsonOf(names?.get(input) ?? null)]));
+  const hosts = contexts.map(({ host }) => host);
+  return { id, name, span, login, semantics, hosts, params, secretParams: [], vars, tasks: body, handlers: [] };
 }

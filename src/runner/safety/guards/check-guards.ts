@@ -10,7 +10,7 @@ import {
   type Verdict,
 } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { confirmVerdict } from '../../dry-run/confirm.ts';
+import { confirmChanges, confirmVerdict } from '../../dry-run/confirm.ts';
 import { affectsCluster, describeChange, isAllowed, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
 import { refusalFailure } from '../../dry-run/refusal.ts';
 import { faultOf } from '../../interpreter/fault.ts';
@@ -23,6 +23,7 @@ import { isAsHealthyAs, isSingleRestart, planLeadershipTransfer } from '../rolli
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
 import { assumeReturnsFor } from './assumed-returns.ts';
 import { withImpliedStarts } from './implied-starts.ts';
+import { isUnconfirmedLoss } from './losses.ts';
 import { refuseIfManagedElsewhere } from './managed-elsewhere.ts';
 import { isPermittedUndo } from './waived-risks.ts';
 
@@ -69,12 +70,20 @@ async function isPermitted(
     verdict => !isAllowed(verdict, safety.consent.allowed) && !(isUndo && isPermittedUndo(verdict, safety)),
   );
   if (forbidden) throw refusalFailure(forbidden, task.allow, safety.consent.allowed);
-  // The confirmation of a change covers taking it back, and nobody may be left to answer a prompt.
-  if (isUndo) return true;
-  for (const verdict of verdicts) {
-    const differences = 'access' in verdict.risk ? safety.history.differencesAt(verdict.risk.access) : [];
-    if (await confirmVerdict(plannedChange(where, verdict), differences, safety)) return false;
+  const changes = verdicts.map(verdict => plannedChange(where, verdict));
+  const isCovered = safety.consent.coversUnplanned(where);
+  // The confirmation of a change covers the verdicts on taking it back, and nobody may be left to answer a prompt.
+  for (const change of isUndo ? [] : changes) {
+    const { risk } = change.verdict;
+    const outsideChanges = 'access' in risk ? safety.history.differencesAt(risk.access) : [];
+    if (await confirmVerdict(change, { outsideChanges, isCovered }, safety)) return false;
   }
+  // A verdict is only about the quorum, so a loss needs consent whatever it says, and whatever the dry run has seen.
+  if (!isCovered && changes.some(change => isUnconfirmedLoss(change, safety))) {
+    await confirmChanges(changes, safety);
+    return false;
+  }
+  if (isUndo) return true;
   for (const verdict of refused)
     safety.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
   return true;

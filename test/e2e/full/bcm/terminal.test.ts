@@ -39,7 +39,9 @@ describeOnLab('at a terminal', () => {
   test('a reinstallation asks one question that names the wipe, and its repetition does not wipe again', async () => {
     const before = await bootId();
     const first = await askedBy(REINSTALL);
-    expect(first.screen).toMatch(/Go ahead with these \d steps, and wipe the disks of node003\? Type/);
+    expect(first.screen).toMatch(
+      /Go ahead with these \d steps, and remove node003, and wipe the disks of node003\? Type/,
+    );
     expect(first.screen).not.toContain('has reinstalled');
     first.person.answer('yes');
     await first.sees(/node003 is (being installed|booting into the installer).*, at most 1h/);

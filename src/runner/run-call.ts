@@ -1,0 +1,86 @@
+// A shipped playbook stops a member before it removes it. So if the plan lacked a call of one, that call gets a dry run
+// of its own when it is reached, and the user confirms it as a whole before it changes anything.
+
+import type { PlannedChange } from '../core/guard.ts';
+import type { Plan } from '../core/plan.ts';
+import { confirmChanges, showPlannedChanges } from './dry-run/confirm.ts';
+import { needsConfirmation } from './dry-run/guarded-tasks.ts';
+import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
+import { type Faults, faultOf } from './interpreter/fault.ts';
+import type { Call } from './interpreter/parts.ts';
+import { runPlays } from './interpreter/steps/run-plays.ts';
+import type { Assemble, Assembly } from './recovery/assembly.ts';
+import { isUnconfirmedLoss } from './safety/guards/losses.ts';
+import { ownCluster, watchMembership } from './safety/membership.ts';
+
+const keyOf = ({ play, within }: Call): string => JSON.stringify([play.id, play.hosts, play.params, within]);
+
+export async function runCall(
+  call: Call,
+  run: () => Promise<Faults>,
+  own: Assembly,
+  assemble: Assemble,
+): Promise<Faults> {
+  const { check, consent, halt } = own.safety;
+  if (check) return await noteCall(call, run, own);
+  const wasInConfirmedCall = consent.isInConfirmedCall;
+  try {
+    consent.isInConfirmedCall = consent.plannedCalls.get(keyOf(call)) ?? (await confirmCall(call, own, assemble));
+  } catch (error) {
+    const fault = faultOf(error);
+    halt(fault);
+    return new Map(call.play.hosts.map(host => [host, fault]));
+  }
+  try {
+    return await run();
+  } finally {
+    consent.isInConfirmedCall = wasInConfirmedCall;
+  }
+}
+
+/** In the dry run: notes a call as planned, unless a later dry run of it could show more. */
+async function noteCall(call: Call, run: () => Promise<Faults>, { dryRun, safety }: Assembly): Promise<Faults> {
+  const { isExact, plannedChanges } = dryRun;
+  const plannedBefore = plannedChanges.length;
+  const faults = await run();
+  const hasSteps = needsGuard(plannedChanges.slice(plannedBefore).map(({ verdict }) => verdict.risk));
+  if (isExact || (hasSteps && faults.size === 0)) safety.consent.plannedCalls.set(keyOf(call), hasSteps);
+  return faults;
+}
+
+/** Asks if the call would remove a healthy voter or destroy data, and returns true then. Throws like `confirmChanges`. */
+async function confirmCall({ play, within }: Call, own: Assembly, assemble: Assemble): Promise<boolean> {
+  const { safety, resumption, undo } = own;
+  const { begin: _, ...begun } = play;
+  const plan = { source: play.span.source, plays: [begun] };
+  const isRecalled = undo.isReplaying || !play.hosts.some(host => resumption.isLive(host));
+  if (safety.deps.options.yes || isRecalled || !needsConfirmation(plan)) return false;
+  await watchMembership(safety, ownCluster(safety));
+  const found = await findChanges(plan, own, assemble);
+  const changes = found.map(change => ({ ...change, within: [...within, ...change.within] }));
+  if (!changes.some(change => isUnconfirmedLoss(change, safety))) return false;
+  if (refusedChanges(changes, safety.consent.allowed).length > 0) showPlannedChanges(plan, changes, safety);
+  await confirmChanges(changes, safety);
+  return true;
+}
+
+async function findChanges(
+  plan: Plan,
+  { pass, safety }: Assembly,
+  assemble: Assemble,
+): Promise<readonly PlannedChange[]> {
+  const { deps, connections, inventory } = pass;
+  const repeated = deps.repeated === true || deps.recordedRun !== undefined;
+  const hosts = [...inventory.hosts.keys()];
+  const checked = assemble(
+    { ...deps, inventory, repeated, recordedRun: undefined },
+    { check: true, hosts, connections, emit: () => {}, allowed: safety.consent.allowed },
+  );
+  // The condition of an imported playbook can use earlier results.
+  for (const host of hosts)
+    for (const [name, value] of pass.variables.hostVarsOf(host)) checked.pass.variables.setFact(host, name, value);
+  deps.emit({ type: 'dry-run' });
+  await runPlays(plan, checked.pass);
+  for (const message of checked.dryRun.warnings) deps.emit({ type: 'warning', message });
+  return checked.dryRun.plannedChanges;
+}
