@@ -4,6 +4,7 @@ import type { Code } from '../core/codes.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
+import type { HostSettings } from '../core/platform/settings.ts';
 import { closedPeerUrls, followRoutes } from '../etcd/client/paths/follow.ts';
 import { readCluster } from '../etcd/client/read-cluster.ts';
 import { attempt } from '../etcd/client/reads.ts';
@@ -14,9 +15,9 @@ import { examineNode } from '../facts/host/examine.ts';
 import type { NodeReport } from '../facts/host/node-report.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
 import { memberHosts } from '../host/start-watch.ts';
-import { type FindCause, type WaitCheck, type WaitOptions, wait } from '../host/wait.ts';
+import type { FindCause } from '../host/wait.ts';
 import { platformOf } from '../platforms/registry.ts';
-import { isFull, isRepairedSince } from './checks/obstacles.ts';
+import { isFull, isRepairedSince, portTaken, storageFault } from './checks/obstacles.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
 
 const EXAMINE_EVERY_MS = 10_000;
@@ -24,25 +25,20 @@ const EXAMINE_EVERY_MS = 10_000;
 const WRITING_MS = 90_000;
 /** The platform may open a port only when it sets the new member up. */
 const OPENING_MS = 30_000;
+/** The platform usually acts within this time, and it is slow to ask. */
+const ACTING_MS = 40_000;
 
 /** The member that holds a wait up. */
 export interface Suspect {
   readonly host: Probe;
   /** True if the wait has its own limit for a failed unit, so that only a measured cause ends it sooner. */
   readonly toleratesFailures?: boolean;
+  /** True if nothing has failed, and it is the platform's turn to start, stop or restart the member. */
+  readonly awaitsPlatform?: boolean;
   /** The members of the cluster, if they are known. */
   readonly members?: readonly ObservedMember[];
   /** The result of the task if the wait ends now. */
   readonly result?: Failure['result'];
-}
-
-/** Waits for a member. `code` is that of the failure if the cause of the wait cannot go away by itself. */
-export function awaitMember<T>(
-  probe: Probe,
-  { code, ...options }: WaitOptions & { readonly code: Code },
-  check: WaitCheck<T, Suspect>,
-): Promise<T> {
-  return wait(probe, { ...options, findCause: watchProspects(probe, code) }, check);
 }
 
 /**
@@ -57,12 +53,17 @@ export function watchProspects(probe: Probe, code: Code = 'stalled'): FindCause<
   let cause: string | undefined;
   return async (suspect, starts) => {
     const { host, result } = suspect;
+    if (suspect.awaitsPlatform && starts.waitedMs < ACTING_MS) return undefined;
     if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return cause;
     examinedMs = clock.now();
+    if (suspect.awaitsPlatform) {
+      cause = await orNothing(async () => await platformOf(host.cluster).whyOutOfContact?.(host));
+      return cause;
+    }
     // A new member fails for as long as the voters that it asks are starting.
     const awaitsOthers = starts.starting.some(name => name !== host.name);
     const problem = awaitsOthers ? undefined : await lastingProblem(suspect);
-    hopelessMs = problem && (hopelessMs ?? examinedMs);
+    hopelessMs = problem && problem.graceMs !== Infinity ? (hopelessMs ?? examinedMs) : undefined;
     if (problem && examinedMs - (hopelessMs ?? examinedMs) >= (problem.graceMs ?? EXAMINE_EVERY_MS))
       throw new Failure(code, `${host.name} cannot become healthy: ${problem.why}`, {
         hint: 'to see the cause and what to do: quorate status',
@@ -91,26 +92,17 @@ const causeOn = ({ name }: Probe, problem: Problem | undefined): string | undefi
 
 interface Problem {
   readonly why: string;
+  /** How long the problem must last before it ends the wait. With `Infinity`, it is only named. */
   readonly graceMs?: number;
   /** True for a failure that the platform's first attempts have too. */
-  readonly mayBeUsual?: true;
+  readonly mayBeUsual?: boolean;
 }
 
-async function lastingProblem({ host, members = [], toleratesFailures }: Suspect): Promise<Problem | undefined> {
+async function lastingProblem(suspect: Suspect): Promise<Problem | undefined> {
+  const { host, members = [] } = suspect;
   const report = (await examineNode(host, 'log', 'properties'))?.report;
   if (!report?.host) return undefined;
-  const { host: settings, unit, lastFailure } = report;
-  if (!unit.hasProcess) {
-    // The other errors of a supervisor may pass, such as that of an image that is being pulled.
-    if (unit.starterSays?.startsWith(REFUSES_POD)) return { why: unit.starterSays };
-    const measured = lastFailure === undefined ? undefined : await measuredObstacle(host, report);
-    if (measured || toleratesFailures) return measured;
-    const keepsFailing = report.recentFailures >= MANY_FAILURES && !isRepairedSince(report);
-    const failure = keepsFailing && lastFailure !== undefined ? { why: lastFailure } : undefined;
-    if (platformOf(host.cluster).traits.writes_settings)
-      return failure && { ...failure, graceMs: WRITING_MS, mayBeUsual: true };
-    return valueIfRead(await attempt(() => readNextStart(host, settings)))?.obstacles[0] ?? failure;
-  }
+  if (!report.unit.hasProcess) return await whyNotRunning(suspect, report, report.host);
   const urls = members.filter(({ health }) => health === 'healthy').flatMap(({ peerUrls }) => peerUrls);
   const paths = await followRoutes(
     host,
@@ -119,6 +111,31 @@ async function lastingProblem({ host, members = [], toleratesFailures }: Suspect
   const [first] = paths;
   if (!first || !paths.every(({ end }) => ['name', 'connection', 'server-rejected'].includes(end))) return undefined;
   return { why: `it reaches none of the other members (${first.url}: ${first.message})` };
+}
+
+/** Names the cause with the obstacles that `status` reports, or else with etcd's last words. */
+async function whyNotRunning(
+  { host, toleratesFailures }: Suspect,
+  report: NodeReport,
+  settings: HostSettings,
+): Promise<Problem | undefined> {
+  const { unit, lastFailure } = report;
+  // The other errors of a supervisor may pass, such as that of an image that is being pulled.
+  if (unit.starterSays?.startsWith(REFUSES_POD)) return { why: unit.starterSays };
+  const measured = lastFailure === undefined ? undefined : await measuredObstacle(host, report);
+  if (measured) return measured;
+
+  const { writes_settings } = platformOf(host.cluster).traits;
+  const { obstacles = [] } = valueIfRead(await attempt(() => readNextStart(host, settings))) ?? {};
+  // A file that is missing may be one that the platform has yet to write.
+  const obstacle = obstacles.find(({ path }) => !writes_settings || !path || path.startsWith(report.data.directory));
+  const node = { name: host.name, address: host.name, clockOffsetMs: 0, report };
+  const why = obstacle?.why ?? (portTaken(node)[0] ?? storageFault(node))?.text;
+  const keepsFailing = lastFailure !== undefined && report.recentFailures >= MANY_FAILURES && !isRepairedSince(report);
+  if (!toleratesFailures && !writes_settings && obstacle) return obstacle;
+  if (toleratesFailures || !keepsFailing) return why === undefined ? undefined : { why, graceMs: Infinity };
+  const failure = { why: why ?? lastFailure };
+  return writes_settings ? { ...failure, graceMs: WRITING_MS, mayBeUsual: why === undefined } : failure;
 }
 
 /** Finds what makes every start fail, however often the platform tries. */

@@ -1,4 +1,4 @@
-// Helpers for retrying and polling, both built on p-retry.
+// Repeats an attempt with p-retry, on the real clock or a simulated one.
 import pRetry from 'p-retry';
 import { Cancelled } from '../core/failure.ts';
 import type { Clock } from '../core/host.ts';
@@ -62,70 +62,5 @@ export async function retry<T>(
       else signal.addEventListener('abort', cancel, { once: true });
       return true;
     },
-  });
-}
-
-/** The callback of `poll` returns this to be called again. */
-export const AGAIN = Symbol('again');
-
-/** The callback returns this instead if it knows when the next call is due, such as at the end of a period. */
-export class AgainIn {
-  readonly ms: number;
-
-  constructor(ms: number) {
-    this.ms = Math.max(0, Math.ceil(ms));
-  }
-}
-
-type Look<T> = () => Promise<T | typeof AGAIN | AgainIn>;
-
-const FIRST_WAIT_MS = 100;
-
-const NOT_YET = new Error('the awaited state is not reached yet');
-
-/**
- * Calls `look` every `everyMs` until it throws or returns something other than `AGAIN`. It must enforce its own time
- * limit by throwing.
- */
-export function poll<T>(waiter: Waiter, everyMs: number, look: Look<T>): Promise<T> {
-  return pollWith(waiter, { delayMs: everyMs }, look);
-}
-
-/**
- * Like `poll`, for a state that is often reached within moments. The first wait is short, and each one doubles until it
- * is `everyMs`.
- */
-export function pollEagerly<T>(waiter: Waiter, everyMs: number, look: Look<T>): Promise<T> {
-  return pollWith(waiter, { delayMs: FIRST_WAIT_MS, factor: 2, mostDelayMs: everyMs }, look);
-}
-
-async function pollWith<T>(
-  waiter: Waiter,
-  delays: Pick<RetryOptions, 'delayMs' | 'factor' | 'mostDelayMs'>,
-  look: Look<T>,
-): Promise<T> {
-  const options = { ...delays, retries: Infinity, shouldRetry: (error: Error) => error === NOT_YET };
-  return await retry(waiter, options, async () => {
-    let found = await look();
-    for (; found instanceof AgainIn; found = await look()) await pause(waiter, found.ms);
-    if (found === AGAIN) throw NOT_YET;
-    return found;
-  });
-}
-
-/**
- * Runs the check `ask` up to `times` times. Returns undefined as soon as the check passes, or else the message of its
- * last failure.
- */
-export async function lastObjection(
-  waiter: Waiter,
-  { times, everyMs }: { readonly times: number; readonly everyMs: number },
-  ask: () => Promise<string | undefined>,
-): Promise<string | undefined> {
-  let asked = 0;
-  return await poll(waiter, everyMs, async () => {
-    const objection = await ask();
-    asked += 1;
-    return objection === undefined || asked === times ? objection : AGAIN;
   });
 }

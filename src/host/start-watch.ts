@@ -3,7 +3,7 @@ import type { Probe, Progress, Service } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
 import { LIMITS } from '../core/limits/site-limits.ts';
 import { valuesWithin } from '../core/limits/within.ts';
-import { isStarting, type ProcessStart, READY_LINE, startLimit } from '../core/platform/starting.ts';
+import { isStarting, lastServed, type ProcessStart, READY_LINE, startLimit } from '../core/platform/starting.ts';
 import { storeIn } from '../core/survey/cluster-cache.ts';
 import { withoutReuse } from './shared-reads.ts';
 
@@ -23,6 +23,9 @@ export function readStartOn(probe: Probe, host: string): Promise<ProcessStart | 
 
 /** Describes the start of a process whose supervisor does not learn when it is ready. */
 export async function startByLog(host: Probe, { readLog }: Service, ageMs: number): Promise<ProcessStart> {
+  // A quiet log lacks the line that ends a start.
+  const servedAtMs = storeIn(host.clusterCache, lastServed).get(host.name) ?? Number.NEGATIVE_INFINITY;
+  if (servedAtMs > host.clock.now() - ageMs) return { ageMs, isReady: true };
   // The log of an older process may be long, and its start is over in any case.
   if (ageMs >= 2 * storeIn(host.clusterCache, startLimit).ms) return { ageMs, isReady: true };
   const log = await readLog(host, { minutes: Math.ceil(ageMs / 600) / 100 });
@@ -36,11 +39,15 @@ interface SeenStart {
   readonly state: 'starting' | 'ended' | 'overdue';
 }
 
-interface LimitOptions {
-  /** When the limit began to run. The default is the beginning of the wait. */
-  readonly sinceMs?: number;
+/** A time limit of a wait. */
+export interface Limit {
+  readonly ms: number;
+  /** When the limit began to run, as at the last progress. The default is the beginning of the wait. */
+  readonly sinceMs?: number | undefined;
   /** The task's parameter that sets the limit. If the user has chosen its value, no start extends it. */
   readonly parameter?: string;
+  /** True if nothing extends the limit, whoever has chosen it. */
+  readonly isFixed?: true;
 }
 
 /** Follows the starts of members during one wait. A wait of a few seconds costs no read. */
@@ -79,11 +86,21 @@ export class StartWatch {
     return `${message}; etcd on ${overdue.join(', ')} has not finished its start within ${this.#limitMs / 1000} s (start_timeout)`;
   }
 
+  get waitedMs(): number {
+    return this.#probe.clock.now() - this.#beganMs;
+  }
+
+  /** Returns the time from the beginning of the wait to the end of a limit, unless that is extended. */
+  dueAfterMs({ ms, sinceMs = this.#beganMs }: Limit): number {
+    return sinceMs - this.#beganMs + ms;
+  }
+
   /** True if a limit has passed. One of quorate's own counts from the end of the last start. Call it at each poll. */
-  async hasPassed(limitMs: number, { sinceMs = this.#beganMs, parameter }: LimitOptions = {}): Promise<boolean> {
+  async hasPassed(limit: Limit): Promise<boolean> {
     const { clock, frozen, isChosenByUser } = this.#probe;
-    const hasRunOut = (): boolean => clock.now() - sinceMs >= limitMs;
-    if (limitMs <= 0 || frozen) return hasRunOut();
+    const { ms: limitMs, parameter, isFixed } = limit;
+    const hasRunOut = (): boolean => this.waitedMs >= this.dueAfterMs(limit);
+    if (limitMs <= 0 || frozen || isFixed) return hasRunOut();
     if (clock.now() - this.#lookedMs >= Math.min(LOOK_EVERY_MS, limitMs / 2)) await this.look(USUAL_ANSWER_MS);
     if (!hasRunOut()) return false;
     if (parameter !== undefined && isChosenByUser?.(parameter) !== false) return true;

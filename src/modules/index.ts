@@ -99,7 +99,7 @@ import { service } from './systemd/service.ts';
 import { systemd } from './systemd/systemd.ts';
 import { systemdService } from './systemd/systemd_service.ts';
 import { systemdCheck } from './systemd_check/systemd_check.ts';
-import { waitForLearner } from './wait_for_learner.ts';
+import { waitForLearner } from './wait_for_learner/wait_for_learner.ts';
 
 /** The modules that the manual, completion and hints offer to authors. */
 const forAuthors: readonly Module[] = [

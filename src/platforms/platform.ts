@@ -36,6 +36,8 @@ export interface Platform extends MemberPlatform {
   addresses?(probe: Probe, hosts?: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /** Reads the platform's own records of the nodes, without contacting them. Unavailable information is left out. */
   readNodes(probe: Probe, inventory: Inventory, loaded: LoadedWithInventory): Promise<PlatformNodes>;
+  /** Explains why the platform cannot act on a node that answers quorate. Returns undefined if nothing shows that. */
+  whyOutOfContact?(node: Probe): Promise<string | undefined>;
   /** Reads the roles that the platform gives a node besides etcd. Returns undefined if they cannot be read. */
   readOtherRoles?(probe: Probe, node: string): Promise<readonly string[] | undefined>;
   /**

@@ -1,6 +1,14 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Cancelled } from '../../src/core/failure.ts';
-import { AGAIN, poll, pollEagerly, retry } from '../../src/host/retry.ts';
+import { retry } from '../../src/host/retry.ts';
+import { wait } from '../../src/host/wait.ts';
+
+const AGAIN = 'again';
+
+async function poll(probe, everyMs, read, isEager = false) {
+  const whyWait = answer => (answer === AGAIN ? {} : undefined);
+  return (await wait(probe, { everyMs, isEager, read, whyWait })).reading;
+}
 
 describe('with the clock of the process', () => {
   beforeEach(() => vi.useFakeTimers({ now: 0 }));
@@ -27,9 +35,8 @@ describe('with the clock of the process', () => {
 
   test('an eager poll doubles its waits up to the interval', async () => {
     const times = [];
-    const ended = pollEagerly({ clock, signal: new AbortController().signal }, 500, async () =>
-      times.push(clock.now()) < 6 ? AGAIN : 'done',
-    );
+    const read = async () => (times.push(clock.now()) < 6 ? AGAIN : 'done');
+    const ended = poll({ clock, signal: new AbortController().signal }, 500, read, true);
     await vi.runAllTimersAsync();
     expect([await ended, times]).toEqual(['done', [0, 100, 300, 700, 1200, 1700]]);
   });

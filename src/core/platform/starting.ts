@@ -15,6 +15,9 @@ export interface ProcessStart {
 /** etcd logs these words at the end of its start. */
 export const READY_LINE = 'ready to serve client';
 
+/** When the member on each host was last seen to serve. A process that was launched before then has ended its start. */
+export const lastServed: Store<Map<string, number>> = () => new Map();
+
 /** `start` is undefined if the member has no process. */
 export function isStarting(start: ProcessStart | undefined, limitMs: number = LIMITS.start.ms): boolean {
   return start !== undefined && !start.isReady && start.ageMs < limitMs;

@@ -3,7 +3,7 @@ import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { WITHOUT_PROXY } from '../../host/read-command.ts';
-import { AGAIN, pause, poll, retry } from '../../host/retry.ts';
+import { pause, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
@@ -13,12 +13,14 @@ import { readCluster } from './read-cluster.ts';
 /** The timeout for a change exceeds the server's own limit of 7 s, so that its answer is not missed. */
 const CHANGE_TIMEOUT_S = 10;
 
+/** A change was not made, for a reason that passes. */
+class TooEarly extends Failure {}
+
 /**
  * etcd refuses to add or remove a member with `unhealthy cluster` until its peers have been connected for 5 s, so that
  * error is retried.
  */
-const UNHEALTHY_RETRIES = 5;
-const UNHEALTHY_PAUSE_MS = 2000;
+const WHILE_TOO_EARLY = { retries: 5, delayMs: 2000, shouldRetry: (error: Error) => error instanceof TooEarly };
 
 /**
  * etcd derives a member ID from the peer URLs and the current second, so a URL must not be added again in the second of
@@ -47,27 +49,22 @@ export async function addLearner(
 ): Promise<void> {
   const waitMs = storeIn(host.clusterCache, lastRemoval).atMs + AFTER_REMOVE_MS - host.clock.now();
   if (waitMs > 0) await pause(host, waitMs);
-  let retries = 0;
-  await poll(host, UNHEALTHY_PAUSE_MS, async () => {
+  await retry(host, WHILE_TOO_EARLY, async () => {
     const { client, cluster } = await readCluster(host, access);
-    if (cluster.members.some(m => hasPeerUrl(m, peerUrl))) return undefined;
+    if (cluster.members.some(m => hasPeerUrl(m, peerUrl))) return;
     const words = ['member', 'add', name, '--learner', `--peer-urls=${[peerUrl, ...otherPeerUrls].join(',')}`];
     const outcome = await runChange(host, client, words, leaderEndpoints(cluster));
-    if (outcome.kind === 'done') return undefined;
-    const added = (await membersAfter(host, access)).some(m => hasPeerUrl(m, peerUrl));
-    if (added) return undefined;
-    const again = outcome.kind === 'unknown' || /unhealthy cluster|leader changed/.test(outcome.why);
-    if (!again || retries >= UNHEALTHY_RETRIES) throw refusedAdd(peerUrl, outcome.why);
-    retries += 1;
-    return AGAIN;
+    if (outcome.kind === 'done' || (await membersAfter(host, access)).some(m => hasPeerUrl(m, peerUrl))) return;
+    throw refusedAdd(peerUrl, outcome);
   });
 }
 
-function refusedAdd(peerUrl: string, why: string): Failure {
+function refusedAdd(peerUrl: string, { kind, why }: Exclude<ChangeResult, { kind: 'done' }>): Failure {
   let hint = 'to see the state of the cluster: quorate status';
   if (/too many learner/.test(why)) hint = 'promote or remove the existing learner first: quorate status';
   if (/unhealthy cluster/.test(why)) hint = 'every voter must have been connected for 5 s: quorate status';
-  return new Failure('task-failed', `etcd did not add ${peerUrl}: ${why}`, { hint });
+  const Refusal = kind === 'unknown' || /unhealthy cluster|leader changed/.test(why) ? TooEarly : Failure;
+  return new Refusal('task-failed', `etcd did not add ${peerUrl}: ${why}`, { hint });
 }
 
 /**
@@ -83,17 +80,15 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
   if (cluster.leaderId === id && successor) await moveLeader(host, access, client, { from: target, to: successor });
   const through = others.flatMap(m => m.clientUrls);
   const endpoints = through.length > 0 ? through : client.endpoints;
-  let retries = 0;
-  const outcome = await poll(host, UNHEALTHY_PAUSE_MS, async () => {
-    const result = await runChange(host, client, ['member', 'remove', id], endpoints);
-    const isTooEarly = result.kind === 'refused' && result.why.includes('unhealthy cluster');
-    return isTooEarly && retries++ < UNHEALTHY_RETRIES ? AGAIN : result;
-  });
-  // etcd can answer `server stopped` or `member not found` even though the removal succeeded, so check the member list.
-  if (outcome.kind !== 'done' && (await membersAfter(host, access)).some(m => m.id === id))
-    throw new Failure('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
+  await retry(host, WHILE_TOO_EARLY, async () => {
+    const outcome = await runChange(host, client, ['member', 'remove', id], endpoints);
+    // etcd can answer `server stopped` or `member not found` even though the removal succeeded, so check the member list.
+    if (outcome.kind === 'done' || !(await membersAfter(host, access)).some(m => m.id === id)) return;
+    const Refusal = outcome.kind === 'refused' && outcome.why.includes('unhealthy cluster') ? TooEarly : Failure;
+    throw new Refusal('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
       hint: 'to see the state of the cluster: quorate status',
     });
+  });
   if (target.role === 'learner' || !isStarted(target)) storeIn(host.clusterCache, lastRemoval).atMs = host.clock.now();
 }
 

@@ -1,7 +1,8 @@
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
-import { lastObjection } from '../../host/retry.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
+import { wait } from '../../host/wait.ts';
 import type { Cluster, Member } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
 import { leaderEndpoints, membersAfter, runChange, writeThrough } from './change.ts';
@@ -11,6 +12,9 @@ import { PROMOTE_MAX_LAG, readProgress, whyNotInSync } from './progress.ts';
 import { isVoterByLog } from './raft-log.ts';
 import { readCluster } from './read-cluster.ts';
 import { listMembers } from './reads.ts';
+
+const POLL_MS = 500;
+const SYNC_CHECKS = 3;
 
 /**
  * Promotes a learner through the leader, right after checking that it is alive and in sync, and waits until it works as
@@ -41,20 +45,31 @@ export async function promote(host: Host, access: ClusterAccess, id: string): Pr
  * because indexes move.
  */
 export async function whyNotPromotable(client: Client, cluster: Cluster, learner: Member): Promise<string | undefined> {
-  return await lastObjection(client.probe, { times: 3, everyMs: 500 }, async () => {
-    const progress = await readProgress(client, cluster, learner);
-    if ('why' in progress) return progress.why;
-    const lag = whyNotInSync(progress.value, PROMOTE_MAX_LAG);
-    return lag === undefined ? undefined : `${displayName(learner)} ${lag}`;
+  const { reading } = await wait(client.probe, {
+    everyMs: POLL_MS,
+    async read() {
+      const progress = await readProgress(client, cluster, learner);
+      if ('why' in progress) return progress.why;
+      const lag = whyNotInSync(progress.value, PROMOTE_MAX_LAG);
+      return lag === undefined ? undefined : `${displayName(learner)} ${lag}`;
+    },
+    whyWait: (objection, { number }) => (objection !== undefined && number < SYNC_CHECKS ? {} : undefined),
   });
+  return reading;
 }
 
 /**
- * Waits up to 10 s until every healthy voter lists the member as a voter and the member itself works as one. One
+ * Waits until every healthy voter lists the member as a voter and the member itself works as one. One
  * member's list can differ from another's, and from raft's configuration (etcd-io/etcd #18347).
  */
 async function waitUntilVoter(host: Host, access: ClusterAccess, member: Member): Promise<void> {
-  const objection = await lastObjection(host, { times: 20, everyMs: 500 }, () => whyNoVoter(host, access, member));
+  const { reading: objection } = await wait(host, {
+    everyMs: POLL_MS,
+    limit: LIMITS.effect,
+    hosts: [],
+    read: () => whyNoVoter(host, access, member),
+    whyWait: text => (text === undefined ? undefined : { progress: { text } }),
+  });
   if (objection === undefined) return;
   throw new Failure('not-settled', `${displayName(member)} was promoted, but ${objection}`, {
     hint: 'to see the state of the cluster: quorate status',

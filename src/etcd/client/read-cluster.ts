@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
+import { lastServed } from '../../core/platform/starting.ts';
 import { discardStore, type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { sharedRead, withoutReuse } from '../../host/shared-reads.ts';
 import type { Cluster, ObservedMember } from '../model/cluster.ts';
@@ -10,6 +11,7 @@ import { quorumStatusOf } from '../model/quorum-status.ts';
 import { askHost, settleWithin } from './ask-hosts.ts';
 import { applyAssumedChanges } from './assumed.ts';
 import { etcdctlHosts, otherHost } from './client.ts';
+import { nodeOf } from './find-member.ts';
 import { canLookAgain, hasSameMembers, lookAgain } from './look-again.ts';
 import { listMembers } from './reads.ts';
 import { outlastRestart } from './restart/outlast.ts';
@@ -71,10 +73,13 @@ async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView
   const key = JSON.stringify(access);
   const outdated = (): void => void looks.delete(key);
   const last = probe.readPolicy === 'frozen' ? undefined : looks.get(key);
+  const askedMs = probe.clock.now();
   pauseWatch(probe);
   try {
     const seen = (last && (await readQuickly(probe, access, last, outdated))) ?? (await readWhole(probe, access));
     noteLook(probe, seen.cluster);
+    for (const member of seen.cluster.members.filter(({ health }) => health === 'healthy'))
+      storeIn(probe.clusterCache, lastServed).set(nodeOf(probe, member) ?? '', askedMs);
     if (canLookAgain(seen.cluster) && !seesTooFew(seen.cluster)) {
       looks.set(key, seen);
       continueWatch(seen, outdated);

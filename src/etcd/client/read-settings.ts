@@ -15,3 +15,13 @@ export async function readWalDir(probe: Probe, dataDir: string, declared: string
   if (declared === '') return separateWalDir((await readSettings(probe, unit)).nextStart, dataDir);
   return declared === `${dataDir}/member/wal` ? '' : declared;
 }
+
+/** True if etcd has the settings of its next start. The options `--initial-cluster*` count only for a member without data. */
+export async function runsAsConfigured(probe: Probe, unit: string): Promise<boolean> {
+  const { running, afterReload } = await readSettings(probe, unit);
+  if (!running || !afterReload) return false;
+  return [...running.values.keys(), ...afterReload.values.keys()].every(
+    name =>
+      name.startsWith('initial-cluster') || running.values.get(name)?.value === afterReload.values.get(name)?.value,
+  );
+}

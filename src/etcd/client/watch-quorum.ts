@@ -1,7 +1,7 @@
 import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { wait } from '../../host/wait.ts';
 import { seenHosts } from './client.ts';
 import { readCluster } from './read-cluster.ts';
 
@@ -35,13 +35,14 @@ export async function whileQuorumHolds<T>(probe: Probe, access: ClusterAccess, r
 
 async function failWithoutQuorum(probe: Probe, access: ClusterAccess, signal: AbortSignal): Promise<never> {
   await probe.clock.sleep(LOOK_EVERY_MS, signal);
-  let looksWithout = 0;
-  return await poll<never>({ clock: probe.clock, signal }, LOOK_EVERY_MS, async () => {
-    looksWithout = (await lacksQuorum(probe, access)) ? looksWithout + 1 : 0;
-    if (looksWithout < 2) return AGAIN;
-    throw new Failure('no-quorum', `the cluster has lost its quorum while etcd on ${probe.name} was restarting`, {
-      hint: 'restart no other member; to see why the others do not answer: quorate status',
-    });
+  const waiter = { ...probe, signal };
+  await wait(waiter, {
+    everyMs: LOOK_EVERY_MS,
+    read: () => lacksQuorum(probe, access),
+    whyWait: async (isLost, { heldMs }) => (isLost && (await heldMs(isLost)) > 0 ? undefined : {}),
+  });
+  throw new Failure('no-quorum', `the cluster has lost its quorum while etcd on ${probe.name} was restarting`, {
+    hint: 'restart no other member; to see why the others do not answer: quorate status',
   });
 }
 

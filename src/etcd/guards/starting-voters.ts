@@ -10,6 +10,9 @@ import type { Probe } from '../../core/host.ts';
 import { readStartOn } from '../../host/start-watch.ts';
 import { wait } from '../../host/wait.ts';
 import { etcdctlHosts } from '../client/client.ts';
+import { nodeOf } from '../client/find-member.ts';
+import { lastLookAt } from '../client/read-cluster.ts';
+import { votersOf } from '../model/cluster.ts';
 import { quorumOf } from '../model/quorum-status.ts';
 
 const POLL_MS = 1000;
@@ -30,14 +33,23 @@ export async function awaitStartingVoters(
   const hosts = etcdctlHosts(probe, risk.access);
   const missing = verdict.before ? verdict.before.voters - verdict.before.healthy : quorumOf(hosts.length);
   if (!isHeldUp || missing === 0 || probe.frozen) return false;
-  const others = hosts.filter(host => risk.kind !== 'service' || !risk.hosts.includes(host));
+  // Without a quorum, it is not known which voters are missing.
+  const voters = votersOf(lastLookAt(probe, risk.access)?.cluster.members ?? []);
+  const down = voters.filter(({ health }) => health !== 'healthy').flatMap(voter => nodeOf(probe, voter) ?? []);
   let hasWaited = false;
-  return await wait(probe, { everyMs: POLL_MS, limitMs: 0, hosts: others }, async starts => {
-    await starts.look();
-    if (starts.starting.length < (hasWaited ? 1 : missing)) return { result: hasWaited };
-    hasWaited = true;
-    return { progress: starts.progress };
+  await wait(probe, {
+    everyMs: POLL_MS,
+    hosts: (down.length === missing ? down : hosts).filter(
+      host => risk.kind !== 'service' || !risk.hosts.includes(host),
+    ),
+    read: starts => starts.look(),
+    whyWait(_, { starts }) {
+      if (starts.starting.length < (hasWaited ? 1 : missing)) return undefined;
+      hasWaited = true;
+      return { progress: starts.progress };
+    },
   });
+  return hasWaited;
 }
 
 /** Returns how long the slowest of these members took for its last start, or undefined if none has a record of that. */

@@ -1,5 +1,5 @@
 import type { GuardContext, MembershipRisk, ServiceRisk } from '../../core/guard.ts';
-import { AgainIn, poll } from '../../host/retry.ts';
+import { wait } from '../../host/wait.ts';
 import { whyNotPromotable } from '../client/promote.ts';
 import { type ClusterView, readCluster } from '../client/read-cluster.ts';
 import { provenStableMs } from '../client/watch/stability.ts';
@@ -33,10 +33,12 @@ export async function connectedLongEnough(
   const adds = risk.kind === 'membership' && (risk.change === 'add-learner' || risk.change === 'add-voter');
   if (!adds || probe.check || votersOf(first.cluster.members).length < 2) return first;
   const untilMs = probe.clock.now() + CONNECTED_MS - (await provenStableMs(probe, first.cluster, 'connected'));
-  let seen: ClusterView | undefined;
-  return await poll(probe, POLL_MS, async () => {
-    seen = seen ? await readCluster(probe, risk.access) : first;
-    const leftMs = untilMs - probe.clock.now();
-    return leftMs <= 0 || problemsOf(seen.cluster).length > 0 ? seen : new AgainIn(Math.min(POLL_MS, leftMs));
+  if (untilMs <= probe.clock.now() || problemsOf(first.cluster).length > 0) return first;
+  const { reading } = await wait(probe, {
+    everyMs: POLL_MS,
+    limit: { ms: untilMs - probe.clock.now(), isFixed: true },
+    read: () => readCluster(probe, risk.access),
+    whyWait: ({ cluster }) => (problemsOf(cluster).length > 0 ? undefined : {}),
   });
+  return reading;
 }

@@ -6,9 +6,8 @@ import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { pause } from '../../host/retry.ts';
 import { lastingRead } from '../../host/shared-reads.ts';
-import { wait } from '../../host/wait.ts';
+import { wait, waitUntil } from '../../host/wait.ts';
 import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
@@ -230,16 +229,17 @@ function installerFailed(node: string): Failure {
 
 /** Waits for the requested status. In check mode, returns the device as it is. */
 async function waitForStatus(probe: Probe, given: Params): Promise<Provisioning> {
-  const limitMs = given.timeout * 1000;
   const wanted = probe.check || given.provision !== undefined ? undefined : given.status?.toUpperCase();
-  return await wait(probe, { everyMs: POLL_MS, limitMs, hosts: [] }, async starts => {
-    const device = await read(probe, given);
-    if (wanted === undefined || device.status === wanted) return { result: device };
-    const text = `${given.node} is ${device.status || 'in an unknown status'}`;
-    if (!(await starts.hasPassed(limitMs))) return { progress: { text, limitMs } };
-    const hint = `cmsh -c "device; status -n ${given.node}"`;
-    throw new Failure('timed-out', `${text} after ${given.timeout} s, not ${wanted}`, { hint });
+  const describe = ({ status }: Provisioning): string => `${given.node} is ${status || 'in an unknown status'}`;
+  const { reading, expired } = await wait(probe, {
+    everyMs: POLL_MS,
+    limit: { ms: given.timeout * 1000, isFixed: true },
+    read: () => read(probe, given),
+    whyWait: device => (wanted && device.status !== wanted ? { progress: { text: describe(device) } } : undefined),
   });
+  if (!expired) return reading;
+  const hint = `cmsh -c "device; status -n ${given.node}"`;
+  throw new Failure('timed-out', `${describe(reading)} after ${given.timeout} s, not ${wanted}`, { hint });
 }
 
 /**
@@ -316,13 +316,15 @@ const confirmation = (node: string): string => `installerinteractions -w -n ${no
  * some time after the status changes. A node also waits for confirmation if only its category marks it as a data node.
  */
 async function confirmInstall(host: Host, given: Params): Promise<void> {
-  const startedMs = host.clock.now();
   let refusal = '';
-  while (host.clock.now() - startedMs < given.timeout * 1000) {
+  const failure = (): Failure =>
+    new Failure('timed-out', `the FULL install of ${given.node} has not finished within ${given.timeout} s${refusal}`, {
+      hint: `cmsh -c "device; status -n ${given.node}"; the node's console shows what it is waiting for`,
+    });
+  await waitUntil(host, { everyMs: POLL_MS, timeoutS: given.timeout, failure }, async () => {
     const { status, nextInstallMode } = await read(host, given);
-    if (status === 'INSTALLER_CALLINGINIT' || (status === 'UP' && nextInstallMode !== given.provision)) return;
-    const activity = status.startsWith('INSTALL') ? 'is being installed' : 'is booting into the installer';
-    host.progress({ text: `${given.node} ${activity} (BCM: ${status})`, limitMs: given.timeout * 1000 });
+    if (status === 'INSTALLER_CALLINGINIT' || (status === 'UP' && nextInstallMode !== given.provision))
+      return undefined;
     try {
       if (status.startsWith('INSTALL')) await change(host, given.cmsh, ['device', confirmation(given.node)]);
     } catch (error) {
@@ -330,13 +332,7 @@ async function confirmInstall(host: Host, given: Params): Promise<void> {
       if (!(error instanceof Failure) || error.code !== 'bcm-refused') throw error;
       refusal = ` (${error.message})`;
     }
-    await pause(host, POLL_MS);
-  }
-  throw new Failure(
-    'timed-out',
-    `the FULL install of ${given.node} has not finished within ${given.timeout} s${refusal}`,
-    {
-      hint: `cmsh -c "device; status -n ${given.node}"; the node's console shows what it is waiting for`,
-    },
-  );
+    const activity = status.startsWith('INSTALL') ? 'is being installed' : 'is booting into the installer';
+    return `${given.node} ${activity} (BCM: ${status})`;
+  });
 }

@@ -4,7 +4,7 @@ import { observe } from '../../core/module.ts';
 import { MEMBERS, Mismatch } from '../../core/modules/mismatch.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import { awaitMember, type Suspect } from '../../diagnosis/hopeless-wait.ts';
+import { type Suspect, watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
@@ -20,6 +20,7 @@ import { displayName, isStarted, learnersOf, termOf, votersOf } from '../../etcd
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
+import { wait } from '../../host/wait.ts';
 
 const params = Type.Object(
   {
@@ -74,7 +75,7 @@ const returns = Type.Object({
   hash: Type.String({ description: 'The hash of the data, in hex; empty without `equal_hashes`.' }),
 });
 
-const POLL_MS = 500;
+const POLL_MS = 1000;
 
 type Params = Static<typeof params>;
 
@@ -119,36 +120,40 @@ export const etcdHealth = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, p) {
-    let healthy: { readonly sinceMs: number; readonly term: number | undefined } | undefined;
-    const options = { everyMs: POLL_MS, limitMs: p.timeout * 1000, code: 'task-failed' } as const;
-    return await awaitMember(probe, options, async (starts, followsGap) => {
-      if (followsGap) healthy = undefined;
-      const isOverdue = () => starts.hasPassed(p.timeout * 1000, { parameter: 'timeout' });
-      const look = await lookAt(probe, p);
-      const nowMs = probe.clock.now();
-      if (look.wrong === undefined) {
-        const { cluster } = look.seen;
-        const term = termOf(cluster);
-        if (healthy === undefined || healthy.term !== term) {
-          if (healthy && (await isOverdue())) throw elections();
-          const counts = p.count_proven && p.stable_for > 0 && !probe.check;
-          healthy = { sinceMs: nowMs - (counts ? await provenStableMs(probe, cluster, 'voting') : 0), term };
-        }
-        const stableMs = nowMs - healthy.sinceMs;
+    const limit = { ms: p.timeout * 1000, parameter: 'timeout' };
+    let term: number | undefined;
+    const { reading, expired, explain } = await wait(probe, {
+      everyMs: POLL_MS,
+      isEager: true,
+      limit,
+      findCause: watchProspects(probe, 'task-failed'),
+      read: () => lookAt(probe, p),
+      async whyWait(look, { starts, heldMs }) {
+        const termBefore = term;
+        term = look.wrong ? undefined : termOf(look.seen.cluster);
+        if (look.wrong && (look.final || probe.assumed.length > 0)) throw look.wrong;
+        if (look.wrong) return { progress: starts.progress ?? { text: look.wrong.message }, suspect: look.suspect };
         // In check mode no change follows, so there is no need to wait for stability.
-        if (stableMs >= p.stable_for * 1000 || probe.check) return { result: await resultOf(look.seen, p) };
-        const progress = {
-          text: `healthy for ${Math.floor(stableMs / 1000)} of ${p.stable_for} s`,
-          fraction: stableMs / (p.stable_for * 1000),
+        if (p.stable_for === 0 || probe.check) return undefined;
+        const readProvenMs = () => (p.count_proven ? provenStableMs(probe, look.seen.cluster, 'voting') : 0);
+        const stableMs = await heldMs(term, readProvenMs);
+        const holdForMs = p.stable_for * 1000 - stableMs;
+        if (holdForMs <= 0) return undefined;
+        const text = `healthy for ${Math.floor(stableMs / 1000)} of ${p.stable_for} s`;
+        const hasElected = termBefore !== undefined && term !== termBefore;
+        return {
+          progress: { text, fraction: stableMs / (p.stable_for * 1000) },
+          holdForMs,
+          limits: hasElected ? [limit] : [],
         };
-        return { progress, againInMs: Math.min(POLL_MS, p.stable_for * 1000 - stableMs) };
-      }
-      healthy = undefined;
-      const { code, message, hint, next } = look.wrong;
-      if (look.final || probe.assumed.length > 0) throw look.wrong;
-      if (await isOverdue()) throw new Failure(code, starts.explain(message), { hint, next });
-      return { progress: starts.progress ?? { text: message, limitMs: p.timeout * 1000 }, suspect: look.suspect };
+      },
     });
+    if (reading.wrong) {
+      const { code, message, hint, next } = reading.wrong;
+      throw new Failure(code, explain(message), { hint, next });
+    }
+    if (expired) throw elections();
+    return await resultOf(reading.seen, p);
   },
 });
 

@@ -1,7 +1,9 @@
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { serviceParams, serviceResult, waitByHand, waitForService } from '../systemd_check/wait-for-service.ts';
+import { waitByHand } from '../systemd_check/messages.ts';
+import { serviceParams, serviceResult } from '../systemd_check/schema.ts';
+import { waitForService } from '../systemd_check/systemd_check.ts';
 
 const { data_dir, db_size, timeout } = serviceParams.properties;
 
@@ -32,7 +34,7 @@ export const waitForEtcd = observe({
   name: 'wait_for_etcd',
   summary: "Waits until the etcd process of a host runs or has stopped, however the cluster's platform runs it.",
   description: [
-    'Runs on the host of the member, and checks four times a second. `stable_for` starts again when the process changes or leaves the state.',
+    'Runs on the host of the member, and checks at least once a second. `stable_for` starts again when the process changes or leaves the state.',
     'A running process does not prove that its member is healthy: for that, use `wait_for_member` or `etcd_health`.',
   ].join('\n'),
   params,

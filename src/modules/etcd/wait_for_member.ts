@@ -4,7 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { awaitMember } from '../../diagnosis/hopeless-wait.ts';
+import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf, clusterAt } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
@@ -16,7 +16,8 @@ import { readStoredCluster } from '../../etcd/client/survey/survey.ts';
 import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { examineNode } from '../../facts/host/examine.ts';
-import type { StartWatch } from '../../host/start-watch.ts';
+import type { Limit } from '../../host/start-watch.ts';
+import { wait } from '../../host/wait.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
 const params = Type.Object(
@@ -83,41 +84,41 @@ export const waitForMember = observe<typeof params, typeof returns>({
     return [{ host, command: etcdctlLine(accessOf({ cluster }, p), 'endpoint health'), until: `${p.name} is healthy` }];
   },
   async observe(probe, p) {
-    const startMs = probe.clock.now();
-    let healthySinceMs: number | undefined;
-    let runsAtMs = startMs;
+    const limit = { ms: p.timeout * 1000, parameter: 'timeout' };
     const arrival = new Arrival();
-    const options = { everyMs: POLL_MS, limitMs: p.timeout * 1000, code: 'task-failed' } as const;
-    return await awaitMember<Static<typeof returns>>(probe, options, async (starts, followsGap) => {
-      if (followsGap) healthySinceMs = undefined;
-      const { member, members = [], dbSize = 0 } = await readMember(probe, p);
-      const nowMs = probe.clock.now();
-      if (member?.health === 'healthy') {
-        healthySinceMs ??= nowMs;
-        runsAtMs = nowMs;
-        // In check mode no change follows, so there is no need to wait for stability.
-        if (nowMs - healthySinceMs >= p.stable_for * 1000 || probe.check)
-          return { result: { healthy: true, role: member.role, stopped: [] } };
-        const text = `${p.name} has been healthy for ${Math.round((nowMs - healthySinceMs) / 1000)} of ${p.stable_for} s`;
-        return { progress: { text } };
-      }
-      healthySinceMs = undefined;
-      const runs = await etcdRuns(probe, p.name);
-      if (runs) runsAtMs = nowMs;
-      const stopped = runs && member === undefined ? await nodesMissingForQuorum(probe, p) : [];
-      if (stopped.length > 0) return { result: { healthy: false, role: 'unknown', stopped: [...stopped] } };
-      const arriving = p.data_dir && runs && (await arrival.follow(otherHost(probe, p.name), p.data_dir, dbSize));
-      const sinceMs = Math.max(startMs, arrival.movedMs);
-      const isOver =
-        nowMs - runsAtMs >= p.tolerate_for * 1000 ||
-        (await starts.hasPassed(p.timeout * 1000, { sinceMs, parameter: 'timeout' }));
-      if (isOver) throw await failure(probe, p, runs, starts);
-      if (arriving) return { progress: arriving };
-      const progress = starts.progress ?? {
-        text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}`,
-        limitMs: (runs ? p.timeout : Math.min(p.timeout, p.tolerate_for)) * 1000,
-      };
-      return { progress, suspect: { host: otherHost(probe, p.name), members } };
+    let runsAtMs = probe.clock.now();
+    const { reading, expired, explain } = await wait(probe, {
+      everyMs: POLL_MS,
+      limit,
+      findCause: watchProspects(probe, 'task-failed'),
+      async read() {
+        const seen = await readMember(probe, p);
+        const runs = seen.member?.health === 'healthy' || (await etcdRuns(probe, p.name));
+        return { ...seen, runs, stopped: runs && !seen.member ? await nodesMissingForQuorum(probe, p) : [] };
+      },
+      async whyWait({ member, members = [], dbSize = 0, runs, stopped }, { starts, heldMs }) {
+        if (runs) runsAtMs = probe.clock.now();
+        if (stopped.length > 0) return undefined;
+        if (member?.health === 'healthy') {
+          const stableMs = await heldMs(member.id);
+          const holdForMs = p.stable_for * 1000 - stableMs;
+          const text = `${p.name} has been healthy for ${Math.round(stableMs / 1000)} of ${p.stable_for} s`;
+          // In check mode no change follows, so there is no need to wait for stability.
+          return holdForMs <= 0 || probe.check ? undefined : { progress: { text }, holdForMs, limits: [] };
+        }
+        const host = otherHost(probe, p.name);
+        const arriving = p.data_dir && runs && (await arrival.follow(host, p.data_dir, dbSize));
+        const limits: Limit[] = [{ ...limit, sinceMs: arrival.movedMs }];
+        if (!runs) limits.push({ ms: p.tolerate_for * 1000, sinceMs: runsAtMs, isFixed: true });
+        if (arriving) return { progress: arriving, limits };
+        const text = runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}`;
+        return { progress: starts.progress ?? { text }, suspect: { host, members }, limits };
+      },
+    });
+    const { member, runs, stopped } = reading;
+    if (!expired) return { healthy: member !== undefined, role: member?.role ?? 'unknown', stopped: [...stopped] };
+    throw new Failure('task-failed', explain(await describeUnhealthy(probe, p, runs)), {
+      hint: 'to see the cause and what to do: quorate status',
     });
   },
 });
@@ -183,14 +184,12 @@ function addCommand(probe: Probe, p: Params): string {
   return commandFor(probe, { playbook: 'add-member', inputs: { node: p.name }, site });
 }
 
-async function failure(probe: Probe, { name, timeout }: Params, runs: boolean, starts: StartWatch): Promise<Failure> {
+async function describeUnhealthy(probe: Probe, { name, timeout }: Params, runs: boolean): Promise<string> {
   const what = runs ? `${name} runs, but is not healthy after ${timeout} s` : `etcd does not run on ${name}`;
   const report = (await examineNode(otherHost(probe, name)))?.report;
   // If the start is still queued, the log is about an earlier process.
   const lastWords = report?.unit.awaited?.length
     ? `its start waits for ${report.unit.awaited.join(' or ')}`
     : report?.lastWords;
-  return new Failure('task-failed', starts.explain(lastWords === undefined ? what : `${what}: ${lastWords}`), {
-    hint: 'to see the cause and what to do: quorate status',
-  });
+  return lastWords === undefined ? what : `${what}: ${lastWords}`;
 }

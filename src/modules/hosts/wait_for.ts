@@ -6,7 +6,8 @@ import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { portTest } from '../../host/port-test.ts';
 import { PORT_OPEN, PORT_TEXT } from '../../host/read-command.ts';
-import { AGAIN, pause, poll } from '../../host/retry.ts';
+import { pause } from '../../host/retry.ts';
+import { wait } from '../../host/wait.ts';
 import { HOST_PATH } from '../common/paths.ts';
 import { fileStatus } from '../files/file-status.ts';
 import { ACTIVE_STATES, countConnections } from './tcp-connections.ts';
@@ -104,32 +105,29 @@ export const waitFor = observe<typeof params, typeof returns>({
     const elapsed = (): number => (probe.clock.now() - startedMs) / 1000;
     const what = describeGoal(given);
     if (given.delay > 0) await pause(probe, given.delay * 1000);
-    const check = async (): Promise<Static<typeof returns> | typeof AGAIN> => {
-      const match = await look(probe, given);
-      const isOnlyTime = given.port === undefined && given.path === undefined;
-      if (match !== undefined || (isOnlyTime && elapsed() >= given.timeout)) {
-        const { groups, named } = match ?? PLAIN;
-        const { state, port = null, path = null, search_regex = null } = given;
-        const asked = { state, port, path, search_regex };
-        return { ...asked, elapsed: elapsed(), match_groups: [...groups], match_groupdict: { ...named } };
-      }
-      if (elapsed() >= given.timeout) {
-        const after = given.timeout === 0 ? '' : ` after ${given.timeout} s`;
-        throw new Failure('timed-out', given.msg ?? `timed out on ${probe.name}${after}, waiting until ${what}`, {
-          result: { state: given.state, elapsed: elapsed() },
-        });
-      }
-      probe.progress({
-        text: `waiting until ${what}`,
-        fraction: Math.min(elapsed() / given.timeout, 1),
-        limitMs: given.timeout * 1000,
+    const isOnlyTime = given.port === undefined && given.path === undefined;
+    // A wait for nothing but time is never in vain, so a dry run must not give it up.
+    const { reading: match } = await wait(isOnlyTime ? { ...probe, isForecast: false } : probe, {
+      everyMs: given.sleep * 1000,
+      limit: { ms: given.timeout * 1000, sinceMs: startedMs, isFixed: true },
+      read: () => look(probe, given),
+      whyWait(found) {
+        const fraction = Math.min(elapsed() / given.timeout, 1);
+        return found
+          ? undefined
+          : { progress: { text: `waiting until ${what}`, fraction, limitMs: given.timeout * 1000 } };
+      },
+    });
+    const { state, port = null, path = null, search_regex = null } = given;
+    if (!match && !isOnlyTime) {
+      const after = given.timeout === 0 ? '' : ` after ${given.timeout} s`;
+      throw new Failure('timed-out', given.msg ?? `timed out on ${probe.name}${after}, waiting until ${what}`, {
+        result: { state, elapsed: elapsed() },
       });
-      const leftS = given.timeout - elapsed();
-      if (leftS >= given.sleep) return AGAIN;
-      await pause(probe, leftS * 1000);
-      return await check();
-    };
-    return await poll(probe, given.sleep * 1000, check);
+    }
+    const { groups, named } = match ?? PLAIN;
+    const asked = { state, port, path, search_regex };
+    return { ...asked, elapsed: elapsed(), match_groups: [...groups], match_groupdict: { ...named } };
   },
 });
 

@@ -9,13 +9,13 @@ import { removeMember } from '../../etcd/client/change.ts';
 import { describeFailure } from '../../etcd/client/client.ts';
 import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { loadScript, shellVariables } from '../../host/scripts/load.ts';
 import { namedScript } from '../../host/scripts/named-script.ts';
 import { LIST_OWN_PIDS } from '../../host/scripts/own-pids.ts';
 import { MANIFESTS, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { wait } from '../../host/wait.ts';
 import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
 import { checkNodeIsEmpty, type Join, planJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
 import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
@@ -141,13 +141,14 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
 
 /** Reads the join record once kubeadm has exited, because the kubeadm of a killed run may still be working. */
 async function settledRecord(probe: Probe): Promise<JoinRecord | undefined> {
-  return await poll(probe, 1000, async () => {
-    if (!(await readJoinRecord(probe))) return undefined;
-    const pids = await probe.read(readCommand(['sh', '-c', LIST_OWN_PIDS, 'pids', 'kubeadm']));
-    if (scriptOutput(pids, `the processes on ${probe.name}`) === '') return await readJoinRecord(probe);
-    probe.progress({ text: `an earlier kubeadm join still runs on ${probe.name}` });
-    return AGAIN;
+  if (!(await readJoinRecord(probe))) return undefined;
+  const progress = { text: `an earlier kubeadm join still runs on ${probe.name}` };
+  await wait(probe, {
+    everyMs: 1000,
+    read: () => probe.read(readCommand(['sh', '-c', LIST_OWN_PIDS, 'pids', 'kubeadm'])),
+    whyWait: pids => (scriptOutput(pids, `the processes on ${probe.name}`) === '' ? undefined : { progress }),
   });
+  return await readJoinRecord(probe);
 }
 
 const JOIN_CONTROL_PLANE = namedScript(

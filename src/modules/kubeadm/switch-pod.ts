@@ -2,9 +2,10 @@
 
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
-import { awaitMember } from '../../diagnosis/hopeless-wait.ts';
+import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { signalArgv } from '../../host/scripts/own-pids.ts';
 import { ETCD_MANIFEST, SAVE_POD_LOG, SAVED_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { wait } from '../../host/wait.ts';
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { refuseCopies, restartWaitingKubelet, writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
@@ -83,14 +84,16 @@ async function waitForKubelet(
   timeoutS: number,
   isDone: (pod: PodState) => boolean,
 ): Promise<void> {
-  const deadlineMs = host.clock.now() + timeoutS * 1000;
-  await awaitMember(host, { everyMs: POLL_MS, limitMs: timeoutS * 1000, code: 'timed-out' }, async () => {
-    if (isDone(await readPod(host))) return { result: undefined };
-    if (host.clock.now() > deadlineMs)
-      throw new Failure('timed-out', `the kubelet on ${host.name} did not ${verb} etcd within ${timeoutS} s`, {
-        hint: `to see why: ssh ${host.name} journalctl -u kubelet -n 50`,
-      });
-    const text = `waiting for the kubelet on ${host.name} to ${verb} etcd`;
-    return { progress: { text, limitMs: timeoutS * 1000 }, suspect: verb === 'start' ? { host } : undefined };
+  const progress = { text: `waiting for the kubelet on ${host.name} to ${verb} etcd` };
+  const { expired, explain } = await wait(host, {
+    everyMs: POLL_MS,
+    limit: { ms: timeoutS * 1000, isFixed: true },
+    findCause: watchProspects(host, 'timed-out'),
+    read: () => readPod(host),
+    whyWait: pod => (isDone(pod) ? undefined : { progress, suspect: verb === 'start' ? { host } : undefined }),
   });
+  if (expired)
+    throw new Failure('timed-out', explain(`the kubelet on ${host.name} did not ${verb} etcd within ${timeoutS} s`), {
+      hint: `to see why: ssh ${host.name} journalctl -u kubelet -n 50`,
+    });
 }

@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { wait } from '../../host/wait.ts';
 import { confirmPlatform } from '../../platforms/describe.ts';
 import { askIfReady, etcdServersOf, listsAll, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
@@ -133,19 +133,22 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
 
 /** Returns the status of a host's API server once it is ready or the limit has passed. */
 async function untilReady(probe: Probe, limitMs: number, asks: boolean): Promise<Server> {
-  const deadlineMs = probe.clock.now() + limitMs;
-  return await poll(probe, POLL_MS, async () => {
-    const server = await readApiServer(probe);
-    const ready = asks && server?.pid !== undefined && (await askIfReady(probe, server)) === 'ready';
-    if (ready || !asks || probe.clock.now() >= deadlineMs)
+  const progress = { text: `the API server on ${probe.name} is not ready yet` };
+  const { reading } = await wait(probe, {
+    everyMs: POLL_MS,
+    limit: { ms: limitMs, parameter: 'timeout' },
+    hosts: [],
+    async read(): Promise<Server> {
+      const server = await readApiServer(probe);
       return {
         host: probe.name,
         runs_as: server?.runsAs ?? '',
         running: server?.pid !== undefined,
-        ready,
+        ready: asks && server?.pid !== undefined && (await askIfReady(probe, server)) === 'ready',
         etcd_servers: server ? [...etcdServersOf(server)] : [],
       };
-    probe.progress({ text: `the API server on ${probe.name} is not ready yet`, limitMs });
-    return AGAIN;
+    },
+    whyWait: ({ ready }) => (asks && !ready ? { progress } : undefined),
   });
+  return reading;
 }

@@ -1,9 +1,11 @@
 import { otherHost } from '../../etcd/client/client.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
 import { etcdAsUnit } from '../systemd/unit.ts';
+import { CmshReading } from './client/cmsh.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
 import { readServiceLog } from './commits/service-log.ts';
 import { describeOverlays } from './describe.ts';
+import { statusQuestion } from './devices.ts';
 import { devicesByAddress } from './etcd-network.ts';
 import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
 import { kubeadmManage } from './kubeadm-manage.ts';
@@ -39,6 +41,11 @@ export const bcm: Platform = {
     const isAskable = here !== undefined && cmsh !== undefined;
     const site = isAskable ? await readBcmSite(otherHost(probe, here), cmsh, [...hosts.keys()], roles) : NO_NODES;
     return head === undefined ? site : { ...site, apiHosts: [head, ...site.apiHosts] };
+  },
+  async whyOutOfContact(node) {
+    const [head = node.name] = node.group('headnode');
+    if ((await new CmshReading(otherHost(node, head)).tryToAsk(statusQuestion(node.name))) !== 'DOWN') return undefined;
+    return `BCM lists ${node.name} as DOWN, although it answers ssh; check its CMDaemon: ssh ${node.name} systemctl status cmd`;
   },
   readOtherRoles,
   controlHosts: probe => probe.group('headnode'),

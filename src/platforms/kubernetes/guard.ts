@@ -2,7 +2,7 @@
 import { type Guard, refusalsOf, refusedVerdict, type Verdict } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import type { ApiServerReading } from '../../core/survey/checks.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { wait } from '../../host/wait.ts';
 import { confirmPlatform, findApiHosts } from '../describe.ts';
 import { platformOf } from '../registry.ts';
 import { howToRebuild, isStoppedOnPurpose, readApiServers } from './serving.ts';
@@ -40,15 +40,21 @@ async function readLosses(probe: Probe, node: string): Promise<Losses> {
   const platform = platformOf(await confirmPlatform(probe, probe.cluster));
   const [roles, hosts] = await Promise.all([platform.readOtherRoles?.(probe, node), findApiHosts(probe)]);
   const otherHosts = hosts.filter(host => host !== node);
-  const deadlineMs = probe.clock.now() + (probe.check ? 0 : RECONNECT_MS);
-  return await poll(probe, POLL_MS, async () => {
-    const [own] = await readApiServers(probe, [node]);
-    const apiServer = own?.state ?? 'unknown';
-    const others = apiServer === 'missing' ? [] : await readApiServers(probe, otherHosts);
-    const remaining = others.filter(({ state }) => state === 'ready').map(({ host }) => host);
-    const mayRecover = remaining.length === 0 && others.some(({ state }) => state === 'not-ready');
-    return mayRecover && probe.clock.now() < deadlineMs ? AGAIN : { node, roles, apiServer, remaining };
+  const { reading } = await wait(probe, {
+    everyMs: POLL_MS,
+    limit: { ms: probe.check ? 0 : RECONNECT_MS },
+    hosts: [],
+    async read() {
+      const [own] = await readApiServers(probe, [node]);
+      const apiServer = own?.state ?? 'unknown';
+      const others = apiServer === 'missing' ? [] : await readApiServers(probe, otherHosts);
+      const remaining = others.filter(({ state }) => state === 'ready').map(({ host }) => host);
+      const mayRecover = remaining.length === 0 && others.some(({ state }) => state === 'not-ready');
+      return { apiServer, remaining, mayRecover };
+    },
+    whyWait: ({ mayRecover }) => (mayRecover ? { progress: { text: 'no other API server is ready yet' } } : undefined),
   });
+  return { node, roles, ...reading };
 }
 
 function withLosses(verdict: Verdict, losses: Losses): Verdict {

@@ -26,7 +26,7 @@ export interface RunContext {
   halted(cleaning: boolean): TaskFault | undefined;
 }
 
-/** Returns what `pause`, `poll` and `retry` need for a wait outside of a module. */
+/** Returns what `pause` and `retry` need for a wait outside of a module. */
 export function waiterOf({ deps, connections }: RunContext, signal: AbortSignal = deps.abort): Waiter {
   return { clock: deps.clock, signal, clusterCache: connections.clusterCache };
 }

@@ -3,7 +3,7 @@
 import type { ClusterHosts } from '../../core/cluster.ts';
 import type { Probe, Progress } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
-import { type FindCause, wait } from '../../host/wait.ts';
+import { type FindCause, type Waited, wait } from '../../host/wait.ts';
 import type { ClusterContext } from './cluster-context.ts';
 import { expectedVoters } from './life-cycle/cluster-record.ts';
 import { probeForRun } from './membership.ts';
@@ -20,15 +20,12 @@ interface ClusterWait<T> {
   progress?(progress: Progress): void;
 }
 
-/**
- * Repeats a reading until it is settled, its time is up, or a member needs a repair first. Returns the last reading, which
- * the caller judges. `explain` adds the starts that have not ended to a message.
- */
+/** Repeats a reading until it is settled, its time is up, or a member needs a repair first. The caller judges the last one. */
 export async function awaitCluster<T>(
   { access, hosts }: ClusterHosts,
   safety: ClusterContext,
   { limitMs, read, isSettled, suspect, progress }: ClusterWait<T>,
-): Promise<{ readonly reading: T; explain(message: string): string }> {
+): Promise<Waited<T>> {
   const [from = ''] = hosts.length > 0 ? hosts : safety.inventory.hosts.keys();
   // Inside a task the change is already made, so a stop request takes effect only at the next poll.
   const probe = { ...probeForRun(from, safety), ...(progress && { progress, signal: new AbortController().signal }) };
@@ -44,15 +41,19 @@ export async function awaitCluster<T>(
       return undefined;
     }
   };
-  return await wait(probe, { everyMs: POLL_MS, limitMs, findCause }, async starts => {
-    const reading = await read();
-    if ((await isSettled(reading)) || isHopeless || (await starts.hasPassed(limitMs)))
-      return { result: { reading, explain: (message: string) => starts.explain(message) } };
-    const record = safety.history.at(access);
-    const host = suspect ?? (record && expectedVoters(record).find(({ serves }) => !serves)?.host) ?? '';
-    return {
-      progress: starts.progress ?? { text: 'waiting until the members are healthy again', limitMs },
-      suspect: safety.inventory.hosts.has(host) ? probeForRun(host, safety) : undefined,
-    };
+  return await wait(probe, {
+    everyMs: POLL_MS,
+    limit: { ms: limitMs },
+    findCause,
+    read,
+    async whyWait(reading, { starts }) {
+      if ((await isSettled(reading)) || isHopeless) return undefined;
+      const record = safety.history.at(access);
+      const host = suspect ?? (record && expectedVoters(record).find(({ serves }) => !serves)?.host) ?? '';
+      return {
+        progress: starts.progress ?? { text: 'waiting until the members are healthy again' },
+        suspect: safety.inventory.hosts.has(host) ? probeForRun(host, safety) : undefined,
+      };
+    },
   });
 }

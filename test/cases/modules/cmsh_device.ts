@@ -203,13 +203,13 @@ export const cases: readonly ModuleCase[] = [
     params: { ...PROVISION, timeout: 0 },
     hosts: {
       headnode: {
-        answers: { ...onPath, [PROPERTIES]: properties('', 'FULL') + status(' INSTALLING ') },
+        answers: { ...onPath, [PROPERTIES]: properties('', 'FULL') + status(' INSTALLING '), [CONFIRM]: '' },
       },
       node003: node(SECOND),
     },
     expect: {
       changes: [{ ...FULL, before: 'INSTALLING' }],
-      runs: [],
+      runs: [`headnode: ${CONFIRM}`],
       failure: { code: 'timed-out', message: /the FULL install of node003 has not finished within 0 s/ },
     },
   },

@@ -33,8 +33,8 @@ export const cases: readonly ModuleCase[] = [
     name: 'a break starts the six seconds anew',
     params: {},
     groups,
-    hosts: hosts([6, three], [2, oneDown], [1, three]),
-    expect: { sleptMs: 10_000, progress: [/^node003 does not answer$/], result: { voters: 3 } },
+    hosts: hosts([3, three], [2, oneDown], [1, three]),
+    expect: { sleptMs: 9300, progress: [/^node003 does not answer$/], result: { voters: 3 } },
   },
   {
     name: 'a voter that stays down',

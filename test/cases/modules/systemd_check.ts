@@ -11,9 +11,8 @@ function shown(active: string, sub: string, pid = 0, more: { restarts?: number; 
 const running = (pid: number, restarts = 0): string => shown('active', 'running', pid, { restarts });
 const failed = shown('failed', 'failed');
 
-/** Each answer for a second, which is four polls; the last one is given from then on. */
-function polled(first: string, ...others: readonly string[]): NonNullable<ModuleCase['hosts']> {
-  const later = [first, ...others].flatMap(text => times(4, text)).slice(1);
+/** Gives one answer to each poll, and the last one from then on. A state that is not reached is polled eagerly at first. */
+function polled(first: string, ...later: readonly string[]): NonNullable<ModuleCase['hosts']> {
   const answer: Answer = { stdout: first, later: later.map(stdout => ({ stdout })) };
   return { node003: { answers: { [SHOW]: answer } } };
 }
@@ -36,8 +35,8 @@ export const cases: readonly ModuleCase[] = [
     },
     expect: {
       failure: { code: 'timed-out' },
-      sleptMs: 3000,
-      progress: [/^node003 receives the database: 8 of 20 MB, 3s left$/],
+      sleptMs: 6500,
+      progress: [/^node003 receives the database: 8 of 20 MB, 8s left$/],
     },
   },
   {
@@ -92,8 +91,8 @@ export const cases: readonly ModuleCase[] = [
     params: { unit: 'etcd', stable_for: 6, timeout: 10 },
     hosts: polled(shown('activating', 'start'), running(7)),
     expect: {
-      result: { main_pid: 7, waited: 7 },
-      sleptMs: 7000,
+      result: { main_pid: 7, waited: 6.1 },
+      sleptMs: 6100,
       progress: [/^the unit etcd is activating \(start\)$/, /^etcd is active, steady for 0 of 6 s$/, /5 of 6 s$/],
     },
   },
@@ -112,7 +111,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'reached at the last moment, it may still prove itself',
     params: { unit: 'etcd', stable_for: 3, timeout: 2 },
-    hosts: polled(failed, failed, running(9)),
+    hosts: polled(failed, ...times(4, failed), running(9)),
     expect: { result: { main_pid: 9 }, sleptMs: 5000 },
   },
   {
@@ -128,7 +127,10 @@ export const cases: readonly ModuleCase[] = [
     name: 'that it died means nothing in the first 90 s (6.3)',
     params: { unit: 'etcd' },
     hosts: polled(failed, ...times(62, failed), running(9)),
-    expect: { result: { main_pid: 9, waited: 63 }, progress: [/^etcd has failed; waiting until BCM starts it again$/] },
+    expect: {
+      result: { main_pid: 9, waited: 60.5 },
+      progress: [/^etcd has failed; waiting until BCM starts it again$/],
+    },
   },
   ...[
     ['etcd.service', /waiting until BCM starts it again$/],
@@ -157,7 +159,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'waits for another process than the one noted before',
     params: { unit: 'etcd', other_than_pid: 7 },
     hosts: polled(running(7), running(7), shown('inactive', 'dead'), running(8)),
-    expect: { result: { main_pid: 8 }, sleptMs: 3000, progress: [/has not been restarted yet \(process 7\)/] },
+    expect: { result: { main_pid: 8 }, sleptMs: 700, progress: [/has not been restarted yet \(process 7\)/] },
   },
   {
     name: 'enabled as wanted',

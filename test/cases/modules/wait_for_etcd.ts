@@ -9,7 +9,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'it starts, and keeps running for two seconds',
     params: { stable_for: 2 },
     hosts: { node001: { answers: { [SHOW]: { stdout: STOPPED, later: [{ stdout: RUNNING }] } } } },
-    expect: { sleptMs: 2250, result: { state: 'active', main_pid: 4711 } },
+    expect: { sleptMs: 2100, result: { state: 'active', main_pid: 4711 } },
   },
   {
     name: 'it runs although it must be stopped',

@@ -22,20 +22,24 @@ export async function outlastRestart(
   const restarts = storeIn(probe.clusterCache, possibleRestarts);
   const restart = restarts.get(clusterKey(access));
   if (!restart) return await read();
-  const limitMs = restart.dueByMs + LIMITS.effect.ms - probe.clock.now();
+  let askedMs = 0;
   // A dry run waits too, because it must not plan with these voters down.
-  return await wait({ ...probe, isForecast: false }, { everyMs: POLL_MS, limitMs }, async starts => {
-    const overdueMs = probe.clock.now() - restart.dueByMs;
-    const reading = await read();
-    const down = restart.voters().filter(({ id }) => isDown(id, reading));
-    if (down.length > 0 && !(await starts.hasPassed(LIMITS.effect.ms, { sinceMs: restart.dueByMs }))) {
-      const hosts = down.map(({ host }) => host).toSorted();
-      const text = `waiting for etcd on ${hosts.join(', ')}, which ${restart.by} may be restarting`;
-      return { progress: { text, limitMs } };
-    }
-    if (overdueMs >= 0 && restarts.get(clusterKey(access)) === restart) restarts.delete(clusterKey(access));
-    return { result: reading };
+  const waiter = { ...probe, isForecast: false };
+  const { reading } = await wait(waiter, {
+    everyMs: POLL_MS,
+    limit: { ms: LIMITS.effect.ms, sinceMs: restart.dueByMs },
+    read() {
+      askedMs = probe.clock.now();
+      return read();
+    },
+    whyWait(now) {
+      const hosts = restart.voters().flatMap(({ id, host }) => (isDown(id, now) ? [host] : []));
+      const text = `waiting for etcd on ${hosts.toSorted().join(', ')}, which ${restart.by} may be restarting`;
+      return hosts.length > 0 ? { progress: { text } } : undefined;
+    },
   });
+  if (askedMs >= restart.dueByMs && restarts.get(clusterKey(access)) === restart) restarts.delete(clusterKey(access));
+  return reading;
 }
 
 function isDown(id: string | undefined, reading: Reading): boolean {

@@ -7,7 +7,7 @@ import { describeFailure } from '../client.ts';
 
 export class Arrival {
   /** When the received size last reached a new maximum. A transfer that keeps restarting does not count as progress. */
-  movedMs = Number.NEGATIVE_INFINITY;
+  movedMs: number | undefined;
   #mostBytes = 0;
   #first: { readonly atMs: number; readonly bytes: number } | undefined;
 

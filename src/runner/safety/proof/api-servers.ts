@@ -4,14 +4,13 @@ import { Failure } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { ApiServerReading } from '../../../core/survey/checks.ts';
-import { AGAIN, poll } from '../../../host/retry.ts';
-import { waiterOf } from '../../interpreter/run-context.ts';
+import { wait } from '../../../host/wait.ts';
 import { isOutOfService } from '../life-cycle/member.ts';
 import { ownCluster, probeForRun } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 
 /** A shorter wait is usual after a restart, and not worth a warning. */
-const QUIET_S = 20;
+const QUIET_MS = 20_000;
 const POLL_MS = 2000;
 
 const STATES: Readonly<Record<ApiServerReading['state'], string>> = {
@@ -67,22 +66,21 @@ export async function compareApiServers(safety: SafetyState): Promise<void> {
   const probe = probeForRun(first, safety);
   const isLost = ({ host, state }: ApiServerReading): boolean =>
     state !== 'ready' && !(state === 'unknown' && unasked.includes(host));
-  const findLost = async () => (await apiServers.read(probe, due)).filter(isLost);
-
-  const startMs = deps.clock.now();
   let isAnnounced = false;
-  const lost = await poll(waiterOf(safety), POLL_MS, async () => {
-    const found = await findLost();
-    const waitedS = (deps.clock.now() - startMs) / 1000;
-    if (found.length === 0 || waitedS * 1000 >= LIMITS.apiServer.ms) return found;
-    if (waitedS >= QUIET_S && !isAnnounced) {
-      safety.emit({
-        type: 'warning',
-        message: `${describeAll(found)}; the run waits up to ${LIMITS.apiServer.ms / 1000} s for that to change`,
-      });
-      isAnnounced = true;
-    }
-    return AGAIN;
+  const { reading: lost } = await wait(probe, {
+    everyMs: POLL_MS,
+    limit: LIMITS.apiServer,
+    hosts: [],
+    read: async () => (await apiServers.read(probe, due)).filter(isLost),
+    whyWait(found, { waitedMs }) {
+      if (found.length === 0) return undefined;
+      if (waitedMs >= QUIET_MS && !isAnnounced) {
+        const message = `${describeAll(found)}; the run waits up to ${LIMITS.apiServer.ms / 1000} s for that to change`;
+        safety.emit({ type: 'warning', message });
+        isAnnounced = true;
+      }
+      return {};
+    },
   });
   if (lost.length === 0) return;
   const gone = lost.find(({ state }) => state === 'missing');

@@ -5,7 +5,7 @@ import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ConvergeModule, Differs, Same } from '../../../../core/module.ts';
 import { Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
-import { AGAIN, pollEagerly } from '../../../../host/retry.ts';
+import { wait } from '../../../../host/wait.ts';
 import type { GuardedChange } from '../../parts.ts';
 import { type Done, type ModuleOutcome, unknownRegister } from '../../result.ts';
 import { recordChange } from '../../state/report.ts';
@@ -156,22 +156,25 @@ async function settle(
   lostAnswer: AnswerLost | undefined,
 ): Promise<Same<unknown, unknown>> {
   const { pass, where, params, probe } = attempt;
-  const { clock } = pass.deps;
   const limitMs = module.settleMs(params);
-  const startMs = clock.now();
   if (limitMs > 0) pass.emit({ type: 'settling', where, limitMs });
-  return await pollEagerly(probe, SETTLE_POLL_MS, async () => {
-    const { reached, still, cause } = await checkSettled(module, attempt, before);
-    if (reached) return reached;
-    if (clock.now() - startMs >= limitMs) {
-      if (lostAnswer) throw lostAnswer;
-      const message = `the change was made, but its effect was not seen within ${limitMs / 1000} s: ${still}`;
-      throw new Failure('not-settled', message, {
-        cause,
-        hint: 'run the playbook again: it checks the current state before it changes anything',
-      });
-    }
-    return AGAIN;
+  // A task with `check_mode: false` has made its change, so even a dry run waits for the effect.
+  const waiter = { ...probe, isForecast: false };
+  const { reading } = await wait(waiter, {
+    everyMs: SETTLE_POLL_MS,
+    isEager: true,
+    limit: { ms: limitMs, parameter: 'timeout' },
+    hosts: [],
+    read: () => checkSettled(module, attempt, before),
+    whyWait: ({ reached }) => (reached ? undefined : {}),
+  });
+  const { reached, still, cause } = reading;
+  if (reached) return reached;
+  if (lostAnswer) throw lostAnswer;
+  const message = `the change was made, but its effect was not seen within ${limitMs / 1000} s: ${still}`;
+  throw new Failure('not-settled', message, {
+    cause,
+    hint: 'run the playbook again: it checks the current state before it changes anything',
   });
 }
 

@@ -1,0 +1,83 @@
+// Finds the learner among the members, and reads how far it has come.
+
+import { Failure } from '../../core/failure.ts';
+import type { Probe, Progress } from '../../core/host.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { findMember, memberName } from '../../etcd/client/find-member.ts';
+import { inSync, type LearnerProgress, readProgress, whyNotInSync } from '../../etcd/client/progress.ts';
+import { type ClusterView, readCluster } from '../../etcd/client/read-cluster.ts';
+import { displayName, isStarted, type ObservedMember } from '../../etcd/model/cluster.ts';
+import { mayBeNamedLater, notAMember } from '../common/missing-learner.ts';
+import type { Params } from './schema.ts';
+
+export const NEEDS_LEARNER = 'wait_for_learner needs `name` or `peer_url`';
+const NO_VOTER_SERVES = 'no voter serves';
+
+interface Found extends ClusterView {
+  readonly member: ObservedMember;
+}
+
+export interface Reading {
+  /** Absent if the cluster has no quorum, or cannot name the learner yet. */
+  readonly found?: Found;
+  readonly replication?: LearnerProgress;
+  /** The number of readings in a row that have found the learner in sync. */
+  readonly inARow: number;
+  readonly shown: Progress;
+}
+
+export async function readLearner(probe: Probe, p: Params, last: Reading | undefined): Promise<Reading> {
+  // List the members again only if the leader stops reporting the progress of this learner.
+  const isFollowed = last?.replication?.answers === true && last.replication.source === 'debug/vars';
+  const found = (isFollowed && last.found) || (await find(probe, p));
+  if ('why' in found) return { inARow: 0, shown: { text: found.why } };
+
+  const { client, cluster, member } = found;
+  const say = (state: string): string => displayName(member) + (isStarted(member) ? state : ' has not started yet');
+  if (member.role === 'voter' || probe.assumed.length > 0)
+    return { found, inARow: 0, shown: { text: say(' is a voter and is not healthy') } };
+  const answer = await readProgress(client, cluster, member);
+  if ('why' in answer) return { found, inARow: 0, shown: { text: say(`: ${answer.why}`) } };
+
+  const replication = answer.value;
+  const { lag, match, commit } = replication;
+  const inARow = inSync(replication, p.max_lag) ? (last?.inARow ?? 0) + 1 : 0;
+  const seen = inARow > 0 ? ` (seen ${inARow} of ${p.polls} times)` : '';
+  const state = whyNotInSync(replication, Infinity) ?? `is ${lag} ${lag === 1 ? 'entry' : 'entries'} behind${seen}`;
+  const fraction = commit > 0 ? Math.min(1, match / commit) : 0;
+  return { found, replication, inARow, shown: { text: say(` ${state}`), fraction } };
+}
+
+async function find(probe: Probe, p: Params): Promise<Found | { readonly why: string }> {
+  let seen: ClusterView;
+  try {
+    seen = await readCluster(probe, accessOf(probe, p));
+  } catch (error) {
+    // A loss of quorum may be temporary, because BCM restarts the voters when an overlay gains a node.
+    if (error instanceof Failure && error.code === 'no-quorum') return { why: `${NO_VOTER_SERVES}: ${error.message}` };
+    throw error;
+  }
+  const { members, linearizable } = seen.cluster;
+  if (!linearizable && probe.assumed.length === 0) return { why: NO_VOTER_SERVES };
+  const member = findMember(
+    members,
+    withoutUndefined({
+      name: p.name === undefined ? undefined : memberName(probe, members, p.name),
+      peerUrl: p.peer_url,
+    }),
+  );
+  if (member) return { ...seen, member };
+  // A member that never started has no name yet.
+  const unstarted = members.find(m => m.role === 'learner' && !isStarted(m));
+  if (p.peer_url === undefined && unstarted) {
+    // In check mode, assume that it starts.
+    if (probe.assumed.length > 0) return { ...seen, member: { ...unstarted, name: p.name ?? '' } };
+    return { why: `${p.name} has not started yet` };
+  }
+  const wanted = p.name ?? p.peer_url;
+  throw notAMember(
+    wanted === undefined ? NEEDS_LEARNER : `${wanted} is not a member`,
+    mayBeNamedLater(probe, members, p),
+  );
+}

@@ -1,0 +1,111 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { observe } from '../../core/module.ts';
+import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
+import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
+import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
+import { displayName } from '../../etcd/model/cluster.ts';
+import { type Waited, wait } from '../../host/wait.ts';
+import { NEEDS_LEARNER, type Reading, readLearner } from './reading.ts';
+import { type Params, params, type Result, returns } from './schema.ts';
+
+const POLL_MS = 1000;
+
+export const waitForLearner = observe<typeof params, typeof returns>({
+  name: 'wait_for_learner',
+  summary: 'Waits until a learner is alive and in sync with the leader, and shows how far it is behind.',
+  description: [
+    'A learner is in sync if, in several polls in a row, a second apart, it answers, the leader replicates to it normally, and it is at most',
+    '`max_lag` entries behind. The leader reports this in `/debug/vars`, which is read with curl and the client certificates. If that is not',
+    'available, the indexes that both members report are compared; `source` tells which way was used. The check that etcd itself makes before a',
+    'promotion requires only 90 % of the log, and does not require that the learner is alive.',
+    '',
+    'The wait fails with `stalled` when the learner has made no progress for `stall` seconds. A stuck learner blocks every other membership',
+    'change, so remove it then. If the member is already a voter, there is nothing to wait for.',
+  ].join('\n'),
+  params,
+  returns,
+  answer: () => true,
+  examples: [
+    {
+      title: 'Before a promotion',
+      yaml: ['- wait_for_learner:', '    name: node003', '    max_lag: 5'].join('\n'),
+    },
+  ],
+  lint: ({ name, peer_url }) =>
+    name === undefined && peer_url === undefined ? [{ at: [], severity: 'error', message: NEEDS_LEARNER }] : [],
+  foresees: true,
+  members: 'judged',
+  awaitsStart: true,
+  byHand(p, { cluster, etcdHosts }) {
+    const host = p.via?.[0] ?? etcdHosts.find(name => name !== p.name) ?? '';
+    const command = etcdctlLine(accessOf({ cluster }, p), 'endpoint status --cluster -w table');
+    const who = p.name ?? `the learner of the peer URL ${p.peer_url}`;
+    return [
+      { host, command, until: `${who} is in the table, its RAFT INDEX at most ${p.max_lag} behind the leader's` },
+    ];
+  },
+  observe: waitUntilInSync,
+});
+
+async function waitUntilInSync(probe: Probe, p: Params): Promise<Result> {
+  const timeout = { ms: (p.timeout || Infinity) * 1000, parameter: 'timeout' };
+  const arrival = new Arrival();
+  let furthest = { index: -1, atMs: probe.clock.now() };
+  let last: Reading | undefined;
+  const limits = () => [
+    { ms: p.stall * 1000, parameter: 'stall', sinceMs: Math.max(furthest.atMs, arrival.movedMs ?? 0) },
+    timeout,
+  ];
+  const waited = await wait(probe, {
+    everyMs: POLL_MS,
+    isEager: true,
+    limit: { ms: Math.min(p.stall * 1000, timeout.ms) },
+    findCause: watchProspects(probe, 'stalled'),
+    read: () => readLearner(probe, p, last),
+    async whyWait(reading, { starts }) {
+      last = reading;
+      const { found, replication, inARow, shown } = reading;
+      if (!found) return { progress: { text: starts.explain(shown.text) }, limits: limits() };
+      const { member, cluster } = found;
+      const votes = member.role === 'voter' && member.health === 'healthy';
+      // A learner that check mode only assumes never makes progress.
+      if (inARow >= p.polls || votes || probe.assumed.length > 0) return undefined;
+
+      if (replication && (replication.match > furthest.index || inARow > 0))
+        furthest = { index: Math.max(furthest.index, replication.match), atMs: probe.clock.now() };
+      if (inARow > 0) return { progress: shown, limits: limits(), holdForMs: POLL_MS };
+
+      const node = nodeOf(probe, member);
+      const host = node === undefined ? undefined : otherHost(probe, node);
+      const arriving =
+        host && !replication?.replicating && (await arrival.follow(host, p.data_dir, leaderBytes(cluster)));
+      const suspect = host && !member.status ? { host, members: cluster.members } : undefined;
+      return { progress: arriving || shown, limits: limits(), suspect };
+    },
+  });
+
+  const { found, replication } = waited.reading;
+  if (waited.expired || !found) throw notInSync(probe, p, waited);
+  const { id, name, role } = found.member;
+  const { lag = 0, source = 'none' } = replication ?? {};
+  return { member_id: id, name, role, lag, source, waited_ms: waited.waitedMs };
+}
+
+function notInSync({ platform }: Probe, p: Params, { reading, expired, explain }: Waited<Reading>): Failure {
+  const { member } = reading.found ?? {};
+  const name = member ? displayName(member) : (p.name ?? p.peer_url);
+  const state = explain(reading.shown.text);
+  if (expired?.parameter === 'timeout')
+    return new Failure('timed-out', `${name} was not in sync within ${p.timeout} s: ${state}`, {
+      hint: 'the learner may need more time: run the playbook again',
+    });
+  // The hint uses the host name from the task, because a member can choose any name for itself.
+  let hint = `to see why: ${p.name === undefined ? 'on its host,' : `ssh ${p.name}`} ${platform.etcd.commands.log}`;
+  if (member?.role === 'learner')
+    hint += `; a stuck learner blocks every other membership change. To remove it: etcdctl member remove ${member.id}`;
+  return new Failure('stalled', `${name} has made no progress for ${p.stall} s: ${state}`, { hint });
+}
