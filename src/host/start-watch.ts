@@ -6,6 +6,7 @@ import { valuesWithin } from '../core/limits/within.ts';
 import { isStarting, lastServed, type ProcessStart, READY_LINE, startLimit } from '../core/platform/starting.ts';
 import { storeIn } from '../core/survey/cluster-cache.ts';
 import { withoutReuse } from './shared-reads.ts';
+import { hasStalledSince, patienceMs } from './stalls.ts';
 
 const LOOK_EVERY_MS = 10_000;
 /** A host that is off must not hold up a wait. An answer that comes later counts at the next poll. */
@@ -95,21 +96,26 @@ export class StartWatch {
     return sinceMs - this.#beganMs + ms;
   }
 
-  /** True if a limit has passed. One of quorate's own counts from the end of the last start. Call it at each poll. */
+  /**
+   * True if a limit has passed. One of quorate's own counts from the end of the last start, and a stall extends it. Call
+   * this at each poll.
+   */
   async hasPassed(limit: Limit): Promise<boolean> {
-    const { clock, frozen, isChosenByUser } = this.#probe;
+    const { clock, clusterCache, frozen, isChosenByUser } = this.#probe;
     const { ms: limitMs, parameter, isFixed } = limit;
     const hasRunOut = (): boolean => this.waitedMs >= this.dueAfterMs(limit);
     if (limitMs <= 0 || frozen || isFixed) return hasRunOut();
     if (clock.now() - this.#lookedMs >= Math.min(LOOK_EVERY_MS, limitMs / 2)) await this.look(USUAL_ANSWER_MS);
     if (!hasRunOut()) return false;
     if (parameter !== undefined && isChosenByUser?.(parameter) !== false) return true;
+    const extraMs = hasStalledSince(clusterCache, this.#beganMs) ? patienceMs(clusterCache) : 0;
+    if (this.waitedMs < this.dueAfterMs(limit) + extraMs) return false;
     if (!this.#hasStartWithin(limitMs)) await this.look();
     return !this.#hasStartWithin(limitMs);
   }
 
   /** Reads the starts now. */
-  async look(patienceMs: number = LIMITS.read.ms): Promise<void> {
+  async look(limitMs: number = LIMITS.read.ms): Promise<void> {
     this.#lookedMs = this.#probe.clock.now();
     for (const host of this.#hosts ?? memberHosts(this.#probe)) {
       if (this.#pending.has(host)) continue;
@@ -119,7 +125,7 @@ export class StartWatch {
       });
       this.#pending.set(host, reading);
     }
-    await valuesWithin(this.#probe, patienceMs, this.#pending);
+    await valuesWithin(this.#probe, limitMs, this.#pending);
   }
 
   get #limitMs(): number {

@@ -7,6 +7,7 @@ import { within } from '../core/limits/within.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import { NOT_NEEDED } from '../core/timer.ts';
 import { readCommand } from './read-command.ts';
+import { patienceMs } from './stalls.ts';
 
 const CHECK_EVERY_MS = 5000;
 
@@ -40,8 +41,9 @@ export const storageTest = (...paths: readonly string[]): readonly string[] => [
   ...paths,
 ];
 
-/** True if a host answers, but its storage of `path` does not within `limitMs`. The path need not exist. */
-export async function doesStorageHang(host: Probe, path: string, limitMs: number): Promise<boolean> {
+/** True if a host answers, but its storage of `path` does not in time. The path need not exist. */
+export async function doesStorageHang(host: Probe, path: string, usualLimitMs: number): Promise<boolean> {
+  const limitMs = usualLimitMs + patienceMs(host.clusterCache);
   const isAnswered = async (argv: readonly string[]): Promise<boolean> => {
     // A process that waits for its storage may survive its own time limit.
     const reading = host.read(readCommand(argv, { timeoutMs: limitMs })).catch(rethrowUnlessFailure);

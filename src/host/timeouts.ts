@@ -35,10 +35,12 @@ export async function patiently(command: ReadCommand, read: (command: ReadComman
 export const readPatiently = (probe: Probe, command: ReadCommand): Promise<Out> =>
   patiently(command, attempt => probe.read(attempt));
 
+/** Returns the name of a command's program, or of quorate's script. */
+export const programOf = (argv: readonly string[]): string => nameOfScript(argv[2] ?? '') ?? posix.basename(argv[0] ?? '');
+
 /** A read that did not end in time. */
 export interface LateRead {
   readonly node: string;
-  /** The name of the program, or of quorate's script. */
   readonly program: string;
 }
 
@@ -70,8 +72,7 @@ export class LateReads {
       if (this.#reads.size > 0 && timeoutMs > 0) this.#reads.delete(keyWith(timeoutMs / 2));
       return out;
     } catch (error) {
-      const program = nameOfScript(argv[2] ?? '') ?? posix.basename(argv[0] ?? '');
-      if (isTimeout(error)) this.#reads.set(keyWith(timeoutMs), { node: probe.name, program });
+      if (isTimeout(error)) this.#reads.set(keyWith(timeoutMs), { node: probe.name, program: programOf(argv) });
       throw error;
     }
   }

@@ -45,6 +45,11 @@ export const LIMITS = {
       'the reuse of a snapshot by a later task, and the acceptance by a guard of one that was completed or reused',
     meaning: 'The task takes another snapshot, or the change is refused with `no-snapshot`.',
   },
+  passingStall: {
+    ms: 60_000,
+    subject: "a stall of a program, of a host's logins or of its storage, once a run has begun to make changes",
+    meaning: 'The run stops repeating its reads and logins, and the limits below have their usual meaning.',
+  },
   login: {
     ms: 30_000,
     subject: "a login after ssh has connected, with root's `.bashrc`; `module load etcd`",
@@ -109,7 +114,7 @@ export const LIMITS = {
   storageInUse: {
     ms: 120_000,
     subject: 'the answer of shared storage that this process has begun to use, such as that of its journal',
-    meaning: 'The process names the storage, and is killed. Its run can be resumed when the storage is back.',
+    meaning: 'The process names the storage, and is killed. A run that has begun to make changes waits without a limit instead.',
   },
   stall: {
     ms: 300_000,

@@ -1,7 +1,7 @@
 // A person at the in-memory cluster who types printed commands literally. Their `status` knows the runs that they began.
 import { drift } from '../../../src/etcd/guards/drift.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import type { AtMoment, Connect } from '../../../src/memory-cluster/process.ts';
 import { lookOn } from '../../../src/memory-cluster/status.ts';
 import { unfinishedRun } from '../../../src/runner/recovery/earlier-runs/unfinished-run.ts';
 import { type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
@@ -19,7 +19,7 @@ export function operatorAt(cluster: MemoryCluster) {
     return (await lookOn(cluster, { records })).report;
   }
 
-  async function type(command: string, at?: AtMoment): Promise<Pick<MemoryRun, 'error' | 'events'>> {
+  async function type(command: string, at?: AtMoment, connect?: Connect): Promise<Pick<MemoryRun, 'error' | 'events'>> {
     const [, verb, name = ''] = /^quorate (run|resume) (\S+)/.exec(command) ?? [];
     if (verb === undefined) {
       const { exitCode, said } = await stageOn(cluster).type(command);
@@ -36,6 +36,7 @@ export function operatorAt(cluster: MemoryCluster) {
     const last = await runOn(cluster, name, inputs, {
       allow,
       at,
+      connect,
       repeated: runs.values().some(run => run.job === job),
     });
     const about = { playbook: name, cwd: '/', inputs, options: { allow } };

@@ -91,7 +91,7 @@ export async function runWithFault(procedure, fault?, change?: number) {
   const changes: string[] = [];
   const soleCopies: string[] = [];
   const begun = new Set<string>();
-  const run = await operator.type(command, ({ event }) => {
+  const at = ({ event }) => {
     if (event?.type === 'changing') begun.add(executionKey(event.where));
     // The end of a loop is reported as a change too, but none has begun for it.
     if (event?.type !== 'ended' || event.status !== 'changed' || !begun.has(executionKey(event.where)))
@@ -103,6 +103,7 @@ export async function runWithFault(procedure, fault?, change?: number) {
     // The first write is in the run's snapshot.
     soleCopies.push(...cluster.acknowledged.slice(1).filter(key => !isLeft(key)));
     return action;
-  });
+  };
+  const run = await operator.type(command, at, fault?.connect);
   return { cluster, operator, command, run, changes, votersBefore, soleCopies };
 }

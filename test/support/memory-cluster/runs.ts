@@ -8,7 +8,7 @@ import type { Io } from '../../../src/io/io.ts';
 import { analyzePlaybook } from '../../../src/language/analysis/analyze-playbook.ts';
 import { resolve } from '../../../src/language/plan/resolve.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { RunProcess } from '../../../src/memory-cluster/process.ts';
+import { type Connect, RunProcess } from '../../../src/memory-cluster/process.ts';
 import { readOptions } from '../../../src/project/playbook.ts';
 import type { RunDeps } from '../../../src/runner/run-deps.ts';
 import { memoryStage } from '../../../src/stage/memory-stage.ts';
@@ -29,12 +29,16 @@ export class InvalidPlaybook extends Error {}
 
 export type Inputs = Readonly<Record<string, Json>>;
 
+interface RunOptions extends ProcessOptions {
+  readonly connect?: Connect | undefined;
+}
+
 /** `playbook` is a shipped one's name, a path or a text. Throws if a host gets a command that the model does not know. */
 export async function runOn(
   cluster: MemoryCluster,
   playbook: string,
   inputs: Inputs = {},
-  options: ProcessOptions = {},
+  options: RunOptions = {},
 ): Promise<MemoryRun> {
   return await runProcess(cluster, await begin(cluster, playbook, inputs, options), options);
 }
@@ -56,14 +60,14 @@ async function begin(
   cluster: MemoryCluster,
   playbook: string,
   inputs: Inputs,
-  { allow = [] }: ProcessOptions,
+  { allow = [], connect }: RunOptions,
 ): Promise<BegunRun> {
   const inventory = cluster.platform.inventory(cluster);
   const io = ioOf(cluster.clock);
   const plan = await planOf(io, playbook, inputs, inventory);
   return await beginRun(
     cluster,
-    { io, plan, inventory, readInventory: () => cluster.platform.inventory(cluster) },
+    { io, plan, inventory, readInventory: () => cluster.platform.inventory(cluster), ...(connect && { connect: ({ name }) => connect(cluster, name) }) },
     allow,
   );
 }

@@ -2,7 +2,7 @@
 // a query. If anything in such a batch fails, each query gets its own process, so that no error is misattributed.
 
 import type { Probe } from '../../../core/host.ts';
-import { readPatiently } from '../../../host/timeouts.ts';
+import { isTimeout, readPatiently } from '../../../host/timeouts.ts';
 import { type CmshOutput, cleanLines, problemIn } from '../output.ts';
 import { cmshRead } from '../read-cmsh.ts';
 import { scriptText } from '../script.ts';
@@ -72,8 +72,10 @@ export class Batches {
   }
 
   async #runAll(probe: Probe, queries: readonly Query[]): Promise<readonly CmshOutput[]> {
-    const out = await readPatiently(probe, cmshRead(this.#path, joinQueries(queries)));
-    const answers = splitOutput(out, queries.length);
+    // cmsh also takes time for each line, so a batch can exceed a limit that each of its queries would meet.
+    const reading = probe.read(cmshRead(this.#path, joinQueries(queries)));
+    const out = await reading.catch(error => (isTimeout(error) ? undefined : Promise.reject(error)));
+    const answers = out && splitOutput(out, queries.length);
     if (answers) return answers;
     const outputs = await Promise.all(queries.map(query => this.#runAlone(probe, query)));
     if (!outputs.some(problemIn)) this.#isSupported = false;

@@ -3,6 +3,7 @@ import { Failure } from '../../../core/failure.ts';
 import type { Inventory, InventoryHost, Login } from '../../../core/inventory.ts';
 import { type ClusterCache, newClusterCache } from '../../../core/survey/cluster-cache.ts';
 import type { Connection } from '../../../core/transport.ts';
+import { beginPatience } from '../../../host/stalls.ts';
 import type { RunDeps } from '../../run-deps.ts';
 
 /** The hosts of a run: one connection for each host and user, opened at first use, and the run's cache. */
@@ -63,6 +64,11 @@ export class Connections {
   /** True if some hosts are reached through gateways. */
   get usesGateways(): boolean {
     return this.#usesGateways;
+  }
+
+  /** Makes the commands outlast stalls, until the run is aborted or these connections are closed. */
+  beginPatience(abort: AbortSignal): void {
+    beginPatience(this.clusterCache, AbortSignal.any([abort, this.#closing.signal]));
   }
 
   addHost(host: InventoryHost): void {

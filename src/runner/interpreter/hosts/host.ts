@@ -21,6 +21,8 @@ import { withoutUndefined } from '../../../core/without-undefined.ts';
 import type { Reach } from '../../../host/freshness.ts';
 import { noteChange, unlessSilent } from '../../../host/shared-reads.ts';
 import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
+import { outlastStall } from '../../../host/stalls.ts';
+import { programOf } from '../../../host/timeouts.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
 
@@ -54,6 +56,8 @@ export interface ConnectionOptions {
   readonly reach?: Reach;
   /** Sets `Job.isPipelined` on read-only jobs. */
   readonly isPipelined?: true;
+  /** A time limit of the user's. A command that has stalled for this long is not repeated. */
+  readonly userLimitMs?: number | undefined;
   readonly assumed: readonly Risk[];
   readonly evidence?: readonly SnapshotEvidence[];
   /** The user and connection settings. If absent, the inventory's are used. */
@@ -99,18 +103,23 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     }),
     assumed: connectionOptions.assumed,
     evidence: connectionOptions.evidence ?? [],
-    read: async command =>
-      await execute(name, connectionOptions, {
-        ...folderOn(name, connectionOptions),
-        ...withVariables(command, connectionOptions),
-        isPipelined: connectionOptions.isPipelined,
-        id: connections.nextJob(name, connectionOptions.task),
-        signal,
+    read: command =>
+      despiteStalls(name, connectionOptions, command.argv, true, attempt =>
+        execute(name, connectionOptions, {
+          ...folderOn(name, connectionOptions),
+          ...withVariables(command, connectionOptions),
+          // The command may be slow, rather than stalled.
+          ...(attempt > 1 && command.timeoutMs !== undefined && { timeoutMs: 2 * command.timeoutMs }),
+          isPipelined: connectionOptions.isPipelined,
+          id: connections.nextJob(name, connectionOptions.task),
+          signal,
+        }),
+      ),
+    readFile: path =>
+      despiteStalls(name, connectionOptions, ['cat'], true, async () => {
+        const connection = await connectionTo(name, routeFor([path], connectionOptions));
+        return await watchingStorage(name, connectionOptions, [path], stop => connection.readFile(path, stop));
       }),
-    readFile: async path => {
-      const connection = await connectionTo(name, routeFor([path], connectionOptions));
-      return await watchingStorage(name, connectionOptions, [path], stop => connection.readFile(path, stop));
-    },
     peer: (peer, options) => probeOf(peer, forPeers(connectionOptions, options)),
     group: group => connections.inventory.groups.get(group) ?? [],
     hostAt: nameOrAddress => connections.hostAt(nameOrAddress),
@@ -151,24 +160,39 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
       await connectionOptions.beforeChange?.(name);
       changed();
       const signals = [cleansUp ? [] : signal, stop ?? []].flat();
-      return await execute(name, connectionOptions, {
+      const send = () => execute(name, connectionOptions, {
         ...folderOn(name, connectionOptions),
         ...withVariables(options, connectionOptions),
         argv,
         id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
         signal: stop || cleansUp ? AbortSignal.any(signals) : signal,
         onOutput: options.showsOutput ? (text: string) => connectionOptions.progress({ text }) : undefined,
-      }).finally(changed);
+      });
+      // quorate's own keys are written under a condition, or with the same effect each time.
+      return await despiteStalls(name, connectionOptions, argv, reach === 'own-keys', send).finally(changed);
     },
     writeFile: async (path, bytes, mode) => {
       await connectionOptions.beforeChange?.(name);
       changed();
+      await despiteStalls(name, connectionOptions, ['cat'], false, async () => {
       const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
       const write = (stop: AbortSignal) => connection.writeFile(path, bytes, mode, stop);
-      await watchingStorage(name, connectionOptions, [path], write).finally(changed);
+      await watchingStorage(name, connectionOptions, [path], write);
+}).finally(changed);
     },
     peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
   };
+}
+
+function despiteStalls<T>(
+  host: string,
+  { connections: { clusterCache }, clock, signal, userLimitMs, progress }: ConnectionOptions,
+  argv: readonly string[],
+  isRepeatable: boolean,
+  send: (attempt: number) => Promise<T>,
+): Promise<T> {
+  const request = { host, program: programOf(argv), isRepeatable, userLimitMs, progress };
+  return outlastStall({ clock, signal, clusterCache }, request, send);
 }
 
 async function execute(name: string, connectionOptions: ConnectionOptions, job: Job): Promise<Out> {
@@ -256,6 +280,7 @@ export function withoutGateways(connectionOptions: ConnectionOptions): Connectio
 export function withoutTaskOptions({
   environment: _environment,
   folder: _folder,
+  userLimitMs: _userLimitMs,
   takesRecentReadings: _takesRecentReadings,
   login,
   ...connectionOptions

@@ -47,14 +47,21 @@ export function routeOfChange(risks: readonly Risk[], options: ConnectionOptions
 /** Calls a module's `apply` with a host that can write, under the watch of the change. */
 export async function applyWatched<T>(
   change: GuardedChange,
-  { task, params, where, connectionOptions }: AttemptContext,
+  { task, params, where, pass, connectionOptions }: AttemptContext,
   apply: (host: Host) => Promise<T>,
 ): Promise<T> {
   const { beforeWrite, end } = await change.watch();
   const options = isReadOnly(task, params) ? connectionOptions : { ...connectionOptions, beforeChange: beforeWrite };
   const reach = task.module.checksSetup?.(params) ? 'host' : 'site';
+  const beginPatience = (): void => {
+    if (options.beforeChange) pass.connections.beginPatience(pass.deps.abort);
+  };
+  // A first snapshot leaves the cluster as it is, so it is better to fail soon and say what hangs.
+  if (change.risks.length > 0) beginPatience();
   try {
-    return await apply(hostOf(where.on, routeOfChange(change.risks, { ...options, reach })));
+    const result = await apply(hostOf(where.on, routeOfChange(change.risks, { ...options, reach })));
+    beginPatience();
+    return result;
   } finally {
     await end();
   }

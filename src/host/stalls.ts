@@ -1,0 +1,76 @@
+// Once a run has begun to make changes, it outlasts a stall of a program or of a host's logins. Every command of the
+// run passes through here, so that no module, guard or wait has to know of stalls: to them, the answer is only late.
+import { AnswerLost, Unreachable } from '../core/failure.ts';
+import type { Progress } from '../core/host.ts';
+import { LIMITS } from '../core/limits/site-limits.ts';
+import { type ClusterCache, type Store, storeIn } from '../core/survey/cluster-cache.ts';
+import { retry, type Waiter } from './retry.ts';
+import { isTimeout } from './timeouts.ts';
+
+const AGAIN_MS = 1000;
+
+interface Stalls {
+  /** Set by the first change. It fires when the run is aborted or over. */
+  until?: AbortSignal;
+  /** When each host, and each program on it, stopped answering. */
+  readonly sinceMs: Map<string, number>;
+  /** When a command last failed during a stall that the run outlasts. */
+  lastMs: number;
+}
+
+const stalls: Store<Stalls> = () => ({ sinceMs: new Map(), lastMs: -Infinity });
+
+/** Makes the run outlast stalls from now on. */
+export function beginPatience(cache: ClusterCache, until: AbortSignal): void {
+  storeIn(cache, stalls).until = until;
+}
+
+/** Returns the length of a stall that the run outlasts now. */
+export const patienceMs = (cache: ClusterCache): number =>
+  storeIn(cache, stalls).until?.aborted === false ? LIMITS.passingStall.ms : 0;
+
+export const hasStalledSince = (cache: ClusterCache, sinceMs: number): boolean =>
+  storeIn(cache, stalls).lastMs >= sinceMs;
+
+interface Request {
+  readonly host: string;
+  readonly program: string;
+  /** False for a change, which is sent again only if it is known not to have reached the host. */
+  readonly isRepeatable: boolean;
+  /** A limit that the user has set, after which nothing is repeated. */
+  readonly userLimitMs?: number | undefined;
+  progress(progress: Progress): void;
+}
+
+/**
+ * Repeats `send` while it meets a stall, until an attempt that began after the run's patience has failed too. A host or
+ * a program that had stopped answering before the first change, or has used up that time, gets none until it answers.
+ */
+export function outlastStall<T>(
+  { clusterCache, ...waiter }: Required<Waiter>,
+  { host, program, isRepeatable, userLimitMs = Infinity, progress }: Request,
+  send: (attempt: number) => Promise<T>,
+): Promise<T> {
+  const state = storeIn(clusterCache, stalls);
+  const { clock } = waiter;
+  const subjects = [host, `${program} on ${host}`];
+  const isPatient = patienceMs(clusterCache) > 0;
+  const beganMs = clock.now();
+  let sentMs = beganMs;
+  const shouldRetry = (error: Error): boolean => {
+    if (!isTimeout(error) && !(error instanceof AnswerLost)) return false;
+    const earlier = subjects.flatMap(subject => state.sinceMs.get(subject) ?? []);
+    const sinceMs = Math.min(isPatient ? beganMs : -Infinity, ...earlier);
+    for (const subject of subjects) state.sinceMs.set(subject, sinceMs);
+    if (sentMs - sinceMs >= patienceMs(clusterCache)) return false;
+    state.lastMs = clock.now();
+    return (isRepeatable || error instanceof Unreachable) && clock.now() - sinceMs < userLimitMs;
+  };
+  const onWait = (): void => progress({ text: `${program} on ${host} has not answered in time; trying again` });
+  return retry(waiter, { retries: Infinity, delayMs: AGAIN_MS, shouldRetry, onWait }, async attempt => {
+    sentMs = clock.now();
+    const answer = await send(attempt);
+    for (const subject of subjects) state.sinceMs.delete(subject);
+    return answer;
+  });
+}

@@ -1,0 +1,38 @@
+// Once a run has begun to change the cluster, it outlasts a minute's stall of any one thing that it uses.
+import { expect, test } from 'vitest';
+import { sweepSize } from '../../support/sweeps.ts';
+import { stallOf, stallsFor } from './stalls.ts';
+import { PROCEDURES, runWithFault } from './trials.ts';
+
+const SERIES = PROCEDURES.filter(({ discardsWrites }) => !discardsWrites).flatMap(procedure =>
+  stallsFor(procedure).map(stall => ({ procedure, stall })),
+);
+
+const every = sweepSize({
+  ci: { series: 23, change: 23 },
+  wide: { series: 1, change: 23 },
+  exhaustive: { series: 1, change: 1 },
+});
+
+const endOf = ({ cluster, run, changes }) => ({
+  error: run.error?.message,
+  voters: cluster.healthyVoters.map(({ host }) => host.name).toSorted(),
+  changes,
+});
+
+const undisturbed = new Map();
+
+for (const [turn, { procedure, stall }] of SERIES.entries()) {
+  if (turn % every.series !== 0) continue;
+  const [name, kind, affects] = stall;
+  test(`${procedure.name}: ${name} stalls`, async () => {
+    if (!undisturbed.has(procedure)) undisturbed.set(procedure, endOf(await runWithFault(procedure)));
+    const expected = undisturbed.get(procedure);
+    expect(expected.error).toBeUndefined();
+    const count = expected.changes.length;
+    for (let change = 1 + (turn % Math.min(count, every.change)); change <= count; change += every.change) {
+      const end = endOf(await runWithFault(procedure, stallOf(kind, affects), change));
+      expect.soft(end, `after change ${change}`).toEqual(expected);
+    }
+  });
+}

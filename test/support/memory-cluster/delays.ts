@@ -1,0 +1,37 @@
+// Connections to the in-memory cluster on which commands and logins take time.
+import { Failure, Unreachable } from '../../../src/core/failure.ts';
+import { LIMITS } from '../../../src/core/limits/site-limits.ts';
+import type { Job } from '../../../src/core/transport.ts';
+import { connect } from '../../../src/memory-cluster/connection.ts';
+import type { Connect } from '../../../src/memory-cluster/process.ts';
+
+export interface Delays {
+  /** The time before a command begins to work. The access to a file counts as a command with its path. */
+  commandMs?(host: string, job: Pick<Job, 'argv' | 'input'>): number;
+  /** The time of a login. Any command may need a further one, because each that runs at the same time has its own shell. */
+  loginMs?(host: string, isFirst: boolean): number;
+}
+
+export const delayed =
+  ({ commandMs, loginMs }: Delays): Connect =>
+  async (cluster, host) => {
+    async function spend(ms = 0, limitMs: number, signal: AbortSignal | undefined, late: () => Failure): Promise<void> {
+      if (ms > 0) await cluster.clock.sleep(Math.min(ms, limitMs), signal);
+      if (ms >= limitMs) throw late();
+    }
+    const busy = () => new Unreachable(host, 'it answers too slowly', undefined, 'busy');
+    async function begin(job: Omit<Job, 'id'>): Promise<void> {
+      const late = () => new Failure('timed-out', `${host}: ${job.argv[0]} did not end in time`);
+      await spend(loginMs?.(host, false), LIMITS.login.ms, job.signal, busy);
+      await spend(commandMs?.(host, job), job.timeoutMs ?? Infinity, job.signal, late);
+    }
+    await spend(loginMs?.(host, true), LIMITS.login.ms, undefined, busy);
+    const direct = await connect(cluster, host);
+    return {
+      ...direct,
+      execute: job => begin(job).then(() => direct.execute(job)),
+      readFile: (path, signal) => begin({ argv: [path], signal }).then(() => direct.readFile(path, signal)),
+      writeFile: (path, bytes, mode, signal) =>
+        begin({ argv: [path], signal }).then(() => direct.writeFile(path, bytes, mode, signal)),
+    };
+  };
