@@ -34,8 +34,8 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
     const { showPlaybookHelp } = await import('./commands/doc.ts');
     if (await showPlaybookHelp(io, command, playbook)) return exit.done;
   }
-  const { run } = createProgram(argv, io);
-  return await (wantsHelp ? run() : guardingState(argv, io, run));
+  const run = (guarded: Io): Promise<number> => createProgram(argv, guarded).run();
+  return await (wantsHelp ? run(io) : guardingState(argv, io, run));
 }
 
 /** Defines all commands and their options, together with a function that runs the command in `argv`. */

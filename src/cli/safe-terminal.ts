@@ -27,9 +27,7 @@ export function safeTerminal(terminal: Terminal): Terminal {
     return shown.replaceAll(LINE_COMMAND, '$1\\u003a').replaceAll(ANYWHERE_COMMAND, '#\\u0023');
   };
   return {
-    get isTTY() {
-      return terminal.isTTY;
-    },
+    ...terminal,
     get columns() {
       return terminal.columns;
     },

@@ -1,8 +1,26 @@
-import { openSync, readFileSync } from 'node:fs';
+import { openSync, readFileSync, writeFile } from 'node:fs';
 import { safeTerminal } from '../cli/safe-terminal.ts';
 import type { Terminal } from '../io/io.ts';
 
-export function terminalOf(stream: NodeJS.WriteStream): Terminal {
+/** About one screen. */
+const MOST_QUEUED_CHARACTERS = 4096;
+
+/** The text that the terminal has not taken yet. Both standard streams share the queue, so that they keep their order. */
+const queue: { readonly stream: NodeJS.WriteStream; readonly fd: number; text: string }[] = [];
+
+/** Node's own writes to a terminal block the whole process, unlike those to a pipe. This one blocks another thread. */
+function writeQueued(): void {
+  const [first] = queue;
+  if (!first) return;
+  writeFile(first.fd, first.text, error => {
+    queue.shift();
+    if (error) first.stream.emit('error', error);
+    writeQueued();
+  });
+}
+
+export function terminalOf(stream: NodeJS.WriteStream & { readonly fd?: number }): Terminal {
+  let fd: number | undefined;
   return safeTerminal({
     isTTY: stream.isTTY === true,
     get columns() {
@@ -11,9 +29,16 @@ export function terminalOf(stream: NodeJS.WriteStream): Terminal {
     get rows() {
       return stream.rows;
     },
-    write: text => {
-      stream.write(text);
+    write(text) {
+      const waiting = queue.length > 1 ? queue.at(-1) : undefined;
+      if (fd === undefined) stream.write(text);
+      else if (waiting?.fd === fd) waiting.text += text;
+      else if (queue.push({ stream, fd, text }) === 1) writeQueued();
     },
+    stopBlocking() {
+      if (stream.isTTY) fd = stream.fd;
+    },
+    isBehind: () => queue.reduce((sum, { text }) => sum + text.length, 0) > MOST_QUEUED_CHARACTERS,
   });
 }
 

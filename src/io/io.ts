@@ -10,6 +10,10 @@ export interface Terminal {
   readonly rows?: number | undefined;
   /** Writes text. GitHub Actions workflow commands in it are neutralized unless `workflow-commands` is passed. */
   write(text: string, what?: 'workflow-commands'): void;
+  /** From this call on, text is queued if the reader does not take it, so that `write` never waits. */
+  stopBlocking?(): void;
+  /** True while so much is queued that a drawing should be left out. */
+  isBehind?(): boolean;
 }
 
 /** Replaces the parts through which a playbook could start programs or write files on this machine. */
@@ -55,6 +59,8 @@ export interface Io {
   seed?(): string;
   /** From this call on, signals don't end the process. */
   catchInterrupts(): Interrupts;
+  /** From this call on, the process waits for a state directory that hangs, however long that takes. */
+  outlastStorage?(): void;
   /** Opens the terminal itself, whatever the output is redirected to. Returns undefined for a job in the background. */
   openTerminal?(): Terminal | undefined;
 }

@@ -52,22 +52,28 @@ export class LocalStorage {
     return usable;
   }
 
+  /** From now on, storage that hangs ends the process only if a person asks for that. */
+  outlastHangs(): void {
+    for (const watchdog of this.#watchdogs.values()) watchdog.kill('SIGUSR1');
+  }
+
   /** Stops watching, and forgets what has not answered. */
   close(): void {
     this.#hanging.clear();
-    for (const watchdog of this.#watchdogs.values()) watchdog.kill();
+    for (const watchdog of this.#watchdogs.values()) watchdog.kill('SIGUSR2');
     this.#watchdogs.clear();
   }
 
   #watch(path: string): void {
     const mount = remoteMountOf(path);
     if (mount === undefined || this.#watchdogs.has(mount)) return;
-    const message =
-      `quorate: the storage ${visibleLine(mount)} has stopped answering, so this process is killed\n` +
-      '  → quorate status works without it. A run can be resumed when the storage is back';
-    const words = [String(pid), mount, String(LIMITS.storageInUse.ms / 1000), message];
+    const cause = `quorate: the storage ${visibleLine(mount)} has stopped answering`;
+    const killed = `${cause}, so this process is killed\n  → quorate status works without it. A run can be resumed when the storage is back`;
+    const waiting = `${cause}. The run goes on when it is back\n  → to end the run where it is, press Ctrl-C twice, or: kill -9 ${pid}`;
+    const words = [String(pid), mount, String(LIMITS.storageInUse.ms / 1000), killed, waiting];
     const watchdog = spawn('sh', ['-c', loadScript('watch-storage'), 'watch-storage', ...words], {
-      stdio: ['ignore', 'ignore', 'inherit'],
+      // A pipe that a child gets as a standard stream becomes blocking for this process too.
+      stdio: ['ignore', 'ignore', 'ignore', 2],
       cwd: '/',
     });
     watchdog.unref();

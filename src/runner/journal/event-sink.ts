@@ -14,6 +14,8 @@ export interface EventSink {
   emit(event: RunEvent): void;
   /** Resolves when the journal has all events so far on disk. Throws Failure `journal-failed`. */
   persisted(): Promise<void>;
+  /** Returns how often the journal's storage has held the run up. */
+  countPauses(): number;
   /** Masks this value in all events from now on. */
   hide(secret: Json): void;
   /** Masks `to` from now on if `from` is secret. */
@@ -23,6 +25,9 @@ export interface EventSink {
   /** Call after the last event. Never throws. */
   close(): Promise<void>;
 }
+
+/** A write that takes this long outdates what the run has read before it. */
+const PAUSE_MS = 5000;
 
 /** A view that persists the events, such as the journal. */
 type Recorder = View & { readonly persisted?: () => Promise<void> };
@@ -42,6 +47,7 @@ export function createEventSink(
   const living = new Set(views);
   let journalFailure: Failure | undefined;
   let sequence = last;
+  let pauses = 0;
 
   const show = (event: StampedEvent) => {
     const failed: string[] = [];
@@ -71,6 +77,7 @@ export function createEventSink(
     if (journal && !journalFailure) {
       try {
         journal.event(withoutTexts('cutInJournal' in stamped ? withShortOutput(stamped) : stamped));
+        if (clock.now() - stamped.atMs >= PAUSE_MS) pauses += 1;
       } catch (error) {
         failure = fail(error);
       }
@@ -93,10 +100,13 @@ export function createEventSink(
     emit: send,
     persisted: async () => {
       if (journalFailure) throw journalFailure;
+      const askedMs = clock.now();
       await journal?.persisted?.().catch((error: unknown) => {
         throw fail(error);
       });
+      if (clock.now() - askedMs >= PAUSE_MS) pauses += 1;
     },
+    countPauses: () => pauses,
     hide: secret => mask.add(secret),
     derived: (from, to) => mask.derive(from, to),
     mask: value => mask.apply(value),

@@ -17,7 +17,8 @@ const every = sweepSize({
 const endOf = ({ cluster, run, changes }) => ({
   error: run.error?.message,
   voters: cluster.healthyVoters.map(({ host }) => host.name).toSorted(),
-  changes,
+  // A snapshot that has grown too old meanwhile is taken again.
+  changes: changes.filter(name => !name.startsWith('Take a snapshot')),
 });
 
 const undisturbed = new Map();
@@ -26,10 +27,10 @@ for (const [turn, { procedure, stall }] of SERIES.entries()) {
   if (turn % every.series !== 0) continue;
   const [name, kind, affects] = stall;
   test(`${procedure.name}: ${name} stalls`, async () => {
-    if (!undisturbed.has(procedure)) undisturbed.set(procedure, endOf(await runWithFault(procedure)));
-    const expected = undisturbed.get(procedure);
+    if (!undisturbed.has(procedure)) undisturbed.set(procedure, await runWithFault(procedure));
+    const expected = endOf(undisturbed.get(procedure));
     expect(expected.error).toBeUndefined();
-    const count = expected.changes.length;
+    const count = undisturbed.get(procedure).changes.length;
     for (let change = 1 + (turn % Math.min(count, every.change)); change <= count; change += every.change) {
       const end = endOf(await runWithFault(procedure, stallOf(kind, affects), change));
       expect.soft(end, `after change ${change}`).toEqual(expected);

@@ -7,6 +7,7 @@ export interface Output {
   readonly columns: number;
   readonly rows?: number | undefined;
   write(text: string): void;
+  isBehind?(): boolean;
 }
 
 /** Twelve frames per second: drawing at every event would take seconds of CPU time with many hosts. */
@@ -138,7 +139,7 @@ export class Screen {
   async #tick(stop: AbortSignal): Promise<void> {
     try {
       while (!stop.aborted) {
-        if (!this.#still) this.#redraw(this.#live());
+        if (!this.#still && !this.#out.isBehind?.()) this.#redraw(this.#live());
         await this.#clock.sleep(FRAME_MS, stop);
       }
     } catch {
