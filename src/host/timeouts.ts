@@ -36,7 +36,8 @@ export const readPatiently = (probe: Probe, command: ReadCommand): Promise<Out> 
   patiently(command, attempt => probe.read(attempt));
 
 /** Returns the name of a command's program, or of quorate's script. */
-export const programOf = (argv: readonly string[]): string => nameOfScript(argv[2] ?? '') ?? posix.basename(argv[0] ?? '');
+export const programOf = (argv: readonly string[]): string =>
+  nameOfScript(argv[2] ?? '') ?? posix.basename(argv[0] ?? '');
 
 /** A read that did not end in time. */
 export interface LateRead {

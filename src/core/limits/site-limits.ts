@@ -114,7 +114,8 @@ export const LIMITS = {
   storageInUse: {
     ms: 120_000,
     subject: 'the answer of shared storage that this process has begun to use, such as that of its journal',
-    meaning: 'The process names the storage, and is killed. A run that has begun to make changes waits without a limit instead.',
+    meaning:
+      'The process names the storage, and is killed. A run that has begun to make changes waits without a limit instead.',
   },
   stall: {
     ms: 300_000,

@@ -24,7 +24,11 @@ export async function withStateIfAnswering(io: Io, storage: LocalStorage): Promi
  * Runs a command that needs the state directory. Throws Failure `journal-failed` if that hangs. `again` is the command's
  * own line, unless it is about a recorded run and so cannot work with another directory.
  */
-export async function requiringState<T>(io: Io, again: string | undefined, command: (io: Io) => Promise<T>): Promise<T> {
+export async function requiringState<T>(
+  io: Io,
+  again: string | undefined,
+  command: (io: Io) => Promise<T>,
+): Promise<T> {
   const storage = new LocalStorage(io);
   try {
     if (await useState(io, storage)) return await command({ ...io, outlastStorage: () => storage.outlastHangs() });

@@ -5,7 +5,7 @@ import { Refused } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { faultOf } from '../interpreter/fault.ts';
 import type { GuardedChange, Safety } from '../interpreter/parts.ts';
-import { locateRisks, predictVerdicts, recordMembership } from './guards/check-guards.ts';
+import { checkGuards, locateRisks, predictVerdicts, recordMembership } from './guards/check-guards.ts';
 import {
   isRisky,
   permitChange,
@@ -21,6 +21,9 @@ import { changesMembers, recordApiServers } from './proof/api-servers.ts';
 import { examineBeforeChange } from './proof/examinations.ts';
 import { restartOrder } from './rolling-restart.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
+
+/** A verdict is written to the journal too, so storage that is always slow would outdate each new one. */
+const MOST_NEW_VERDICTS = 3;
 
 export function safetyOf(safety: SafetyState): Safety {
   return {
@@ -53,6 +56,15 @@ export function safetyOf(safety: SafetyState): Safety {
 
 function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasured: boolean): GuardedChange {
   const { safety } = attempt;
+  let pauses: number | undefined;
+  let isStillPermitted: Promise<void> | undefined;
+  /** If the journal's storage has held the run up, the lock may have expired, and the verdict may be hours old. */
+  const judgeAfterPauses = async (): Promise<void> => {
+    for (let round = 0; round < MOST_NEW_VERDICTS && pauses !== safety.deps.countPauses?.(); round += 1) {
+      pauses = safety.deps.countPauses?.();
+      await checkGuards(risks, attempt);
+    }
+  };
   return {
     risks,
     isRisky: isRisky(risks, attempt),
@@ -76,6 +88,7 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasur
     },
 
     async permit(byHand) {
+      pauses = safety.deps.countPauses?.();
       // The dry run may not have foreseen this change.
       if (risks.some(changesMembers)) await recordApiServers(attempt.where.on, safety);
       try {
@@ -95,9 +108,10 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasur
         // A cluster is examined before the first change on any of its hosts, whichever host the module reaches.
         async beforeWrite(host) {
           const cluster = safety.check ? undefined : clusterOn(host, safety);
-          if (!cluster) return;
-          if (isMeasured) await safety.writeWatch.beforeWrite(host, cluster, attempt);
-          else await examineBeforeChange(cluster, safety);
+          if (cluster && isMeasured) await safety.writeWatch.beforeWrite(host, cluster, attempt);
+          else if (cluster) await examineBeforeChange(cluster, safety);
+          isStillPermitted ??= judgeAfterPauses();
+          await isStillPermitted;
         },
         end: async () => await endWatch?.(),
       };

@@ -18,7 +18,7 @@ const endOf = ({ cluster, run, changes }) => ({
   error: run.error?.message,
   voters: cluster.healthyVoters.map(({ host }) => host.name).toSorted(),
   // A snapshot that has grown too old meanwhile is taken again.
-  changes: changes.filter(name => !name.startsWith('Take a snapshot')),
+  changes: changes.filter(name => !name.startsWith('Take a snapshot')).toSorted(),
 });
 
 const undisturbed = new Map();

@@ -67,7 +67,13 @@ async function begin(
   const plan = await planOf(io, playbook, inputs, inventory);
   return await beginRun(
     cluster,
-    { io, plan, inventory, readInventory: () => cluster.platform.inventory(cluster), ...(connect && { connect: ({ name }) => connect(cluster, name) }) },
+    {
+      io,
+      plan,
+      inventory,
+      readInventory: () => cluster.platform.inventory(cluster),
+      ...(connect && { connect: ({ name }) => connect(cluster, name) }),
+    },
     allow,
   );
 }

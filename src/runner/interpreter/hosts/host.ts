@@ -20,8 +20,8 @@ import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import type { Reach } from '../../../host/freshness.ts';
 import { noteChange, unlessSilent } from '../../../host/shared-reads.ts';
-import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
 import { outlastStall } from '../../../host/stalls.ts';
+import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
 import { programOf } from '../../../host/timeouts.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
@@ -160,14 +160,15 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
       await connectionOptions.beforeChange?.(name);
       changed();
       const signals = [cleansUp ? [] : signal, stop ?? []].flat();
-      const send = () => execute(name, connectionOptions, {
-        ...folderOn(name, connectionOptions),
-        ...withVariables(options, connectionOptions),
-        argv,
-        id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
-        signal: stop || cleansUp ? AbortSignal.any(signals) : signal,
-        onOutput: options.showsOutput ? (text: string) => connectionOptions.progress({ text }) : undefined,
-      });
+      const send = () =>
+        execute(name, connectionOptions, {
+          ...folderOn(name, connectionOptions),
+          ...withVariables(options, connectionOptions),
+          argv,
+          id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
+          signal: stop || cleansUp ? AbortSignal.any(signals) : signal,
+          onOutput: options.showsOutput ? (text: string) => connectionOptions.progress({ text }) : undefined,
+        });
       // quorate's own keys are written under a condition, or with the same effect each time.
       return await despiteStalls(name, connectionOptions, argv, reach === 'own-keys', send).finally(changed);
     },
@@ -175,10 +176,10 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
       await connectionOptions.beforeChange?.(name);
       changed();
       await despiteStalls(name, connectionOptions, ['cat'], false, async () => {
-      const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
-      const write = (stop: AbortSignal) => connection.writeFile(path, bytes, mode, stop);
-      await watchingStorage(name, connectionOptions, [path], write);
-}).finally(changed);
+        const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
+        const write = (stop: AbortSignal) => connection.writeFile(path, bytes, mode, stop);
+        await watchingStorage(name, connectionOptions, [path], write);
+      }).finally(changed);
     },
     peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
   };

@@ -7,7 +7,7 @@ import { reusingReads } from '../../../host/shared-reads.ts';
 import { type ConnectionOptions, type Environment, probeOf, withoutGateways } from '../hosts/host.ts';
 import type { Attempt } from '../parts.ts';
 import { ownDiff } from '../variables/values.ts';
-import { adoptStartLimit, isChosenByUser } from './chosen-limits.ts';
+import { adoptStartLimit, isChosenByUser, userLimitMs } from './chosen-limits.ts';
 import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
 import { leavesWaitsToRun, type Mode } from './mode.ts';
@@ -59,6 +59,7 @@ export async function attemptContext(
     assumed: pass.dryRun.assumed,
     evidence: pass.evidence,
     storage: storageFolders(execution),
+    userLimitMs: userLimitMs(execution, params.timeout),
     ofTask: {
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),

@@ -14,6 +14,12 @@ export function isChosenByUser(execution: Execution, parameter: string): boolean
   return !isShippedStep(where) || value.uses().some(({ name }) => !hasShippedDefault(execution, name));
 }
 
+/** Returns the task's parameter `timeout`, if the user has set it. In a custom module, each read's limit is the user's. */
+export function userLimitMs(execution: Execution, timeout: unknown): number | undefined {
+  if (execution.task.module.file !== undefined) return 0;
+  return typeof timeout === 'number' && isChosenByUser(execution, 'timeout') ? timeout * 1000 : undefined;
+}
+
 /** Makes the input `start_timeout` of the task's playbook or procedure the run's limit for a start. */
 export function adoptStartLimit(execution: Execution): void {
   const { play, names, where, pass } = execution;
