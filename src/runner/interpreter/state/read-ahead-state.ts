@@ -16,8 +16,6 @@ export interface Window {
 export class ReadAhead {
   /** The prefetched reads of each host. */
   readonly windows = new Map<string, Window>();
-  /** The checks that a dry run has started early, by task, host and parameters. */
-  readonly checks = new Set<string>();
 
   /**
    * Drops the prefetched answers of all hosts, since hosts can share files. Call it before anything that may change a

@@ -9,7 +9,6 @@ import type { Pass } from '../state/pass.ts';
 import { varsLayer } from '../variables/scope.ts';
 import { taskName } from '../variables/step-name.ts';
 import { numberIfKnown, ownDiff } from '../variables/values.ts';
-import { startChecksAhead } from './ahead/check-ahead.ts';
 import { isInstant, startReadAhead } from './ahead/read-ahead.ts';
 import { failedResult } from './end-execution.ts';
 import type { Execution } from './execution.ts';
@@ -130,7 +129,6 @@ async function runOnHost(
   try {
     if (pass.halted(cleaning)) return undefined;
     await startReadAhead(task, { host, names: hostNames }, stepContext);
-    await startChecksAhead(task, { host, names: hostNames }, stepContext);
     const names = hostNames.with(...loginNamesOfKeywords(task.login), ...varsLayer('task', task.vars));
     const name = taskName(task, names);
     const phase = phaseOf(task, name, stepContext);
