@@ -32,6 +32,7 @@ const POLL_MS = 2_000;
 
 export const cmshDevice = converge<typeof params, typeof returns, State>({
   name: 'cmsh_device',
+  waitsLessInCheckMode: ({ status }) => status !== undefined,
   summary: 'Sets how a node boots, or reinstalls it, through cmsh.',
   description: [
     'Runs on the active head node. With only `node`, it reads the current settings. Every change is verified with a new cmsh process, and a node is',

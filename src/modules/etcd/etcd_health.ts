@@ -96,6 +96,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
       },
     ];
   },
+  waitsLessInCheckMode: ({ stable_for }) => stable_for !== 0,
   summary: 'Waits until every voter of an etcd cluster is healthy, and fails if that does not happen in time.',
   description: [
     'The cluster is healthy if every voter answers a linearizable read at its own URLs, all agree on one leader, all belong to the same cluster, and no',

@@ -68,6 +68,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
   name: 'wait_for_member',
   foresees: false,
   members: 'judged',
+  waitsLessInCheckMode: ({ stable_for }) => stable_for !== 0,
   summary: 'Waits until one member of an etcd cluster is healthy, and otherwise explains the cause from its log.',
   description: [
     'A voter is healthy if it answers linearizable reads, a learner if it answers at all. Other members and alarms are ignored: to check the whole',

@@ -77,6 +77,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
   name: 'api_server_status',
   foresees: true,
   checksSetup: ({ readiness }) => !readiness,
+  waitsLessInCheckMode: ({ timeout }) => timeout !== 0,
   summary: 'Shows where the API servers of Kubernetes run that use this etcd, and whether they are ready.',
   description: [
     'An API server is a systemd unit `kube-apiserver` (BCM 9), or a static pod with the manifest `/etc/kubernetes/manifests/kube-apiserver.yaml`',
