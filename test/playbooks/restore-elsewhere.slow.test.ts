@@ -52,3 +52,12 @@ describe.each(['bcm', 'systemd'] as const)('under %s', platform => {
     });
   });
 });
+
+test('under BCM, the data that are restored on a new node belong to the user of etcd', async () => {
+  const cluster = await memoryCluster({ voters: 1, site: ['etcd-user'] });
+  cluster.write();
+  const inputs = { nodes: 'node002', lost: 'node001', snapshot: saveSnapshot(cluster) };
+  takeAway(cluster, 'node001');
+  expect((await runOn(cluster, 'restore-cluster', inputs, { allow: ['quorum-lost', 'unseen'] })).error).toBeUndefined();
+  expect(cluster.machine('node002').disk.get('/var/lib/etcd/member/snap/db').owner).toBe('etcd');
+});

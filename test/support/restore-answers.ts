@@ -71,7 +71,7 @@ export function on(answers: Record<string, string | Answer>, files: ScriptedHost
     nowMs: Date.UTC(2026, 3, 1, 8, 30),
     hosts: {
       node001: {
-        answers: { ...quiet, ...answers },
+        answers: { ...quiet, [`stat -L --format=%a %U:%G -- ${SPOOL}`]: '700 etcd:etcd\n', ...answers },
         files: { [wal(SPOOL)]: log(MEMBER, CLUSTER, 3), [wal(FRESH)]: log(MEMBER, CLUSTER, 3), ...files },
       },
     },

@@ -3,10 +3,14 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Host, Probe } from '../../../core/host.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
+import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { fetchSnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { BUMP_VERSIONS, findRestoreTool } from '../../../etcd/client/snapshot/restore-tool.ts';
+import { readCommand } from '../../../host/read-command.ts';
+import { readAccess } from '../../../host/read-file.ts';
 import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
+import { platformOf } from '../../../platforms/registry.ts';
 import { type Listing, list } from '../../common/directory-listing.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { identityIn, type NewMember, newIdentity } from './new-member.ts';
@@ -74,6 +78,20 @@ export async function buildData(
       hint: 'the old data was not changed; check the version of etcdctl: quorate status',
     });
   }
+}
+
+/**
+ * Gives a data directory of root to the user that etcd will run as, from which the restored data get their owner. A
+ * platform that writes the unit does so only as it starts the member. Until then, the node's account `etcd` is assumed,
+ * which does no harm to an etcd that runs as root.
+ */
+export async function giveToEtcd(host: Host, dest: string): Promise<void> {
+  if (!platformOf(host.cluster).traits.writes_settings) return;
+  const { conditions, nextStart } = await readSettings(host);
+  const user = nextStart?.values.has('initial-cluster') ? conditions?.user : 'etcd';
+  if (!user || !(await readAccess(host, dest))?.owner.startsWith('root:')) return;
+  if ((await host.read(readCommand(['id', '-u', user]))).code === 0)
+    await runChecked(host, ['chown', '--', user, dest]);
 }
 
 export const discardCommand = (dest: string): readonly string[] => ['rm', '-rf', '--', `${dest}/${TEMPORARY}`];

@@ -14,7 +14,7 @@ import { whyInUse } from '../../common/directory-listing.ts';
 import { plainPath, timeName } from '../../common/paths.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { walDirParam } from '../wal-dir-param.ts';
-import { buildData, checkSource, isPrepared, type RestoreSource } from './build-data.ts';
+import { buildData, checkSource, giveToEtcd, isPrepared, type RestoreSource } from './build-data.ts';
 import { identityIn, lintNewMember, newIdentity, newMemberParams } from './new-member.ts';
 import { restoreWords } from './restore-command.ts';
 import { readTarget, TEMPORARY } from './restore-target.ts';
@@ -144,6 +144,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
   async apply(host, given, { walDir, occupied, source, isBuilt }) {
     const { dest, ids } = newIdentity(given);
     if (source && !isBuilt) await buildData(host, given, source);
+    await giveToEtcd(host, dest);
     await recordRestore(host, accessOf(host, given), ids.cluster);
     const time = timeName(host.clock.now());
     await runChecked(host, ['sh', '-c', PUT_IN_PLACE, 'sh', dest, TEMPORARY, time, walDir]);
