@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { overWindow, parseMetrics, samplesToKeep } from '../../src/diagnosis/evidence/metrics.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import { revisionOf } from '../../src/etcd/model/cluster.ts';
 import { after, idOf, NOW_MS } from './edits.ts';
 
 const healthy = { ...after(), lastHealthy: { atMs: NOW_MS - 60_000, hosts: [] } };
@@ -23,22 +24,27 @@ test('under Kubernetes it is a warning, and the user chooses between a restore a
   expect(causes).toMatchObject([{ kind: 'keys-deleted', text: expect.stringContaining('50 of 400 keys') }]);
   expect(advice).toMatchObject({
     command: null,
-    reason: expect.stringMatching(/status --accept.*inspect.*export-objects.*restore-cluster/),
+    reason: expect.stringMatching(/status --accept.*inspect.*export-objects.*restore-keys.*restore-cluster/),
   });
 });
 
-test('the snapshot that is offered is the newest from before the deletion', () => {
-  const takenAt = (path, takenMs) => ({
-    path,
-    takenMs,
-    writtenMs: takenMs,
-    revision: 1,
-    sizeBytes: 1e7,
-    memberIds: [],
+function adviceWith(...snapshots) {
+  const all = snapshots.map(([path, ageMs, revision = 1]) => {
+    const takenMs = NOW_MS - ageMs;
+    return { path, takenMs, writtenMs: takenMs, revision, sizeBytes: 1e7, memberIds: [] };
   });
-  const all = [takenAt('/backup/after', NOW_MS), takenAt('/backup/before', NOW_MS - 120_000)];
-  const { advice } = statusWith(reading(350, 71), { backups: { ...healthy.backups, all, newest: all[0] } });
-  expect(advice.reason).toContain('quorate inspect /backup/before live');
+  return statusWith(reading(350, 71), { backups: { ...healthy.backups, all, newest: all[0] } }).advice.reason;
+}
+
+test('a snapshot since the last healthy check is offered as uncertain, and the older one is named', () => {
+  const reason = adviceWith(['/backup/nightly', 30_000], ['/backup/old', 120_000]);
+  expect(reason).toMatch(/is not known: quorate inspect \/backup\/nightly live.*older ones.*\/backup\/old/);
+  expect(reason).not.toContain('snapshot=/backup/old');
+});
+
+test('a snapshot of the present revision is passed over for the newest from before the deletion', () => {
+  const reason = adviceWith(['/backup/after', 0, revisionOf(healthy.cluster)], ['/backup/before', 120_000]);
+  expect(reason).toContain('before the deletion: quorate inspect /backup/before live');
 });
 
 test('the warning outlasts the check that has shown it', () => {

@@ -291,22 +291,47 @@ const afterReset: Remedy = {
   },
 };
 
+/** How many older snapshots are named beside the newest. */
+const MOST_OLDER = 3;
+
+/**
+ * Returns the newest snapshot that may still have the deleted keys, and says what is known of it. The deletion lies
+ * between the last healthy check and the first one that has shown it.
+ */
+function snapshotBeforeDeletion({ sinceMs }: Finding, evidence: ClusterEvidence): { path: string; words: string } {
+  const { backups, lastHealthy, cluster, nowMs, site } = evidence;
+  const [newest, ...older] = (backups?.all ?? [])
+    .filter(({ path }) => path !== backups?.unusable?.path)
+    .filter(({ takenMs, revision }) => takenMs <= (sinceMs ?? nowMs) && revision < revisionOf(cluster))
+    .toSorted((a, b) => b.takenMs - a.takenMs);
+  const path = newest?.path ?? 'FILE';
+  const compare = formatCommand({ report: 'inspect', options: [path, 'live'] }, site);
+  if (!newest) return { path, words: `compare with a snapshot from before the deletion: ${compare}` };
+  const source = `the snapshot of ${timeOf(newest.takenMs)}`;
+  if (newest.takenMs <= (lastHealthy?.atMs ?? 0))
+    return { path, words: `compare with ${source}, the newest from before the deletion: ${compare}` };
+  const named = older.slice(0, MOST_OLDER).map(one => one.path);
+  const more = older.length > MOST_OLDER ? ` and ${older.length - MOST_OLDER} more` : '';
+  const instead =
+    older.length > 0 ? `. If it lacks them, try the older ones in its place, namely ${named.join(', ')}${more}` : '';
+  return { path, words: `see whether ${source} still has the keys, which is not known: ${compare}${instead}` };
+}
+
 /** Only the user knows whether the deletion was meant, and a restore gives up all later writes. */
 const afterDeletion: Remedy = {
   cures: ['keys-deleted'],
   propose(finding, state, evidence) {
-    const { backups, lastHealthy, site } = evidence;
-    const earlier = backups?.all?.filter(({ takenMs }) => takenMs <= (lastHealthy?.atMs ?? 0)) ?? [];
-    const [snapshot] = earlier.toSorted((a, b) => b.takenMs - a.takenMs);
-    const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'a snapshot from before the deletion';
-    const path = snapshot?.path ?? 'FILE';
-    const compare = formatCommand({ report: 'inspect', options: [path, 'live'] }, site);
-    const partly = runCommand(site, 'export-objects', { namespace: 'NAMESPACE', snapshot: path });
-    const how = canRestore(evidence) ? offer(path, state, evidence, 'all later writes') : '';
-    return deadEnd(
-      finding,
-      `If that was meant: ${statusCommand(site, '--accept')}. Otherwise compare with ${source}: ${compare}. To get a namespace back while the cluster runs: ${partly}. Only if too much is gone, restore that snapshot${how}`,
-    );
+    const { site } = evidence;
+    const { path: snapshot, words } = snapshotBeforeDeletion(finding, evidence);
+    const how = canRestore(evidence) ? offer(snapshot, state, evidence, 'all later writes') : '';
+    const ways = [
+      `If that was meant: ${statusCommand(site, '--accept')}`,
+      `Otherwise ${words}`,
+      `To get a namespace back while the cluster runs: ${runCommand(site, 'export-objects', { namespace: 'NAMESPACE', snapshot })}`,
+      `For keys outside Kubernetes: ${runCommand(site, 'restore-keys', { prefix: 'PREFIX', snapshot })}`,
+      `Only if too much is gone, restore that snapshot${how}`,
+    ];
+    return deadEnd(finding, ways.join('. '));
   },
 };
 
