@@ -105,6 +105,7 @@ export const KINDS = {
   'node-off': error('bring NODES back', { effect: 'away', rulesOutNode }),
   'node-unreachable': error('bring NODES back', { effect: 'away', rulesOutNode }),
   'host-unknown': error('find the host of the silent voter', { effect: 'away' }),
+  'contact-lost': warning('bring CMDaemon on NODES back', { costsQuorum, outlastsRestore }),
   'voter-not-joined': error('start the new voter on NODES', { effect: 'stops' }),
   'pages-held': warning('end the transfer of a snapshot from NODES'),
   'quota-exceeded': error('make room in the databases'),
@@ -180,6 +181,11 @@ export const KINDS = {
 
 export type FindingKind = keyof typeof KINDS;
 
+export interface HintPart {
+  readonly text: string;
+  readonly commands: string[];
+}
+
 /** A problem found by a check. If no remedy exists for its kind, `command` and `hint` tell the user what to do. */
 export interface Finding {
   readonly kind: FindingKind;
@@ -194,6 +200,8 @@ export interface Finding {
   /** The command that fixes the problem: a shipped playbook or a shell command line. */
   readonly command?: NextRun | string | undefined;
   readonly hint?: string | undefined;
+  /** The parts of `hint`, if it offers commands that are to be shown on lines of their own. */
+  readonly hintParts?: readonly HintPart[] | undefined;
   /** Supporting details for the user: log lines, and differences from the healthy members. */
   readonly evidence?: readonly string[] | undefined;
   /**

@@ -88,7 +88,7 @@ function mayServe(member: PlacedMember, evidence: ClusterEvidence): boolean {
       node.report.unit.hasProcess &&
       (evidence.cannotAsk !== undefined || Boolean(isShut && hasPeers) || servesOnlyLocally(node, evidence))
     );
-  return node?.deviceStatus !== 'DOWN' || node.loginProblem !== undefined;
+  return node?.deviceStatus !== 'DOWN' || node.loginProblem !== undefined || node.isSlow === true;
 }
 
 /** A single member whose certificate lacks its address fails quorate's check, but its API server asks at the loopback address. */

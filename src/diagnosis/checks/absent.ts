@@ -1,5 +1,6 @@
 // Reports members that cannot be examined, because their host is unknown or unreachable.
 
+import { isStarted } from '../../etcd/model/cluster.ts';
 import type { LoginProblem } from '../../facts/host/examine.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, onNode } from '../commands.ts';
@@ -27,7 +28,7 @@ export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterE
 
 const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNING)/.test(deviceStatus);
 
-export function whyUnexamined(node: NodeState, { site }: ClusterEvidence): Finding {
+export function whyUnexamined(node: NodeState, { site, cluster }: ClusterEvidence): Finding {
   const { name, deviceStatus, isSlow, loginProblem } = node;
   const unread = partlyExamined(node);
   if (unread) return unread;
@@ -50,13 +51,14 @@ export function whyUnexamined(node: NodeState, { site }: ClusterEvidence): Findi
       hint: sentence(loginProblem.fix),
     };
   const absence = whyAway(node);
+  const neverStarted = cluster.members.some(member => member.node === name && !isStarted(member));
   // The role is what keeps provisioning from deleting the data directory.
-  const spareDisk = node.role === null ? manualSteps(site).spareDiskAtBoot?.(node) : undefined;
+  const spareDisk = node.role === null && !neverStarted ? manualSteps(site).spareDiskAtBoot?.(node) : undefined;
   if (spareDisk === undefined) return absence;
   return {
     kind: absence.kind,
     text: absence.text,
-    hint: `It has lost the role that runs etcd, so an ordinary boot would delete its data. Prevent that first: ${spareDisk}. ${absence.hint}`,
+    hint: `It lacks the role that runs etcd, so an ordinary boot would delete any data that it has. Prevent that first: ${spareDisk}. ${absence.hint}`,
   };
 }
 

@@ -14,13 +14,12 @@ export function nodeState(
   name: string,
   { hosts }: Inventory,
   examinations: readonly Examination[],
-  { statuses, roles }: PlatformNodes,
+  { statuses, roles, isOff }: PlatformNodes & { readonly isOff: boolean },
 ): NodeState {
   const found = examinations.map(one => one.found.get(name)).find(one => one !== undefined);
   const deviceStatus = statuses.get(name);
   const loginProblem = found ? undefined : examinations.map(one => one.locked.get(name)).find(one => one !== undefined);
-  const isSlow =
-    !found && !loginProblem && deviceStatus !== 'DOWN' && !examinations.some(one => one.unreachable.has(name));
+  const isSlow = !found && !loginProblem && !isOff && !examinations.some(one => one.unreachable.has(name));
   const role = roles.get(name);
   return {
     name,

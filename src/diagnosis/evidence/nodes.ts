@@ -43,6 +43,8 @@ export class Nodes {
   readonly #inventory: Inventory;
   readonly #tryToConnect: (host: string) => Promise<boolean>;
   readonly #connectable = new Map<string, Promise<boolean>>();
+  /** The hosts that have accepted a connection. */
+  readonly #connected = new Set<string>();
   readonly #names: string[] = [];
   readonly #examinations: Examination[] = [];
   readonly #databases = new Map<string, Database | undefined>();
@@ -75,15 +77,24 @@ export class Nodes {
     this.#examinations.push(examineNodes(probeOf, added, name => this.#takesConnections(name)));
   }
 
-  /** Waits for the examination of the named nodes, except those that BCM reports as down. */
-  async wait({ statuses }: PlatformNodes, limitMs: number, names: readonly string[] = this.#names): Promise<void> {
-    const maybeOn = names.filter(name => statuses.get(name) !== 'DOWN');
+  /** BCM also lists a node as DOWN if it has only lost contact with the CMDaemon there. */
+  #isOff(name: string, { statuses }: PlatformNodes): boolean {
+    return statuses.get(name) === 'DOWN' && !this.#connected.has(name);
+  }
+
+  /** Waits for the examination of the named nodes, except those that are off. */
+  async wait(site: PlatformNodes, limitMs: number, names: readonly string[] = this.#names): Promise<void> {
+    const { unresponsive } = this.#probe.clusterCache;
+    const undecided = names.filter(name => this.#isOff(name, site) && !unresponsive.has(name));
+    if (undecided.length > 0)
+      await within(this.#probe, USUAL_CONNECT_MS, Promise.all(undecided.map(name => this.#takesConnections(name))));
+    const maybeOn = names.filter(name => !this.#isOff(name, site));
     await Promise.all(this.#examinations.map(examination => examination.wait(maybeOn, limitMs)));
   }
 
   states(site: PlatformNodes): readonly NodeState[] {
     return this.#names.map(name => ({
-      ...nodeState(name, this.#inventory, this.#examinations, site),
+      ...nodeState(name, this.#inventory, this.#examinations, { ...site, isOff: this.#isOff(name, site) }),
       database: this.#databases.get(name),
     }));
   }
@@ -130,7 +141,9 @@ export class Nodes {
     const late = clock.sleep(USUAL_CONNECT_MS, AbortSignal.any([signal, answered.signal]));
     void inBackground(late.then(() => clusterCache.unresponsive.add(host)));
     const isOpen = await this.#tryToConnect(host).finally(() => answered.abort());
-    if (isOpen) clusterCache.unresponsive.delete(host);
-    return isOpen;
+    if (!isOpen) return false;
+    clusterCache.unresponsive.delete(host);
+    this.#connected.add(host);
+    return true;
   }
 }

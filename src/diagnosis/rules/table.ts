@@ -1,7 +1,7 @@
 import type { FindingKind } from '../finding.ts';
 import { CLUSTER_RULES, OVERRIDING_RULES } from './cluster.ts';
 import { MEMBER_RULES } from './members.ts';
-import { COPY_NOT_PUT_BACK, ROLE_ON_CATEGORY } from './platforms/head-node.ts';
+import { CONTACT_LOST, COPY_NOT_PUT_BACK, ROLE_ON_CATEGORY } from './platforms/head-node.ts';
 import { CONTROL_PLANE_RULES } from './platforms/kubelet.ts';
 import type { Rule } from './rule.ts';
 import { PATH_RULES, SERVICE_RULES } from './service.ts';
@@ -9,6 +9,7 @@ import { SERVING_RULES } from './serving.ts';
 
 /** All rules. A rule can explain only the findings of later ones, so causes come before their symptoms. */
 export const RULES: readonly Rule[] = [
+  CONTACT_LOST,
   ROLE_ON_CATEGORY,
   ...OVERRIDING_RULES,
   COPY_NOT_PUT_BACK,

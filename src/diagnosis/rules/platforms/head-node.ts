@@ -28,6 +28,23 @@ export const DAEMON_DOWN: ClusterRule = {
   },
 };
 
+export const CONTACT_LOST: ClusterRule = {
+  id: 'runs/contact',
+  check: 'runs',
+  kinds: ['contact-lost'],
+  when: 'BCM lists a node as DOWN that answers over ssh.',
+  needs: [],
+  find: ({ nodes }) =>
+    nodes
+      .filter(({ deviceStatus, report }) => deviceStatus === 'DOWN' && report)
+      .map(node => ({
+        kind: 'contact-lost',
+        node: node.name,
+        text: `BCM has lost contact with ${node.name}, and cannot start or stop etcd there: the node answers over ssh, but is listed as DOWN`,
+        hint: `Unless it has just booted, check its CMDaemon: ${onNode(node, 'systemctl status cmd')}`,
+      })),
+};
+
 export const ROLE_ON_CATEGORY: ClusterRule = {
   id: 'membership/category',
   check: 'membership',
