@@ -34,6 +34,11 @@ const cause = Type.Object({
   kind: Type.String({ description: 'Stable. Later releases may add kinds.', examples: Object.keys(KINDS) }),
   severity: Type.Enum(['error', 'warning'], { description: 'A warning affects neither redundancy nor service yet.' }),
   text: Type.String(),
+  hintParts: Type.Optional(
+    Type.Array(Type.Object({ text: Type.String(), commands: Type.Array(Type.String()) }), {
+      description: 'The hint, split into its sentences and their commands.',
+    }),
+  ),
   sinceMs: Type.Optional(Type.Number({ description: 'The first check that had it. Absent if that is this one.' })),
   evidence: Type.Optional(Type.Array(text('A line of the log, or a difference from the healthy members.'))),
   command: Type.Optional(text('That of the step which cures it. Earlier steps may have to come first.')),
@@ -57,7 +62,9 @@ const member = Type.Object({
 const schedule = Type.Object({
   unit: text('The systemd service that takes a snapshot.'),
   host: Type.Optional(text('Without a head node: the host of a member whose schedule this is.')),
-  missingOn: Type.Optional(Type.Array(Type.String(), { description: 'The hosts of members that lack the schedule.' })),
+  missingOn: Type.Optional(
+    Type.Array(Type.String(), { description: 'The hosts of members that the schedule does not cover.' }),
+  ),
   everyHours: Type.Integer(),
   keep: Type.Integer(),
   directory: Type.String(),

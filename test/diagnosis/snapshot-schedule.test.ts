@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isLate, parseSchedule } from '../../src/facts/snapshots/schedule.ts';
 import { scheduled } from './cases.ts';
-import { facts, statusAfter } from './edits.ts';
+import { after, facts, NOW_MS, statusAfter } from './edits.ts';
 
 const TAKEN = 'etcd-kube-default-20261223060000';
 const TAKEN_MS = Date.UTC(2026, 11, 23, 6);
@@ -83,4 +83,13 @@ test("a failure of the user's command is known even if systemd has forgotten it"
 test("the reason of a failure lacks rclone's level for the journal", () => {
   const output = 'calendar=daily\nResult=exit-code\nsaid=the copy failed (<3>ERROR : no such bucket)';
   expect(parseSchedule(output, 'etcd')).toMatchObject({ failure: { why: 'the copy failed (no such bucket)' } });
+});
+
+test.each([
+  [29, []],
+  [31, ['backup-missing']],
+])('without a schedule, a snapshot that is %i days old has the findings %j', (days, kinds) => {
+  const { backups } = after();
+  const newest = { ...backups.newest, takenMs: NOW_MS - days * 86_400_000 };
+  expect(statusAfter(facts({ backups: { ...backups, newest } })).causes.map(({ kind }) => kind)).toEqual(kinds);
 });

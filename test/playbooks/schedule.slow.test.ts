@@ -1,11 +1,13 @@
-// Without a head node, the schedule of snapshots follows the members to their new hosts.
+// The schedule of snapshots follows the members to their new hosts.
 import { describe, expect, test } from 'vitest';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import type { Prompts } from '../../src/runner/run-deps.ts';
-import { saveSnapshot } from '../support/changes-by-hand.ts';
+import { addVoter, removeNode, saveSnapshot } from '../support/changes-by-hand.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { SCHEDULED_NODES, takeScheduledSnapshot } from '../support/memory-cluster/schedule.ts';
 
 const UNIT = 'etcd-snapshot-etcd';
 const FILES = [
@@ -53,6 +55,47 @@ test('an edited schedule is not passed on, and the run says so', async () => {
   expect(run.error).toBeUndefined();
   expect(scheduleOn(cluster, 'node002').isActive).toBe(false);
   expect(JSON.stringify(run.events)).toContain('node002 may take no scheduled snapshots');
+});
+
+describe('on a head node', () => {
+  async function singleMember(): Promise<MemoryCluster> {
+    const cluster = await memoryCluster({ voters: 1 });
+    cluster.write();
+    await runOn(cluster, 'schedule-snapshots');
+    return cluster;
+  }
+  const findingIn = async (cluster: MemoryCluster) =>
+    (await statusOn(cluster)).causes.find(({ kind }) => kind === 'schedule-outdated');
+
+  test('it follows a restore onto another node', async () => {
+    const cluster = await singleMember();
+    const inputs = { nodes: 'node002', lost: 'node001', snapshot: saveSnapshot(cluster) };
+    takeAway(cluster, 'node001');
+    expect(
+      (await runOn(cluster, 'restore-cluster', inputs, { allow: ['quorum-lost', 'unseen'] })).error,
+    ).toBeUndefined();
+    expect(await findingIn(cluster)).toBeUndefined();
+    expect(await takeScheduledSnapshot(cluster)).toBe(true);
+  });
+
+  test('status notices a migration by hand before a snapshot fails, and its command helps', async () => {
+    const cluster = await singleMember();
+    await addVoter(cluster, 'node002');
+    await removeNode(cluster, 'node001');
+    expect(await findingIn(cluster)).toMatchObject({ command: 'quorate run schedule-snapshots' });
+    expect(await takeScheduledSnapshot(cluster)).toBe(false);
+    await runOn(cluster, 'schedule-snapshots');
+    expect(await findingIn(cluster)).toBeUndefined();
+    expect(await takeScheduledSnapshot(cluster)).toBe(true);
+  });
+
+  test('a list of members that cannot be written is reported, and does not stop the run', async () => {
+    const cluster = await singleMember();
+    cluster.hangs = (_, { argv }) => argv.includes(SCHEDULED_NODES);
+    const run = await runOn(cluster, 'migrate-member', { from: 'node001', to: 'node002' });
+    expect(run.error).toBeUndefined();
+    expect(JSON.stringify(run.events)).toContain('scheduled snapshots may fail');
+  });
 });
 
 describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-snapshots again', platform => {

@@ -1,10 +1,13 @@
-# Tells the API servers of Kubernetes who the members are now, one after the other. BCM 9 does this itself.
+# Tells the API servers of Kubernetes who the members are now, one after the other. BCM 9 does this itself. The schedule of
+# snapshots is told too.
 - name: Update the API servers
   block:
     # After a restore onto other nodes, the group of the inventory has none of the members.
     - name: Read the voters
       etcd_status: { via: "{{ restore.voters | default(omit) }}" }
       register: current
+    - import_tasks: ../../steps/update-schedule.yml
+      vars: { member_nodes: "{{ current.voter_nodes | sort }}" }
     - name: Update the API servers' list of members
       api_server_members:
         hosts: "{{ site.api_hosts }}"

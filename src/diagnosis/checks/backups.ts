@@ -7,6 +7,12 @@ import type { Finding } from '../finding.ts';
 import { ageOf, timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, isExamined, unexamined } from './check.ts';
 
+/** A snapshot that is older than this no longer counts as a backup. */
+const OLDEST_MS = 30 * 86_400_000;
+
+const hasRecentSnapshot = ({ backups, nowMs }: ClusterEvidence): boolean =>
+  backups?.newest !== undefined && nowMs - backups.newest.takenMs <= OLDEST_MS;
+
 export const checkBackups: Check = evidence => {
   const { backups, nowMs } = evidence;
   if (!backups) return { gaps: ['no folder with snapshots is known on this machine'], proof: '' };
@@ -14,7 +20,7 @@ export const checkBackups: Check = evidence => {
   if (newest && isUnverified) return { gaps: [`the checksum of ${newest.path} was not read`], proof: '' };
   const age = ageOf(nowMs - (newest?.takenMs ?? 0));
   return {
-    gaps: newest ? [] : unsearched(evidence),
+    gaps: hasRecentSnapshot(evidence) ? [] : unsearched(evidence),
     proof: `${newest?.path} is intact, has revision ${newest?.revision}, and is ${age} old`,
   };
 };
@@ -34,8 +40,11 @@ export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {
       kind: 'snapshot-unusable',
       text: `the newest snapshot, ${unusable.path}, can't be restored: ${unusable.why}. ${newest ? `The last usable one was taken at ${timeOf(newest.takenMs)}` : 'There is no usable one'}`,
     };
-  if (newest || unsearched(evidence).length > 0 || evidence.hangingStorage?.length) return undefined;
-  const text = `there is no snapshot of this cluster in ${folders.join(' or ')}`;
+  if (hasRecentSnapshot(evidence) || unsearched(evidence).length > 0 || evidence.hangingStorage?.length)
+    return undefined;
+  const text = newest
+    ? `the newest snapshot, ${newest.path}, is ${ageOf(evidence.nowMs - newest.takenMs)} old`
+    : `there is no snapshot of this cluster in ${folders.join(' or ')}`;
   return { kind: 'backup-missing', text, hint: howToTake(evidence) };
 }
 
@@ -94,6 +103,16 @@ export function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: Clus
   const keeper = nodes.find(({ name }) => name === schedule.host);
   const onKeeper = (...words: string[]): string => (keeper ? onNode(keeper, shellCommand(words)) : shellCommand(words));
   const command = onKeeper('systemctl', 'start', unit);
+  // Starting the service again is of no use while it asks only nodes that have left.
+  if (schedule.host === undefined && schedule.missingOn?.length)
+    return [
+      {
+        kind: failure ? 'snapshot-failed' : 'schedule-outdated',
+        text: `the schedule of snapshots does not know that etcd now runs on ${schedule.missingOn.join(', ')}. ${lastSnapshot(schedule)}`,
+        evidence: failure && [`its attempt at ${timeOf(failure.atMs)} failed: ${failure.why}`],
+        command: { playbook: 'schedule-snapshots' },
+      },
+    ];
   if (failure)
     return [
       {

@@ -16,7 +16,7 @@ import { viewOf } from '../../etcd/guards/view.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { withoutSecrets } from '../../facts/host/secrets.ts';
 import { disksOf } from '../../facts/snapshots/on-hosts.ts';
-import { combineSchedules, readSchedule } from '../../facts/snapshots/schedule.ts';
+import { combineSchedules, readSchedule, withUnknownVoters } from '../../facts/snapshots/schedule.ts';
 import type { SnapshotChecks } from '../../facts/snapshots/snapshot-checks.ts';
 import { type FailedScript, reportingFailures } from '../../host/failed-scripts.ts';
 import { LateReads } from '../../host/timeouts.ts';
@@ -192,7 +192,7 @@ export async function readSituation(
   const keptByMembers = !platform.traits.has_head_node && supports(probe.cluster, 'schedule-snapshots');
   const snapshotSchedule = keptByMembers
     ? combineSchedules(new Map(await nodes.onEach(keepers, readOnMember)))
-    : (await schedules)[0];
+    : withUnknownVoters((await schedules)[0], quorate?.cluster.members ?? [], probe);
   const examined = nodes.states(site).flatMap(node => (node.report ? [node.name] : []));
   const disks = platform.traits.has_head_node
     ? undefined

@@ -289,7 +289,7 @@ const UPKEEP: readonly ClusterRule[] = [
   {
     id: 'backups/schedule',
     check: 'backups',
-    kinds: ['snapshot-failed', 'snapshot-missed'],
+    kinds: ['snapshot-failed', 'snapshot-missed', 'schedule-outdated'],
     when: 'The last scheduled snapshot has failed or is overdue, or the schedule is stopped or missing on a host.',
     needs: ['snapshotSchedule'],
     explains: { kinds: ['backup-missing'], anywhere: true },

@@ -1,10 +1,14 @@
+import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
+import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
+import { hostsInUrls } from './choose.ts';
 
 /**
  * The schedule of automatic snapshots on the head nodes or the members' hosts, as set up by `quorate run
@@ -15,8 +19,10 @@ export interface SnapshotSchedule {
   readonly unit: string;
   /** The member's host on which the schedule was found. Absent for a head node. */
   readonly host?: string;
-  /** The hosts of members that do not have the schedule. */
+  /** The hosts of members that do not have the schedule, or that the schedule of a head node does not know. */
   readonly missingOn?: string[];
+  /** The addresses of the nodes that a head node asks for a snapshot. */
+  readonly addresses?: string[];
   readonly everyHours: number;
   /** The number of snapshots to keep. */
   readonly keep: number;
@@ -69,6 +75,28 @@ export function combineSchedules(found: ReadonlyMap<string, ScheduleFound>): Sch
   return { ...shown, missingOn, ...withoutUndefined({ last, isOutdated }) };
 }
 
+/** Replaces the addresses in a head node's schedule by the hosts of the healthy voters that none of them leads to. */
+export function withUnknownVoters(
+  found: ScheduleFound,
+  members: readonly ObservedMember[],
+  probe: Probe,
+): ScheduleFound {
+  if (typeof found !== 'object' || !found.addresses) return found;
+  const { addresses, ...schedule } = found;
+  const unknown = votersOf(members)
+    .filter(
+      ({ health, clientUrls }) =>
+        health === 'healthy' && !hostsInUrls(clientUrls).some(host => addresses.includes(host)),
+    )
+    .map(member => nodeOf(probe, member));
+  const known = addresses.map(address => probe.hostAt(address));
+  // `schedule-snapshots` can add only the nodes of this group.
+  return {
+    ...schedule,
+    missingOn: probe.group(ETCD_GROUP).filter(host => unknown.includes(host) && !known.includes(host)),
+  };
+}
+
 export function parseSchedule(output: string, etcdCluster: string): ScheduleFound {
   const fields = new Map(output.split('\n').map(line => [line.split('=', 1)[0], line.slice(line.indexOf('=') + 1)]));
   const text = (name: string): string => fields.get(name) ?? '';
@@ -92,6 +120,7 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
     everyHours: Number(/ 00\/(\d+):/.exec(calendar)?.[1] ?? 24),
     keep: Number(text('keep')),
     directory,
+    addresses: fields.has('addresses') ? [...new Set(text('addresses').match(/\S+/g))] : undefined,
     isActive: text('ActiveState') === 'active',
     last: takenMs === undefined ? undefined : { path: `${directory}/${text('last')}`, takenMs },
     installedMs: (takenMs === undefined && Number(text('installedAt')) * 1000) || undefined,

@@ -23,3 +23,9 @@ timeout 2 ls -- "$4" 2> /dev/null | grep -E "^etcd-$1-[0-9]{14}$" | sed -n '$s/^
 timeout 2 stat --format=commandFailedAt=%Y -- "$4/etcd-$1.failed" 2> /dev/null &&
   timeout 2 head -n 1 -- "$4/etcd-$1.failed" | cut -c 1-300 | sed 's/^/commandFailed=/'
 printf 'said=%.300s\n' "$(journalctl --unit="$unit" --identifier="$unit" --lines=1 --output=cat 2> /dev/null)"
+# A head node asks the nodes in this file, and then those in its unit. If the storage hangs, they are not known.
+listed=$(timeout 2 head -n 50 -- "$4/etcd-$1.nodes" 2> /dev/null)
+if [ $? != 124 ] && [ $# -gt 5 ]; then
+  shift 5
+  echo "addresses=$(echo "$listed" | tr '\n' ' ')$*"
+fi

@@ -1,5 +1,5 @@
 // Simulates the script that reads a host's snapshot schedule. The timer never fires in the model.
-import { lines, type Program } from './program.ts';
+import { failed, lines, type Program } from './program.ts';
 import { showUnit } from './systemd.ts';
 
 export const readSchedule: Program = ([name], { cluster, machine }) => {
@@ -7,7 +7,7 @@ export const readSchedule: Program = ([name], { cluster, machine }) => {
   const unit = `etcd-snapshot-${name}`;
   const timer = disk.text(`/etc/systemd/system/${unit}.timer`);
   if (timer === undefined) return '';
-  const [, , directory = '', keep] = machine.unit(`${unit}.service`)?.command ?? [];
+  const [, , directory = '', keep, ...given] = machine.unit(`${unit}.service`)?.command ?? [];
   const taken = disk.find(directory) ? disk.names(directory).filter(file => file.startsWith(`etcd-${name}-`)) : [];
   return lines([
     `clock=${Math.floor(cluster.clock.now() / 1000)}`,
@@ -17,5 +17,26 @@ export const readSchedule: Program = ([name], { cluster, machine }) => {
     `directory=${directory}`,
     `keep=${keep}`,
     `last=${taken.at(-1) ?? ''}`,
+    ...(given.length > 0
+      ? [`addresses=${[...listedIn(disk.text(`${directory}/etcd-${name}.nodes`)), ...given].join(' ')}`]
+      : []),
   ]);
+};
+
+const listedIn = (text = ''): readonly string[] => text.match(/\S+/g) ?? [];
+
+/** Simulates the snapshot script that `schedule-snapshots` installs. On a head node, it asks only the nodes that it knows. */
+export const scheduledSnapshot: Program = ([name, directory = '', , ...given], { cluster, machine: { disk } }) => {
+  const list = `${directory}/etcd-${name}.nodes`;
+  const known = [...listedIn(disk.text(list)), ...given];
+  const server = cluster.healthyVoters.find(
+    ({ host }) => given.length === 0 || known.includes(cluster.machine(host.name).address),
+  );
+  if (!server) return failed(1, 'no snapshot from any node');
+  const stamp = new Date(cluster.clock.now()).toISOString().replace(/\D/g, '').slice(0, 14);
+  disk.makeDirectory(directory, 0o700);
+  disk.write(`${directory}/etcd-${name}-${stamp}`, { kind: 'snapshot', database: server.data.database });
+  const members = server.data.log.members.flatMap(({ clientUrls: [url = ''] }) => URL.parse(url)?.hostname ?? []);
+  if (given.length > 0) disk.writeText(list, lines(members));
+  return '';
 };

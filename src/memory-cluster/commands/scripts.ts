@@ -182,13 +182,3 @@ const scripts: Readonly<Record<ScriptName, Program>> = {
 export const sh: Program = ([, text = '', , ...words], shell) => {
   return scripts[nameOfScript(text) ?? unknown('script')](words, shell);
 };
-
-/** Simulates the snapshot script that `schedule-snapshots` installs. */
-export const scheduledSnapshot: Program = ([name, directory = ''], { cluster, machine: { disk } }) => {
-  const [server] = cluster.healthyVoters;
-  if (!server) return failed(1, 'no snapshot from any node');
-  const stamp = new Date(cluster.clock.now()).toISOString().replace(/\D/g, '').slice(0, 14);
-  disk.makeDirectory(directory, 0o700);
-  disk.write(`${directory}/etcd-${name}-${stamp}`, { kind: 'snapshot', database: server.data.database });
-  return '';
-};

@@ -14,6 +14,7 @@ const FOUND: readonly History[] = [
     ],
   },
   { voters: 1, events: [{ playbook: 'add-member', end: 'a node dies', step: 6, sequel: 'nothing', choice: 0 }] },
+  { voters: 1, events: [{ playbook: 'migrate-member', end: 'undisturbed', step: 0, sequel: 'nothing', choice: 0 }] },
 ];
 
 fixedTest.each(FOUND)('the history %j ends well', judgeHistory);

@@ -7,6 +7,7 @@ import { idOf } from '../../../src/memory-cluster/etcd.ts';
 import { takeAway } from '../../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { type Inputs, type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
+import { SCHEDULED_NODES, takeScheduledSnapshot } from '../../support/memory-cluster/schedule.ts';
 import { judgeAdvice } from './trials.ts';
 import { SETTLE_S, Witness } from './witness.ts';
 
@@ -182,10 +183,23 @@ async function happen(cluster: MemoryCluster, what: (typeof HAPPENINGS)[number],
   }
 }
 
+/**
+ * Checks that the schedule takes a snapshot whenever there is a quorum. Its script learns the members as it does so.
+ * That is undone, unless a playbook that is not shipped has run, so that the check does not do the playbooks' work.
+ */
+async function expectScheduledSnapshot(cluster: MemoryCluster, witness: Witness, event: HistoryEvent): Promise<void> {
+  if (cluster.healthyVoters.length === 0) return;
+  const { disk } = cluster.machine('headnode');
+  const known = disk.text(SCHEDULED_NODES) ?? '';
+  witness.expect(await takeScheduledSnapshot(cluster), 'the schedule takes no snapshot');
+  if (!('playbook' in event && event.playbook.endsWith('.yml'))) disk.writeText(SCHEDULED_NODES, known);
+}
+
 /** Plays a history. Each run that ends with 0 must have reached its goal, and the advice must then lead to health. */
 export async function judgeHistory({ voters, events }: History): Promise<void> {
   const cluster = await memoryCluster({ voters });
   const witness = new Witness(cluster);
+  await runOn(cluster, 'schedule-snapshots');
   await cluster.pass(SETTLE_S);
   for (const event of events) {
     const cast = castOf(cluster, event.choice);
@@ -195,6 +209,7 @@ export async function judgeHistory({ voters, events }: History): Promise<void> {
       await happen(cluster, event.what, cast.member);
       await cluster.pass(SETTLE_S);
     }
+    await expectScheduledSnapshot(cluster, witness, event);
     witness.handOver();
   }
   await judgeAdvice({ cluster, witness });

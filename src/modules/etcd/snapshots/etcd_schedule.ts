@@ -19,10 +19,11 @@ const returns = Type.Object({
   keep: Type.Integer(),
   backup_dir: Type.String(),
   command: Type.String({ description: 'The program that gets each snapshot, or `none`.' }),
+  addresses: Type.Array(Type.String(), { description: 'The nodes that a head node asks for a snapshot.' }),
   ...optionFields,
 });
 
-type Inputs = Omit<Static<typeof returns>, 'hosts' | 'etcd_cluster'>;
+type Inputs = Omit<Static<typeof returns>, 'hosts' | 'etcd_cluster' | 'addresses'>;
 
 const NO_SCHEDULE: Inputs = {
   every: 'never',
@@ -53,7 +54,12 @@ export const etcdSchedule = observe<typeof params, typeof returns>({
     });
     const [first] = active;
     const inputs = first ? await readInputs(otherHost(probe, first.host), first.schedule) : NO_SCHEDULE;
-    return { hosts: active.map(({ host }) => host), etcd_cluster, ...inputs };
+    return {
+      hosts: active.map(({ host }) => host),
+      etcd_cluster,
+      addresses: first?.schedule.addresses ?? [],
+      ...inputs,
+    };
   },
 });
 
