@@ -6,6 +6,7 @@ import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../sr
 import { probeOn, statusOn } from '../../src/memory-cluster/status.ts';
 import { cmshRead } from '../../src/platforms/bcm/read-cmsh.ts';
 import { readBcmSite } from '../../src/platforms/bcm/site.ts';
+import { withFailingReads, withReadsListed } from '../support/memory-cluster/failing-reads.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { SLOW_SITES } from '../support/memory-cluster/slow-sites.ts';
 import { fixedTest, sweepSize } from '../support/sweeps.ts';
@@ -51,19 +52,19 @@ const EVERY = sweepSize({ ci: 9, wide: 1, exhaustive: 1 });
 /** Returns the undisturbed result, and one for each read, which hangs however often it is tried. */
 async function withEachReadHanging<T>(cluster: MemoryCluster, look: (cluster: MemoryCluster) => Promise<T>) {
   const { storedRecord } = cluster;
-  const reads = new Set<string>();
-  const lookWithout = (hanging?: string): Promise<T> => {
-    cluster.storedRecord = storedRecord;
-    cluster.hangs = (host, { argv, input }) => {
-      const read = `${host}: ${argv.map(word => word.split('\n')[0]).join(' ')} ${input}`;
-      if (hanging === undefined) reads.add(read);
-      return read === hanging;
-    };
-    return look(cluster);
-  };
-  const usual = await lookWithout();
+  const { usual, reads } = await withReadsListed(() => look(cluster));
+  const commands = reads.filter(({ program }) => program !== 'readFile');
   const trials = new Map<string, T>();
-  for (const read of [...reads].filter((_, i) => i % EVERY === 0)) trials.set(read, await lookWithout(read));
+  for (const { text } of commands.filter((_, i) => i % EVERY === 0)) {
+    cluster.storedRecord = storedRecord;
+    trials.set(
+      text,
+      await withFailingReads(
+        read => (read.text === text ? 'timeout' : undefined),
+        () => look(cluster),
+      ),
+    );
+  }
   expect(trials.size).toBeGreaterThan(3);
   return { usual, trials };
 }

@@ -2,27 +2,16 @@
 import { describe, expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { compacted, foundingLog, withKey } from '../../src/memory-cluster/database.ts';
-import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import type { Lack } from '../../src/memory-cluster/machine.ts';
-import { writeData } from '../../src/memory-cluster/settings.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { setLogin, startEtcd } from '../support/cluster-events.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { compact, foundAgain, OTHERS, put, restoreByHand, snapshotOf, stopFirst } from './lost-majority.ts';
 import { errorsIn } from './operator.ts';
 
-const OTHERS = ['node002', 'node003'];
 const RHEL_7: readonly Lack[] = ['creation-times', 'lasting-journal'];
 const ONLY_CONTENTS: readonly Lack[] = [...RHEL_7, 'first-segment'];
-
-function put(cluster: MemoryCluster, ...keys: readonly string[]): void {
-  for (const key of keys) cluster.etcd.write(leadingServer(cluster), database => withKey(database, key, 'x'));
-}
-
-function compact(cluster: MemoryCluster): void {
-  cluster.etcd.update(leadingServer(cluster), database => compacted(database, database.revision));
-}
 
 async function clusterWithout(lacks: readonly Lack[], options: Partial<ClusterOptions> = {}): Promise<MemoryCluster> {
   const cluster = await memoryCluster({ voters: 3, platform: 'systemd', ...options });
@@ -35,48 +24,6 @@ async function clusterWithout(lacks: readonly Lack[], options: Partial<ClusterOp
   put(cluster, 'a', 'b', 'lease');
   await cluster.pass(60);
   return cluster;
-}
-
-async function stopFirst(cluster: MemoryCluster): Promise<void> {
-  await cluster.platform.stop(cluster, cluster.machine('node001'));
-  await cluster.pass(10);
-}
-
-async function foundAgain(cluster: MemoryCluster): Promise<void> {
-  await stopFirst(cluster);
-  for (const node of OTHERS) emptyDisk(cluster, node);
-  startEtcd(cluster, ...OTHERS);
-  takeAway(cluster, ...OTHERS);
-  bringBack(cluster, ...OTHERS);
-  await cluster.pass(120);
-}
-
-/** Takes a snapshot, and returns the function that restores it on a node. */
-function snapshotOf(cluster: MemoryCluster, bump = 0) {
-  const saved = leadingServer(cluster).data.database;
-  const settings = new Map(cluster.healthyVoters.map(server => [server.host.name, server.settings]));
-  const initialCluster = new Map(settings.values().map(({ name, peerUrls }) => [name, peerUrls]));
-  return (node: string) => {
-    const { disk, dataPaths } = cluster.machine(node);
-    const founded = foundingLog(settings.get(node).name, initialCluster, settings.get(node).token);
-    // After a restore, etcd 3.5 lists a member without its name until it has started.
-    const log = { ...founded, members: founded.members.map(member => ({ ...member, name: '' })), isRestored: true };
-    const database = { ...saved, revision: saved.revision + bump, members: log.members };
-    emptyDisk(cluster, node);
-    writeData(disk, dataPaths, { log, database }, disk.get(dataPaths.directory).owner);
-  };
-}
-
-/** Restores a snapshot on `nodes` with their own settings, and starts all members but node001. */
-async function restoreByHand(cluster: MemoryCluster, { nodes = OTHERS, bump = 0, isChecked = false } = {}) {
-  const restore = snapshotOf(cluster, bump);
-  put(cluster, 'mistake', 'lease');
-  await cluster.pass(10);
-  if (isChecked) await statusOn(cluster);
-  await stopFirst(cluster);
-  for (const node of nodes) restore(node);
-  startEtcd(cluster, ...OTHERS);
-  await cluster.pass(60);
 }
 
 async function expectProtected(cluster: MemoryCluster): Promise<void> {
