@@ -29,14 +29,14 @@ const params = Type.Object(
         description: 'The peer URL of the member. A member that never started can be identified only by this.',
       }),
     ),
+    state: Type.Enum(['learner', 'voter', 'absent'], {
+      description:
+        '`learner`: a member, with or without a vote. `voter`: a member with a vote. `absent`: not a member.',
+    }),
     other_peer_urls: Type.Array(Type.String({ pattern: '^https?://' }), {
       default: [],
       description:
         'Further peer URLs of a member that is added. etcd joins only if it is listed with all that it advertises.',
-    }),
-    state: Type.Enum(['learner', 'voter', 'absent'], {
-      description:
-        '`learner`: a member, with or without a vote. `voter`: a member with a vote. `absent`: not a member.',
     }),
     ...accessParams,
   },

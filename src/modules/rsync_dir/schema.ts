@@ -8,12 +8,12 @@ export const params = Type.Object(
   {
     src: Type.String({ ...PATH, description: 'The directory whose contents to copy.' }),
     dest: Type.String({ ...PATH, description: 'The destination directory, on the same host.' }),
-    delete: Type.Boolean({ default: true, description: 'Delete files that exist only in `dest`.' }),
     marker: Type.Enum(['write', 'check', 'none'], {
       default: 'none',
       description:
         "`write`: `src` is a member's data, and a marker is written next to the copy. `check`: `src` is such a copy, and is restored only if its marker proves that it is not stale. `none`: `src` is not a member's data.",
     }),
+    delete: Type.Boolean({ default: true, description: 'Delete files that exist only in `dest`.' }),
     on_stale: Type.Enum(['fail', 'leave'], {
       default: 'fail',
       description:
