@@ -1,3 +1,4 @@
+import { Failure } from '../core/failure.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { visibleText } from '../core/visible.ts';
@@ -28,7 +29,10 @@ export function terminalPrompts(
   }: { readonly options: Pick<RunCommandOptions, 'yes' | 'json'>; readonly interrupts: Interrupts },
 ): Prompts {
   const io = forConfirmation(caller, options);
-  if (!canAsk(io)) return {};
+  if (!canAsk(io)) {
+    const isPipedUnderSudo = io.input.isTTY && io.env.SUDO_USER !== undefined && !options.yes && !options.json;
+    return isPipedUnderSudo ? { ask: refuseUnderSudo } : {};
+  }
   const stop = AbortSignal.any([interrupts.stop, interrupts.hangUp ?? interrupts.stop]);
   const isRedirected = io.out !== caller.out;
   const inPeace = <T>(work: () => Promise<T>): Promise<T> =>
@@ -53,6 +57,14 @@ export function terminalPrompts(
       }
     },
   };
+}
+
+/** With `use_pty`, sudo starts a piped command in the background of its own terminal, where no answer arrives. */
+async function refuseUnderSudo(): Promise<never> {
+  throw new Failure('not-confirmed', 'the run cannot ask, because sudo keeps the terminal from a command in a pipe', {
+    hint: "put the pipe inside sudo: sudo sh -c 'quorate … | tee FILE'",
+    next: [],
+  });
 }
 
 async function confirmationText(io: Io, steps: readonly PlannedChange[]): Promise<string> {

@@ -30,6 +30,8 @@ export async function viewsOfRun(
   loaded: LoadedPlan,
   interrupts: Interrupts,
 ): Promise<Shown> {
+  io.out.stopBlocking?.();
+  io.err.stopBlocking?.();
   const patch = options.diff ? { patch: (await import('./output/text/patch.ts')).patchLines } : {};
   const detail = { ...detailOf(io, options, loaded), ...patch };
   const main = await chooseView(io, options, { ...detail, stop: interrupts.stop });
