@@ -137,6 +137,19 @@ const floorOf = ({ name }: BenchPlatform, procedure: string): readonly string[] 
   SNAPSHOT,
 ];
 
+/** Runs etcdctl on the head node, for the members on the nodes with these numbers. */
+function etcdctl(
+  practice: Practice,
+  platform: BenchPlatform,
+  nodes: readonly number[],
+  ...words: string[]
+): Promise<string> {
+  const [authority, cert, key] = platform.clientFiles;
+  const endpoints = nodes.map(node => `https://10.141.0.${node}:2379`).join();
+  const access = [`--endpoints=${endpoints}`, `--cacert=${authority}`, `--cert=${cert}`, `--key=${key}`];
+  return practice.on('headnode', `${CURRENT_ETCD}/bin/etcdctl`, ...access, ...words);
+}
+
 /** Installs the versions, and makes the checkpoints that are needed. */
 async function prepare(
   practice: Practice,
@@ -152,10 +165,8 @@ async function prepare(
   await practice.on('headnode', '/opt/quorate-node', `${HERE}/fill.ts`, `${megabytes}`, ...platform.clientFiles);
   if (needed.has('one')) await practice.lab('checkpoint', 'one');
   if (platform.members === 1) await practice.on('headnode', ...floorOf(platform, extend.name));
-  const [authority, cert, key] = platform.clientFiles;
-  const access = ['--endpoints=https://10.141.0.1:2379', `--cacert=${authority}`, `--cert=${cert}`, `--key=${key}`];
   if (chosen.some(({ name }) => name === restore.name))
-    await practice.on('headnode', `${CURRENT_ETCD}/bin/etcdctl`, ...access, 'snapshot', 'save', SNAPSHOT);
+    await etcdctl(practice, platform, [1], 'snapshot', 'save', SNAPSHOT);
   if (platform.cmshDelayS !== undefined)
     await practice.on('headnode', 'sed', '-i', `1a printf . >> ${CMSH_CALLS}; sleep ${platform.cmshDelayS}`, CMSH_PATH);
   await practice.lab('checkpoint', 'three');
@@ -173,6 +184,8 @@ async function play(
   await platform.loseData(practice, wiped);
   if (dead !== undefined) await practice.lab('fault', 'power-off', dead);
   await Promise.all([settled, sleep(NOTICED_MS)]);
+  // A cluster in use has its database in memory, while one that has just returned to a checkpoint does not.
+  if (dead !== undefined) await etcdctl(practice, platform, [1, 2], '--command-timeout=120s', 'endpoint', 'hashkv');
   const command =
     contender.name === 'floor'
       ? floorOf(platform, script)

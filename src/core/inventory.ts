@@ -1,4 +1,5 @@
 import type { EtcdCluster } from './cluster.ts';
+import type { Unreachable } from './failure.ts';
 import type { Template } from './template.ts';
 import type { Json } from './value.ts';
 
@@ -75,12 +76,20 @@ export interface InventoryHost extends SshSettings {
    * True for the local machine if the inventory does not list it. A playbook can name it, but it belongs to no group.
    */
   readonly isImplicit?: true;
+  /** Why the last login has failed. Only a run sets this, when it tries again. */
+  readonly lastFailure?: Unreachable;
 }
 
 /** One of several files that make up an inventory, with the hosts that it names. */
 export interface InventorySource {
   readonly origin: string;
   readonly hosts: ReadonlyMap<string, unknown>;
+}
+
+/** The platform's output for each query that was made to read the inventory. */
+export interface InventoryAnswers {
+  readonly readAtMs: number;
+  readonly outputs: ReadonlyMap<string, string>;
 }
 
 export interface Inventory {
@@ -94,6 +103,7 @@ export interface Inventory {
   readonly groups: ReadonlyMap<string, readonly string[]>;
   /** The etcd clusters that a platform has reported. If absent, the clusters are derived from the groups. */
   readonly clusters?: readonly EtcdCluster[];
+  readonly answers?: InventoryAnswers | undefined;
   /** Returns the variables of a group, even an empty one, because a run can add hosts to it. */
   readonly varsOfGroup?: (group: string) => Pick<InventoryHost, 'vars' | 'templates'>;
   /** Returns the direct parents of a group. */

@@ -89,7 +89,7 @@ export function mayTake(answer: Provenance, policy: ReadPolicy, nowMs: number): 
   if (endedMs === undefined && ageMs < SIMULTANEOUS_MS) return true;
   const isLikeSetup = topic === 'setup' || topic === 'hashes';
   // A dry run changes nothing, so one reading serves all of it, however slow the site is.
-  const lasts = policy === 'dry-run' && (isLikeSetup || topic === 'silence');
+  const lasts = policy === 'dry-run' && topic !== 'data';
   if (!isFresh(lasts ? 'layout' : topic, ageMs)) return false;
   if (!isLikeSetup) return includes(policy, 'recent');
   return includes(policy, includes(answer.readPolicy, 'dry-run') ? 'planned-setup' : 'setup');

@@ -1,11 +1,13 @@
 // Keeps the answers that a run has got from its hosts, so that it does not ask the same thing again. `freshness.ts`
 // decides how long they stand.
-import { Cancelled, Unreachable } from '../core/failure.ts';
+import { Cancelled } from '../core/failure.ts';
 import type { Out, Probe, ReadCommand } from '../core/host.ts';
+import type { InventoryAnswers } from '../core/inventory.ts';
 import { type ClusterCache, discardStore, type Store, storeIn } from '../core/survey/cluster-cache.ts';
 import {
   atLeast,
   isConstant,
+  isFresh,
   isOutdatedBy,
   type LastingTopic,
   mayLeave,
@@ -54,31 +56,35 @@ export async function sharedRead<T>(probe: Probe, { key, topic, host }: Question
   }
 }
 
-/** A login that fails sooner costs little to repeat, and may only have met a busy sshd. */
-const SLOW_FAILURE_MS = 1000;
+export type Asker = Pick<Probe, 'clock' | 'clusterCache' | 'readPolicy'>;
 
-/**
- * Calls `connect`, but does not wait for it if the last attempt was slow to fail and that answer still stands. It then
- * throws the same error at once, and the new attempt informs the next caller.
- */
-export async function unlessSilent<T>(
-  { name, clock, clusterCache, readPolicy = 'anew' }: Pick<Probe, 'name' | 'clock' | 'clusterCache' | 'readPolicy'>,
-  key: string,
-  connect: () => Promise<T>,
-): Promise<T> {
-  const reads = storeIn(clusterCache, answers);
-  const last = reads.get(key);
-  const startedMs = clock.now();
-  const answer = connect();
-  const note = (outcome: unknown): void => {
-    const endedMs = clock.now();
-    if (!(outcome instanceof Unreachable)) reads.delete(key);
-    else if (endedMs - startedMs >= SLOW_FAILURE_MS)
-      reads.set(key, { answer, topic: 'silence', host: name, readPolicy, startedMs, endedMs });
-  };
-  answer.then(note, note);
-  if (last && mayTake(last, readPolicy, startedMs)) await last.answer;
-  return await answer;
+/** Returns a function that keeps an answer which was read in another way. After the next wait, it has no effect. */
+export function answerKeeper(cache: ClusterCache): (key: Key, read: Read) => void {
+  const reads = storeIn(cache, answers);
+  return (key, read) => reads.set(key, read);
+}
+
+/** Returns a kept answer if it still stands. */
+export function standingAnswer(
+  { clock, clusterCache, readPolicy = 'anew' }: Asker,
+  key: Key,
+): Promise<unknown> | undefined {
+  const last = storeIn(clusterCache, answers).get(key);
+  return last && mayTake(last, readPolicy, clock.now()) ? last.answer : undefined;
+}
+
+/** Keeps the answers that the inventory was made from, as if a dry run had read them. */
+export function inheritAnswers(cache: ClusterCache, { readAtMs, outputs }: InventoryAnswers, nowMs: number): void {
+  // The user may have been asked for inputs since then.
+  if (!isFresh('setup', nowMs - readAtMs)) return;
+  const provenance = { topic: 'setup', host: undefined, readPolicy: 'dry-run' } as const;
+  for (const [key, output] of outputs)
+    answerKeeper(cache)(key, {
+      ...provenance,
+      startedMs: readAtMs,
+      endedMs: readAtMs,
+      answer: Promise.resolve(output),
+    });
 }
 
 const prompts: Store<{ count: number }> = () => ({ count: 0 });

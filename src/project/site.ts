@@ -92,7 +92,7 @@ export async function withProbe<T>(
   work: (probe: Probe, connections: Connections) => Promise<T>,
 ): Promise<T> {
   const connections = new Connections(
-    { ...site, platform: platformOf(site.clusters[0]), learnAddresses },
+    { ...site, platform: platformOf(site.clusters[0]), learnAddresses, clock: io.clock },
     'status',
     connector(io, `status-${io.random(4)}`),
   );

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Cancelled, Unreachable } from '../../src/core/failure.ts';
 import { computeOnce, newClusterCache } from '../../src/core/survey/cluster-cache.ts';
+import * as downHosts from '../../src/host/down-hosts.ts';
 import { pause } from '../../src/host/retry.ts';
 import {
   forgetSharedReads,
@@ -9,7 +10,6 @@ import {
   reusingReads,
   sharedOutput,
   sharedRead,
-  unlessSilent,
 } from '../../src/host/shared-reads.ts';
 import { forgettingReads } from '../../src/runner/interpreter/prompts.ts';
 
@@ -32,11 +32,11 @@ test('real tasks share only the reads that they make simultaneously', async () =
   expect(await Promise.all([slow, ask(real)])).toEqual([2, 3]);
 });
 
-test('a dry run reuses an answer until it is too old, and a real task never does', async () => {
+test('a dry run reads the members once, and a real task reads them again', async () => {
   const { clock, real, dry, ask } = run();
   expect([await ask(dry), await ask(dry)]).toEqual([1, 1]);
   clock.ms += MAX_AGE_MS;
-  expect([await ask(dry), await ask(real)]).toEqual([2, 3]);
+  expect([await ask(dry), await ask(real)]).toEqual([1, 2]);
 });
 
 test('a read that began before a change is not shared after it', async () => {
@@ -194,11 +194,20 @@ test.each([
 ])('if a host returns right after a slow failure, %s finds it %s', async (_, expected, happen) => {
   const { clock, real } = runWithHosts();
   const task = { ...real, readPolicy: 'recent' };
-  const logIn = (connect = async () => 'back') => unlessSilent(task, 'login', connect).catch(() => 'silent');
+  const logIn = (connect = async () => 'back') => downHosts.logIn(task, 'login', connect).catch(() => 'silent');
   await logIn(async () => {
     clock.ms += 3000;
     throw new Unreachable('node001', 'no route');
   });
   await happen({ clock, task, logIn });
   expect(await logIn()).toBe(expected);
+});
+
+test('each login is told of the failure before it, until the host is back', async () => {
+  const { real } = runWithHosts();
+  const failure = new Unreachable('node001', 'no route');
+  const logIn = (connect = async last => last) => downHosts.logIn(real, 'login', connect);
+  await expect(logIn(() => Promise.reject(failure))).rejects.toBe(failure);
+  expect(await logIn(async last => [last])).toEqual([failure]);
+  expect(await logIn()).toBeUndefined();
 });

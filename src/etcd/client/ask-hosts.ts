@@ -3,6 +3,7 @@ import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../core/limits/within.ts';
+import { isDown, noteDown } from '../../host/down-hosts.ts';
 import { isTimeout } from '../../host/timeouts.ts';
 import type { ValueOrReason } from '../model/answer.ts';
 import type { MemberStatus } from '../model/cluster.ts';
@@ -44,16 +45,9 @@ export async function askHost(probe: Probe, host: string, access: ClusterAccess)
   if (done.kind === 'no-client' && done.isUnmeasured) return done;
   if (done.kind === 'answers') unresponsive.delete(done.host);
   else unresponsive.add(done.host);
-  if (done.kind === 'no-client' && done.unreachable) unresponsive.add(loginTo(host));
-  else unresponsive.delete(loginTo(host));
+  if (done.kind === 'no-client' && done.unreachable) noteDown(probe.clusterCache, host, { isMissed: true });
   return done;
 }
-
-/**
- * The key in `unresponsive` for a host that could not be reached at all. The plain host name is added even if only its
- * etcd was silent.
- */
-export const loginTo = (host: string): string => `login to ${host}`;
 
 /**
  * Marks these endpoints as leaderless, so that later reads do not wait for an election. Call it if the quorum is known
@@ -187,8 +181,8 @@ function firstOf<K extends Attempt['kind']>(
 }
 
 /** Filters out the hosts that this process has failed to log in to, so that reads do not wait for them. */
-export function reachableHosts({ clusterCache }: Probe, hosts: readonly string[]): readonly string[] {
-  return hosts.filter(host => !clusterCache.unresponsive.has(loginTo(host)));
+export function reachableHosts(probe: Probe, hosts: readonly string[]): readonly string[] {
+  return hosts.filter(host => !isDown(probe, host));
 }
 
 /** Returns the result of each attempt once the hosts in `waitedFor` have finished, or after `limitMs` at the latest. */

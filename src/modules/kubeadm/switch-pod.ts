@@ -1,5 +1,6 @@
 // Stops and starts etcd's static pod by moving its manifest. The API server of the node must be stopped meanwhile.
 
+import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
@@ -47,7 +48,7 @@ export async function withoutApiServer(host: Host, timeoutS: number, work: () =>
       error.code,
       `${error.message}. The manifests of etcd and of the API server there are moved away`,
       {
-        hint: `${error.hint ?? 'remove the cause'}. To start both again: quorate run start-member -e node=${host.name}`,
+        hint: `${error.hint ?? 'remove the cause'}. To start both again: ${commandFor(host, { playbook: 'start-member', inputs: { node: host.name } })}`,
       },
     );
   }

@@ -1,5 +1,6 @@
 import type { EtcdCluster } from '../../core/cluster.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Connection } from '../../core/transport.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -7,10 +8,12 @@ import { inventoryFromDevices } from '../../language/inventory/devices.ts';
 import type { ParsedInventory } from '../../language/inventory/parsed-inventory.ts';
 import { bcmClusters } from '../../platforms/bcm/cluster.ts';
 import { type Device, type EffectiveRole, hostQuestions, winningRole } from '../../platforms/bcm/devices.ts';
-import { etcdClusterNamesQuestion, etcdClusterQuestion } from '../../platforms/bcm/etcd-role.ts';
+import { etcdClusterNamesQuestion, etcdClusterQuestion, overlayNamesQuestion } from '../../platforms/bcm/etcd-role.ts';
 import { activeHead, CMHA_PATHS } from '../../platforms/bcm/head-nodes.ts';
+import { problemIn } from '../../platforms/bcm/output.ts';
 import { cmshRead } from '../../platforms/bcm/read-cmsh.ts';
 import { answerTo, type RunCmsh, readSiteRoles } from '../../platforms/bcm/roles/site-roles.ts';
+import { scriptText } from '../../platforms/bcm/script.ts';
 
 export interface BcmInventoryOptions {
   /** The path of cmsh on this machine. */
@@ -23,6 +26,8 @@ export interface BcmInventoryOptions {
 
 export interface BcmInventory extends Outcome<ParsedInventory> {
   readonly roles?: ReadonlyMap<string, readonly EffectiveRole[]>;
+  /** The output of cmsh for each script. */
+  readonly outputs?: ReadonlyMap<string, string>;
   readonly clusters?: readonly EtcdCluster[] | undefined;
 }
 
@@ -36,12 +41,18 @@ export async function readBcmInventory(
 ): Promise<BcmInventory> {
   const signal = new AbortController().signal;
   let jobs = 0;
-  const run: RunCmsh = commands => {
-    const command = cmshRead(cmsh, commands);
+  const outputs = new Map<string, string>();
+  const run: RunCmsh = async commands => {
     jobs += 1;
-    return connection.execute({ ...command, id: `cmsh-${jobs}`, signal });
+    const out = await connection.execute({ ...cmshRead(cmsh, commands), id: `cmsh-${jobs}`, signal });
+    if (!problemIn(out)) outputs.set(scriptText(commands), out.stdout);
+    return out;
   };
-  const devices = await readHosts(run);
+  // With the overlays' names, a run can describe the site in a single further round.
+  const [devices] = await Promise.all([
+    readHosts(run),
+    forChanges && orNothing(() => run(overlayNamesQuestion.commands)),
+  ]);
   if (typeof devices === 'string') return refused(`cmsh does not list the devices: ${devices}`);
   const [roles, listed, active] = await Promise.all([
     readSiteRoles(
@@ -70,7 +81,7 @@ export async function readBcmInventory(
   );
   const passive = active !== undefined && !isSameHost(active, local);
   const diagnostics = passive ? [passiveHere(local, active, forChanges)] : [];
-  return { value: written, diagnostics, roles, clusters: clusters.length > 0 ? clusters : undefined };
+  return { value: written, diagnostics, roles, outputs, clusters: clusters.length > 0 ? clusters : undefined };
 }
 
 const refused = (message: string): Outcome<ParsedInventory> => ({

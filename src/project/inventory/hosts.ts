@@ -60,9 +60,19 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
   }
   const cmsh = await findCmsh(io);
   if (cmsh !== undefined) {
-    const { value: written, diagnostics, roles, clusters } = await writtenByCmsh(io, cmsh, playbook !== undefined);
+    const {
+      value: written,
+      diagnostics,
+      roles,
+      clusters,
+      outputs,
+    } = await writtenByCmsh(io, cmsh, playbook !== undefined);
     const merged = written && mergeVars(written, given, found, machineOf(io));
-    const inventory = merged && clusters ? { ...merged, clusters } : merged;
+    const inventory = merged && {
+      ...merged,
+      ...(clusters && { clusters }),
+      answers: outputs && { readAtMs: io.clock.now(), outputs },
+    };
     return { ...outcome(inventory, [...diagnostics, ...found.diagnostics]), roles };
   }
   const configured = ansibleConfig(io).reading('inventory');

@@ -8,7 +8,6 @@ import { clearAbandoned, type Opener } from '../../host/transports/abandoned.ts'
 import { Fleet, type FleetOptions } from '../../host/transports/clustershell/fleet.ts';
 import { readTopology } from '../../host/transports/clustershell/topology.ts';
 import type { OpenOptions } from '../../host/transports/local.ts';
-import { OffHosts } from '../../host/transports/off-hosts.ts';
 import { openConnection } from '../../host/transports/open.ts';
 import { isSshPortSilent } from '../../host/transports/ssh-port.ts';
 import type { Io } from '../../io/io.ts';
@@ -38,15 +37,18 @@ export function connector(io: Io, run: string, { planned = [], warn = () => {}, 
   const handshakes = new Semaphore(HANDSHAKES_PER_CORE * availableParallelism());
   const takeTurn = <T>(work: () => Promise<T>) => inTurn(handshakes, TURN_MS, work);
   const fleet = new Fleet({ clock: io.clock, environment: io.env, opener, planned, warn });
-  const offHosts = new OffHosts(host => isSshPortSilent(host, { environment: io.env }));
   let cleared: Promise<void> | undefined;
   return async (host: InventoryHost, signal: AbortSignal): Promise<Connection> => {
     cleared ??= clearAbandoned(opener);
     await cleared;
+    // A short test of the port spares the run from waiting for the timeout of ssh again.
+    const { lastFailure } = host;
+    if (lastFailure?.presence === 'unknown' && (await isSshPortSilent(host, { environment: io.env })))
+      throw lastFailure;
     const open = () =>
       openConnection(host, run, { clock: io.clock, environment: io.env, signal, opener, takeTurn, fleet, ...more });
     // A host behind a gateway needs no handshake slot, because the gateway performs the handshake.
-    return await offHosts.connect(host, () => (host.via ? open() : takeTurn(open)));
+    return await (host.via ? open() : takeTurn(open));
   };
 }
 

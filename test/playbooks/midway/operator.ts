@@ -44,7 +44,7 @@ export function operatorAt(cluster: MemoryCluster) {
     return last;
   }
 
-  return { status, type };
+  return { status, type, earlierRuns };
 }
 
 /** Acts once, when the first task with such a name has ended. */

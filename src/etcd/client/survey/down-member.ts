@@ -1,9 +1,10 @@
-// Confirms that a member is still down, without waiting again for one that is known to hang.
+// Confirms that a member is still down, without waiting again for one that is known to hang or to be off.
 
 import { valuesWithin } from '../../../core/limits/within.ts';
-import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
+import { isDown } from '../../../host/down-hosts.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import type { Client } from '../client.ts';
+import { nodeOf } from '../find-member.ts';
 import { readStatus } from '../reads.ts';
 
 /**
@@ -11,9 +12,6 @@ import { readStatus } from '../reads.ts';
  * timeout.
  */
 const GRACE_MS = 200;
-
-/** The IDs of the members that have not yet answered a pending status request. */
-const unanswered: Store<Set<string>> = () => new Set();
 
 /**
  * True if the member's port is still closed, or the member still hangs. `othersMs` is the time that the healthy members
@@ -26,18 +24,22 @@ export async function isStillDown(
   outdated: () => void,
 ): Promise<boolean> {
   const { probe } = client;
-  const asked = storeIn(probe.clusterCache, unanswered);
+  const { unresponsive } = probe.clusterCache;
+  const request = `status of ${member.id}`;
+  // Only a guard waits for the port of a host that is down. On any other host, a closed port shows at once.
+  const isAwaited =
+    member.isClosed && ((probe.readPolicy ?? 'anew') === 'anew' || !isDown(probe, nodeOf(probe, member) ?? ''));
   // A member that had recovered would have answered the request that is still open.
-  if (!member.isClosed && asked.has(member.id)) return true;
+  if (!isAwaited && unresponsive.has(request)) return true;
 
   const asking = readStatus(client, member.clientUrls, { isPatient: !member.isClosed }).then(answer => {
     const isSame = 'why' in answer && answer.isClosed === member.isClosed;
     if (!isSame) outdated();
     return isSame;
   });
-  if (member.isClosed) return await asking;
-  asked.add(member.id);
-  const answered = asking.finally(() => asked.delete(member.id));
+  if (isAwaited) return await asking;
+  unresponsive.add(request);
+  const answered = asking.finally(() => unresponsive.delete(request));
   const answers = await valuesWithin(probe, othersMs + GRACE_MS, new Map([[member.id, answered]]));
   return answers.get(member.id) ?? true;
 }

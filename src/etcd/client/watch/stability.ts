@@ -5,8 +5,8 @@
 import type { Probe } from '../../../core/host.ts';
 import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
 import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
+import { isDown } from '../../../host/down-hosts.ts';
 import { type Cluster, type Member, termOf, votersOf } from '../../model/cluster.ts';
-import { loginTo } from '../ask-hosts.ts';
 import { otherHost } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 
@@ -74,7 +74,7 @@ export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof S
 
 async function ageOf(probe: Probe, member: Member): Promise<number> {
   const node = nodeOf(probe, member);
-  if (node === undefined || probe.clusterCache.unresponsive.has(loginTo(node))) return 0;
+  if (node === undefined || isDown(probe, node)) return 0;
   try {
     return await probe.platform.etcd.readAgeMs(otherHost(probe, node));
   } catch (error) {

@@ -4,7 +4,7 @@ import { Failure } from '../../../core/failure.ts';
 import { type Host, INPUT_FILE, type Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { lastingRead, questionTo, sharedRead, withoutReuse } from '../../../host/shared-reads.ts';
+import { lastingRead, questionTo, sharedRead, standingAnswer, withoutReuse } from '../../../host/shared-reads.ts';
 import { CMSH_PATH } from '../cluster.ts';
 import type { Question } from '../devices.ts';
 import { type CmshOutput, problemIn } from '../output.ts';
@@ -65,8 +65,16 @@ export class CmshReading {
   #runOnce(batches: Batches, query: Query): Promise<CmshOutput> {
     const { probe } = this;
     const key = scriptText([this.#program, ...query]);
-    const read = async () =>
-      await sharedRead(probe, await questionTo(probe, 'setup', key), () => batches.run(withoutReuse(probe), query));
+    const read = async (): Promise<CmshOutput> => {
+      // The inventory was read before any lock, so no change may rest on it.
+      const mayInherit = probe.readPolicy === 'dry-run' && !probe.keepsAnswers && this.#program === 'cmsh';
+      const stdout =
+        mayInherit && probe.group('headnode').includes(probe.name) && (await standingAnswer(probe, scriptText(query)));
+      if (typeof stdout === 'string') return { code: 0, stdout, stderr: '' };
+      return await sharedRead(probe, await questionTo(probe, 'setup', key), () =>
+        batches.run(withoutReuse(probe), query),
+      );
+    };
     const output = this.#outputs.get(key) ?? read();
     this.#outputs.set(key, output);
     return output;

@@ -1,8 +1,9 @@
 import type { Clusters } from '../../../core/cluster.ts';
-import { Failure } from '../../../core/failure.ts';
+import { Failure, type Unreachable } from '../../../core/failure.ts';
 import type { Inventory, InventoryHost, Login } from '../../../core/inventory.ts';
 import { type ClusterCache, newClusterCache } from '../../../core/survey/cluster-cache.ts';
 import type { Connection } from '../../../core/transport.ts';
+import { inheritAnswers } from '../../../host/shared-reads.ts';
 import { beginPatience } from '../../../host/stalls.ts';
 import type { RunDeps } from '../../run-deps.ts';
 
@@ -42,7 +43,8 @@ export class Connections {
     site: Pick<
       RunDeps,
       'inventory' | 'clusters' | 'platform' | 'learnAddresses' | 'readDataPaths' | 'caller' | 'memory' | 'keepsAnswers'
-    >,
+    > &
+      Partial<Pick<RunDeps, 'clock'>>,
     process: string,
     connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
     still = false,
@@ -57,6 +59,8 @@ export class Connections {
     this.caller = site.caller;
     this.readDataPaths = site.readDataPaths;
     this.clusterCache = newClusterCache(site.memory);
+    const { answers } = site.inventory;
+    if (answers && site.clock) inheritAnswers(this.clusterCache, answers, site.clock.now());
     this.#connect = connect;
     this.#usesGateways = site.inventory.hosts.values().some(({ via }) => via !== undefined);
   }
@@ -96,7 +100,7 @@ export class Connections {
    * Returns the connection to a host, and opens it at first use. Failures are not cached, so an unreachable host is
    * tried again.
    */
-  to(name: string, login?: Login): Promise<Connection> {
+  to(name: string, login?: Login, lastFailure?: Unreachable): Promise<Connection> {
     const { isDirect, settingsOf = name, ...as } = login ?? {};
     const becomePassword = this.becomePasswords.get(name);
     const known = {
@@ -112,7 +116,7 @@ export class Connections {
     const { via, ...direct } = { ...known, ...as };
     const host = via && !isDirect ? { ...direct, via } : direct;
     return cacheUnlessFailed(this.#open, connectionKey(host), async () => {
-      const connection = await this.#connect(host, this.#closing.signal);
+      const connection = await this.#connect(lastFailure ? { ...host, lastFailure } : host, this.#closing.signal);
       this.#established.set(connection, name);
       return connection;
     });

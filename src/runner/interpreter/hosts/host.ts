@@ -18,8 +18,9 @@ import { computeOnce, type ReadPolicy } from '../../../core/survey/cluster-cache
 import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
+import { logIn, noteUp } from '../../../host/down-hosts.ts';
 import type { Reach } from '../../../host/freshness.ts';
-import { noteChange, unlessSilent } from '../../../host/shared-reads.ts';
+import { noteChange } from '../../../host/shared-reads.ts';
 import { outlastStall } from '../../../host/stalls.ts';
 import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
 import { programOf } from '../../../host/timeouts.ts';
@@ -185,7 +186,7 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
   };
 }
 
-function despiteStalls<T>(
+async function despiteStalls<T>(
   host: string,
   { connections: { clusterCache }, clock, signal, userLimitMs, progress }: ConnectionOptions,
   argv: readonly string[],
@@ -193,7 +194,9 @@ function despiteStalls<T>(
   send: (attempt: number) => Promise<T>,
 ): Promise<T> {
   const request = { host, program: programOf(argv), isRepeatable, userLimitMs, progress };
-  return outlastStall({ clock, signal, clusterCache }, request, send);
+  const answer = await outlastStall({ clock, signal, clusterCache }, request, send);
+  noteUp(clusterCache, host);
+  return answer;
 }
 
 async function execute(name: string, connectionOptions: ConnectionOptions, job: Job): Promise<Out> {
@@ -244,7 +247,9 @@ export async function connectionTo(name: string, connectionOptions: ConnectionOp
   const readPolicy = check || clusterCache.unresponsive.has(name) ? readPolicyOf(connectionOptions) : 'anew';
   const key = JSON.stringify([name, login]);
   try {
-    const connecting = unlessSilent({ name, clock, clusterCache, readPolicy }, key, () => connections.to(name, login));
+    const connecting = logIn({ name, clock, clusterCache, readPolicy }, key, lastFailure =>
+      connections.to(name, login, lastFailure),
+    );
     return await Promise.race([connecting, stopped]);
   } finally {
     signal.removeEventListener('abort', stop);
