@@ -5,7 +5,7 @@ import { onNode } from '../core/manual-steps.ts';
 import type { ServiceCommands } from '../core/platform/service.ts';
 import type { ManualSteps } from '../platforms/manual-steps.ts';
 import { platformOf } from '../platforms/registry.ts';
-import type { Finding } from './finding.ts';
+import type { Finding, HintPart } from './finding.ts';
 
 /** The options with which `status` was called. Every suggested command repeats them. */
 export interface SiteInputs extends Caller {
@@ -23,6 +23,18 @@ export const runCommand = (
 
 export const commandText = (command: Finding['command'], site: SiteInputs): string | undefined =>
   typeof command === 'object' ? formatCommand(command, site) : command;
+
+/** Writes a hint as one line, and keeps its parts for the screen. */
+export function hintFrom(hintParts: readonly HintPart[]): Pick<Finding, 'hint' | 'hintParts'> {
+  const sentences = hintParts.map(({ text, commands }) => [text, commands.join(' && ')].filter(Boolean).join(': '));
+  return hintParts.length === 0 ? {} : { hint: sentences.join('. '), hintParts };
+}
+
+/** Returns the part of a hint that offers these commands, or none if there is no command. */
+export function offering(text: string, offered: readonly Finding['command'][], site: SiteInputs): readonly HintPart[] {
+  const commands = offered.flatMap(command => commandText(command, site) ?? []);
+  return commands.length === 0 ? [] : [{ text, commands }];
+}
 
 export const statusCommand = (site: SiteInputs, ...options: readonly string[]): string =>
   formatCommand({ ...STATUS, options }, site);

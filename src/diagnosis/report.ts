@@ -91,15 +91,17 @@ function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'
     const isFor = (step: RepairStep): boolean =>
       parts.includes(step.finding) || parts.some(part => step.cures.includes(part));
     const at = steps.findIndex(isFor);
-    return { finding, step: steps[at], at: at < 0 ? steps.length : at };
+    const step = steps[at];
+    const { hintParts } = step && step.hint !== finding.hint ? step : finding;
+    return { finding, step, hintParts, at: at < 0 ? steps.length : at };
   });
   return causes
     .toSorted((a, b) => a.at - b.at || Number(b.finding === b.step?.finding) - Number(a.finding === a.step?.finding))
-    .map(({ finding, step }) => ({
+    .map(({ finding, step, hintParts }) => ({
       kind: finding.kind,
       severity: KINDS[finding.kind].severity,
       text: finding.text,
-      ...withoutUndefined({ sinceMs: finding.sinceMs }),
+      ...withoutUndefined({ sinceMs: finding.sinceMs, hintParts: hintParts?.slice() }),
       ...(finding.evidence && { evidence: [...finding.evidence] }),
       ...instructions(step ?? finding, site),
       ...markIfWaiting(finding, diagnosis),

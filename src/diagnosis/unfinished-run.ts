@@ -2,11 +2,13 @@
 
 import type { NextRun } from '../core/commands/next-command.ts';
 import { shellCommand } from '../core/manual-steps.ts';
+import type { HalfDone } from '../core/survey/half-done.ts';
 import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
+import { findWays, type Ways } from '../core/survey/ways.ts';
 import { learnersOf, votersOf } from '../etcd/model/cluster.ts';
 import { type ClusterEvidence, nodeOfMember } from './checks/check.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
-import { commandText, runCommand } from './commands.ts';
+import { hintFrom, offering } from './commands.ts';
 import { type Finding, nodesOf } from './finding.ts';
 import type { PlacedMember, Situation } from './situation.ts';
 
@@ -53,16 +55,21 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   const { unfinishedRun: run, site } = evidence;
   if (!run) return undefined;
   const finding = { kind: 'run-unfinished', text: describeRun(run), evidence: describeInputs(run) } as const;
-  const on = wayOn(run, evidence);
-  const back = wayBack(run, evidence);
+  const { on, back } = waysOf(run, evidence);
   // If a voter is down, the run's own change is the likely cause, so taking it back comes first.
   if (run.canUndo && !isWhole(evidence) && awaitsResume(evidence))
-    return { ...finding, concerns: run.nodes, command: back, hint: `To continue it instead: ${commandText(on, site)}` };
-  const instead = back && `To take its changes back instead: ${back}`;
-  if (awaitsResume(evidence)) return { ...finding, concerns: nodesInHand(run, evidence), command: on, hint: instead };
+    return {
+      ...finding,
+      concerns: run.nodes,
+      command: back[0],
+      ...hintFrom(offering('To continue it instead', [on], site)),
+    };
+  const instead = offering('To take its changes back instead', back, site);
+  if (awaitsResume(evidence))
+    return { ...finding, concerns: nodesInHand(run, evidence), command: on, ...hintFrom(instead) };
   if (run.setback !== 'declined' && !isHalfway(run, evidence)) return undefined;
   const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
-  return { ...finding, hint: [`To finish it ${when}: ${commandText(on, site)}`, instead].filter(Boolean).join('. ') };
+  return { ...finding, ...hintFrom([...offering(`To finish it ${when}`, [on], site), ...instead]) };
 }
 
 /** Leaves out the voters whose etcd has failed, because only the resume of a restore would start those. */
@@ -104,8 +111,7 @@ function isHalfway(run: UnfinishedRun, evidence: ClusterEvidence): boolean {
 const learnerOf = ({ nodes }: UnfinishedRun, { cluster }: ClusterEvidence): PlacedMember | undefined =>
   learnersOf(cluster.members).find(({ node = '' }) => nodes.includes(node));
 
-/** A resume skips the steps that have succeeded once. A new run looks at each node, and so starts a failed learner again. */
-function wayOn(run: UnfinishedRun, evidence: ClusterEvidence): NextRun | string {
+function waysOf(run: UnfinishedRun, evidence: ClusterEvidence): Ways<NextRun | string> {
   const { playbook, inputs, hasOtherOptions, setback } = run;
   const learner = learnerOf(run, evidence);
   const report = learner && nodeOfMember(evidence, learner)?.report;
@@ -113,25 +119,24 @@ function wayOn(run: UnfinishedRun, evidence: ClusterEvidence): NextRun | string 
   const isGivenUp =
     report?.unit.state === 'failed' && (report.recentFailures === 0 || report.recentFailures > MANY_FAILURES);
   const canRepeat = addsMember(run) && inputs !== undefined && !hasOtherOptions;
-  if (canRepeat && (isGivenUp || setback === 'failed')) return { playbook, inputs: Object.fromEntries(inputs) };
-  return shellCommand(['quorate', 'resume', run.run]);
+  return findWays<NextRun | string>({
+    resume: shellCommand(['quorate', 'resume', run.run]),
+    again: canRepeat ? { playbook, inputs: Object.fromEntries(inputs) } : undefined,
+    undo: run.canUndo && shellCommand(['quorate', 'undo', run.run]),
+    isResumeInVain: isGivenUp || setback === 'failed',
+    halfDone: halfDoneNow(run, evidence),
+  });
 }
 
-function wayBack(run: UnfinishedRun, evidence: ClusterEvidence): string | undefined {
-  const { site, cluster } = evidence;
-  if (run.canUndo) return shellCommand(['quorate', 'undo', run.run]);
-  if (isRestore(run)) {
-    const nodes = nodesOf(cluster.members).toSorted();
-    if (run.hasReplacedData || nodes.length === 0) return undefined;
-    return cluster.linearizable ? runCommand(site, 'start-api-servers') : runCommand(site, 'start-cluster', { nodes });
-  }
-  if (!cluster.linearizable) return undefined;
-  // The learner may be that of an earlier attempt.
-  const learner = addsMember(run) ? learnerOf(run, evidence) : undefined;
-  const commands = learner ? [runCommand(site, 'cancel-add', { node: learner.node })] : [];
-  for (const { playbook, inputs } of run.wayBack ?? []) {
-    const node = cluster.members.find(({ id }) => id === inputs.id)?.node;
-    commands.push(runCommand(site, playbook, node === undefined ? inputs : { node }));
-  }
-  return [...new Set(commands)].join(' && ') || undefined;
+/** Completes what the journal says with the present members, and names each by its node. */
+function halfDoneNow(run: UnfinishedRun, evidence: ClusterEvidence): readonly HalfDone[] {
+  const { members, linearizable } = evidence.cluster;
+  if (!linearizable && !isRestore(run)) return [];
+  const steps = (run.wayBack ?? []).map(step => {
+    const node = members.find(({ id }) => id === step.inputs.id)?.node;
+    return node === undefined ? step : { ...step, inputs: { node } };
+  });
+  const node = addsMember(run) ? learnerOf(run, evidence)?.node : undefined;
+  if (node === undefined || steps.some(({ playbook }) => playbook === 'cancel-add')) return steps;
+  return [{ what: `an earlier attempt has added ${node}`, playbook: 'cancel-add', inputs: { node } }, ...steps];
 }

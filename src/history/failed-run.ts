@@ -1,7 +1,7 @@
 import type { FailedRun } from '../diagnosis/situation.ts';
 import type { JournalContents } from '../runner/journal/read.ts';
 import { advisedInputs } from '../runner/recovery/earlier-runs/earlier-run.ts';
-import { changedMembers } from '../runner/recovery/earlier-runs/unfinished-run.ts';
+import { changedMembers } from '../runner/recovery/earlier-runs/run-state.ts';
 
 /** For this long after a command has failed, quorate assumes that it would fail again. */
 const RECENT_MS = 10 * 60_000;

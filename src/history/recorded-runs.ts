@@ -8,9 +8,9 @@ import { whyDistrusted } from '../io/trust.ts';
 import { type Header, JOURNAL_FILE } from '../runner/journal/format.ts';
 import { withShortOutput } from '../runner/journal/long-output.ts';
 import { type Abridge, headerIn, type JournalContents, readJournal } from '../runner/journal/read.ts';
-import { endsUndone, wasUndoneOnRequest } from '../runner/journal/undo-state.ts';
+import { wasUndoneOnRequest } from '../runner/journal/undo-state.ts';
 import type { EarlierRuns } from '../runner/recovery/earlier-runs/earlier-run.ts';
-import { findCompletingRun } from '../runner/recovery/earlier-runs/repeated-run.ts';
+import { isDeclined, stateByOutcome, stateOfRun } from '../runner/recovery/earlier-runs/run-state.ts';
 import { isLocked } from './state.ts';
 
 /**
@@ -103,30 +103,23 @@ export interface OpenRun extends RecordedRunSummary {
 
 /**
  * Lists the runs that did not succeed, newest first, followed by the active runs, whose lock identifies their process.
- * Runs that were taken back, or that a later run has completed, are left out.
+ * Runs that were taken back, or that a later run has completed or made obsolete, are left out.
  */
 export async function unfinishedRuns(state: string): Promise<readonly OpenRun[]> {
-  const runs = await listRecordedRuns(state);
   const open: OpenRun[] = [];
-  for (const summary of [...runs.filter(isResumable), ...runs.filter(({ outcome }) => outcome === 'running')]) {
-    const journal = await readableJournal(state, summary.run);
-    const events = journal?.events ?? [];
-    const isOver = journal && (endsUndone(events.at(-1)) || (await findCompletingRun(journal, earlierRuns(state))));
-    if (!isOver) open.push({ ...summary, inputs: journal?.header.about.inputs ?? {}, isDeclined: isDeclined(events) });
+  for (const summary of await listRecordedRuns(state)) {
+    const { run, outcome } = summary;
+    if (outcome === 'unreadable' || stateByOutcome(outcome) === 'finished') continue;
+    const journal = await readableJournal(state, run);
+    const found = journal && (await stateOfRun({ ...journal, run, outcome }, earlierRuns(state)));
+    if (found === 'taken back' || found === 'completed later' || found === 'obsolete') continue;
+    open.push({
+      ...summary,
+      inputs: journal?.header.about.inputs ?? {},
+      isDeclined: isDeclined(journal?.events ?? []),
+    });
   }
-  return open;
-}
-
-/** True if the last answer was no, or if the run was interrupted before its plan was confirmed, which says the same. */
-function isDeclined(events: readonly StampedEvent[]): boolean {
-  const decision = events.findLast(({ type }) => type === 'declined' || type === 'confirmed' || type === 'changing');
-  if (decision) return decision.type === 'declined';
-  const wasInterrupted = events.some(event => event.type === 'run-ended' && event.outcome === 'interrupted');
-  return wasInterrupted && !events.some(({ type }) => type === 'play-started');
-}
-
-function isResumable({ outcome }: RecordedRunSummary): boolean {
-  return outcome !== 'done' && outcome !== 'undone' && outcome !== 'running' && outcome !== 'unreadable';
+  return open.toSorted((a, b) => Number(a.outcome === 'running') - Number(b.outcome === 'running'));
 }
 
 /**

@@ -2,7 +2,7 @@
 import { executionKey } from '../core/event.ts';
 import type { Verdict } from '../core/guard.ts';
 import type { EarlierRuns } from '../runner/recovery/earlier-runs/earlier-run.ts';
-import { changedMembers } from '../runner/recovery/earlier-runs/unfinished-run.ts';
+import { stateOfRun } from '../runner/recovery/earlier-runs/run-state.ts';
 
 /** Returns the hosts whose disks a change wipes. Journals before format 9 have only `reinstalls`. */
 export function wipedHosts({ risk }: Verdict): readonly string[] {
@@ -23,12 +23,16 @@ export async function lastReinstallation(host: string, runs: EarlierRuns): Promi
 }
 
 /** Returns the input `boot` of the latest reinstallation of this node, if that has made changes and is not complete. */
-export async function bootOfUnfinishedReinstallation(node: string, runs: EarlierRuns): Promise<string | undefined> {
-  for await (const { header, events, outcome } of runs) {
-    const { inputs } = header.about;
+export async function bootOfUnfinishedReinstallation(
+  node: string,
+  runs: () => EarlierRuns,
+): Promise<string | undefined> {
+  for await (const run of runs()) {
+    const { inputs } = run.header.about;
     if (inputs.node !== node || typeof inputs.boot !== 'string') continue;
-    if (outcome === 'done') return undefined;
-    if (changedMembers(events)) return inputs.boot;
+    const state = await stateOfRun(run, runs());
+    if (state === 'pending' || state === 'obsolete') continue;
+    return state === 'halfway' || state === 'superseded' || state === 'running' ? inputs.boot : undefined;
   }
   return undefined;
 }

@@ -1,12 +1,12 @@
-import type { ManualTask, RunResult, UndoSummary } from '../core/event.ts';
-import { findWayBack, type HalfDone } from '../core/survey/half-done.ts';
+import type { ErrorReport, ManualTask, RunResult } from '../core/event.ts';
+import { describeHalfDone, findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import { canBeCausedByMachine, type RunSummary, withTrouble } from './interpreter/summarize-result.ts';
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
 import type { Assembly } from './recovery/assembly.ts';
+import { nextCommands } from './recovery/next-commands.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
-import { commandToUndo, describeWayBack } from './recovery/way-back.ts';
-import type { RunDeps, RunOutcome } from './run-deps.ts';
+import type { RunOutcome } from './run-deps.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 import { withoutQuorum } from './safety/without-quorum.ts';
 
@@ -25,8 +25,10 @@ export async function endRun(
   const { deps, emit } = own.pass;
   const { pass } = decisive;
   const undo = summarizeUndo(summary.outcome, own);
-  const explained = await addLikelyCause(summary, own.safety);
-  const { outcome, error, next } = undo ? explained : withWayBack(explained, own.safety);
+  const { outcome, fault, error: cause } = await addLikelyCause(summary, own.safety);
+  const halfDone = fault && !undo ? halfDoneBy(own.safety) : [];
+  const { next, back } = fault ? nextCommands(fault, pass, { undo, halfDone }) : { next: [], back: [] };
+  const error = cause && back.length > 0 && !undo ? withHalfDone(cause, halfDone) : cause;
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
   const { left: waiting } = pass.notifiedHandlers;
@@ -35,10 +37,11 @@ export async function endRun(
     outcome,
     durationMs,
     totals: pass.progress.totals.get(),
-    next: undo ? nextAfterUndo(undo, { outcome, next }, deps) : next,
+    next,
     ...withoutUndefined({ details: deps.resume === undefined ? undefined : deps.suggestions.details, error, undo }),
     ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, decisive)),
     ...withoutUndefined({
+      back: back.length === 0 ? undefined : back,
       left: leftFiles.length === 0 ? undefined : leftFiles,
       waiting: waiting.length === 0 || pass.check ? undefined : waiting,
     }),
@@ -46,32 +49,17 @@ export async function endRun(
   return { outcome };
 }
 
-/** A run that has been taken back is not resumed, because it would fail in the same way. */
-function nextAfterUndo(
-  { done, command }: UndoSummary,
-  { outcome, next }: RunSummary,
-  deps: RunDeps,
-): readonly string[] {
-  const namesUndo = command !== undefined && next.some(line => line.startsWith(command));
-  if (outcome === 'done' || outcome === 'defect' || outcome === 'locked' || namesUndo) return next;
-  if (outcome === 'interrupted') return done.length > 0 ? [deps.suggestions.status, ...next] : next;
-  return command === undefined ? [deps.suggestions.status] : [deps.suggestions.status, command];
+/** Returns what a run without `undo` sections has left half done, unless others have changed the members since. */
+function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfDone[] {
+  const [{ access }] = deps.clusters;
+  if (history.memberDifferencesAt(access).length > 0) return [];
+  // The members that a run has stopped may be the reason why the cluster cannot be read any more.
+  const views = [history.at(access)?.latest, history.lastView(access)];
+  return views.map(view => findWayBack(history.changes, view, connections)).find(steps => steps.length > 0) ?? [];
 }
 
-/** Says how to take back what a run without `undo` sections has left half done. */
-function withWayBack(summary: RunSummary, { deps, history, connections }: SafetyState): RunSummary {
-  const { error, next } = summary;
-  const [{ access }] = deps.clusters;
-  if (!error || history.memberDifferencesAt(access).length > 0) return summary;
-  // The members that a run has stopped may be the reason why the cluster cannot be read any more.
-  const { latest } = history.at(access) ?? {};
-  const [steps = []] = [latest, history.lastView(access)]
-    .map(view => findWayBack(history.changes, view, connections))
-    .filter(found => found.length > 0);
-  const commandOf = (step: HalfDone): string => commandToUndo(step, deps);
-  if (steps.length === 0 || steps.some(step => next.includes(commandOf(step)))) return summary;
-  const hint = [error.hint, describeWayBack(steps, commandOf)].filter(Boolean).join('; ');
-  return { ...summary, error: { ...error, hint } };
+function withHalfDone(error: ErrorReport, steps: readonly HalfDone[]): ErrorReport {
+  return { ...error, hint: [error.hint, describeHalfDone(steps)].filter(Boolean).join('; ') };
 }
 
 async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyState): Promise<RunSummary> {

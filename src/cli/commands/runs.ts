@@ -7,6 +7,7 @@ import { journalOf, listRecordedRuns, type RecordedRunSummary } from '../../hist
 import { isLocked, trustedStateDirectory } from '../../history/state.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { tellIfPassive } from '../../project/inventory/passive-head.ts';
+import { stateByOutcome } from '../../runner/recovery/earlier-runs/run-state.ts';
 import { historyOf } from '../output/history.ts';
 import { renderHistory, renderRuns } from '../output/runs.ts';
 import { painter } from '../output/text/paint.ts';
@@ -82,6 +83,6 @@ export function toForget(
   const kept = keep ?? (olderThan === undefined ? KEEP : 0);
   const old = ({ lastAtMs }: RecordedRunSummary) => olderThan === undefined || nowMs - lastAtMs > olderThan * DAY_MS;
   const may = ({ outcome }: RecordedRunSummary) =>
-    outcome !== 'running' && (outcome === 'done' || outcome === 'undone' || unfinished === true);
+    unfinished ? stateByOutcome(outcome) !== 'running' : stateByOutcome(outcome) === 'finished';
   return runs.slice(kept).filter(run => may(run) && old(run));
 }

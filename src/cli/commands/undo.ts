@@ -1,6 +1,8 @@
 import { formatCommand } from '../../core/commands/next-command.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
+import { describeHalfDone } from '../../core/survey/half-done.ts';
+import { findWays } from '../../core/survey/ways.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { trustedStateDirectory } from '../../history/state.ts';
 import { forConfirmation } from '../../io/ask.ts';
@@ -9,8 +11,8 @@ import { callerOf, commandLine, withStateDirectory } from '../../io/command-line
 import { exit, type Io } from '../../io/io.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { undoableBlocks } from '../../runner/journal/undo-state.ts';
-import { findCompletingRun } from '../../runner/recovery/earlier-runs/repeated-run.ts';
-import { describeWayBack, recordedWayBack } from '../../runner/recovery/way-back.ts';
+import { stateOfRun } from '../../runner/recovery/earlier-runs/run-state.ts';
+import { recordedWayBack } from '../../runner/recovery/way-back.ts';
 import { refuse } from '../choose-run.ts';
 import { oneLine } from '../output/text/format.ts';
 import { continueRun } from './resume.ts';
@@ -25,13 +27,13 @@ export async function undoCommand(process: Io, name: string, options: ResumeComm
 
 /** A change of members has no `undo` section, because other playbooks take it back. */
 function otherWayBack(io: Io, { header, events }: JournalContents): string | undefined {
-  const steps = recordedWayBack(events, events.findLast(event => event.type === 'membership')?.view);
-  if (steps.length === 0) return undefined;
+  const halfDone = recordedWayBack(events, events.findLast(event => event.type === 'membership')?.view);
+  const { back } = findWays({ halfDone });
+  if (back.length === 0) return undefined;
   const { inputs, options } = header.about;
   const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };
-  return oneLine(
-    describeWayBack(steps, step => withStateDirectory(io, formatCommand({ ...step, site }, callerOf(options)))),
-  );
+  const commands = back.map(step => withStateDirectory(io, formatCommand({ ...step, site }, callerOf(options))));
+  return [`${describeHalfDone(halfDone)}; to undo that:`, ...commands].map(oneLine).join('\n      ');
 }
 
 async function refuseUnlessConfirmed(
@@ -47,13 +49,9 @@ async function refuseUnlessConfirmed(
       `the run ${run} has no changes that can be taken back`,
       otherWayBack(io, recorded) ?? `quorate runs show ${run} shows what the run did`,
     );
-  const later = await findCompletingRun(recorded, earlierRuns(trustedStateDirectory(io)));
-  if (later !== undefined)
-    return refuse(
-      io,
-      `the later run ${later} has completed the work of ${run}`,
-      'make the opposite change with a new run',
-    );
+  const state = await stateOfRun({ ...recorded, outcome: 'unfinished' }, earlierRuns(trustedStateDirectory(io)));
+  if (state === 'completed later')
+    return refuse(io, `a later run has completed the work of ${run}`, 'make the opposite change with a new run');
   if (options.yes) return undefined;
   const list = blocks.map(({ name }) => `  ${oneLine(name)}\n`).join('');
   const answer = await askYesNo(

@@ -71,7 +71,7 @@ function headline(story: RunProgress, end: RunEnded, paint: Paint): string {
   return `${text} after ${formatDuration(durationMs)}: ${describeChanges(story)}`;
 }
 
-/** Renders the error that ended the run, and its location. After an interruption, only the way back is shown. */
+/** Renders the error that ended the run, and its location. After an interruption, only what is half done is shown. */
 function cause({ failures }: RunProgress, { error }: RunEnded, paint: Paint, isBrief: boolean): string[] {
   if (!error) return [];
   if (error.code === 'interrupted') return error.hint === undefined ? [] : [`  → ${oneLine(error.hint)}`];
@@ -93,7 +93,7 @@ function isOf(failure: ErrorReport, cause: ErrorReport): boolean {
 }
 
 /** Says which changes were taken back, and which are still in effect. */
-export function undoLines({ undo, error, outcome }: RunEnded, paint: Paint): string[] {
+export function undoLines({ undo, error }: RunEnded, paint: Paint): string[] {
   if (!undo) return [];
   const lines = undo.done.length > 0 ? [`taken back: ${undo.done.map(oneLine).join('; ')}`] : [];
   if (undo.left.length > 0) lines.push(paint('yellow', `still in effect: ${undo.left.map(oneLine).join('; ')}`));
@@ -104,13 +104,13 @@ export function undoLines({ undo, error, outcome }: RunEnded, paint: Paint): str
       ...(hint ? [`  → ${hint}`] : []),
     );
   }
-  if (outcome === 'interrupted' && undo.command)
-    lines.push(`  to take that back instead of resuming: ${oneLine(undo.command)}`);
   return lines;
 }
 
-function next({ next: commands }: RunEnded, paint: Paint): string[] {
-  return commands.length === 0 ? [] : ['next:', ...commands.map(command => `  ${paint('bold', oneLine(command))}`)];
+function next(end: RunEnded, paint: Paint): string[] {
+  const section = (heading: string, commands: readonly string[] = []): string[] =>
+    commands.length === 0 ? [] : [heading, ...commands.map(command => `  ${paint('bold', oneLine(command))}`)];
+  return [...section('next:', end.next), ...section('or, to go back:', end.back)];
 }
 
 function changes({ changed, interrupted }: RunProgress): Row[] {
@@ -144,8 +144,9 @@ function waiting({ waiting: left = [] }: RunEnded): Row[] {
 /** Returns a row that points to the run's full details. There is none in check mode, which has no journal. */
 function more({ check }: RunProgress, { remaining = [], details }: RunEnded): Row[] {
   if (check || details === undefined) return [];
-  const commands = remaining.length === 0 ? '' : ', with the remaining tasks as commands';
-  return [['details', `${details}${commands}`]];
+  const rows: Row[] = [['details', details]];
+  if (remaining.length > 0) rows.push(['', 'with the remaining tasks as commands']);
+  return rows;
 }
 
 function rowsOf(label: string, texts: readonly string[], all: number, others: string): Row[] {

@@ -31,7 +31,7 @@ export function renderStatus(
   const isShown = ({ canWait }: { readonly canWait?: true }): boolean => details || !canWait;
   const plan = report.plan.filter(isShown);
   const lines = [
-    ...(details ? detailLines(report) : checkSummary(report)),
+    ...(details ? detailLines(report) : checkSummary(report).map(line => fitLines(line, columns || 80))),
     ...(details ? [...remarks, ...notes] : relevantRemarks).map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
     ...otherClusters.map(
       name => `another etcd cluster: ${formatCommand({ ...STATUS, site: { etcd_cluster: name } }, caller)}`,
@@ -106,6 +106,7 @@ function causeLines(
   columns: number,
 ): readonly string[] {
   const { kind, severity, text, sinceMs, evidence = [], hint } = cause;
+  const parts = hint === undefined ? [] : (cause.hintParts ?? [{ text: hint, commands: [] }]);
   const tag = `[${kind}, ${sinceMs === undefined ? 'new' : `since ${timeOf(sinceMs)}`}]`;
   return [
     fitLines(
@@ -113,7 +114,10 @@ function causeLines(
       columns || 80,
     ),
     ...(details ? evidence : evidence.slice(0, MOST_EVIDENCE)).map(line => `    ${line}`),
-    ...(hint === undefined ? [] : [`  → ${hint}`]),
+    ...parts.flatMap(({ text: sentence, commands }) => [
+      `  → ${oneLine(sentence)}${commands.length > 0 ? ':' : ''}`,
+      ...commands.map(command => `      ${command}`),
+    ]),
   ];
 }
 

@@ -9,6 +9,8 @@ export interface HalfDone {
   readonly inputs: Readonly<Record<string, string>>;
 }
 
+export const describeHalfDone = (steps: readonly HalfDone[]): string => steps.map(({ what }) => what).join(', and ');
+
 /** Returns the changes that an unfinished run has left half done. `now` is undefined if the cluster cannot be read. */
 export function findHalfDone(
   changes: readonly OwnChange[],

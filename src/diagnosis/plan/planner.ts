@@ -4,7 +4,7 @@
 import type { NextRun } from '../../core/commands/next-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
-import { commandText } from '../commands.ts';
+import { commandText, hintFrom, offering } from '../commands.ts';
 import { actionFor, canWaitForQuorum, effectOf, type Finding, inOrder, merged, subjectsOf } from '../finding.ts';
 import { sentence } from '../words.ts';
 import { isLastOpenCopy, MEMBERSHIP_CHANGES } from './membership.ts';
@@ -25,6 +25,7 @@ export interface RepairStep {
   /** The command as data, if it runs a shipped playbook. */
   readonly run?: NextRun | undefined;
   readonly hint?: string | undefined;
+  readonly hintParts?: Finding['hintParts'];
   /** The finding for which this step was chosen. */
   readonly finding: Finding;
   readonly cures: readonly Finding[];
@@ -112,10 +113,8 @@ function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   const unmet =
     why ?? (down ? 'all members must serve first' : 'it needs a free node, and all members in the inventory');
   const hint = (why === undefined && finding.hint) || sentence(`no playbook can fix this now: ${unmet}`);
-  const isHeldUp = finding.kind === 'run-unfinished' && why !== undefined;
-  const ways = isHeldUp
-    ? [`To finish it after that: ${commandText(finding.command, evidence.site)}`, finding.hint]
-    : [];
-  const action = actionFor(finding.kind, subjectsOf([finding]));
-  return { action, hint: [hint, ...ways].filter(Boolean).join('. '), finding, cures: [finding] };
+  const step = { action: actionFor(finding.kind, subjectsOf([finding])), hint, finding, cures: [finding] };
+  if (finding.kind !== 'run-unfinished' || why === undefined) return step;
+  const onward = offering('To finish it after that', [finding.command], evidence.site);
+  return { ...step, ...hintFrom([{ text: hint, commands: [] }, ...onward, ...(finding.hintParts ?? [])]) };
 }

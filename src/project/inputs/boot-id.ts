@@ -11,6 +11,7 @@ import type { Io } from '../../io/io.ts';
 import { shippedOrCopied } from '../../io/playbook-paths.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
+import type { EarlierRuns } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import { connector } from '../run/connector.ts';
 
 /**
@@ -28,7 +29,7 @@ export async function withBootId(
   const host = inventory.hosts.get(String(inputs.values.node));
   if (!host || inputs.values.boot !== undefined || inputs.isRecorded) return inputs;
   if (options.yes || options.json || !canAsk(forConfirmation(io, options))) return inputs;
-  const runs = earlierRuns(stateDirectory(io));
+  const runs = (): EarlierRuns => earlierRuns(stateDirectory(io));
   const boot = (await bootOfUnfinishedReinstallation(host.name, runs)) ?? (await readBootId(io, host));
   return boot === undefined ? inputs : { ...inputs, values: { ...inputs.values, boot } };
 }

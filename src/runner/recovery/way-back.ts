@@ -1,17 +1,8 @@
 // Says how to take back what a run has left half done. Its last lines, `undo` and `status` all name these steps.
 
-import { formatCommand } from '../../core/commands/next-command.ts';
 import { executionKey, type StampedEvent } from '../../core/event.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import { findWayBack, type HalfDone, ownChangeOf } from '../../core/survey/half-done.ts';
-import type { RunDeps } from '../run-deps.ts';
-
-export const commandToUndo = ({ playbook, inputs }: HalfDone, { caller, clusters, suggestions }: RunDeps): string =>
-  `${suggestions.prefix ?? ''}${formatCommand({ playbook, inputs }, { ...caller, cluster: clusters[0] })}`;
-
-export function describeWayBack(steps: readonly HalfDone[], commandOf: (step: HalfDone) => string): string {
-  return `${steps.map(({ what }) => what).join(', and ')}; to undo that: ${steps.map(commandOf).join(' && ')}`;
-}
 
 /** Finds the way back from a journal alone. Without an inventory, the members are placed by their names. */
 export function recordedWayBack(events: readonly StampedEvent[], now: MembershipView | undefined): readonly HalfDone[] {

@@ -57,11 +57,13 @@ class Trial {
   /** There is a way back until a voter is removed, or a restore replaces data. */
   async goBack() {
     const { procedure, cluster, run, changes } = this;
-    const [, back] = /to undo that: (.*)/.exec(run.error?.hint) ?? [];
+    const { back } = run.events.at(-1);
     const { causes } = await this.status();
-    const isShown = causes.some(({ hint, command }) => /back instead: /.test(hint) || (back && command === back));
+    const isShown = causes.some(
+      ({ hint, command }) => /back instead: /.test(hint) || (back && command === back.join(' && ')),
+    );
     assert.equal(isShown, back !== undefined, 'status and the last lines disagree about a way back');
-    for (const command of back?.split(' && ') ?? []) assert(!(await this.type(command)).error, 'the way back fails');
+    for (const command of back ?? []) assert(!(await this.type(command)).error, 'the way back fails');
     const isPastReturn = !run.error || changes.some(name => /^(Remove node|Restore the snapshot)/.test(name));
     if (isPastReturn) return;
     await cluster.pass(SETTLE_S);

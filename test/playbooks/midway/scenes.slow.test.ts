@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { RunProgress } from '../../../src/cli/output/run-progress.ts';
 import { renderUnfinished } from '../../../src/cli/output/unfinished-run.ts';
+import { renderStatus } from '../../../src/cli/status/status-report.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { stageOn } from '../../support/memory-cluster/runs.ts';
 import { after, nextOf, operatorAt, printedRestore, rollBackCommand } from './operator.ts';
@@ -117,7 +118,7 @@ test('after Ctrl-C in a migration, the run and status name the way back, and a d
   ]);
   await stopped.resume({ prompts: { ask: async () => false } });
   expect((await status()).advice.command).toBe('quorate run cancel-add -e node=node002');
-  const [back] = /quorate run cancel-add.*/.exec(stopped.error.hint);
+  const [back] = stopped.events.at(-1).back;
   expect((await type(back)).error).toBeUndefined();
   expect((await status()).causes.map(({ kind }) => kind)).toEqual(['voters-few']);
 });
@@ -130,11 +131,12 @@ test.each(['bcm', 'systemd', 'kubeadm'])(
     const { events } = await type('quorate run migrate-member -e from=node003 -e to=node004', stop);
     const lines = renderUnfinished(storyOf(events), events.at(-1), { paint: (_, text) => text, columns: 200 }).flat();
     expect(lines.join('\n')).toMatch(
-      /to undo that: quorate run start-member -e node=node003 && quorate run remove-member -e id=\w+\nnext:\n {2}quorate resume/,
+      /next:\n {2}quorate resume \S+\nor, to go back:\n {2}quorate run start-member -e node=node003\n {2}quorate run remove-member -e id=\w+\n/,
     );
     await cluster.pass(90);
     const back = ['quorate run start-member -e node=node003', 'quorate run remove-member -e node=node004'];
     expect((await status()).advice.reason).toContain(back.join(' && '));
+    expect(renderStatus(await status())).toContain(`instead:\n      ${back[0]}\n      ${back[1]}\n`);
     for (const command of back) expect((await type(command)).error).toBeUndefined();
     expect(votersOf(cluster)).toEqual(['node001', 'node002', 'node003']);
   },

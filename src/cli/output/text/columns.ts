@@ -25,17 +25,8 @@ export function cut(text: string, columns: number): string {
  * no-break space.
  */
 export function wrap(text: string, columns: number): string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of wordsOf(text.replace(/[\t\n]/g, ' ')).map(spaced => spaced.trimEnd())) {
-    if (line !== '' && width(line) + 1 + width(word) > columns) {
-      lines.push(line);
-      line = word;
-    } else {
-      line = line === '' ? word : `${line} ${word}`;
-    }
-  }
-  return line === '' ? lines : [...lines, line];
+  const words = wordsOf(text.replace(/[\t\n]/g, ' ').trim()).map(word => `${word.trimEnd()} `);
+  return words.length === 0 ? [] : fill(words, columns, '');
 }
 
 /**
@@ -103,14 +94,19 @@ export function fitLines(text: string, columns: number): string {
 function breakLine(line: string, columns: number): string[] {
   const plain = line.replaceAll(COLOURS, '');
   const indent = ' '.repeat(Math.min(plain.length - plain.trimStart().length + 2, columns / 2));
+  return fill(wordsOf(line), columns, indent);
+}
+
+/** Fills lines with words, each of which ends with its spaces. All lines but the first begin with `indent`. */
+function fill(words: readonly string[], columns: number, indent: string): string[] {
   const lines: string[] = [];
   let current = '';
-  for (const word of wordsOf(line)) {
+  for (const word of words) {
     if (['', '→'].includes(current.trim()) || width(current) + width(word.trimEnd()) <= columns) current += word;
     else {
       lines.push(current.trimEnd());
       current = indent + word.trimStart();
     }
   }
-  return [...lines, current];
+  return [...lines, current.trimEnd()];
 }

@@ -1,5 +1,6 @@
 // Fetches and decrypts an off-site copy. age does not prove who made a copy, so nothing in it is trusted.
 import { posix } from 'node:path';
+import { formatCommand } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
@@ -67,8 +68,11 @@ function aboutUnread(copies: readonly OffsiteCopy[], chosenMs: number): string |
   return unread && `${unread.path} was passed over, because its side file is missing or cannot be read`;
 }
 
+/** A remote is listed without an inventory, and for all clusters. */
 const notChosen = (message: string, remote: string): Failure =>
-  new Failure('task-failed', message, { hint: `to list the copies there: quorate snapshots --remote ${remote}` });
+  new Failure('task-failed', message, {
+    hint: `to list the copies there: ${formatCommand({ report: 'snapshots', options: ['--remote', remote] }, {})}`,
+  });
 
 /** The failure for a name that no snapshot has, and that looks like a remote. */
 export const mayBeRemote = (name: string): Failure =>

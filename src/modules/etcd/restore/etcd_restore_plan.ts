@@ -1,4 +1,4 @@
-import { commandFor, type NextRun } from '../../../core/commands/next-command.ts';
+import { commandFor, type NextRun, STATUS } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { observe } from '../../../core/module.ts';
@@ -179,9 +179,11 @@ function hasQuorum(probe: Probe, given: Params): Failure {
   if (isRestoredCluster(given))
     return new Failure('task-failed', `nothing was restored: ${state}, from which it was restored before`, {
       hint: `${undoHint(probe, given)}To restore the snapshot again, type the same command with -e despite_quorum=true`,
+      next: [STATUS],
     });
   return new Failure('task-failed', state, {
     hint: `${undoHint(probe, given)}To see what is wrong: quorate status. To restore the snapshot anyway, type the same command with -e despite_quorum=true`,
+    next: [STATUS],
   });
 }
 

@@ -55,7 +55,7 @@ export async function chooseSnapshot(
     });
   if (doubt !== undefined)
     throw new Failure('task-failed', `you must name a snapshot in ${directory}: ${doubt}`, {
-      hint: 'add -e snapshot=NAME. To list them: quorate snapshots. If the earlier data were given up on purpose: quorate status --accept',
+      hint: `add -e snapshot=NAME. To list them: quorate snapshots. If the earlier data were given up on purpose: ${commandFor(probe, { report: 'status', options: ['--accept'] })}`,
       next: [{ report: 'snapshots' }],
     });
   if (chosen) return { path: chosen.path, node: chosen.hosts[0] ?? probe.name, passedOver };

@@ -7,7 +7,7 @@ import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
 import type { Mask } from '../../journal/masking/mask.ts';
 import type { JournalContents } from '../../journal/read.ts';
 import { wasUndoneOnRequest } from '../../journal/undo-state.ts';
-import type { EarlierRun, EarlierRuns } from './earlier-run.ts';
+import type { EarlierRuns } from './earlier-run.ts';
 
 /** A run that is about to start. */
 interface NewRun {
@@ -42,11 +42,8 @@ export async function isRepeated({ plan, cwd, isShipped, mask }: NewRun, runs: E
   return false;
 }
 
-/** Returns a later run that has successfully done the same work as `recorded`, which is then no longer unfinished. */
-export async function findCompletingRun(
-  recorded: JournalContents,
-  runs: EarlierRuns | readonly EarlierRun[],
-): Promise<string | undefined> {
+/** True if the later run has successfully done the same work as `recorded`. */
+export function completes({ header, events }: JournalContents, recorded: JournalContents): boolean {
   const begun = recorded.events.find(event => event.type === 'run-started');
   const lastAtMs = recorded.events.at(-1)?.atMs ?? 0;
   const jobOf = ({ about: { playbook, cwd, options } }: JournalContents['header']) => [
@@ -56,17 +53,10 @@ export async function findCompletingRun(
     options.tags,
     options.skipTags,
   ];
-  for await (const { run, header, events } of runs) {
-    const [start, end] = [events.find(event => event.type === 'run-started'), events.at(-1)];
-    if (!begun || !start || run === recorded.header.run) continue;
-    if (start.atMs < begun.atMs) break;
-    const hasSucceeded = end?.type === 'run-ended' && end.outcome === 'done' && !wasUndoneOnRequest(end);
-    const isSame =
-      isDeepStrictEqual(jobOf(header), jobOf(recorded.header)) &&
-      isSameJob(begun.inputs, recorded.header.about.inputs, start.inputs);
-    if (hasSucceeded && isSame && end.atMs > lastAtMs) return run;
-  }
-  return undefined;
+  const [start, end] = [events.find(event => event.type === 'run-started'), events.at(-1)];
+  if (!begun || !start || end?.type !== 'run-ended' || end.outcome !== 'done' || wasUndoneOnRequest(end)) return false;
+  const isSame = isDeepStrictEqual(jobOf(header), jobOf(recorded.header));
+  return isSame && isSameJob(begun.inputs, recorded.header.about.inputs, start.inputs) && end.atMs > lastAtMs;
 }
 
 /**

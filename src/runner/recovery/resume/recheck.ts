@@ -4,7 +4,7 @@ import { executionKey, type RunEvent, type Where } from '../../../core/event.ts'
 import { Refused } from '../../../core/failure.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
 import { isCompleted } from '../../../core/recorded-run.ts';
-import { findHalfDone, type HalfDone } from '../../../core/survey/half-done.ts';
+import { describeHalfDone, findHalfDone } from '../../../core/survey/half-done.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import type { DryRunState } from '../../dry-run/dry-run-state.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
@@ -12,7 +12,6 @@ import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { clusterAt, ownCluster, watchMembership } from '../../safety/membership.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
 import type { Assemble } from '../assembly.ts';
-import { commandToUndo, describeWayBack } from '../way-back.ts';
 import { compareData, isRestorePending } from './compare-data.ts';
 
 type Ended = Extract<RunEvent, { type: 'ended' }>;
@@ -155,13 +154,12 @@ function refusal(differences: readonly string[], { reason, canRunAgain }: Object
   const halfDone = findHalfDone(history.changes, history.at(deps.clusters[0].access)?.latest, safety.connections)
     // After changes by others, the cluster may depend on a voter that the run has added.
     .filter(({ playbook }) => playbook !== 'remove-member');
-  const commandOf = (step: HalfDone): string => commandToUndo(step, deps);
-  const advice = halfDone.map(step => describeWayBack([step], commandOf));
+  const advice = halfDone.length === 0 ? [] : [`${describeHalfDone(halfDone)}; the commands below undo that`];
   if (canRunAgain) advice.push(`to decide on the cluster as it is now: ${again}`);
   return new Refused(
     `the cluster has changed since the run was interrupted: ${differences.join('; ')}. The run is not resumed, because ${reason}`,
     advice.length === 0 ? undefined : advice.join('. '),
     [],
-    [...halfDone.map(commandOf), status],
+    [...halfDone, status],
   );
 }

@@ -1,0 +1,93 @@
+// Chooses the commands with which the last lines of a run lead on and back.
+
+import { formatCommand, hostOptions, type NextCommand } from '../../core/commands/next-command.ts';
+import type { UndoSummary } from '../../core/event.ts';
+import { Refused } from '../../core/failure.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import type { HalfDone } from '../../core/survey/half-done.ts';
+import { findWays } from '../../core/survey/ways.ts';
+import type { TaskFault } from '../interpreter/fault.ts';
+import type { Pass } from '../interpreter/state/pass.ts';
+import type { RunDeps } from '../run-deps.ts';
+
+type Command = NextCommand | string;
+
+interface Leftovers {
+  readonly undo: UndoSummary | undefined;
+  readonly halfDone: readonly HalfDone[];
+}
+
+/** Failures that depend on the inputs or the cluster, not on chance. */
+const INPUT_CODES: ReadonlySet<string> = new Set(['condition-not-met', 'invalid-value']);
+
+/** Returns the commands to type next, and those that lead back unless they are among them. */
+export function nextCommands(
+  fault: TaskFault,
+  pass: Pass,
+  { undo, halfDone }: Leftovers,
+): Record<'next' | 'back', readonly string[]> {
+  const { deps } = pass;
+  const ways = findWays({
+    resume: hasChanged(pass) || deps.recordedRun ? deps.resume : undefined,
+    again: deps.suggestions.again,
+    undo: undo?.command,
+    // A resume keeps the results on which the failed check rests.
+    isResumeInVain: fault.failure.againWith !== undefined,
+    halfDone,
+  });
+  const onward = commandsOnward(fault, ways.on ?? deps.suggestions.again, pass);
+  const next = (undo ? afterUndo(undo, fault, onward, deps) : onward).map(command => format(command, deps));
+  const back = ways.back.map(command => format(command, deps));
+  return { next, back: back.some(command => next.some(line => line.startsWith(command))) ? [] : back };
+}
+
+function hasChanged({ deps, progress }: Pass): boolean {
+  const { ended = [], interrupted = [] } = deps.recordedRun ?? {};
+  const hadChanged = interrupted.length > 0 || ended.some(({ status }) => status === 'changed');
+  return hadChanged || progress.changed.size > 0 || progress.unfinishedChanges.length > 0;
+}
+
+/** Adds to the way `on` what it needs to get further, or leaves it out if it would only fail again. */
+function commandsOnward({ kind, failure }: TaskFault, on: string, pass: Pass): readonly Command[] {
+  const { suggestions, recordedRun, options } = pass.deps;
+  const { status } = suggestions;
+  const isUnchanged = !hasChanged(pass);
+  if (kind === 'defect') return [status];
+  // The user knows why the run was stopped, so without changes there is nothing to suggest.
+  if (kind === 'interrupted') return isUnchanged && !recordedRun ? [] : [on];
+  if (failure instanceof Refused && failure.next) return failure.next;
+  if (failure.next && (failure.againWith === undefined ? isUnchanged : failure.againWith === ''))
+    return failure.next.map(next => withHostOptions(next, pass.deps));
+  if (failure.againWith !== undefined) return [status, `${on} ${failure.againWith}`.trimEnd()];
+  const isSameCommand = isUnchanged || recordedRun !== undefined;
+  if (failure.code === 'not-confirmed' && !(options.yes && isSameCommand)) return [`${on} --yes`];
+  if (failure instanceof Refused && failure.acceptedBy.length > 0)
+    return [status, [on, ...failure.acceptedBy.map(name => `--allow ${name}`)].join(' ')];
+  if (kind === 'refused' && isSameCommand) return [status];
+  // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.
+  return isUnchanged && INPUT_CODES.has(failure.code) ? [status] : [status, on];
+}
+
+/** A run that has been taken back is not resumed, because it would fail in the same way. */
+function afterUndo(
+  { done, command }: UndoSummary,
+  { kind }: TaskFault,
+  onward: readonly Command[],
+  { suggestions: { status } }: RunDeps,
+): readonly Command[] {
+  const namesUndo = command !== undefined && onward.some(line => typeof line === 'string' && line.startsWith(command));
+  if (kind === 'defect' || kind === 'locked' || namesUndo) return onward;
+  if (kind === 'interrupted') return done.length > 0 ? [status, ...onward] : onward;
+  return command === undefined ? [status] : [status, command];
+}
+
+/** A custom module cannot know the options with which the run reaches its hosts. */
+function withHostOptions(next: Command, { caller = {} }: RunDeps): Command {
+  if (typeof next !== 'string' || !next.startsWith('quorate ')) return next;
+  return `${next} ${shellCommand(hostOptions(caller))}`.trimEnd();
+}
+
+function format(command: Command, { caller, clusters: [cluster], suggestions: { prefix = '' } }: RunDeps): string {
+  const line = typeof command === 'string' ? command : formatCommand(command, { ...caller, cluster });
+  return line.startsWith('quorate ') ? prefix + line : line;
+}
