@@ -1,13 +1,13 @@
 // Shows the plan, the answer to Ctrl-C and the summary, even if the output of a run is redirected or lost.
 import { IDENTITY_ANNOUNCEMENT, type View } from '../core/event.ts';
-import type { PlannedChange } from '../core/guard.ts';
+import type { PlanNote, PlannedChange } from '../core/guard.ts';
 import type { Interrupts, Io, Terminal } from '../io/io.ts';
 import type { Detail } from './output/detail.ts';
 import { renderPlannedChanges } from './output/planned-changes.ts';
 import { type RunEnded, RunProgress } from './output/run-progress.ts';
 import { stoppingLines } from './output/stopping.ts';
 import { renderSummary } from './output/summary.ts';
-import { oneLine, visible } from './output/text/format.ts';
+import { visible, warningText } from './output/text/format.ts';
 import { withVisibleText } from './output/text/visible-events.ts';
 
 interface BesideOutput extends View {
@@ -22,6 +22,7 @@ export function besideOutput(
 ): BesideOutput {
   const isBrief = detail.brief !== undefined;
   const story = new RunProgress();
+  let notes: readonly PlanNote[] | undefined;
   let hasBegun = false;
   let unseenWarnings: string[] = [];
   let end: RunEnded | undefined;
@@ -31,8 +32,9 @@ export function besideOutput(
   return {
     event(event) {
       story.update(event);
+      if (event.type === 'planned-changes') notes = event.notes;
       if (event.type === 'warning' && !isLive && event.message !== IDENTITY_ANNOUNCEMENT)
-        unseenWarnings.push(`warning: ${oneLine(event.message)}\n`);
+        unseenWarnings.push(`${warningText(event.message)}\n`);
       if (event.type === 'confirmed') unseenWarnings = [];
       if (event.type === 'play-started' || event.type === 'judged') hasBegun = true;
       if (event.type === 'run-ended') end = event;
@@ -43,6 +45,8 @@ export function besideOutput(
       const table = renderPlannedChanges(withVisibleText(steps), {
         ...detail,
         isBrief,
+        allowed: story.allowed ?? detail.allowed ?? [],
+        notes: hasBegun ? [] : notes,
         writesIdentity: story.writesIdentity,
         columns: columns || 80,
       });

@@ -1,6 +1,15 @@
 import type { ClusterAccess, EtcdCluster } from './cluster.ts';
 import type { Change } from './events/change.ts';
-import type { membershipView, plannedChange, quorumStatus, Risk, RiskOf, refusal, verdict } from './events/risks.ts';
+import type {
+  membershipView,
+  planNote,
+  plannedChange,
+  quorumStatus,
+  Risk,
+  RiskOf,
+  refusal,
+  verdict,
+} from './events/risks.ts';
 import type { Host, Probe } from './host.ts';
 import type { Static } from './schema.ts';
 import type { ApiServerReading, ExaminationScope, Measurement } from './survey/checks.ts';
@@ -20,6 +29,7 @@ export type Verdict = Static<typeof verdict>;
 export type VerdictKind = Verdict['kind'];
 export type MembershipView = Static<typeof membershipView>;
 export type PlannedChange = Static<typeof plannedChange>;
+export type PlanNote = Static<typeof planNote>;
 
 /** A change that a run has begun, as recorded in its journal. */
 export interface OwnChange {
@@ -62,6 +72,12 @@ export function refusedVerdict(
  */
 export function refusalsOf({ refusals, allowName, reason, next = '' }: Verdict): readonly Refusal[] {
   return refusals ?? (allowName === undefined ? [] : [{ name: allowName, reason, next }]);
+}
+
+/** True if `--allow` names every risk for which the change is refused. */
+export function isAllowed(verdict: Verdict, allow: readonly string[] = []): boolean {
+  const refusals = refusalsOf(verdict);
+  return refusals.length > 0 && refusals.every(({ name }) => allow.includes(name));
 }
 
 export interface GuardContext {

@@ -93,7 +93,7 @@ async function confirmPlannedChanges(
       safety,
     );
   const writesIdentity = await announceIdentity(changes, safety);
-  showPlannedChanges(plan, changes, safety, pass.failedHosts.size === 0 ? leftStopped(dryRun.effects) : []);
+  showPlannedChanges(plan, dryRun, safety, pass.failedHosts.size === 0 ? leftStopped(dryRun.effects) : []);
   // The doubts come last, so that they stand right above the prompt.
   for (const message of dryRun.doubts.concat(doubt ?? [])) safety.emit({ type: 'warning', message });
   if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) return;

@@ -1,9 +1,9 @@
 // A shipped playbook stops a member before it removes it. So if the plan lacked a call of one, that call gets a dry run
 // of its own when it is reached, and the user confirms it as a whole before it changes anything.
 
-import type { PlannedChange } from '../core/guard.ts';
 import type { Plan } from '../core/plan.ts';
 import { confirmChanges, showPlannedChanges } from './dry-run/confirm.ts';
+import type { DryRunState } from './dry-run/dry-run-state.ts';
 import { needsConfirmation } from './dry-run/guarded-tasks.ts';
 import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
 import { type Faults, faultOf } from './interpreter/fault.ts';
@@ -56,19 +56,17 @@ async function confirmCall({ play, within }: Call, own: Assembly, assemble: Asse
   const isRecalled = undo.isReplaying || !play.hosts.some(host => resumption.isLive(host));
   if (safety.deps.options.yes || isRecalled || !needsConfirmation(plan)) return false;
   await watchMembership(safety, ownCluster(safety));
-  const found = await findChanges(plan, own, assemble);
-  const changes = found.map(change => ({ ...change, within: [...within, ...change.within] }));
+  const dryRun = await runDryAlone(plan, own, assemble);
+  const changes = dryRun.plannedChanges.map(change => ({ ...change, within: [...within, ...change.within] }));
   if (!changes.some(change => isUnconfirmedLoss(change, safety))) return false;
-  if (refusedChanges(changes, safety.consent.allowed).length > 0) showPlannedChanges(plan, changes, safety);
+  if (refusedChanges(changes, safety.consent.allowed).length > 0) showPlannedChanges(plan, dryRun, safety);
+  for (const message of [...dryRun.warnings, ...dryRun.notes.map(({ text }) => text)])
+    safety.emit({ type: 'warning', message });
   await confirmChanges(changes, safety);
   return true;
 }
 
-async function findChanges(
-  plan: Plan,
-  { pass, safety }: Assembly,
-  assemble: Assemble,
-): Promise<readonly PlannedChange[]> {
+async function runDryAlone(plan: Plan, { pass, safety }: Assembly, assemble: Assemble): Promise<DryRunState> {
   const { deps, connections, inventory } = pass;
   const repeated = deps.repeated === true || deps.recordedRun !== undefined;
   const hosts = [...inventory.hosts.keys()];
@@ -81,6 +79,5 @@ async function findChanges(
     for (const [name, value] of pass.variables.hostVarsOf(host)) checked.pass.variables.setFact(host, name, value);
   deps.emit({ type: 'dry-run' });
   await runPlays(plan, checked.pass);
-  for (const message of checked.dryRun.warnings) deps.emit({ type: 'warning', message });
-  return checked.dryRun.plannedChanges;
+  return checked.dryRun;
 }

@@ -136,7 +136,7 @@ async function checkResult(plan: Plan, safety: SafetyState, before: MembershipVi
     const { warnings, plannedChanges } = safety.dryRun;
     for (const message of warnings) safety.emit({ type: 'warning', message });
     await announceIdentity(plannedChanges, safety);
-    showPlannedChanges(plan, plannedChanges, safety);
+    showPlannedChanges(plan, safety.dryRun, safety);
     await predictLoss(plan, safety, before);
     for (const message of safety.dryRun.doubts) safety.emit({ type: 'warning', message });
   } else if (!safety.deps.abort.aborted) {

@@ -86,3 +86,13 @@ test("a guard's advice and a module's hint are completed, and a message is left 
   const ended: RunEvent = { type: 'ended', where, status: 'failed', durationMs: 1, changes: [], result: {}, error };
   expect(withCompleteHints(ended, { inventory: 'h' })).toMatchObject({ error: { ...error, hint: next } });
 });
+
+test('no hint in the source spells out a command with options, which would lose the inventory and the cluster', () => {
+  const files = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter(name =>
+    /^(modules|etcd|platforms|runner|host|facts|diagnosis\/(checks|plan))\/.*\.ts$/.test(name),
+  );
+  const lines = files.flatMap(name => readFileSync(`src/${name}`, 'utf8').split('\n'));
+  // A command in backticks is only mentioned.
+  const spelledOut = /^\s*[^\s/*].*[ ']quorate (status|snapshots|run [a-z-]+) -/;
+  expect(lines.filter(line => spelledOut.test(line))).toEqual([]);
+});

@@ -4,7 +4,8 @@ import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
-import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import type { MemoryRun } from '../support/memory-cluster/runs.ts';
+import { runAsAnnounced } from './announcements.ts';
 import { expectWithinBudget } from './budgets.ts';
 import { CHANGE_NOTHING, expectGoalChecked } from './goals.ts';
 import { play, type Scenario, titleOf } from './scenario.ts';
@@ -23,7 +24,7 @@ test('every shipped playbook has a scenario', () => {
 async function playOn(platform: PlatformName, scenario: Scenario): Promise<MemoryRun> {
   const runs: MemoryRun[] = [];
   const stage = memoryStage(await clusterFor(scenario, { platform }), async (cluster, playbook, inputs, options) => {
-    const run = await runOn(cluster, playbook, inputs, options);
+    const run = await runAsAnnounced(cluster, playbook, inputs, options);
     if (playbook === scenario.playbook) runs.push(run);
     return run;
   });

@@ -5,9 +5,11 @@ import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES, type PlatformName } from '../../src/core/cluster.ts';
 import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
+import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { fixedTest, isWideSweep, shareOf, sweepSize } from '../support/sweeps.ts';
-import { play, type Scenario, titleOf } from './scenario.ts';
+import { runAsAnnounced } from './announcements.ts';
+import { play, prepare, type Scenario, titleOf } from './scenario.ts';
 import { allScenarios, usualScenarios } from './scenarios.ts';
 import { clusterFor, fitsInMemory, onceEach, runsOn } from './staged.ts';
 
@@ -32,7 +34,7 @@ describe.each(PLATFORM_NAMES)('on %s', platform => {
   });
   for (const scenario of scenarios.filter(one => fitsInMemory(one) && runsOn(one, platform)))
     test(titleOf(scenario), async () => {
-      await play(stageOn(await clusterFor(scenario, { platform })), scenario);
+      await play(memoryStage(await clusterFor(scenario, { platform }), runAsAnnounced), scenario);
     });
 
   fixedTest('status finds nothing wrong with a healthy cluster', async () => {
@@ -42,6 +44,17 @@ describe.each(PLATFORM_NAMES)('on %s', platform => {
     expect(report.causes).toEqual([]);
     expect(report.members).toHaveLength(3);
   });
+});
+
+describe('under BCM 11, where quorate restarts the API servers itself', () => {
+  const scenarios = usualScenarios.filter(one => !one.variant && fitsInMemory(one) && runsOn(one, 'bcm'));
+  for (const scenario of shareOf(scenarios, { every: 6, turn: 0 }))
+    test(`the plan names each interruption: ${titleOf(scenario)}`, async () => {
+      const cluster = await clusterFor(scenario, { bcm: '11' });
+      const inputs = await prepare(stageOn(cluster), scenario);
+      const { error } = await runAsAnnounced(cluster, scenario.playbook, inputs, { allow: scenario.allow });
+      expect(error === undefined).toBe(typeof scenario.end !== 'object');
+    });
 });
 
 const INSTALLATIONS: readonly Partial<ClusterOptions>[] = [{ settings: 'flags' }, { settings: 'file', tls: false }];

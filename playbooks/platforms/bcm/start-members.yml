@@ -6,7 +6,7 @@
       api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", readiness: false }
       register: api_before
     - name: Announce the restart of the API servers
-      debug: { msg: "BCM also restarts the API server of Kubernetes on {{ api_before.units | join(', ') }}", in_plan: true }
+      debug: { msg: "BCM also restarts the API server of Kubernetes on {{ api_before.units | join(', ') }}", in_plan: true, at_step: true }
       when: api_before.units != []
 
 # Section 7.2 of the vendor's article.

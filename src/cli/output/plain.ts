@@ -31,6 +31,7 @@ import {
   isQuestion,
   oneLine,
   shownStatus,
+  shownVerdict,
   statusWord,
   titled,
   titleOf,
@@ -112,7 +113,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
           event,
           'planned',
           countOf(event.steps.length, 'step'),
-          renderPlannedChanges(event.steps, { ...detail, isBrief, writesIdentity: story.writesIdentity })
+          renderPlannedChanges(event.steps, { ...detail, ...event, isBrief, writesIdentity: story.writesIdentity })
             .trimEnd()
             .split('\n'),
         );
@@ -144,8 +145,8 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
         return line(event, 'retry', titled(subject(event.where), text));
       }
       case 'judged': {
-        const { kind, reason, risk } = event.verdict;
-        if (kind === 'safe' && risk.kind === 'configuration') return '';
+        const { kind, reason } = shownVerdict(event.verdict, story.allowed ?? detail.allowed);
+        if (kind === 'safe' && event.verdict.risk.kind === 'configuration') return '';
         return line(event, kind, titled(subject(event.where), oneLine(reason)));
       }
       case 'changing':
@@ -197,8 +198,10 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
       }
       case 'waiting':
         return line(event, 'waiting', oneLine(event.message));
-      case 'warning':
-        return event.message === IDENTITY_ANNOUNCEMENT ? '' : line(event, 'warning', oneLine(event.message));
+      case 'warning': {
+        const [first = '', ...more] = visible(event.message).trim().split('\n');
+        return event.message === IDENTITY_ANNOUNCEMENT ? '' : line(event, 'warning', first, more);
+      }
       case 'run-ended':
         return `\n${renderSummary(story, event, { isBrief })}`;
       default:

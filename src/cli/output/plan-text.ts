@@ -13,10 +13,12 @@ import {
   errorLines,
   oneLine,
   shownStatus,
+  shownVerdict,
   statusStyle,
   titleOf,
   verdictStyle,
   visible,
+  warningText,
 } from './text/format.ts';
 import { type Paint, unpainted } from './text/paint.ts';
 
@@ -27,7 +29,7 @@ const WORD = 14;
  */
 export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<Layout, 'isBrief'>> = {}): string {
   const { paint = unpainted, columns = 120, brief } = options;
-  const layout = { paint, columns, isBrief: brief !== undefined };
+  const layout = { ...options, paint, columns, isBrief: brief !== undefined };
   const { playbook, inputs, members, steps, plannedChanges } = report;
   const writesIdentity = report.warnings.includes(IDENTITY_ANNOUNCEMENT);
   const warnings = report.warnings.filter(warning => warning !== IDENTITY_ANNOUNCEMENT);
@@ -42,19 +44,19 @@ export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<La
     [
       paint('bold', 'The tasks'),
       ...byPhase(shown, options).flatMap(({ phase, steps }) =>
-        phase === undefined ? steps.flatMap(step => stepLines(step, paint, columns)) : phaseLines(phase, steps, layout),
+        phase === undefined ? steps.flatMap(step => stepLines(step, layout)) : phaseLines(phase, steps, layout),
       ),
       ...(skipped > 0 ? [paint('dim', `${countOf(skipped, 'task')} not needed`)] : []),
     ],
     plannedChanges.length > 0
       ? [
           paint('bold', 'Planned changes'),
-          renderPlannedChanges(plannedChanges, { ...options, ...layout, writesIdentity }).trimEnd(),
+          renderPlannedChanges(plannedChanges, { ...layout, writesIdentity, notes: report.notes }).trimEnd(),
         ]
       : [],
     costs(steps, 'noReturn', 'Cannot be undone', paint, columns),
     costs(steps, 'interruption', 'Writes pause', paint, columns),
-    warnings.map(warning => paint('yellow', `warning: ${oneLine(warning)}`)),
+    warnings.map(warning => paint('yellow', warningText(warning))),
     ending(report, paint),
     report.simulation ? simulationLines(report.simulation, paint, columns) : [],
   ];
@@ -75,18 +77,19 @@ function byPhase(steps: readonly PlannedStep[], detail: Detail) {
 }
 
 /** Renders a phase with the names of its changes and the messages of its steps. */
-function phaseLines(phase: string, steps: readonly PlannedStep[], { paint, columns }: Layout): string[] {
+function phaseLines(phase: string, steps: readonly PlannedStep[], layout: Layout & Detail): string[] {
+  const indented = { ...layout, columns: layout.columns - 2 };
   const below = steps.flatMap(step => {
-    if (step.error && needsAttention(step)) return stepLines(step, paint, columns - 2);
+    if (step.error && needsAttention(step)) return stepLines(step, indented);
     // Show the files that quorate generates, so that the user can check them.
-    if (isChange(step) && step.where.module === 'etcd_unit') return stepLines(step, paint, columns - 2);
-    if (isChange(step)) return [`${paint('yellow', 'would change'.padEnd(WORD))}${titleOf(step.where)}`];
+    if (isChange(step) && step.where.module === 'etcd_unit') return stepLines(step, indented);
+    if (isChange(step)) return [`${layout.paint('yellow', 'would change'.padEnd(WORD))}${titleOf(step.where)}`];
     return needsAttention(step) && step.text !== undefined ? visible(step.text).trimEnd().split('\n') : [];
   });
   return [oneLine(phase), ...below.map(line => `  ${line}`)];
 }
 
-function stepLines(step: PlannedStep, paint: Paint, columns: number): string[] {
+function stepLines(step: PlannedStep, { paint, columns, allowed }: Layout & Detail): string[] {
   const { where, changes, text, error, verdicts } = step;
   const report = error ? errorLines(error) : { message: [] };
   const below = [
@@ -94,10 +97,12 @@ function stepLines(step: PlannedStep, paint: Paint, columns: number): string[] {
     ...(text === undefined ? [] : visible(text).trimEnd().split('\n')),
     ...report.message.map(line => paint('red', line)),
     ...(report.hint === undefined ? [] : [`→ ${report.hint}`]),
-    ...verdicts.flatMap(({ kind, reason, after }) => [
-      paint(verdictStyle[kind], `${kind}: ${oneLine(reason)}`),
-      ...(after ? [`${kind === 'interrupts' ? 'meanwhile' : 'afterwards'}: ${quorumLine(after)}`] : []),
-    ]),
+    ...verdicts
+      .map(verdict => ({ ...verdict, ...shownVerdict(verdict, allowed) }))
+      .flatMap(({ kind, reason, after }) => [
+        paint(verdictStyle[kind], `${kind}: ${oneLine(reason)}`),
+        ...(after ? [`${kind === 'interrupts' ? 'meanwhile' : 'afterwards'}: ${quorumLine(after)}`] : []),
+      ]),
   ];
   const room = Math.max(30, columns - WORD - 2);
   return [

@@ -7,7 +7,7 @@ import {
   unreachable,
   type View,
 } from '../../core/event.ts';
-import { type MembershipView, type PlannedChange, refusalsOf, type Verdict } from '../../core/guard.ts';
+import { type MembershipView, type PlanNote, type PlannedChange, refusalsOf, type Verdict } from '../../core/guard.ts';
 import type { SimulationReport } from '../../core/simulation.ts';
 import type { Json } from '../../core/value.ts';
 import { expectedInterruption, whyIrreversible } from './plan-costs.ts';
@@ -26,6 +26,7 @@ export interface PlanReport {
   readonly steps: readonly PlannedStep[];
   /** The changes that a run asks the user to confirm before it makes the first one. */
   readonly plannedChanges: readonly PlannedChange[];
+  readonly notes?: readonly PlanNote[] | undefined;
   /** Estimated duration of the run; absent if nothing is known. */
   readonly runTime?: RunTime;
   /** The approvals that `run` will need: confirmation of the planned changes, and the risks to pass to `--allow`. */
@@ -44,6 +45,7 @@ export function planView(): View & { report(): PlanReport } {
   const warnings: string[] = [];
   let start = { playbook: '', inputs: {} as Readonly<Record<string, Json>>, home: '' };
   let plannedChanges: readonly PlannedChange[] = [];
+  let notes: PlanReport['notes'];
   let members: MembershipView | undefined;
   let end: { readonly outcome: RunResult; readonly error?: ErrorReport } = { outcome: 'defect' };
 
@@ -84,6 +86,7 @@ export function planView(): View & { report(): PlanReport } {
         }
         case 'planned-changes':
           plannedChanges = event.steps;
+          notes = event.notes;
           break;
         case 'ended':
           ended(event);
@@ -130,6 +133,7 @@ export function planView(): View & { report(): PlanReport } {
         members,
         steps,
         plannedChanges,
+        notes,
         yes: { changes: verdicts.length > 0, allow: [...new Set(allow)] },
         warnings,
         error: end.error,

@@ -1,14 +1,15 @@
-import { type PlannedChange, type QuorumStatus, refusalsOf } from '../../core/guard.ts';
+import { type PlanNote, type PlannedChange, type QuorumStatus, refusalsOf } from '../../core/guard.ts';
 import { describeDestruction } from './destruction.ts';
 import type { Detail, Layout } from './detail.ts';
 import { describePossibleRestart } from './plan-costs.ts';
 import { fittedTable, width, wrap } from './text/columns.ts';
-import { oneLine, titleWithItem, verdictStyle } from './text/format.ts';
+import { oneLine, shownVerdict, titleWithItem, verdictStyle } from './text/format.ts';
 import { unpainted } from './text/paint.ts';
 
 interface Options extends Partial<Layout>, Detail {
   /** The events announce the identity key as a warning. Nothing is wrong, so people see it as part of the plan. */
   readonly writesIdentity?: boolean;
+  readonly notes?: readonly PlanNote[] | undefined;
 }
 
 /**
@@ -17,6 +18,8 @@ interface Options extends Partial<Layout>, Detail {
  */
 export function renderPlannedChanges(steps: readonly PlannedChange[], options: Options = {}): string {
   const { paint = unpainted, columns = 120, isBrief = false, allowed = [] } = options;
+  const notesAt = (step?: number): string[] =>
+    (options.notes ?? []).filter(note => note.step === step).map(({ text }) => oneLine(text));
   const now = steps.find(s => s.verdict.before)?.verdict.before;
   // The host column is left out if there is only one host.
   const hosts = new Set(steps.map(step => step.host));
@@ -30,7 +33,8 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const states = now ? [now] : [];
   let lasting = now;
   for (const [i, step] of steps.entries()) {
-    const { kind, risk, before } = step.verdict;
+    const { risk, before } = step.verdict;
+    const { kind } = shownVerdict(step.verdict, allowed);
     // A safe change whose verdict has no quorum status shows what the earlier ones have left. A restart leaves nothing.
     const after = step.verdict.after ?? (kind === 'safe' ? lasting : undefined);
     lasting = risk.kind === 'service' && risk.effect === 'restart' ? before : after;
@@ -38,10 +42,10 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
     const [title = '', ...rest] = wrap(titleAmong(steps, step), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
-    const explanation = isBrief && isRoutine(step) ? [] : notes(step, allowed);
+    const explanation = isBrief && isRoutine(step) ? [] : explain(step, allowed);
     below.set(
       rows.length - 1,
-      [describeDestruction(risk) ?? [], explanation, describePossibleRestart(risk) ?? []].flat(),
+      [describeDestruction(risk) ?? [], explanation, describePossibleRestart(risk) ?? [], notesAt(i + 1)].flat(),
     );
   }
   const right = ['', 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE'].map(title => head.indexOf(title));
@@ -56,7 +60,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const footnotes = legendOf(states);
   if (options.writesIdentity) footnotes.push(isBrief ? IDENTITY_NOTE : `${IDENTITY_NOTE} ${IDENTITY_SWITCH}`);
   const footer = footnotes.flatMap(note => wrap(note, columns)).map(line => paint('dim', line));
-  return `${[...lines, ...footer].join('\n')}\n`;
+  return `${[...lines, ...notesAt().flatMap(note => wrap(note, columns)), ...footer].join('\n')}\n`;
 }
 
 const IDENTITY_NOTE = 'The run also writes the key quorate/identity, to recognize these data later.';
@@ -107,7 +111,7 @@ function numbers(quorumStatus: QuorumStatus | undefined): string[] {
   ];
 }
 
-function notes({ verdict }: PlannedChange, allowed: readonly string[]): string[] {
+function explain({ verdict }: PlannedChange, allowed: readonly string[]): string[] {
   const refusals = refusalsOf(verdict);
   if (refusals.length === 0) return verdict.reason === '' ? [] : [oneLine(verdict.reason)];
   const risks = refusals.map(({ name }) => name);

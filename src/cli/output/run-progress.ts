@@ -25,6 +25,8 @@ export class RunProgress {
   /** True if the user answered no at the confirmation prompt. */
   isDeclined = false;
   writesIdentity = false;
+  /** The risks that were accepted when the plan was shown. A resume need not name them again. */
+  allowed: readonly string[] | undefined;
   readonly plan: PlanTracker;
   before?: MembershipView;
   after?: MembershipView;
@@ -75,6 +77,8 @@ export class RunProgress {
         this.isDeclined = true;
         return;
       case 'planned-changes':
+        this.allowed = event.allowed;
+        return;
       case 'dry-run':
       case 'confirmed':
       case 'decided':

@@ -96,5 +96,5 @@ function plannedShare({ check, changed, plan: { planned, made } }: RunProgress):
   const all = planned.length;
   if (check || made === 0 || (made === all && made === changed.size)) return '';
   const steps = `the ${countOf(all, 'planned step')}`;
-  return `, ${made < changed.size ? 'including' : 'covering'} ${made === all ? steps : `${made} of ${steps}`}`;
+  return `, ${made < changed.size ? 'including' : 'covering'} ${made === all ? steps : `${made} of ${steps} (no more were needed)`}`;
 }

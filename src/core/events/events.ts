@@ -93,6 +93,7 @@ export const events = {
   'planned-changes': {
     steps: list(plannedChange),
     notes: optional(list(planNote, 'What else the run does or leaves behind, such as a restart of API servers.')),
+    allowed: optional(texts('The risks that `--allow` accepts, also from earlier processes of the run.')),
     leavesStopped: optional(texts('The hosts on which the plan stops etcd, and has no start for it.')),
   },
   confirmed: { how: words(['--yes', 'typed', '--allow']), to: texts() },

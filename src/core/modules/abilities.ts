@@ -224,6 +224,19 @@ export interface ChangeKeepsFiles<P extends TObject, S> {
   keeps?(params: Static<P>, host: string, state?: S): readonly KeptFile[];
 }
 
+/** A stop or a restart of something else than etcd, which no guard judges. */
+export interface Interruption {
+  /** Such as "the API server". */
+  readonly of: string;
+  readonly effect: 'stop' | 'restart';
+  readonly host: string;
+}
+
+export interface InterruptsServices<P extends TObject, S> {
+  /** Returns the services that the change stops or restarts, so that the plan can name them. */
+  interrupts?(params: Static<P>, host: string, state: S): readonly Interruption[];
+}
+
 /** Keeps files on a host as part of an action. */
 export interface ActionKeepsFiles<P extends TObject> {
   /** Returns the files that the action keeps for later. The plan warns if the platform may delete them. */

@@ -17,12 +17,12 @@ export type RunEffect =
   | { readonly kind: 'set-facts'; readonly facts: Readonly<Record<string, Json>> }
   /**
    * Prints a message. `verbosity` is the number of `-v` flags needed to show it, and `next` is a command to suggest
-   * after it. With `inPlan`, it is a warning above the planned changes instead.
+   * after it. With `inPlan`, it is a warning above the planned changes instead, or a note at the next of them.
    */
   | {
       readonly kind: 'show';
       readonly text: string;
-      readonly inPlan?: true;
+      readonly inPlan?: 'warning' | 'note';
       readonly verbosity?: number;
       readonly next?: NextCommand | undefined;
     }

@@ -73,7 +73,7 @@ export function adviseInstead(reason: RefusalReason, { cluster, step }: Assessed
     case 'has-quorum':
       return 'replace the member, so that it gets its data from the others: quorate run replace-failed-member';
     case 'only-copy':
-      return 'move the data aside instead of erasing it, and bring the voters back: quorate status';
+      return 'leave the data where they are, and bring the voters back first: quorate status';
   }
 }
 

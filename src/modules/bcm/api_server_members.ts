@@ -122,8 +122,8 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     return { kind: 'differs', state, changes, foreseen: result };
   },
   risks: () => [],
-  keeps: (_given, _host, state) =>
-    (state?.outdated ?? []).map(host => ({ host, path: PREVIOUS, what: 'the earlier manifest of the API server' })),
+  interrupts: (_given, _host, { outdated }) =>
+    outdated.map(host => ({ of: 'the API server', effect: 'restart', host })),
   async apply(host, { members, manifests, timeout }, { kubeCluster, hosts, outdated }) {
     // The configuration is changed through an API server; after a change of members they may need a moment.
     const next = `${commandFor(host, { playbook: 'restart-api-server' })}, and then: ${updateCommand(host)}`;

@@ -132,6 +132,7 @@ export function describeRetention({ deleted, kept }: Retention, host: string): s
     ...deletion,
     `these stay on ${host} beyond \`keep\`, because each may be the last copy of its data:`,
     ...kept.map(({ path, size, why }) => `${path} (${formatBytes(size)}): ${why}`),
-    `To delete them: ${removal}`,
+    'To delete them:',
+    `  ${removal}`,
   ].join('\n');
 }

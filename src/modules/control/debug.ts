@@ -32,6 +32,11 @@ export const debug = control({
             'Show it as a warning above the planned changes, before they are confirmed, and not during the run.',
         }),
       ),
+      at_step: Type.Optional(
+        Type.Boolean({
+          description: 'With `in_plan`: show it as a note at the next planned change, and not as a warning.',
+        }),
+      ),
       verbosity: Type.Integer({
         default: 0,
         minimum: 0,
@@ -60,11 +65,12 @@ export const debug = control({
     }
     const { msg = 'Hello world!', verbosity, expression = 'var' } = params;
     const value = 'var' in params ? params.var : msg;
+    const form = params.at_step ? ('note' as const) : ('warning' as const);
     const show = {
       kind: 'show' as const,
       text: formatValue(value),
       next: nextCommandOf(params.next),
-      ...withoutUndefined({ verbosity: verbosity || undefined, inPlan: params.in_plan || undefined }),
+      ...withoutUndefined({ verbosity: verbosity || undefined, inPlan: params.in_plan ? form : undefined }),
     };
     return [show, { kind: 'result', fields: 'var' in params ? { [expression]: jsonOf(value) } : { msg: jsonOf(msg) } }];
   },

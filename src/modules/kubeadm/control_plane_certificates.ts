@@ -95,6 +95,8 @@ export const controlPlaneCertificates = converge<typeof params, typeof returns, 
     return { kind: 'differs', state, changes };
   },
   risks: () => [],
+  interrupts: (_given, host, { restarts }) =>
+    restarts.map(component => ({ of: `the ${LABELS[component]}`, effect: 'restart', host })),
   async apply(host, { timeout }, { directory, renewals, restarts }) {
     await backUpFiles(
       host,

@@ -1,3 +1,4 @@
+import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -53,6 +54,7 @@ interface State {
   readonly starts: boolean;
   /** True if the start uses a new list of members, which the guard cannot read from the host yet. */
   readonly isJoining: boolean;
+  readonly stopsApiServer: boolean;
 }
 
 export const etcdPod = converge<typeof params, typeof returns, State>({
@@ -100,6 +102,10 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
     // The start is recorded even without a host, so that a dry run does not wait for its effects.
     return starts ? [{ kind: 'start', hosts: isJoining ? [] : [host] }] : [];
   },
+  interrupts({ state, api_server }, host, { stopsApiServer }) {
+    const effect = state !== 'stopped' && api_server ? 'restart' : 'stop';
+    return stopsApiServer ? [{ of: 'the API server', effect, host }] : [];
+  },
   expectedRisks({ state }) {
     if (state !== 'stopped' && state !== 'restarted') return [];
     return [
@@ -141,10 +147,11 @@ const API_SERVER = 'API server of Kubernetes';
 async function planStop(probe: Probe, { running, isEnabled }: PodState): Promise<Planned> {
   const stops = isEnabled || running !== undefined;
   const changes: Change[] = [];
-  if ((await readApiServer(probe))?.isEnabled) changes.push({ what: API_SERVER, before: 'started', after: 'stopped' });
+  const stopsApiServer = (await readApiServer(probe))?.isEnabled === true;
+  if (stopsApiServer) changes.push({ what: API_SERVER, before: 'started', after: 'stopped' });
   if (stops)
     changes.push({ what: 'etcd', before: 'started', after: `stopped, with its manifest in ${STOPPED_ETCD_MANIFEST}` });
-  return { stops, starts: false, isJoining: false, changes };
+  return { stops, starts: false, isJoining: false, stopsApiServer, changes };
 }
 
 async function planStart(probe: Probe, pod: PodState, given: Params, applied: State | undefined): Promise<Planned> {
@@ -169,6 +176,7 @@ async function planStart(probe: Probe, pod: PodState, given: Params, applied: St
     stops: starts && (isEnabled || running !== undefined),
     starts,
     isJoining: isEdited && listsMembers(given),
+    stopsApiServer: starts && server?.isEnabled === true,
     changes,
   };
 }
@@ -207,10 +215,11 @@ async function wantedManifest(
   return { ...manifest, text: withFlags(manifest, { ...flagsOf(given.options), ...joining }) };
 }
 
-function notSetUp({ name, cluster }: Probe): Failure {
+function notSetUp(probe: Probe): Failure {
+  const { name, cluster } = probe;
   if (cluster.platform !== 'kubeadm-external')
     return new Failure('task-failed', `${name} is not a control-plane node`, {
-      hint: `a node becomes one when it is added to a cluster that has a quorum: quorate run add-member -e node=${name}`,
+      hint: `a node becomes one when it is added to a cluster that has a quorum: ${commandFor(probe, { playbook: 'add-member', inputs: { node: name } })}`,
     });
   return new Failure('task-failed', `${name} has no manifest of etcd`, {
     hint: `give it a kubelet and certificates as in kubeadm's guide "Set up a High Availability etcd Cluster", and put the manifest from \`kubeadm init phase etcd local --dry-run\` at ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped`,

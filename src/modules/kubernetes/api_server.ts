@@ -74,6 +74,8 @@ export const apiServer = converge<typeof params, typeof returns, State>({
     return { kind: 'same', state, result };
   },
   risks: () => [],
+  interrupts: ({ state }, host) =>
+    state === 'started' ? [] : [{ of: 'the API server', effect: state === 'stopped' ? 'stop' : 'restart', host }],
   keeps({ state }, host, server) {
     const what =
       "the manifest of the stopped API server, which BCM's cm-kubeadm-manage update_apiserver can write again";

@@ -4,8 +4,10 @@ import { Cancelled, Failure, Refused } from '../../core/failure.ts';
 import type { PlannedChange, Verdict } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
 import { tasksOfPlay } from '../../core/plan.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { Consent } from './consent.ts';
+import type { DryRunState } from './dry-run-state.ts';
 import { describeChange, describeLosses, refusedChanges } from './planned-changes.ts';
 import { refusalFailure } from './refusal.ts';
 
@@ -106,23 +108,24 @@ async function ask(changes: readonly PlannedChange[], { deps: { prompts, mask },
 /** Shows the planned changes, and throws `Refused` if a guard refuses one of them. */
 export function showPlannedChanges(
   plan: Plan,
-  changes: readonly PlannedChange[],
+  { plannedChanges: changes, notes }: Pick<DryRunState, 'plannedChanges' | 'notes'>,
   { emit, consent }: Confirming,
   leavesStopped: readonly string[] = [],
 ): void {
-  if (changes.length > 0)
-    emit({ type: 'planned-changes', steps: changes, ...(leavesStopped.length > 0 && { leavesStopped }) });
+  const ifAny = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
+  const more = { notes: ifAny(notes), allowed: ifAny(consent.allowed), leavesStopped: ifAny(leavesStopped) };
+  if (changes.length > 0) emit({ type: 'planned-changes', steps: changes, ...withoutUndefined(more) });
   const tasks = plan.plays.flatMap(play => [...tasksOfPlay(play)]);
   const causes = refusedChanges(changes, consent.allowed).map(({ task, name, within, verdict }) => {
-    const foreseen = tasks.find(({ id }) => id === task)?.allow ?? [];
+    const listed = tasks.find(({ id }) => id === task)?.allow ?? [];
     return {
       where: [name, ...within].join(', '),
-      cause: refusalFailure(verdict, foreseen, consent.allowed),
+      cause: refusalFailure(verdict, listed, consent.allowed),
     };
   });
   const [first] = causes;
   if (!first) return;
-  const isForeseen = causes.every(({ cause }) => cause.acceptedBy.length > 0);
-  const acceptedBy = isForeseen ? [...new Set(causes.flatMap(({ cause }) => cause.acceptedBy))] : [];
+  const isAcceptable = causes.every(({ cause }) => cause.acceptedBy.length > 0);
+  const acceptedBy = isAcceptable ? [...new Set(causes.flatMap(({ cause }) => cause.acceptedBy))] : [];
   throw new Refused(`${first.where}: ${first.cause.message}`, first.cause.hint, acceptedBy);
 }

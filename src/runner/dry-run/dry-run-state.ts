@@ -1,7 +1,8 @@
 import { executionKey, type ManualTask, type Status, type Where } from '../../core/event.ts';
-import type { PlannedChange, Risk, SnapshotEvidence } from '../../core/guard.ts';
+import type { PlanNote, PlannedChange, Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Clock, Probe } from '../../core/host.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
+import type { Interruption } from '../../core/modules/abilities.ts';
 import type { Task } from '../../core/plan.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
 import { isFinal } from '../../core/recorded-run.ts';
@@ -10,6 +11,7 @@ import type { Consent } from './consent.ts';
 import { type DryRunRecorder, withStartedLearners } from './dry-run-recorder.ts';
 import { ExpectedOverlays } from './expected-overlays.ts';
 import { FailureForecast } from './failure-forecast.ts';
+import { describeInterruptions } from './interruptions.ts';
 import { backupsOf, KeptFiles } from './kept-files.ts';
 import { ProofForecast } from './proof-forecast.ts';
 import { reachOf, type SkippedEffect } from './skipped-effects.ts';
@@ -43,6 +45,8 @@ export class DryRunState implements DryRun {
   /** The hosts whose members the plan takes for started again, each with the task that may do that. */
   readonly assumedReturns = new Map<string, string>();
   readonly #keptFiles = new KeptFiles();
+  readonly #interruptions: Interruption[] = [];
+  readonly #notes: PlanNote[] = [];
   /** Only in a simulation: the changes that BCM will make by itself before the next change. */
   readonly #pendingEffects: Risk[] = [];
   readonly #manualTasks = new Map<string, ManualTask>();
@@ -68,7 +72,13 @@ export class DryRunState implements DryRun {
 
   /** The warnings that belong to the plan as a whole. */
   get warnings(): readonly string[] {
-    return [...this.guardWarnings, ...this.#keptFiles.warnings, ...this.proofForecast.warnings];
+    const withoutStep = this.#notes.filter(({ step = 0 }) => step > this.plannedChanges.length).map(({ text }) => text);
+    return [...withoutStep, ...this.guardWarnings, ...this.#keptFiles.warnings, ...this.proofForecast.warnings];
+  }
+
+  get notes(): readonly PlanNote[] {
+    const text = describeInterruptions(this.plannedChanges, this.#interruptions);
+    return [...this.#notes, ...this.#keptFiles.notesIn(this.plannedChanges), ...(text === undefined ? [] : [{ text }])];
   }
 
   /** The warnings about what may go otherwise than planned. */
@@ -117,6 +127,7 @@ export class DryRunState implements DryRun {
     this.assumed.push(...this.#pendingEffects.splice(0), ...change.risks);
     this.#hasSkippedChanges = true;
     this.assumedAt.push(change.where);
+    this.#interruptions.push(...(change.interruptions ?? []));
     this.effects.push({ where: change.where, risks: change.risks, reach: reachOf(change.risks, change.paths) });
     this.#surroundings.recorder?.changeSkipped(change);
   }
@@ -170,7 +181,12 @@ export class DryRunState implements DryRun {
   }
 
   async noteKeptFiles(probe: Probe, files: readonly KeptFile[], risks: readonly Risk[]): Promise<void> {
-    await this.#keptFiles.note(probe, [...files, ...backupsOf(risks)]);
+    const isStep = risks.some(risk => risk === this.plannedChanges.at(-1)?.verdict.risk);
+    await this.#keptFiles.note(probe, [...files, ...backupsOf(risks)], isStep ? this.plannedChanges.length : undefined);
+  }
+
+  noteAtStep(text: string): void {
+    this.#notes.push({ step: this.plannedChanges.length + 1, text });
   }
 
   noteManualSteps(where: Where, byHand: ByHand): void {

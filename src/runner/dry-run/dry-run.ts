@@ -24,8 +24,6 @@ export interface DryRunResult<P extends CheckPass> {
   readonly refusal?: Refused;
   /** Defined if the dry run has ended early, with a failure that the real run need not meet. */
   readonly doubt?: string;
-  /** True if a shipped playbook has failed after skipped changes of its caller. */
-  readonly hasFailedCall?: boolean;
 }
 
 /**
@@ -75,8 +73,7 @@ export async function runDry<P extends CheckPass>(
   // A guard's refusal ends the run, so no later change is reached.
   if (refusedChanges(dryRun.plannedChanges, dryRun.allowed).length > 0) return { checked };
   const doubt = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
-  const hasFailedCall = dryRun.assumedAt.some(where => !isShippedStep(where)) && events.some(isFailedShippedStep);
-  return { checked, doubt, hasFailedCall };
+  return { checked, doubt };
 }
 
 /**
@@ -91,7 +88,3 @@ function throwUnreachable(faults: readonly TaskFault[]): void {
     hint: hint ?? 'start the host, or exclude it, then run the playbook again',
   });
 }
-
-/** The caller may rescue the failure, and then fail with a message of its own. */
-const isFailedShippedStep = (event: RunEvent): boolean =>
-  event.type === 'ended' && isShippedStep(event.where) && ['failed', 'rescued'].includes(event.status);

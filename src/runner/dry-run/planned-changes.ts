@@ -1,13 +1,15 @@
 import type { Where } from '../../core/event.ts';
 import type { Risk } from '../../core/events/risks.ts';
 import {
+  isAllowed,
   type MembershipRisk,
   type PlannedChange,
-  refusalsOf,
   type ServiceRisk,
   type Verdict,
 } from '../../core/guard.ts';
 import { lossOf } from './consent.ts';
+
+export { isAllowed };
 
 /** Combines a verdict with the execution it belongs to. */
 export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
@@ -20,7 +22,7 @@ export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
   };
 }
 
-/** Formats a planned change for messages, for example as "Promote node002 (fragile)". */
+/** Formats a planned change for events, for example as "Promote node002 (fragile)". */
 export function describeChange(step: PlannedChange): string {
   return `${step.name} (${step.verdict.kind})`;
 }
@@ -31,12 +33,6 @@ export function refusedChanges(
   allow: readonly string[] = [],
 ): readonly PlannedChange[] {
   return changes.filter(({ verdict }) => verdict.kind === 'refused' && !isAllowed(verdict, allow));
-}
-
-/** True if `--allow` names every risk for which the change is refused. */
-export function isAllowed(verdict: Verdict, allow: readonly string[] = []): boolean {
-  const refusals = refusalsOf(verdict);
-  return refusals.length > 0 && refusals.every(({ name }) => allow.includes(name));
 }
 
 /** True if a guard must check the change: such changes are made one at a time. */

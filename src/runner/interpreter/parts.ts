@@ -7,6 +7,7 @@ import type { Risk, SnapshotEvidence } from '../../core/guard.ts';
 import type { Out, Probe } from '../../core/host.ts';
 import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
+import type { Interruption } from '../../core/modules/abilities.ts';
 import type { Subject } from '../../core/modules/mismatch.ts';
 import type { Play, Task } from '../../core/plan.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
@@ -46,6 +47,7 @@ export interface SkippedChange {
   readonly observable: boolean;
   /** True if the change may start a member that was added earlier. */
   readonly starts: boolean;
+  readonly interruptions?: readonly Interruption[] | undefined;
   /** The paths that the change writes, if it is known to do no more than these and its risks say. */
   readonly paths?: readonly string[] | undefined;
 }
@@ -87,6 +89,8 @@ export interface DryRun {
   assumeStarted(): void;
   /** Notes the files that a change with these risks would keep on hosts. */
   noteKeptFiles(probe: Probe, files: readonly KeptFile[], risks: readonly Risk[]): Promise<void>;
+  /** Adds a note to the step that is planned next. */
+  noteAtStep(text: string): void;
   noteManualSteps(where: Where, byHand: ByHand): void;
   /** Returns the manual steps that the task's last event shows, if any. */
   taskEnded(where: Where, status: Status): readonly ManualStep[] | undefined;

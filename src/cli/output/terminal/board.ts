@@ -1,5 +1,5 @@
 import { ListrTaskState } from 'listr2';
-import type { Verdict } from '../../../core/guard.ts';
+import type { ShownVerdict } from '../text/format.ts';
 import type { Task } from './renderer.ts';
 import type { Screen } from './screen.ts';
 import { TaskList } from './task-list.ts';
@@ -56,7 +56,7 @@ export abstract class Board extends TaskList {
     });
   }
 
-  judged(host: string, verdict: Verdict): void {
+  judged(host: string, verdict: ShownVerdict): void {
     this.#update(host, (_, { verdicts }) => verdicts.push(verdict));
   }
 

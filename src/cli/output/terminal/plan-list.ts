@@ -54,20 +54,29 @@ export class PlanList extends TaskList {
 
   liveLines(tasks: readonly Task[], { nowMs, look, room }: Frame): readonly string[] {
     const heading = ['', `  ${look.paint('bold', this.#heading())}`];
-    const lines = folded(tasks, Math.max(FEWEST_LINES, room - heading.length)).map(entry =>
+    const rest = this.#isFinishing
+      ? [`  ${spinner(nowMs, look)} Finish the remaining tasks, and check the result`]
+      : [];
+    const lines = folded(tasks, Math.max(FEWEST_LINES, room - heading.length - rest.length)).map(entry =>
       typeof entry === 'string' ? `    ${look.paint('dim', entry)}` : stepLine(entry, nowMs, look),
     );
-    return [...heading, ...lines];
+    return [...heading, ...lines, ...rest];
   }
 
   endedLines(tasks: readonly Task[], look: TaskStyle): readonly string[] {
     return this.#isKept ? this.liveLines(tasks, { nowMs: 0, look, room: LINES_AT_END + 2 }) : [];
   }
 
+  /** True after the last step. Starts and checks are no steps, and they can take half of a run. */
+  get #isFinishing(): boolean {
+    return this.isOpen && !this.tasks.some(task => task.isPending() || task.state === ListrTaskState.WAITING);
+  }
+
   #heading(): string {
     const all = this.#planned.length;
     const running = this.#planned.find(step => this.#tasks.get(step)?.isPending());
     if (running) return `Step ${running.number} of ${all}`;
+    if (this.#isFinishing) return `After step ${all} of ${all}`;
     const done = this.#planned.filter(step => this.#tasks.get(step)?.isCompleted());
     return `${done.length} of ${countOf(all, 'step')} done`;
   }

@@ -1,8 +1,8 @@
 import type { RunResult, Where } from '../../../core/event.ts';
 import type { PlanStep } from '../../../core/events/plan-tracker.ts';
-import type { Verdict } from '../../../core/guard.ts';
 import type { Clock } from '../../../core/host.ts';
 import { type Detail, foldedInto } from '../detail.ts';
+import type { ShownVerdict } from '../text/format.ts';
 import { oneLine, titleWithItem } from '../text/format.ts';
 import type { Board } from './board.ts';
 import { PhaseBoard } from './phase-board.ts';
@@ -65,7 +65,7 @@ export class RunTree {
     this.#boardOf(where).retries(where.host, count, attempts);
   }
 
-  judged(where: Where, verdict: Verdict): void {
+  judged(where: Where, verdict: ShownVerdict): void {
     this.#boardOf(where).judged(where.host, verdict);
   }
 

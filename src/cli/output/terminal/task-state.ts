@@ -1,7 +1,7 @@
 import type { ErrorReport, FalseCondition, RunEvent } from '../../../core/event.ts';
-import type { Verdict } from '../../../core/guard.ts';
 import type { Change } from '../../../core/module.ts';
 import { outputOf } from '../output.ts';
+import type { ShownVerdict } from '../text/format.ts';
 import { type ShownStatus, shownStatus } from '../text/format.ts';
 
 /** A task on its hosts, as it is drawn. */
@@ -34,7 +34,7 @@ export interface RowDetails {
   attempts?: number;
   /** Completed items of the task's loop. */
   readonly items: Ended[];
-  readonly verdicts: Verdict[];
+  readonly verdicts: ShownVerdict[];
   ended: Ended | undefined;
 }
 

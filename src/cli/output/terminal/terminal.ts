@@ -10,7 +10,7 @@ import { decisionText, recheckText, resumedLines, undoText } from '../resume.ts'
 import { RunProgress } from '../run-progress.ts';
 import { stoppingLines } from '../stopping.ts';
 import { renderSummary } from '../summary.ts';
-import { changeLine, isQuestion, oneLine } from '../text/format.ts';
+import { changeLine, isQuestion, oneLine, shownVerdict, warningText } from '../text/format.ts';
 import { hostList } from '../text/host-ranges.ts';
 import { painter } from '../text/paint.ts';
 import { showDryRun } from './dry-run.ts';
@@ -89,7 +89,9 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         break;
       case 'planned-changes':
         tree.closePhase();
-        screen.say(`\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, layout())}`);
+        screen.say(
+          `\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, { ...layout(), ...event })}`,
+        );
         break;
       case 'confirmed':
         if (event.how !== 'typed') screen.say(`confirmed by ${event.how}: ${countOf(event.to.length, 'step')}\n`);
@@ -116,7 +118,7 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         break;
       }
       case 'judged':
-        tree.judged(event.where, event.verdict);
+        tree.judged(event.where, shownVerdict(event.verdict, story.allowed ?? detail.allowed));
         break;
       case 'changing': {
         const doing = isQuestion(event.where.name) ? 'running' : 'making the change';
@@ -152,7 +154,7 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         break;
       case 'warning':
         if (event.message === IDENTITY_ANNOUNCEMENT) break;
-        screen.say(`  ${paint('yellow', `warning: ${oneLine(event.message)}`)}\n`);
+        screen.say(`  ${paint('yellow', warningText(event.message))}\n`);
         break;
       case 'run-ended':
         stop?.removeEventListener('abort', answerCtrlC);

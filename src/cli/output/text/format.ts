@@ -1,6 +1,6 @@
 import prettyMilliseconds from 'pretty-ms';
 import type { ErrorReport, FalseCondition, RunEvent, Status, Where } from '../../../core/event.ts';
-import type { VerdictKind } from '../../../core/guard.ts';
+import { isAllowed, type Verdict, type VerdictKind } from '../../../core/guard.ts';
 import type { Change } from '../../../core/module.ts';
 import { visibleLine, visibleText } from '../../../core/visible.ts';
 import type { Style } from './paint.ts';
@@ -16,6 +16,10 @@ export function visible(text: string): string {
 
 /** Makes a string safe to display, like `visible`, and joins it into one line. */
 export const oneLine = visibleLine;
+
+/** Formats a warning. Its later lines are indented and never joined, because one of them may be a command. */
+export const warningText = (message: string): string =>
+  `warning: ${visible(message).trim().replaceAll('\n', '\n    ')}`;
 
 /** Formats a duration, such as `12ms`, `1.2s` or `1m 42s`. */
 export function formatDuration(ms: number): string {
@@ -142,7 +146,18 @@ export const statusStyle: Readonly<Record<ShownStatus, Style>> = {
   unknown: 'cyan',
 };
 
-export const verdictStyle: Readonly<Record<VerdictKind, Style>> = {
+/** A verdict as people read it. A step that the guard refuses, but that `--allow` accepts, is `allowed`. */
+export interface ShownVerdict {
+  readonly kind: VerdictKind | 'allowed';
+  readonly reason: string;
+}
+
+export function shownVerdict(verdict: Verdict, allowed: readonly string[] | undefined): ShownVerdict {
+  return isAllowed(verdict, allowed) ? { kind: 'allowed', reason: verdict.reason } : verdict;
+}
+
+export const verdictStyle: Readonly<Record<ShownVerdict['kind'], Style>> = {
+  allowed: 'yellow',
   safe: 'green',
   fragile: 'yellow',
   interrupts: 'yellow',

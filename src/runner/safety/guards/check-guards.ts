@@ -4,6 +4,7 @@ import {
   type ClusterAccess,
   describeDrift,
   type GuardContext,
+  isAllowed,
   type MembershipRisk,
   type Risk,
   type ServiceRisk,
@@ -11,7 +12,7 @@ import {
 } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { confirmChanges, confirmVerdict } from '../../dry-run/confirm.ts';
-import { affectsCluster, describeChange, isAllowed, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
+import { affectsCluster, describeChange, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
 import { refusalFailure } from '../../dry-run/refusal.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { hostOf, probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';

@@ -86,8 +86,10 @@ function show(effect: Extract<RunEffect, { kind: 'show' }>, attempt: AttemptCont
   if ((effect.verbosity ?? 0) > (deps.options.verbose ?? 0)) return [];
   const message = withCommand(effect.text, forSite(effect.next, attempt), attempt);
   if (!effect.inPlan || attempt.task.noLog) return [message];
-  // The events of a dry run are discarded, so the warning goes past them.
-  if (check) deps.emit({ type: 'warning', message });
+  if (!check) return [];
+  if (effect.inPlan === 'note') attempt.pass.dryRun.noteAtStep(message);
+  // The events of a dry run are discarded, so a warning goes past them.
+  else deps.emit({ type: 'warning', message });
   return [];
 }
 

@@ -97,6 +97,7 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     once: false,
     observable: true,
     starts: module.guarded && risks.length > 0,
+    interruptions: module.interrupts?.(attempt.params, where.on, state),
     paths: module.writes ? module.writes(attempt.params, state) : pathsByRisks(declared, attempt),
   });
   return { kind: 'done', changed: true, changes: observation.changes, result };

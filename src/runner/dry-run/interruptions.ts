@@ -1,0 +1,23 @@
+// Sums up what a run stops and restarts, because the name of a step need not say so, and API servers have no step.
+import type { PlannedChange } from '../../core/guard.ts';
+import type { Interruption } from '../../core/modules/abilities.ts';
+
+/** Returns a sentence such as "The run stops etcd on node003; it restarts the API server on node001, node002." */
+export function describeInterruptions(
+  changes: readonly PlannedChange[],
+  others: readonly Interruption[],
+): string | undefined {
+  const all = [...changes.flatMap(interruptionsOfEtcd), ...others];
+  const clauses = [...Map.groupBy(all, ({ effect, of }) => `${effect}s ${of}`)].map(
+    ([action, alike]) => `${action} on ${[...new Set(alike.map(({ host }) => host))].toSorted().join(', ')}`,
+  );
+  return clauses.length === 0 ? undefined : `The run ${clauses.join('; it ')}.`;
+}
+
+function interruptionsOfEtcd({ verdict: { kind, risk } }: PlannedChange): readonly Interruption[] {
+  // The reason of the verdict `interrupts` names the members that restart.
+  if (kind === 'interrupts' || risk.kind !== 'service' || risk.keepsProcess || risk.ifRunning) return [];
+  const { effect, hosts, reboots } = risk;
+  if (effect !== 'stop' && effect !== 'restart') return [];
+  return hosts.map(host => ({ of: reboots ? 'everything' : 'etcd', effect, host }));
+}
