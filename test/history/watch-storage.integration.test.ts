@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
@@ -11,10 +11,10 @@ async function watch(stat: string, limitS: number) {
   await writeFile(`${folder}/stat`, `#!/bin/sh\n${stat}\n`, { mode: 0o755 });
   const watched = execa('sleep', ['600'], { reject: false });
   const pid = String(watched.pid);
-  const words = ['-c', loadScript('watch-storage'), 'sh', pid, folder, String(limitS), 'it hangs'];
+  const words = ['-c', `exec 3> said\n${loadScript('watch-storage')}`, 'sh', pid, folder, String(limitS), 'it hangs', 'it waits'];
   const env = { PATH: `${folder}:${process.env.PATH}`, WATCHED: pid };
-  const { stderr } = await execa('sh', words, { cwd: folder, env });
-  return { said: stderr.trim(), signal: (await watched).signal };
+  await execa('sh', words, { cwd: folder, env });
+  return { said: (await readFile(`${folder}/said`, 'utf8')).trim(), signal: (await watched).signal };
 }
 
 test('a process whose storage hangs is killed, with the cause', async () => {
@@ -28,4 +28,17 @@ test('Ctrl-C shortens the wait', async () => {
 test('a process whose storage answers outlives the limit, and the watchdog ends with it', async () => {
   const endsAtFifthCall = 'echo >> calls; [ "$(wc -l < calls)" -lt 5 ] || kill $WATCHED';
   expect(await watch(endsAtFifthCall, 3)).toEqual({ said: '', signal: 'SIGTERM' });
+});
+
+test('after the first change, neither the limit nor one Ctrl-C kills the process', async () => {
+  const endsOnceNamed = 'kill -s USR1 $PPID; kill -s INT $PPID; until [ -s said ]; do sleep 0.1; done; kill $WATCHED';
+  expect(await watch(endsOnceNamed, 3)).toEqual({ said: 'it waits', signal: 'SIGTERM' });
+});
+
+test.each([
+  ['a second interruption', 'kill -s INT $PPID; kill -s TERM $PPID'],
+  ['a SIGTERM that it cannot handle', 'kill -s STOP $WATCHED; until grep -q stopped /proc/$WATCHED/status; do :; done; kill $WATCHED'],
+])('after the first change, %s kills the process', async (_, interrupt) => {
+  const stat = `kill -s USR1 $PPID; ${interrupt}; exec sleep 600`;
+  expect(await watch(stat, 600)).toEqual({ said: expect.stringMatching(/it hangs$/), signal: 'SIGKILL' });
 });

@@ -53,3 +53,9 @@ export function expectWithinBudget(playbook: string, commands: readonly string[]
     expect.soft(count, `${part} of ${playbook} in budgets.ts`).toBeLessThanOrEqual(BUDGETS[playbook]?.[part] ?? 0);
   }
 }
+
+/** The seconds on the virtual clock, with the prices of `critical-path.ts`. Each is less than a call of cmsh above the need. */
+export const SECONDS = {
+  'BCM 9, extend-to-three': { plan: 9, promotion: 193.7, all: 205.4 },
+  'BCM 9, replace-failed-member': { plan: 10.5, promotion: 115.8, all: 127.6 },
+};

@@ -2,6 +2,8 @@
 import type { Job } from '../../src/core/transport.ts';
 import { CLUSTER_LOOK } from '../../src/host/read-command.ts';
 import { programOf } from '../../src/host/timeouts.ts';
+import { runCmsh } from '../../src/memory-cluster/commands/cmsh.ts';
+import { readBcmInventory } from '../../src/project/inventory/bcm-inventory.ts';
 import { delayed } from '../support/memory-cluster/delays.ts';
 import { runWithFault } from './midway/trials.ts';
 
@@ -21,10 +23,20 @@ function commandMs(_host: string, { argv, input = '' }: Pick<Job, 'argv' | 'inpu
   return ['etcdctl', 'curl'].includes(program) ? 35 : 10;
 }
 
+/** The in-memory cluster knows its inventory, whereas a real run reads it from cmsh and keeps the answers. */
+async function readInventory(cluster): Promise<void> {
+  const execute = ({ argv, input }) => runCmsh(cluster.bcm, argv.slice(1), input);
+  const { outputs } = await readBcmInventory({ execute }, { cmsh: 'cmsh', local: 'headnode', forChanges: true });
+  const { platform, clock } = cluster;
+  const inventory = () => ({ ...platform.inventory(cluster), answers: { readAtMs: clock.now(), outputs } });
+  cluster.platform = { ...platform, inventory };
+}
+
 /** Returns the seconds until the plan, until the last promotion, and in all. */
 export async function secondsOf(procedure) {
   const connect = delayed({ commandMs, loginMs: (_, isFirst) => (isFirst ? 400 : 0) });
-  const { events, error } = (await runWithFault(procedure, { connect })).run;
+  const prepare = cluster => readInventory(cluster).then(() => procedure.prepare(cluster));
+  const { events, error } = (await runWithFault({ ...procedure, prepare }, { connect })).run;
   if (error) throw new Error(error.message);
   const until = event => (event.atMs - events[0].atMs) / 1000;
   return {

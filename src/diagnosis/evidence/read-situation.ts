@@ -348,6 +348,7 @@ async function describe(
   limitMs: number,
   urls_of: readonly string[],
 ): Promise<ClusterDescription | undefined> {
-  const described = orNothing(() => describeCluster(head, { urls_of }));
+  // Like a dry run, this changes nothing, so it takes the answers that the inventory was made from.
+  const described = orNothing(() => describeCluster({ ...head, readPolicy: 'dry-run' }, { urls_of }));
   return await within(head, limitMs, described);
 }

@@ -1,6 +1,7 @@
 // A wait looks for its cause, outlasts a reading that comes too late, and is not sat out twice.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { connect } from '../../../src/memory-cluster/connection.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 
@@ -55,4 +56,40 @@ test.each([
   const { causes, advice } = await statusOn(cluster);
   expect(causes.map(cause => cause.kind)).toEqual(expect.arrayContaining([kind, 'voter-never-started']));
   expect(advice.command).toBe(command);
+});
+
+/** Edits the output of commands, for facts that the model lacks. */
+const editing = edit => async (cluster, host) => {
+  const direct = await connect(cluster, host);
+  const execute = job => direct.execute(job).then(out => ({ ...out, stdout: edit(out.stdout, job.argv) }));
+  return { ...direct, execute };
+};
+
+test('a wait names data that the user of etcd may not write to, and lasts as long as ever', async () => {
+  const cluster = await memoryCluster({ voters: 3, site: ['etcd-user'] });
+  const machine = cluster.machine('node002');
+  machine.stop();
+  machine.disk.setOwner('/var/lib/etcd', 'root');
+  machine.start();
+  const denied = editing((out, argv) => (argv[3] === 'inspect' ? `denied-w=/var/lib/etcd\n${out}` : out));
+  const { error } = await runOn(cluster, play('systemd_check: { unit: etcd }'), {}, { connect: denied });
+  expect(error.message).toMatch(/after 90 s.* may not write to \/var\/lib\/etcd/);
+});
+
+test.each([
+  ['DOWN', true],
+  ['UP', false],
+])('a wait for BCM to start etcd on a node that it lists as %s', async (status, isNamed) => {
+  const listed = editing((out, [program]) => (program.endsWith('cmsh') ? out.replace(/\bUP\b/, status) : out));
+  const task = '{ systemd_check: { unit: etcd, timeout: 60 }, delegate_to: node004 }';
+  const { error } = await runOn(await memoryCluster({ voters: 3 }), play(task), {}, { connect: listed });
+  expect(error.message.includes('BCM lists node004 as DOWN, although it answers ssh')).toBe(isNamed);
+});
+
+test.each(['local', 'kubeadm'])('on %s, a member that serves is not starting, however quiet its log', async platform => {
+  const cluster = await memoryCluster({ voters: 3, platform });
+  const quiet = editing(out => out.replaceAll('ready to serve', ''));
+  const run = await runOn(cluster, play('etcd_health: { voters: 4 }'), {}, { connect: quiet });
+  expect(run.error.message).toBe('there are 3 voters, not 4');
+  expect(secondsOf(run)).toBeLessThan(70);
 });

@@ -1,0 +1,81 @@
+// The bounds of a run's patience, and what it does after its journal has held it up.
+import { describe, expect, test } from 'vitest';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { delayed } from '../../support/memory-cluster/delays.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+import { after } from './operator.ts';
+import { stallOf } from './stalls.ts';
+
+const play = (...tasks) => `- hosts: node002\n  tasks:\n${tasks.map(task => `    - ${task}\n`).join('')}`;
+const CHANGE = '{ name: First, directory: { path: /srv/new } }';
+const REMOVAL = 'etcdctl_member: { name: node005, state: absent }';
+const isEtcdctl = (_, line) => line.includes('etcdctl');
+
+/** Lets etcdctl stall between two tasks, and returns the end of the second. */
+async function stallBetween(first, second, seconds) {
+  const cluster = await memoryCluster({ voters: 3 });
+  const { connect, set } = stallOf('commandMs', isEtcdctl, seconds);
+  const { events } = await runOn(cluster, play(first, second), {}, { connect, at: after('First', () => set(cluster)) });
+  return events.findLast(({ type }) => type === 'ended');
+}
+
+test.each([
+  ['after a change', CHANGE, REMOVAL, 60, 'ok'],
+  ['before any change', '{ name: First, pause: { seconds: 2 } }', REMOVAL, 60, 'failed'],
+  ["beyond the user's limit", CHANGE, 'etcd_health: { timeout: 5 }', 60, 'failed'],
+  ['for ever', CHANGE, REMOVAL, Infinity, 'failed'],
+])('etcdctl stalls %s', async (_, first, second, seconds, status) => {
+  const end = await stallBetween(first, second, seconds);
+  expect(end.status).toBe(status);
+  expect(end.durationMs).toBeLessThan(300_000);
+});
+
+test('a host whose logins hung before the first change gets no extra minute', async () => {
+  const ping = '{ ping: {}, delegate_to: node005, ignore_unreachable: true }';
+  const connect = delayed({ loginMs: host => (host === 'node005' ? Infinity : 0) });
+  const { events } = await runOn(await memoryCluster({ voters: 3 }), play(ping, CHANGE, ping), {}, { connect });
+  expect(events.findLast(({ type }) => type === 'ended')).toMatchObject({ status: 'ignored', durationMs: 30_000 });
+});
+
+test('a commit that has timed out is not sent again', async () => {
+  let commits = 0;
+  const commandMs = (_, { input }) => (/^commit/m.test(input ?? '') && ++commits ? Infinity : 0);
+  const cluster = await memoryCluster({ voters: 2 });
+  const { error } = await runOn(cluster, 'add-member', { node: 'node003' }, { connect: delayed({ commandMs }) });
+  expect([error?.code, commits]).toEqual(['timed-out', 1]);
+});
+
+test('a batch of cmsh that times out gives way to single queries', async () => {
+  const commandMs = (_, { argv, input }) => (argv[0].endsWith('cmsh') ? 500 * input.split('\n').length : 0);
+  const cluster = await memoryCluster({ voters: 2 });
+  const { error } = await runOn(cluster, 'add-member', { node: 'node003' }, { connect: delayed({ commandMs }) });
+  expect(error).toBeUndefined();
+});
+
+describe.each(['judged', 'changing'])('if the journal hangs for an hour at the event %s', type => {
+  async function restartAfterPause(meanwhile) {
+    const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+    let isDue = true;
+    const at = ({ event }) => {
+      if (!isDue || event?.type !== type) return;
+      isDue = false;
+      cluster.clock.skip(3_600_000);
+      meanwhile(cluster);
+    };
+    const { error, commands } = await runOn(cluster, play('systemd_service: { name: etcd, state: restarted }'), {}, { at });
+    return { code: error?.code, steps: commands.flatMap(line => /lease grant|systemctl restart/.exec(line) ?? []) };
+  }
+
+  test('the run takes its lock again', async () => {
+    const expire = cluster => {
+      for (const { data } of cluster.machines) data?.database.keys.delete('quorate/lock');
+    };
+    expect(await restartAfterPause(expire)).toEqual({ steps: ['lease grant', 'lease grant', 'systemctl restart'] });
+  });
+
+  test('the guard sees a voter that has died meanwhile', async () => {
+    const { code, steps } = await restartAfterPause(cluster => cluster.machine('node003').powerOff());
+    expect(code).toBe('guard-refused');
+    expect(steps).not.toContain('systemctl restart');
+  });
+});
