@@ -98,6 +98,10 @@ describe('consent', () => {
   test.each([`${RUN} < /dev/null`, `set -m; ${RUN} > log & wait $!`])('%s waits for no answer', async line => {
     expect(await atTerminal(line).exitCode).toBe(6);
   });
+
+  test('a pipe that sudo has put into the background is named', async () => {
+    await atTerminal(`set -m; SUDO_USER=admin ${RUN} | cat & wait`).sees('put the pipe inside sudo');
+  });
 });
 
 test.each(['', '| tee log'])('the first Ctrl-C is answered at once, and the summary arrives %s', async output => {
@@ -126,6 +130,24 @@ test.each([
   expect(await outcomeOfRun()).toBe(outcome);
   expect(exists('finished')).toBe(outcome === 'done');
 });
+
+test.each(['', '--json', '| cat'])(
+  'a run ends while nobody reads its terminal, and no line is lost %s',
+  async output => {
+    // This is more text than a pipe holds.
+    const report = `    - debug: { msg: "report {{ item }} {{ 'word ' * 400 }}" }\n      loop: "{{ range(60) | list }}"\n`;
+    await here.write('play.yml', PLAY + report);
+    const person = atTerminal(`${RUN} --yes ${output}`);
+    await untilChangeBegins();
+    // Like a connection that has dropped, Ctrl-S stops the output without a hang-up.
+    person.press('\u0013');
+    await finishChange();
+    expect(await outcomeOfRun()).toBe('done');
+    person.press('\u0011');
+    expect(await person.exitCode).toBe(0);
+    for (let item = 0; item < 60; item += 1) await person.sees(`report ${item} word`);
+  },
+);
 
 test('a second person learns where the run is, follows it, and stops it as advised', async () => {
   atTerminal(`${RUN} --yes`);

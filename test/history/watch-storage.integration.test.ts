@@ -11,7 +11,16 @@ async function watch(stat: string, limitS: number) {
   await writeFile(`${folder}/stat`, `#!/bin/sh\n${stat}\n`, { mode: 0o755 });
   const watched = execa('sleep', ['600'], { reject: false });
   const pid = String(watched.pid);
-  const words = ['-c', `exec 3> said\n${loadScript('watch-storage')}`, 'sh', pid, folder, String(limitS), 'it hangs', 'it waits'];
+  const words = [
+    '-c',
+    `exec 3> said\n${loadScript('watch-storage')}`,
+    'sh',
+    pid,
+    folder,
+    String(limitS),
+    'it hangs',
+    'it waits',
+  ];
   const env = { PATH: `${folder}:${process.env.PATH}`, WATCHED: pid };
   await execa('sh', words, { cwd: folder, env });
   return { said: (await readFile(`${folder}/said`, 'utf8')).trim(), signal: (await watched).signal };
@@ -37,7 +46,10 @@ test('after the first change, neither the limit nor one Ctrl-C kills the process
 
 test.each([
   ['a second interruption', 'kill -s INT $PPID; kill -s TERM $PPID'],
-  ['a SIGTERM that it cannot handle', 'kill -s STOP $WATCHED; until grep -q stopped /proc/$WATCHED/status; do :; done; kill $WATCHED'],
+  [
+    'a SIGTERM that it cannot handle',
+    'kill -s STOP $WATCHED; until grep -q stopped /proc/$WATCHED/status; do :; done; kill $WATCHED',
+  ],
 ])('after the first change, %s kills the process', async (_, interrupt) => {
   const stat = `kill -s USR1 $PPID; ${interrupt}; exec sleep 600`;
   expect(await watch(stat, 600)).toEqual({ said: expect.stringMatching(/it hangs$/), signal: 'SIGKILL' });

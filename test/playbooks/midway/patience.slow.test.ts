@@ -62,7 +62,12 @@ describe.each(['judged', 'changing'])('if the journal hangs for an hour at the e
       cluster.clock.skip(3_600_000);
       meanwhile(cluster);
     };
-    const { error, commands } = await runOn(cluster, play('systemd_service: { name: etcd, state: restarted }'), {}, { at });
+    const { error, commands } = await runOn(
+      cluster,
+      play('systemd_service: { name: etcd, state: restarted }'),
+      {},
+      { at },
+    );
     return { code: error?.code, steps: commands.flatMap(line => /lease grant|systemctl restart/.exec(line) ?? []) };
   }
 

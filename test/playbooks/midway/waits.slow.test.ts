@@ -86,10 +86,13 @@ test.each([
   expect(error.message.includes('BCM lists node004 as DOWN, although it answers ssh')).toBe(isNamed);
 });
 
-test.each(['local', 'kubeadm'])('on %s, a member that serves is not starting, however quiet its log', async platform => {
-  const cluster = await memoryCluster({ voters: 3, platform });
-  const quiet = editing(out => out.replaceAll('ready to serve', ''));
-  const run = await runOn(cluster, play('etcd_health: { voters: 4 }'), {}, { connect: quiet });
-  expect(run.error.message).toBe('there are 3 voters, not 4');
-  expect(secondsOf(run)).toBeLessThan(70);
-});
+test.each(['local', 'kubeadm'])(
+  'on %s, a member that serves is not starting, however quiet its log',
+  async platform => {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    const quiet = editing(out => out.replaceAll('ready to serve', ''));
+    const run = await runOn(cluster, play('etcd_health: { voters: 4 }'), {}, { connect: quiet });
+    expect(run.error.message).toBe('there are 3 voters, not 4');
+    expect(secondsOf(run)).toBeLessThan(70);
+  },
+);
