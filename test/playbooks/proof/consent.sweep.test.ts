@@ -128,3 +128,23 @@ fixedTest('an imported playbook that the plan lacked is confirmed like a call', 
   );
   expect([questions, suffered, unasked], story).toEqual([[{ isYes: true, isUntouched: true }], ['removed'], []]);
 });
+
+const REMOVE = { etcdctl_member: { name: NODE, state: 'absent' } };
+const CALL = { include_procedure: 'remove-member', inputs: { node: NODE } };
+
+fixedTest.each([
+  ['ignore_errors', [{ ...REMOVE, ignore_errors: true }, REMOVE]],
+  ['retries', [{ ...REMOVE, retries: 2, delay: 1 }]],
+  ['a rescue around a call', [{ block: [CALL], rescue: [REMOVE] }]],
+  ['an always section', [{ block: [CALL], always: [REMOVE] }]],
+  ['check_mode: false', [{ ...REMOVE, check_mode: false }]],
+  ['a removal by etcdctl', [{ command: 'etcdctl member remove {{ chosen.stdout }}', delegate_to: 'node001' }]],
+])('a no stays a no despite %s', async (_, block) => {
+  const tasks = [
+    { command: `/opt/site/pick ${NODE}`, register: 'chosen' },
+    { block, when: 'chosen.rc == 0' },
+  ];
+  const text = `- ${JSON.stringify({ hosts: 'headnode', gather_facts: false, lowers_fault_tolerance: true, tasks })}\n`;
+  const { run, story, suffered, isUntouched } = await play({ ...HIDDEN, answer: 'no' }, { text });
+  expect([run.outcome, suffered, isUntouched], story).toEqual(['interrupted', [], true]);
+});

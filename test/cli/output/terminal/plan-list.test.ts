@@ -93,3 +93,13 @@ test('the log numbers each change and its waits, which have their time and their
   expect(log).toMatch(/changed +Add \(5ms\), step 1 of 2\n/);
   expect(log).toMatch(/waiting +Wait: etcd starts \(20s, at most 5m\), step 2 of 2\n/);
 });
+
+test('after the last step, the list shows that work remains', async () => {
+  const screen = await screenAfter(planOf(['Restore']), made('Restore'), { ...started('Start etcd'), phase: 'Start' });
+  expect(screen).toContain('  After step 1 of 1\n  ✔ 1. Restore\n  * Finish the remaining tasks');
+});
+
+test('a command in a warning keeps a line of its own', async () => {
+  const message = "To delete them:\n  ssh node001 'rm -r -- /old'\nthese stay on node002";
+  expect(await screenAfter(planOf(['Add']), { type: 'warning', message })).toMatch(/^ +ssh node001 'rm -r -- \/old'$/m);
+});
