@@ -39,6 +39,8 @@ export interface OlderDataSearch {
   readonly found: readonly OlderData[];
   /** The number of nodes and copies that were beyond the limit, or could not be read. */
   readonly unsearched: number;
+  /** Those of them that are known to have data one folder too deep. It is absent from older recordings. */
+  readonly suspectHosts?: readonly string[];
 }
 
 interface ServingCluster {
@@ -75,7 +77,12 @@ export async function searchOlderData(probe: Probe, serving: ServingCluster): Pr
     within(probe, SEARCH_MS, readCopies(founder)),
   ]);
   const read = [...onNodes.values(), ...(inCopies ?? [])].filter(reading => 'value' in reading);
+  const isUnread = (node: string): boolean => {
+    const reading = onNodes.get(node);
+    return !reading || ('why' in reading && !reading.isDamaged);
+  };
   return {
+    suspectHosts: nested.map(([node]) => node).filter(isUnread),
     foundedMs: founder.foundedMs,
     found: read.flatMap(({ value }) => value ?? []).toSorted((a, b) => b.revision - a.revision),
     unsearched: nested.length + nodes.length + (inCopies?.length ?? 1) - read.length,

@@ -1,3 +1,4 @@
+import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { readCommand } from './read-command.ts';
 
@@ -20,11 +21,18 @@ export function startsAtBoot(state: string | undefined): boolean | undefined {
   return state === 'disabled' || state === 'enabled-runtime' ? false : undefined;
 }
 
-export async function readStartsAtBoot(probe: Probe, unit: string): Promise<boolean | undefined> {
+async function readFileState(probe: Probe, unit: string): Promise<string | undefined> {
   const { stdout } = await probe.read(readCommand(['systemctl', 'show', '--property=UnitFileState', '--', unit]));
-  return startsAtBoot(stdout.trim().replace('UnitFileState=', ''));
+  return /^UnitFileState=(.*)/m.exec(stdout)?.[1];
 }
 
-/** True only if systemd reports that it does not start the unit at boot. */
-export const isDisabled = async (probe: Probe, unit: string): Promise<boolean> =>
-  (await readStartsAtBoot(probe, unit)) === false;
+export async function readStartsAtBoot(probe: Probe, unit: string): Promise<boolean | undefined> {
+  return startsAtBoot(await readFileState(probe, unit));
+}
+
+/** True if systemd reports that it does not start the unit at boot. Throws Failure `unknown-state` if it reports nothing. */
+export async function isDisabled(probe: Probe, unit: string): Promise<boolean> {
+  const state = await readFileState(probe, unit);
+  if (state === undefined) throw new Failure('unknown-state', `systemctl does not report whether ${unit} is enabled`);
+  return startsAtBoot(state) === false;
+}

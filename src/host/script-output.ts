@@ -10,6 +10,9 @@ export function scriptOutput(out: Out, subject: string): string {
   throw new Failure('unknown-state', `${subject} could not be read: ${whyScriptFailed(out)}`);
 }
 
+/** True if a program that always prints its answer was killed, or has succeeded without one. That says nothing about its subject. */
+export const isMute = ({ code, stdout }: Out): boolean => stdout === '' && (code === 0 || code > 128);
+
 export function whyScriptFailed({ code, stderr }: Out): string {
   const lines = stderr.split('\n').filter(line => line.trim() !== '');
   // After a syntax error, bash also quotes the line.

@@ -48,7 +48,9 @@ export async function withNextStart(
     orNothing(() => readDamage(there, report)),
   ]);
   const nextStart = valueIfRead(answer);
-  const installed = nextStart?.facts.hasOtherProgram ? await readInstalledVersion(there, host) : undefined;
+  const installed = nextStart?.facts.hasOtherProgram
+    ? await orNothing(() => readInstalledVersion(there, host))
+    : undefined;
   if (!nextStart || installed === undefined) return { ...node, nextStart, damage };
   const running = members.find(member => member.node === name)?.status?.version;
   const ofVersion = await orNothing(() =>

@@ -2,6 +2,7 @@ import { Unreachable } from '../../core/failure.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { isMute } from '../../host/script-output.ts';
 import { lastingRead } from '../../host/shared-reads.ts';
 import { isTimeout, NotMeasured } from '../../host/timeouts.ts';
 import type { ValueOrReason } from '../model/answer.ts';
@@ -90,6 +91,7 @@ async function askStatus(client: Client, open: readonly string[]): Promise<Value
   const [first] = listIn(parseEtcdJson(out.stdout));
   if (first !== undefined) return { value: statusIn(mapIn(first).Status) };
   if (CANNOT_EXECUTE.includes(out.code)) return { why: lastLine(out.stderr), lacksProgram: true };
+  if (isMute(out)) return { why: `etcdctl gave no answer (status ${out.code})`, isUnmeasured: true };
   const isLearner = client.login !== undefined && out.stderr.includes('rpc not supported for learner');
   return (isLearner ? await readLearnerStatus(client, open) : undefined) ?? { why: lastLine(out.stderr) };
 }
@@ -226,7 +228,8 @@ export async function attempt<T>(read: () => Promise<ValueOrReason<T>>): Promise
   } catch (error) {
     const why = describeFailure(error);
     if (isTimeout(error)) return { why, isUnmeasured: true };
-    return error instanceof Unreachable ? { why, isUnreachable: true } : { why };
+    if (!(error instanceof Unreachable)) return { why };
+    return error.presence === 'locked' ? { why, isUnreachable: true, isLocked: true } : { why, isUnreachable: true };
   }
 }
 

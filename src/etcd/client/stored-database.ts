@@ -1,5 +1,6 @@
 // Reads etcd databases on hosts page by page. This works for a database of any size, even while etcd has it locked.
 import { posix } from 'node:path';
+import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readerOn } from '../../host/read-bytes.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -38,7 +39,9 @@ export function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<
     try {
       return { value: await read() };
     } catch (error) {
-      if (error instanceof RangeError) return { why: `${what} cannot be read: ${error.message}` };
+      if (error instanceof RangeError) return { why: `${what} cannot be read: ${error.message}`, isDamaged: true };
+      if (error instanceof Failure && /No such file|Input\/output error/.test(error.message))
+        return { why: error.message, isDamaged: true };
       throw error;
     }
   });

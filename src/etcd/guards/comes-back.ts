@@ -99,7 +99,8 @@ async function obstaclesOf(
   const certificates = [host.running.serverCertificate, host.running.peerCertificate];
   const reissued = probe.platform.reissuesCertificates ? certificates.flatMap(({ cert, key }) => [cert, key]) : [];
   const obstacles = next.value.obstacles.filter(({ path }) => path === undefined || !reissued.includes(path));
-  const installed = facts.hasOtherProgram ? await readInstalledVersion(probe, host) : undefined;
+  const installed =
+    facts.hasOtherProgram && facts.crashing.length === 0 ? await readInstalledVersion(probe, host) : undefined;
   if (installed === undefined) return obstacles;
   const change = { installed, running: status?.version, readMembers: async () => members };
   return [...obstacles, ...(await versionObstacles(probe, host, change))];
@@ -122,17 +123,20 @@ export async function versionRefusals(
 ): Promise<readonly Refusal[]> {
   if (host.running || !host.nextStart || context.hasSkippedChanges?.(name) || context.restoredClusters?.size) return [];
   const probe = otherHost(context.probe, name);
-  const inspected = await attempt(async () => ({ value: await inspectStart(probe, host) }));
-  if ('why' in inspected)
-    return await unreadRefusals(context.probe, name, `the etcd on ${name} fits its data`, inspected);
-  const next = valueIfRead(inspected.value);
+  const found = await attempt(async () => ({ value: await versionObstaclesOfStopped(probe, host) }));
+  if ('why' in found) return await unreadRefusals(context.probe, name, `the etcd on ${name} fits its data`, found);
+  return refusalsFor(name, found.value);
+}
+
+async function versionObstaclesOfStopped(probe: Probe, host: HostSettings): Promise<readonly StartObstacle[]> {
+  const next = valueIfRead(await inspectStart(probe, host));
   const installed = next?.hasOtherProgram ? await readInstalledVersion(probe, host) : undefined;
   if (installed === undefined) return [];
   const readMembers = async (): Promise<readonly ObservedMember[]> => {
     const view = await attempt(async () => ({ value: await readCluster(probe, probe.cluster.access) }));
     return valueIfRead(view)?.cluster.members ?? [];
   };
-  return refusalsFor(name, await versionObstacles(probe, host, { installed, running: undefined, readMembers }));
+  return await versionObstacles(probe, host, { installed, running: undefined, readMembers });
 }
 
 function refusalsFor(host: string, obstacles: readonly StartObstacle[]): readonly Refusal[] {

@@ -90,9 +90,13 @@ export async function unreadRefusals(
   probe: Probe,
   host: string,
   question: string,
-  { why, isUnreachable }: NoAnswer,
+  answer: NoAnswer,
 ): Promise<readonly Refusal[]> {
-  if (isUnreachable || (await unreachableAmong(probe, [host])).length > 0) return [];
+  if (answer.isUnreachable || (await unreachableAmong(probe, [host])).length > 0) return [];
+  return [unseenRefusal(question, answer)];
+}
+
+export function unseenRefusal(question: string, { why }: NoAnswer): Refusal {
   const reason = `cannot determine whether ${question}: ${why}`;
-  return [{ name: 'unseen', reason, next: 'to see what is wrong with that host: quorate status' }];
+  return { name: 'unseen', reason, next: 'to see what is wrong with that host: quorate status' };
 }

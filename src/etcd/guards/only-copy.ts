@@ -6,31 +6,74 @@ import { assumedData } from '../client/assumed.ts';
 import { otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
+import { isAwaited, readServing, type Uncompared } from '../client/survey/last-write.ts';
 import { type LostData, readLostData } from '../client/survey/lost-data.ts';
 import { readInstallation } from '../client/survey/member-data.ts';
+import { mayBeOff } from '../model/answer.ts';
 import { type Cluster, displayName } from '../model/cluster.ts';
+import { clusterIdOf } from '../model/initial-ids.ts';
 import type { MemberChange } from '../model/quorum-impact.ts';
 import type { MemberData } from '../model/survey/host.ts';
 import { describeUndated, isOfRefounding } from '../model/survey/refounding.ts';
-import { unreadRefusals } from './hosts.ts';
+import { unreadRefusals, unseenRefusal } from './hosts.ts';
 
 const NEXT = 'to see how to recover the earlier data: quorate status. Only if you accept losing it: --allow only-copy';
 
-function refusalsFor(hosts: readonly string[], { refounding, uncompared }: LostData, harm: string): readonly Refusal[] {
+/** What each change would do to the only copy. */
+const HARMS = {
+  start: 'the newly bootstrapped members would overwrite it',
+  wipe: 'this change removes that copy',
+  removal: 'once its member is removed, etcd can never start with that data again',
+};
+
+interface Change {
+  readonly kind: keyof typeof HARMS;
+  readonly hosts: readonly string[];
+  readonly access: ClusterAccess;
+}
+
+async function refusalsFor(
+  probe: Probe,
+  change: Change,
+  { refounding, uncompared }: LostData,
+): Promise<readonly Refusal[]> {
   const { founders = [], survivors = [], unreadable = [] } = refounding ?? {};
-  const endangered = hosts.filter(host => survivors.includes(host) || unreadable.includes(host));
+  const endangered = change.hosts.filter(host => survivors.includes(host) || unreadable.includes(host));
   if (!refounding || endangered.length === 0)
-    return [...uncompared].map(([host, why]) => ({
-      name: 'unseen',
-      reason: `cannot determine whether ${host} has data that the cluster lacks: ${why}`,
-      next: 'to see what is wrong: quorate status',
-    }));
+    return (await Promise.all([...uncompared].map(([host, gap]) => gapRefusals(probe, change, host, gap)))).flat();
   const cause =
     refounding.foundedMs === undefined
       ? describeUndated(refounding)
       : `${founders.join(', ')} started without data and bootstrapped the cluster again`;
-  const reason = `${endangered.join(', ')} may have the only copy of the earlier data, because ${cause}; ${harm}`;
+  const reason = `${endangered.join(', ')} may have the only copy of the earlier data, because ${cause}; ${HARMS[change.kind]}`;
   return [{ name: 'only-copy', reason, next: NEXT }];
+}
+
+/**
+ * Refuses a change of a member whose data could not be compared. A broken host or a damaged database is also the ordinary
+ * reason for a repair, so the serving cluster is asked what it knows of that member.
+ */
+async function gapRefusals(
+  probe: Probe,
+  { kind, access }: Change,
+  host: string,
+  gap: Uncompared,
+): Promise<readonly Refusal[]> {
+  const question = `${host} has data that the cluster lacks`;
+  const refusals = [unseenRefusal(question, gap)];
+  if (!gap.isOwn) return refusals;
+  if (mayBeOff(gap)) return [];
+  const serving = await readServing(probe, access);
+  if ('value' in serving) {
+    const { id, members = [] } = serving.value?.cluster ?? {};
+    const member = members.find(one => nodeOf(probe, one) === host);
+    if (member?.role !== 'voter' || member.health === 'healthy') return [];
+    // Either the cluster has begun without this member, or the member was added later and has no data yet.
+    if (isAwaited(member)) return clusterIdOf(members.map(one => one.id)) === id ? refusals : [];
+  }
+  // A removal leaves the data on their disk.
+  if (kind === 'removal' || gap.isDamaged || gap.isUnreachable) return [];
+  return kind === 'start' ? refusals : await unreadRefusals(probe, host, question, gap);
 }
 
 /**
@@ -44,7 +87,7 @@ export async function survivorStartRefusals(probe: Probe, hosts: readonly string
   const unread: string[] = [];
   for (const [host, read] of reads) {
     const answer = await read;
-    if ('why' in answer && !answer.isUnreachable) unread.push(host);
+    if ('why' in answer && !mayBeOff(answer)) unread.push(host);
     const { data, settings } = 'value' in answer ? answer.value : {};
     if (data && !settings?.running) stopped.set(host, data);
   }
@@ -65,11 +108,8 @@ export async function survivorStartRefusals(probe: Probe, hosts: readonly string
     const reason = `the data on ${founders.join(', ')} ${comes} from a cluster that was bootstrapped again, and could overwrite the only copy of the earlier data`;
     return [{ name: 'only-copy', reason, next: NEXT }];
   }
-  return refusalsFor(
-    hostsToStart,
-    { refounding: refounding?.isProven ? refounding : undefined, uncompared },
-    'the newly bootstrapped members would overwrite it',
-  );
+  const proven = { refounding: refounding?.isProven ? refounding : undefined, uncompared };
+  return await refusalsFor(probe, { kind: 'start', hosts: hostsToStart, access }, proven);
 }
 
 /**
@@ -85,32 +125,22 @@ export async function dataRefusals(
   const member = step?.kind === 'remove' ? cluster.members.find(({ id }) => id === step.id) : undefined;
   const host = member?.role === 'voter' ? nodeOf(probe, member) : undefined;
   if (host === undefined) return [];
-  return await lossRefusals(
-    [host],
-    probe,
-    risk.access,
-    'once its member is removed, etcd can never start with that data again',
-  );
+  return await lossRefusals(probe, { kind: 'removal', hosts: [host], access: risk.access });
 }
 
 async function wipeRefusals(risk: ServiceRisk, probe: Probe, cluster: Cluster): Promise<readonly Refusal[]> {
   const hosts = risk.hosts.filter(host => probe.hostAt(host) === host);
   const found = await Promise.all([
     ...hosts.map(host => sharingRefusals(host, risk, probe, cluster)),
-    lossRefusals(hosts, probe, risk.access, 'this change removes that copy'),
+    lossRefusals(probe, { kind: 'wipe', hosts, access: risk.access }),
   ]);
   return found.flat();
 }
 
-async function lossRefusals(
-  hosts: readonly string[],
-  probe: Probe,
-  access: ClusterAccess,
-  harm: string,
-): Promise<readonly Refusal[]> {
+async function lossRefusals(probe: Probe, change: Change): Promise<readonly Refusal[]> {
   // After a restore in the same dry run, the hosts no longer show the data that the cluster would have.
   const isRestored = probe.assumed.some(risk => risk.kind === 'service' && risk.effect === 'restore');
-  return isRestored ? [] : refusalsFor(hosts, await readLostData(probe, access, hosts), harm);
+  return isRestored ? [] : await refusalsFor(probe, change, await readLostData(probe, change.access, change.hosts));
 }
 
 async function sharingRefusals(

@@ -53,11 +53,13 @@ export async function startRefusals(
   });
   // A restart starts a stopped member too.
   const mayBeStopped = !before || before.healthy < before.voters;
-  const found = await Promise.all([
-    ...hosts.map(host => refusalsOn(context, startOn(host))),
+  const [ofData, ...ofHosts] = await Promise.all([
     mayBeStopped ? survivorStartRefusals(probe, hosts) : [],
+    ...hosts.map(host => refusalsOn(context, startOn(host))),
   ]);
-  return found.flat();
+  // A host that cannot be read fails both checks, and is reported once.
+  const isUnread = ofHosts.flat().some(({ name }) => name === 'unseen');
+  return [...ofHosts.flat(), ...ofData.filter(({ name }) => name !== 'unseen' || !isUnread)];
 }
 
 function startedHosts(risk: Risk, probe: Probe): readonly string[] {

@@ -8,13 +8,20 @@ export interface NoAnswer {
   readonly why: string;
   /** Set if the host could not be reached at all. */
   readonly isUnreachable?: true;
-  /** Set if a limit of quorate's own has passed, which is no evidence about etcd. */
+  /** Set beside `isUnreachable` if the host has rejected the login, so that it is not off. */
+  readonly isLocked?: true;
+  /** Set if a file is missing or its contents make no sense, so that another attempt would not help. */
+  readonly isDamaged?: true;
+  /** Set if a limit of quorate's own has passed, or the program that asks has died. That is no evidence about etcd. */
   readonly isUnmeasured?: true;
   /** Set if nothing accepted a TCP connection. */
   readonly isClosed?: true;
   /** Set if etcdctl itself could not be started, so that the state of etcd is unknown. */
   readonly lacksProgram?: true;
 }
+
+/** True if the host cannot be told from one that is off. Any other host that was not read may hide anything. */
+export const mayBeOff = ({ isUnreachable, isLocked }: NoAnswer): boolean => isUnreachable === true && !isLocked;
 
 /** Returns the value, or undefined if the read failed. Use it only if no conclusion is drawn from a missing value. */
 export function valueIfRead<T>(answer: ValueOrReason<T>): T | undefined {

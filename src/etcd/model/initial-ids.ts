@@ -23,15 +23,18 @@ export interface InitialIds {
 export function initialIds(members: readonly InitialMember[], token: string): InitialIds {
   const ids = [...Map.groupBy(members, ({ name }) => name)].map(([name, entries]) => {
     const urls = entries.map(({ peerUrl }) => peerUrl).sort();
-    return [name, idFrom(urls.join('') + token)] as const;
+    return [name, idFrom(urls.join('') + token).toString(16)] as const;
   });
-  const sorted = ids.map(([, id]) => id).sort((a, b) => (a < b ? -1 : 1));
+  const memberIds = new Map(ids);
+  return { clusterId: clusterIdOf([...memberIds.values()]), memberIds };
+}
+
+/** Returns the ID of a cluster that has begun with exactly these members. */
+export function clusterIdOf(memberIds: readonly string[]): string {
+  const sorted = memberIds.map(id => BigInt(`0x${id}`)).sort((a, b) => (a < b ? -1 : 1));
   const bytes = Buffer.alloc(8 * sorted.length);
   for (const [i, id] of sorted.entries()) bytes.writeBigUInt64BE(id, 8 * i);
-  return {
-    clusterId: idFrom(bytes).toString(16),
-    memberIds: new Map(ids.map(([name, id]) => [name, id.toString(16)])),
-  };
+  return idFrom(bytes).toString(16);
 }
 
 /** An ID is the first eight bytes of a SHA-1 hash. */

@@ -7,6 +7,8 @@ import { readCommand } from '../../host/read-command.ts';
 /** The errors of `stat` that leave open whether the file exists. */
 const INCONCLUSIVE = /Permission denied|Input\/output error|Stale file handle|Structure needs cleaning|Bad message/;
 
+export const UNKNOWN_TIME = 'at an unknown time';
+
 /**
  * Returns the modification time of a file, such as `2026-04-01 08:30:00 UTC`, or '' if it does not exist. A file that
  * cannot be examined counts as present, so that a restore does not take its host for empty.
@@ -14,8 +16,8 @@ const INCONCLUSIVE = /Permission denied|Input\/output error|Stale file handle|St
 export async function modifiedAt(probe: Probe, path: string): Promise<string> {
   const out = await probe.read(readCommand(['stat', '--format=%Y', '--', path]));
   const seconds = Number.parseInt(out.stdout, 10);
-  if (out.code !== 0 || !Number.isFinite(seconds)) return INCONCLUSIVE.test(out.stderr) ? 'at an unknown time' : '';
-  return utcTime(seconds * 1000);
+  if (out.code === 0 && Number.isFinite(seconds)) return utcTime(seconds * 1000);
+  return out.code === 1 && !INCONCLUSIVE.test(out.stderr) ? '' : UNKNOWN_TIME;
 }
 
 /** Words the time of a copy. A file's date changes when it is copied, so the time in its name comes first. */

@@ -27,9 +27,13 @@ export async function requireNoOlderData(probe: Probe, status: ClusterStatus): P
     return await searchOlderData(probe, { memberNodes: status.member_nodes, installations, settledMs });
   });
   const [newest] = search?.found ?? [];
-  if (!newest) return;
+  const [suspect] = search?.suspectHosts ?? [];
+  if (!newest && suspect === undefined) return;
+  const older = newest
+    ? describeOlderData(newest)
+    : `the data directory on ${suspect} holds another one, which could not be read`;
   const accept = commandFor(probe, { ...STATUS, options: ['--accept'] });
-  throw new Failure('condition-not-met', `the cluster began empty, but ${describeOlderData(newest)}`, {
+  throw new Failure('condition-not-met', `the cluster began empty, but ${older}`, {
     hint: `To get those data back: ${commandFor(probe, STATUS)}. If the new cluster is the one that you want: ${accept}`,
     next: [STATUS],
   });

@@ -75,8 +75,11 @@ export async function readUnit(probe: Probe, name: string, given: Params): Promi
     name,
   ];
   const out = await probe.read(readCommand(argv));
-  if (out.code !== 0) {
-    throw new Failure('command-failed', `systemctl on ${probe.name}: ${out.stderr.trim() || `status ${out.code}`}`);
+  if (out.code !== 0 || out.stdout === '') {
+    throw new Failure(
+      'command-failed',
+      `systemctl on ${probe.name}: ${out.stderr.trim() || `no answer, status ${out.code}`}`,
+    );
   }
   // The omitted properties may hold secrets.
   const status = Object.fromEntries(

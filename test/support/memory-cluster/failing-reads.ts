@@ -6,7 +6,7 @@ import type { Connection, Job } from '../../../src/core/transport.ts';
 import { nameOfScript } from '../../../src/host/scripts/named-script.ts';
 import { RunProcess } from '../../../src/memory-cluster/process.ts';
 
-export type Way = 'timeout' | 'error' | 'silence';
+export type Way = 'timeout' | 'error' | 'silence' | 'delay';
 
 export interface Read {
   readonly host: string;
@@ -22,7 +22,15 @@ export type Failing = (read: Read) => Way | undefined;
 /** The programs and scripts that really can succeed without printing anything. */
 const MAY_BE_SILENT = [
   ...['cat', 'cmsh', 'find', 'grep', 'journalctl', 'ls', 'readFile', 'test', 'timeout', 'true'],
-  ...['changed-since-start', 'find-api-server', 'list-own-pids', 'list-pids-outside-pods', 'same-file', 'try-settings'],
+  ...[
+    'changed-since-start',
+    'find-api-server',
+    'inspect-start',
+    'list-own-pids',
+    'list-pids-outside-pods',
+    'same-file',
+    'try-settings',
+  ],
 ];
 
 export const waysOf = ({ program }: Read): readonly Way[] =>
@@ -30,6 +38,9 @@ export const waysOf = ({ program }: Read): readonly Way[] =>
 
 /** How long a read without a limit of its own hangs, until its connection is given up. */
 const UNLIMITED_MS = 60_000;
+
+/** A `delay` is longer than the survey of all hosts waits, but within the limit of the read itself. */
+const DELAY_MS = 13_000;
 
 /** The result of a program that the kernel has killed for lack of memory. No program answers with this status. */
 const KILLED = { code: 137, stdout: '', stderr: 'Killed\n', durationMs: 0 };
@@ -49,7 +60,8 @@ function disturbed(connection: Connection, host: string, { clock }: RunProcess, 
     async execute(job) {
       const read = readOf(host, job);
       const way = failing(read);
-      if (way === undefined) return await connection.execute(job);
+      if (way === 'delay') await clock.sleep(DELAY_MS, job.signal);
+      if (way === undefined || way === 'delay') return await connection.execute(job);
       if (way === 'timeout') return await timeOut(read, job.signal, job.timeoutMs);
       return way === 'error' ? KILLED : { code: 0, stdout: '', stderr: '', durationMs: 0 };
     },

@@ -1,28 +1,31 @@
 // Starting a member with a different etcd version is an update, so it is checked like one, whichever task starts it.
 
+import { Failure } from '../../../core/failure.ts';
 import type { DataPaths, Probe } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { HostSettings } from '../../../core/platform/settings.ts';
 import { readerOn } from '../../../host/read-bytes.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { valueIfRead } from '../../model/answer.ts';
+import { isMute } from '../../../host/script-output.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import { openBolt } from '../../model/database/bolt.ts';
 import { type StartObstacle, writtenSettings } from '../../model/restart/obstacles.ts';
 import { isSameSeries, updateProblem } from '../../model/version.ts';
-import { attempt } from '../reads.ts';
-import { databaseIn } from '../stored-database.ts';
+import { attemptToRead, databaseIn } from '../stored-database.ts';
 import { dataPathsIn } from '../survey/member-data.ts';
 import { dataProblemFor36 } from '../update-checks.ts';
-/** Returns the version that the next start would run; undefined if that cannot be found out. */
+
+/**
+ * Returns the version that the next start would run, or undefined if no program is set up that could tell. Throws a
+ * Failure if the program gives no answer.
+ */
 export async function readInstalledVersion(probe: Probe, host: HostSettings): Promise<string | undefined> {
-  const answer = await attempt(async () => {
-    const program = await probe.platform.findEtcd(probe, host);
-    if (program === undefined) return { why: 'no etcd is set up' };
-    const { stdout } = await probe.read(readCommand([program, '--version'], { timeoutMs: LIMITS.read.ms }));
-    return { value: /^etcd Version: (\S+)/m.exec(stdout)?.[1] };
-  });
-  return valueIfRead(answer);
+  const program = await orNothing(() => probe.platform.findEtcd(probe, host));
+  if (program === undefined) return undefined;
+  const out = await probe.read(readCommand([program, '--version'], { timeoutMs: LIMITS.read.ms }));
+  if (isMute(out)) throw new Failure('unknown-state', `${program} does not report its version`);
+  return /^etcd Version: (\S+)/m.exec(out.stdout)?.[1];
 }
 
 interface VersionChange {
@@ -78,16 +81,13 @@ export async function versionProblem(
 
 /** Reads the minor cluster version, such as `3.5`, that is recorded in a member's database. */
 async function readStoredVersion(probe: Probe, path: string): Promise<string | undefined> {
-  const answer = await attempt(async () => {
-    try {
-      const openBucket = await openBolt(readerOn(probe, path));
-      return { value: await (await openBucket('cluster')).entries() };
-    } catch (error) {
-      if (error instanceof RangeError) return { why: error.message };
-      throw error;
-    }
+  const answer = await attemptToRead(path, async () => {
+    const openBucket = await openBolt(readerOn(probe, path));
+    return await (await openBucket('cluster')).entries();
   });
-  const stored = valueIfRead(answer)?.find(({ key }) => key.toString() === 'clusterVersion');
+  if ('why' in answer && answer.isDamaged) return undefined;
+  if ('why' in answer) throw new Failure('unknown-state', answer.why);
+  const stored = answer.value.find(({ key }) => key.toString() === 'clusterVersion');
   // A new cluster has the version 3.0 until all of its members have reported theirs.
   return /^3\.[1-9]\d*/.exec(stored?.value.toString() ?? '')?.[0];
 }

@@ -10,7 +10,15 @@ import { isStarted } from '../../model/cluster.ts';
 import { similarity } from '../../model/survey/choose.ts';
 import { describeCluster, type FoundCluster } from '../../model/survey/clusters.ts';
 import { isDefaultPeerUrl } from '../../model/survey/host.ts';
-import { type Attempt, type Attempts, askHost, firstAnswer, NEEDS_LOGIN, settleWithin } from '../ask-hosts.ts';
+import {
+  type Answering,
+  type Attempt,
+  type Attempts,
+  askHost,
+  firstAnswer,
+  NEEDS_LOGIN,
+  settleWithin,
+} from '../ask-hosts.ts';
 import { type Client, etcdctlHosts } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listMembers } from '../reads.ts';
@@ -43,7 +51,7 @@ export async function findCluster(probe: Probe, access: ClusterAccess): Promise<
   if (!first) return await findWithoutQuorum(probe, access, attempts);
 
   const [view, others] = await Promise.all([
-    observeCluster(first.client, first.status),
+    observeThrough(first, probe, access),
     settleWithin(OBJECTION_MS, attempts, lively, probe),
   ]);
   if (hosts.length === 1) return view;
@@ -51,9 +59,22 @@ export async function findCluster(probe: Probe, access: ClusterAccess): Promise<
   if (!isContradicted(view.cluster, others) && (await isKnown(probe, access, view.cluster))) return view;
 
   const survey = await surveyCluster(probe, access, { attempts });
-  if (chosenCluster(survey)?.hosts.includes(first.host)) return view;
+  if (chosenCluster(survey)?.hosts.includes(view.client.probe.name)) return view;
   const all = new Map(hosts.map(host => [host, attempts.get(host) ?? askHost(probe, host, access)]));
   return await readChosen(probe, access, survey, all);
+}
+
+/** Reads the members through a host that serves. If a read fails there, a second host is tried, so that one cannot blind the guards. */
+async function observeThrough(first: Answering, probe: Probe, access: ClusterAccess): Promise<ClusterView> {
+  try {
+    return await observeCluster(first.client, first.status);
+  } catch (error) {
+    if (!(error instanceof Failure) || error.code !== 'unknown-state') throw error;
+    const others = etcdctlHosts(probe, access).filter(host => host !== first.host);
+    const second = await firstAnswer(await askHosts(probe, access, others), others, probe);
+    if (second?.status.clusterId !== first.status.clusterId) throw error;
+    return await observeCluster(second.client, second.status);
+  }
 }
 
 /**

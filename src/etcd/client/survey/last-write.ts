@@ -3,14 +3,14 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
-import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
-import { type Cluster, displayName, revisionOf, votersOf } from '../../model/cluster.ts';
+import { mayBeOff, type NoAnswer, type ValueOrReason } from '../../model/answer.ts';
+import { displayName, type Member, revisionOf, votersOf } from '../../model/cluster.ts';
 import { lastWriteIn } from '../../model/database/compare.ts';
 import type { Database, StoredChange } from '../../model/database/database.ts';
 import { quorumOf } from '../../model/quorum-status.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
 import { fieldsOf } from '../../model/wal.ts';
-import { lastLine, readEtcdctl } from '../client.ts';
+import { lastLine, otherHost, readEtcdctl } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { type ClusterView, readCluster } from '../read-cluster.ts';
@@ -30,72 +30,88 @@ export interface Comparison {
   readonly view?: ClusterView;
 }
 
-type Peer = MemberData & { readonly host: string };
+type Peer = MemberData & { readonly host: string; readonly dataDir: string };
 
 const NONE = { value: [] };
 
+/** `isOwn` is set if the member's own data could not be read, and nothing on the hosts suggests another history. */
+export type Uncompared = NoAnswer & { readonly isOwn?: boolean };
+
+type Peers = { readonly value: readonly string[] } | Uncompared;
+
 /**
  * Returns the hosts of the voters that serve without the data of the stopped member on `probe`. There are none if that member
- * is merely behind. A reason is returned only if the data may be of another history, and could not be compared.
+ * is merely behind.
  */
-export async function readPeersWithoutData(
-  probe: Probe,
-  comparison: Comparison,
-): Promise<ValueOrReason<readonly string[]>> {
+export async function readPeersWithoutData(probe: Probe, comparison: Comparison): Promise<Peers> {
   const { installations, access, settledMs } = comparison;
-  const own = installations.get(probe.name);
-  const installation = own && valueIfRead(own);
-  if (!installation?.data || installation.settings.running) return NONE;
-  const { data, dataDir } = installation;
+  const own = installations.get(probe.name) ?? { why: `${probe.name} was not read` };
+  if ('why' in own) return { ...own, isOwn: true };
+  const { data, dataDir, settings } = own.value;
+  if (!data || settings.running) return NONE;
   const running = runningPeers(data, installations);
   const kinship = kinshipOf(data, running);
+  // A host that could not be read may run a voter too.
   const unread = [...installations.values()].filter(answer => 'why' in answer);
   if (running.length + unread.length === 0) return NONE;
   if (kinship === 'younger' || isSettled(data, running, kinship, settledMs)) return NONE;
 
-  const opened = comparison.database
-    ? { value: comparison.database }
-    : await readDatabaseOn(probe, databaseIn(dataDir));
-  // A damaged database is an ordinary reason to replace a member.
-  if ('why' in opened) return kinship === 'older' ? opened : NONE;
-  const database = opened.value;
-  const voterIds = votersOf(database.members).map(({ id }) => id);
-  const hosts = running.filter(({ memberId }) => voterIds.includes(memberId)).map(({ host }) => host);
-  const quorum = quorumOf(voterIds.length);
-  // A host that could not be read may run a voter too.
-  if (hosts.length + unread.length < quorum) return NONE;
-  const last = await attemptToRead(databaseIn(dataDir), () => lastWritesIn(database, kinship));
-  if ('why' in last) return kinship === 'older' ? last : NONE;
+  const path = databaseIn(dataDir);
+  const opened = comparison.database ? { value: comparison.database } : await readDatabaseOn(probe, path);
+  if ('why' in opened) return { ...opened, isOwn: kinship !== 'older' };
+  const voterIds = votersOf(opened.value.members).map(({ id }) => id);
+  const voters = running.filter(({ memberId }) => voterIds.includes(memberId));
+  const lacking = quorumOf(voterIds.length) - voters.length;
+  if (lacking > unread.length) return NONE;
+  const last = await attemptToRead(path, () => lastWritesIn(opened.value, kinship));
+  if ('why' in last) return { ...last, isOwn: kinship !== 'older' };
   const writes = last.value;
   if (!writes) return NONE;
-  if (kinship === 'older' && hosts.length >= quorum) return { value: hosts };
+  if (kinship === 'older' && lacking <= 0) return { value: voters.map(({ host }) => host) };
 
   const serving = comparison.view ? { value: comparison.view } : await readServing(probe, access);
-  if ('why' in serving) {
-    const mayServe = hosts.length + unread.filter(({ isUnreachable }) => !isUnreachable).length >= quorum;
-    return mayServe && kinship !== 'same' ? serving : NONE;
+  if ('value' in serving) {
+    const member = { installation: own.value, data, voterIds, kinship, writes };
+    return await attempt(async () => (serving.value ? await compareWithCluster(probe, member, serving.value) : NONE));
   }
-  if (serving.value?.cluster.id !== data.clusterId) return NONE;
-  const { cluster } = serving.value;
-  const voters = cluster.members.filter(({ id, health }) => voterIds.includes(id) && health === 'healthy');
+  if (lacking > unread.filter(answer => !mayBeOff(answer)).length) return NONE;
+  return kinship === 'same' && (await hasStored(probe, voters, writes.revision)) ? NONE : serving;
+}
+
+interface StoppedMember {
+  readonly installation: Installation;
+  readonly data: MemberData;
+  /** The voters that its database lists. */
+  readonly voterIds: readonly string[];
+  readonly kinship: Kinship;
+  readonly writes: LastWrites;
+}
+
+async function compareWithCluster(probe: Probe, member: StoppedMember, view: ClusterView): Promise<Peers> {
+  const { installation, data, voterIds, kinship, writes } = member;
+  const { id, members } = view.cluster;
+  const listed = members.find(one => one.id === data.memberId);
+  const voters = members.filter(one => voterIds.includes(one.id) && one.health === 'healthy');
   // A member that was restarted with --force-new-cluster keeps the cluster's ID, but no longer talks to its peers.
-  if (voters.length < quorum && !cluster.members.some(({ id }) => id === data.memberId)) return NONE;
-  const peers = { value: voters.map(member => nodeOf(probe, member) ?? displayName(member)).toSorted() };
-  if (kinship === 'older') return peers;
-  const view = serving.value;
-  return await attempt(async () => {
-    if (isAwaited(cluster, data.memberId) && (await hasServed(probe, installation))) return peers;
-    const lacks = await lacksWrites(view, writes);
-    if ('why' in lacks) return lacks;
-    return lacks.value ? peers : NONE;
-  });
+  if (id !== data.clusterId || (!listed && voters.length < quorumOf(voterIds.length))) return NONE;
+  const peers = { value: voters.map(voter => nodeOf(probe, voter) ?? displayName(voter)).toSorted() };
+  if (kinship === 'older' || (isAwaited(listed) && (await hasServed(probe, installation)))) return peers;
+  const lacks = await lacksWrites(view, writes);
+  if ('why' in lacks) return lacks;
+  return lacks.value ? peers : NONE;
+}
+
+/** True if the database of one of these peers has reached the revision. That can be read while etcd cannot be asked. */
+async function hasStored(probe: Probe, peers: readonly Peer[], revision: number): Promise<boolean> {
+  const reads = peers.map(({ host, dataDir }) => readDatabaseOn(otherHost(probe, host), databaseIn(dataDir)));
+  return (await Promise.all(reads)).some(database => 'value' in database && database.value.revision >= revision);
 }
 
 /**
  * Reads the cluster as it really is, also in a dry run. The value is undefined if there is no quorum: such members
  * overwrite nothing, and the stopped member may be the one that they need.
  */
-function readServing(probe: Probe, access: ClusterAccess): Promise<ValueOrReason<ClusterView | undefined>> {
+export function readServing(probe: Probe, access: ClusterAccess): Promise<ValueOrReason<ClusterView | undefined>> {
   return attempt(async () => {
     try {
       const view = await readCluster({ ...probe, assumed: [] }, access);
@@ -118,16 +134,16 @@ function isSettled({ writtenMs }: MemberData, peers: readonly Peer[], kinship: K
  * True if the cluster lists the member as a voter that never started. If that member has served, the cluster was
  * restored or bootstrapped without it. Unlike a write, this evidence outlasts a compaction and a bumped revision.
  */
-function isAwaited({ members }: Cluster, memberId: string): boolean {
-  const listed = members.find(({ id }) => id === memberId);
+export function isAwaited(listed: Member | undefined): boolean {
   // A member publishes its client URLs when it has joined. A learner can receive data before that.
   return listed?.role === 'voter' && listed.clientUrls.length === 0;
 }
 
 function runningPeers({ clusterId }: MemberData, installations: Comparison['installations']): readonly Peer[] {
   return [...installations].flatMap(([host, answer]) => {
-    const { settings, data } = valueIfRead(answer) ?? {};
-    return settings?.running && data?.clusterId === clusterId ? [{ ...data, host }] : [];
+    if ('why' in answer) return [];
+    const { settings, data, dataDir } = answer.value;
+    return settings.running && data?.clusterId === clusterId ? [{ ...data, host, dataDir }] : [];
   });
 }
 

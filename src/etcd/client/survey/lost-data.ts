@@ -1,9 +1,7 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
-import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { valuesWithin } from '../../../core/limits/within.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
-import { type NoAnswer, type ValueOrReason, valueIfRead } from '../../model/answer.ts';
+import { mayBeOff, type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { votersOf } from '../../model/cluster.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { Installation } from '../../model/survey/host.ts';
@@ -16,11 +14,11 @@ import {
   type Refounding,
   withComparisons,
 } from '../../model/survey/refounding.ts';
-import { reachableHosts } from '../ask-hosts.ts';
-import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
+import { cacheKey, etcdctlHosts, otherHost, seenHosts } from '../client.ts';
 import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { readKnownCluster } from './evidence.ts';
-import { readPeersWithoutData } from './last-write.ts';
+import { answersOfHosts } from './host-answers.ts';
+import { readPeersWithoutData, type Uncompared } from './last-write.ts';
 import { readInstallation, startSettings } from './member-data.ts';
 
 /** Extracts the history of a cluster from this machine's record. */
@@ -34,8 +32,8 @@ export function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownClust
 
 export interface LostData {
   readonly refounding: Refounding | undefined;
-  /** The reason for each host whose data may be of another history, and could not be compared. */
-  readonly uncompared: ReadonlyMap<string, string>;
+  /** The reason for each host whose data could not be compared with the cluster's. */
+  readonly uncompared: ReadonlyMap<string, Uncompared>;
 }
 
 /**
@@ -49,30 +47,44 @@ export async function readLostData(
   justRead: ReadonlyMap<string, Promise<ValueOrReason<Installation>>> = new Map(),
 ): Promise<LostData> {
   const hosts = [...new Set([...etcdctlHosts(probe, access), ...moreHosts])];
-  const reads = new Map(hosts.map(host => [host, justRead.get(host) ?? readInstallation(otherHost(probe, host))]));
-  const awaited = reachableHosts(probe, hosts);
-  const [known, answers] = await Promise.all([
+  const [known, installations] = await Promise.all([
     readKnownCluster(probe, access),
-    valuesWithin(probe, LIMITS.examination.ms, reads, awaited),
+    answersOfHosts(probe, hosts, host => justRead.get(host) ?? readInstallation(otherHost(probe, host))),
   ]);
-  const silenceOf = (host: string): NoAnswer =>
-    awaited.includes(host)
-      ? { why: `${host} could not be read in time`, isUnmeasured: true }
-      : { why: `${host} does not answer`, isUnreachable: true };
-  const installations = new Map(hosts.map(host => [host, answers.get(host) ?? silenceOf(host)]));
   const voters =
     (await countFoundersVoters(probe, installations, known)) ??
     probe.clusterCache.members.get(cacheKey(access))?.memberIds.length;
   const comparison = { access, installations, settledMs: pastOf(known).settledMs };
   const lacking = new Map<string, readonly string[]>();
-  const uncompared = new Map<string, string>();
+  const uncompared = new Map<string, Uncompared>();
   for (const host of moreHosts) {
     const peers = await readPeersWithoutData(otherHost(probe, host), comparison);
-    if ('why' in peers) uncompared.set(host, peers.why);
+    if ('why' in peers) uncompared.set(host, peers);
     else lacking.set(host, peers.value);
   }
   const byAge = await refoundingByAge(probe, installations, { known, voters });
+  const unreadPeers = seenHosts(probe, access).filter(host => {
+    const answer = installations.get(host);
+    return answer && 'why' in answer && !mayBeOff(answer) && !moreHosts.includes(host);
+  });
+  if (!byAge && unreadPeers.length > 0) {
+    const worst = await refoundingByAge(probe, withFoundersOn(unreadPeers, installations), { known, voters });
+    const why = `${unreadPeers.join(', ')} cannot be read, and may have started empty as another member has`;
+    const endangered = worst?.isProven ? [...worst.survivors, ...worst.unreadable] : [];
+    for (const host of moreHosts.filter(one => endangered.includes(one))) uncompared.set(host, { why });
+  }
   return { refounding: withComparisons(byAge, lacking), uncompared };
+}
+
+type Installations = ReadonlyMap<string, ValueOrReason<Installation>>;
+
+/** Assumes the worst of hosts that were not read: that they began empty together with the last running member that did. */
+function withFoundersOn(hosts: readonly string[], installations: Installations): Installations {
+  const [last] = [...installations.values()]
+    .filter(answer => 'value' in answer)
+    .filter(({ value }) => value.settings.running && value.data?.isFounder)
+    .toSorted((a, b) => (b.value.data?.createdMs ?? 0) - (a.value.data?.createdMs ?? 0));
+  return last ? new Map([...installations, ...hosts.map(host => [host, last] as const)]) : installations;
 }
 
 /**
@@ -81,7 +93,7 @@ export async function readLostData(
  */
 async function countFoundersVoters(
   probe: Probe,
-  installations: ReadonlyMap<string, ValueOrReason<Installation>>,
+  installations: Installations,
   { loss }: KnownCluster,
 ): Promise<number | undefined> {
   const counts = await Promise.all(
@@ -96,7 +108,7 @@ async function countFoundersVoters(
 
 async function refoundingByAge(
   probe: Probe,
-  answers: ReadonlyMap<string, ValueOrReason<Installation>>,
+  answers: Installations,
   { known, voters }: Omit<Circumstances, 'emptyHosts'>,
 ): Promise<Refounding | undefined> {
   const installations = [...answers].map(([name, answer]) => ({ name, answer }));

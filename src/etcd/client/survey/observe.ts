@@ -15,16 +15,20 @@ export interface ClusterView {
 
 /**
  * Lists the members through a client and reads their state. Pass the status of the client's own member as `own` if that
- * member has just served a linearizable read. Throws Failure `no-quorum` if the members cannot be listed, and
- * `unknown-state` if the alarms cannot, or if a read times out on the client's host.
+ * member has just served a linearizable read. Throws Failure `unknown-state` if the members or the alarms then cannot
+ * be listed, or if a read times out on the client's host. Without `own`, a missing list is a Failure `no-quorum`.
  */
 export async function observeCluster(client: Client, own?: MemberStatus): Promise<ClusterView> {
   const listed = await listMembers(client);
   requireMeasured(client, listed);
   if ('why' in listed)
-    throw new Failure('no-quorum', `${client.probe.name}: the members of etcd cannot be listed: ${listed.why}`, {
-      hint: 'bring the voters that do not answer back first',
-    });
+    throw new Failure(
+      own ? 'unknown-state' : 'no-quorum',
+      `${client.probe.name}: the members of etcd cannot be listed: ${listed.why}`,
+      {
+        hint: 'bring the voters that do not answer back first',
+      },
+    );
   return await observeListed(client, listed.value, { own, linearizable: own !== undefined });
 }
 

@@ -1,19 +1,21 @@
+import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
-import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { valuesWithin } from '../../../core/limits/within.ts';
 import { hostOfMember } from '../../../core/survey/placement.ts';
-import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { attempt } from '../../../etcd/client/reads.ts';
 import { databaseIn, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
 import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
+import { answersOfHosts } from '../../../etcd/client/survey/host-answers.ts';
 import { surveyHosts } from '../../../etcd/client/survey/survey.ts';
+import { mayBeOff, type ValueOrReason } from '../../../etcd/model/answer.ts';
 import { isUnconfigured, ownerOn } from '../../../etcd/model/survey/host.ts';
-import { modifiedAt } from '../written-at.ts';
+import { modifiedAt, UNKNOWN_TIME } from '../written-at.ts';
 
 /**
  * Finds the hosts of the inventory that answer and hold data of the cluster, whether or not etcd is set up to run there.
- * A restore must compare their data too. `named` are the hosts that it reads in any case.
+ * A restore must compare their data too. `named` are the hosts that it reads in any case. A host that is up
+ * and cannot be read counts too, if it had a member or has a database. Throws Failure `unknown-state` if that database
+ * may be of another etcd.
  */
 export async function hostsWithData(
   probe: Probe,
@@ -28,25 +30,43 @@ export async function hostsWithData(
     .group('all')
     .filter(host => !named.includes(host) && (ofCluster.has(host) || !ofOtherClusters.includes(host)));
 
-  const holdsData = async (name: string): Promise<boolean> => {
+  const withDatabase = new Set<string>();
+  const holdsData = async (name: string): Promise<ValueOrReason<boolean>> => {
     const host = otherHost(probe, name);
     const path = databaseIn(dataDirOn(name));
-    const hasFile = (await modifiedAt(host, path)) !== '';
-    if (!ofCluster.has(name)) return hasFile && (await listsMemberOn(ofCluster, host, path));
+    const time = await modifiedAt(host, path);
+    const hasFile = time !== '';
+    if (hasFile && time !== UNKNOWN_TIME) withDatabase.add(name);
+    if (!ofCluster.has(name)) return hasFile ? await listsMemberOn(ofCluster, host, path) : { value: false };
     const [surveyed] = await surveyHosts(probe, access, { hosts: [name] });
-    return surveyed !== undefined && !isUnconfigured(surveyed) && (hasFile || ownerOn(surveyed) !== undefined);
+    return {
+      value: surveyed !== undefined && !isUnconfigured(surveyed) && (hasFile || ownerOn(surveyed) !== undefined),
+    };
   };
-  const reads = new Map(candidates.map(name => [name, attempt(async () => ({ value: await holdsData(name) }))]));
-  const answers = await valuesWithin(probe, LIMITS.examination.ms, reads, reachableHosts(probe, candidates));
-  return [...answers].flatMap(([name, answer]) => ('value' in answer && answer.value ? [name] : [])).toSorted();
+  const answers = await answersOfHosts(probe, candidates, name => attempt(() => holdsData(name)));
+  const holders = [...answers].filter(([name, answer]) => {
+    if ('value' in answer) return answer.value;
+    if (!withDatabase.has(name)) return seenOn.includes(name) && !mayBeOff(answer);
+    if (ofCluster.has(name)) return true;
+    throw new Failure(
+      'unknown-state',
+      `cannot determine whether the database on ${name} has newer data: ${answer.why}`,
+      {
+        hint: `try again when ${name} can be read, or switch it off if you do not need its data`,
+      },
+    );
+  });
+  return holders.map(([name]) => name).toSorted();
 }
 
 /**
  * True if a database lists a member on one of these hosts. A restore stops the hosts that it has compared, so any other
  * etcd on a host outside the cluster must be left alone.
  */
-async function listsMemberOn(hosts: ReadonlySet<string>, host: Probe, path: string): Promise<boolean> {
+async function listsMemberOn(hosts: ReadonlySet<string>, host: Probe, path: string): Promise<ValueOrReason<boolean>> {
   const database = await readDatabaseOn(host, path);
-  const members = 'value' in database ? database.value.members : [];
-  return members.some(({ id, peerUrls }) => hosts.has(hostOfMember(host, id, peerUrls) ?? ''));
+  if ('why' in database) return database.isDamaged ? { value: false } : database;
+  return {
+    value: database.value.members.some(({ id, peerUrls }) => hosts.has(hostOfMember(host, id, peerUrls) ?? '')),
+  };
 }

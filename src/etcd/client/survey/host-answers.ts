@@ -1,0 +1,28 @@
+import type { Probe } from '../../../core/host.ts';
+import { LIMITS } from '../../../core/limits/site-limits.ts';
+import { valuesWithin } from '../../../core/limits/within.ts';
+import type { NoAnswer, ValueOrReason } from '../../model/answer.ts';
+import { reachableHosts } from '../ask-hosts.ts';
+
+/**
+ * Reads all hosts at once, and returns an answer for each, so that a slow one cannot drop out of the evidence. A host
+ * that was unreachable before is asked too, but is not waited for.
+ */
+export async function answersOfHosts<T>(
+  probe: Probe,
+  hosts: readonly string[],
+  read: (host: string) => Promise<ValueOrReason<T>>,
+): Promise<ReadonlyMap<string, ValueOrReason<T>>> {
+  const awaited = reachableHosts(probe, hosts);
+  const answers = await valuesWithin(
+    probe,
+    LIMITS.examination.ms,
+    new Map(hosts.map(host => [host, read(host)])),
+    awaited,
+  );
+  const silenceOf = (host: string): NoAnswer =>
+    awaited.includes(host)
+      ? { why: `${host} could not be read in time`, isUnmeasured: true }
+      : { why: `${host} does not answer`, isUnreachable: true };
+  return new Map(hosts.map(host => [host, answers.get(host) ?? silenceOf(host)]));
+}
