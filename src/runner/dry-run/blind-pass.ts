@@ -31,13 +31,13 @@ export async function failsInAnyCase(
   beginPass: BeginPass<CheckPass>,
 ): Promise<boolean> {
   if (!OF_PLAYBOOK.includes(failed.error?.code ?? '')) return false;
-  const doubts = new Doubts(plan, failed.where);
-  const machine = deps.machine && watched(deps.machine, path => doubts.noteLookup(path, blind));
+  const influences = new Influences(plan, failed.where);
+  const machine = deps.machine && watched(deps.machine, path => influences.noteLookup(path, blind));
   const silent = { ...deps, ...(machine && { machine }), emit: () => {} };
-  const blind: CheckPass = beginPass(silent, event => doubts.events.push(event), { isBlind: true });
+  const blind: CheckPass = beginPass(silent, event => influences.events.push(event), { isBlind: true });
   await runPlays(plan, blind.pass);
-  const end = doubts.events.findIndex(event => event.type === 'ended' && isSameFailure(event, failed));
-  return end >= 0 && !doubts.ariseBefore(end, blind);
+  const end = influences.events.findIndex(event => event.type === 'ended' && isSameFailure(event, failed));
+  return end >= 0 && !influences.ariseBefore(end, blind);
 }
 
 const isSameFailure = (a: Ended, b: Ended): boolean =>
@@ -66,7 +66,7 @@ function watched(machine: Machine, onRead: (path?: string) => void): Machine {
 }
 
 /** Looks for the influences on a failure that unknown values do not carry. */
-class Doubts {
+class Influences {
   readonly events: RunEvent[] = [];
   readonly #lookups: { readonly at: number; readonly path: string | undefined }[] = [];
   readonly #steps: readonly Step[];

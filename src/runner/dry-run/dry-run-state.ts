@@ -10,10 +10,10 @@ import type { ByHand, DryFailure, DryRun, SkippedChange } from '../interpreter/p
 import type { Consent } from './consent.ts';
 import { type DryRunRecorder, withStartedLearners } from './dry-run-recorder.ts';
 import { ExpectedOverlays } from './expected-overlays.ts';
-import { FailureForecast } from './failure-forecast.ts';
 import { describeInterruptions } from './interruptions.ts';
 import { backupsOf, KeptFiles } from './kept-files.ts';
-import { ProofForecast } from './proof-forecast.ts';
+import { PredictedFailures } from './predicted-failures.ts';
+import { ProofCount } from './proof-count.ts';
 import { reachOf, type SkippedEffect } from './skipped-effects.ts';
 import type { PossibleStart } from './stopped-hosts.ts';
 
@@ -38,9 +38,9 @@ export class DryRunState implements DryRun {
   readonly tasks = new Map<string, Task>();
   /** What the skipped tasks would have done, in order. */
   readonly effects: SkippedEffect[] = [];
-  readonly failures = new FailureForecast(this.effects);
+  readonly failures = new PredictedFailures(this.effects);
   readonly expectedOverlays = new ExpectedOverlays();
-  readonly proofForecast = new ProofForecast();
+  readonly proofCount = new ProofCount();
   readonly guardWarnings = new Set<string>();
   /** The hosts whose members the plan takes for started again, each with the task that may do that. */
   readonly assumedReturns = new Map<string, string>();
@@ -73,7 +73,7 @@ export class DryRunState implements DryRun {
   /** The warnings that belong to the plan as a whole. */
   get warnings(): readonly string[] {
     const withoutStep = this.#notes.filter(({ step = 0 }) => step > this.plannedChanges.length).map(({ text }) => text);
-    return [...withoutStep, ...this.guardWarnings, ...this.#keptFiles.warnings, ...this.proofForecast.warnings];
+    return [...withoutStep, ...this.guardWarnings, ...this.#keptFiles.warnings, ...this.proofCount.warnings];
   }
 
   get notes(): readonly PlanNote[] {

@@ -9,16 +9,12 @@ export const UNKNOWN_EFFECT = 'unknown-effect';
 
 /**
  * Builds the failure for the refused risks that are not in `allowed`. If the task lists them all in its `allow` keyword
- * (`foreseen`), the hint explains how to accept them.
+ * (`listed`), the hint explains how to accept them.
  */
-export function refusalFailure(
-  verdict: Verdict,
-  foreseen: readonly string[],
-  allowed: readonly string[] = [],
-): Refused {
+export function refusalFailure(verdict: Verdict, listed: readonly string[], allowed: readonly string[] = []): Refused {
   const open = refusalsOf(verdict).filter(({ name }) => !allowed.includes(name));
   const names = open.map(({ name }) => name);
-  const acceptedBy = names.every(name => name === UNKNOWN_EFFECT || foreseen.includes(name)) ? names : [];
+  const acceptedBy = names.every(name => name === UNKNOWN_EFFECT || listed.includes(name)) ? names : [];
   const hints = new Set(open.map(({ next }) => next));
   if (acceptedBy.length > 0) hints.add(`--allow ${acceptedBy.join(',')} accepts it`);
   const reasons = open.map(({ reason }) => reason).join('; ');

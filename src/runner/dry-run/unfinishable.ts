@@ -53,7 +53,7 @@ async function isConclusive(run: FailedDryRun): Promise<boolean> {
   if (fault.module === 'etcd_health') return false;
   // The failure may follow from a change that the dry run has given up.
   if (ended.some(({ status }) => status === 'rescued')) return false;
-  if (isTestedForecast(failed, ended, run)) return true;
+  if (isTestedPrediction(failed, ended, run)) return true;
 
   const earlier = events.slice(0, events.indexOf(failed));
   const changesMember = earlier.some(event => event.type === 'judged' && affectsCluster(event.verdict.risk));
@@ -66,7 +66,7 @@ async function isConclusive(run: FailedDryRun): Promise<boolean> {
  * True if the failed check is a shipped step or a copy of one, and takes all changes before it
  * into account. It does so for those of shipped steps and those of the member list, unless one could not be planned.
  */
-function isTestedForecast(
+function isTestedPrediction(
   failed: Ended,
   ended: readonly Ended[],
   { dryRun: { assumedAt, plannedChanges, tasks }, harmlessTasks }: FailedDryRun,
@@ -75,8 +75,8 @@ function isTestedForecast(
     tasks.get(task)?.module.kind === 'converge' &&
     plannedChanges.some(change => change.task === task) &&
     plannedChanges.every(change => change.task !== task || OF_LIST.includes(change.verdict.risk.kind));
-  const isForeseen = (where: Where): boolean => isShippedStep(where) || changesOnlyList(where);
-  if (!isShippedStep(failed.where) || !assumedAt.every(isForeseen)) return false;
+  const isFullyAssumed = (where: Where): boolean => isShippedStep(where) || changesOnlyList(where);
+  if (!isShippedStep(failed.where) || !assumedAt.every(isFullyAssumed)) return false;
   const assumed = new Set(assumedAt.map(executionKey));
   const isUnplanned = (where: Where): boolean => !assumed.has(executionKey(where)) && !harmlessTasks.has(where.task);
   return !ended.some(({ status, where }) => status === 'unknown' && isUnplanned(where));

@@ -24,7 +24,7 @@ export async function orderOfHosts(
   const byHost = new Map(contexts.map(context => [context.host, context]));
   const risksOn = (host: string): readonly Risk[] => {
     const context = byHost.get(host);
-    return context ? foreseenRisks(task, context, pass) : [];
+    return context ? expectedRisks(task, context, pass) : [];
   };
   const inTurn = await pass.safety.beforeTask({
     task,
@@ -41,7 +41,7 @@ export async function orderOfHosts(
 }
 
 /** Returns the risks that the known parameters show for the task's own host. */
-function foreseenRisks(task: Task, { host, names }: HostContext, { deps }: Pass): readonly Risk[] {
+function expectedRisks(task: Task, { host, names }: HostContext, { deps }: Pass): readonly Risk[] {
   const { module, args, loop } = task;
   if (module.kind !== 'act' && module.kind !== 'converge') return [];
   const risks: Risk[] = [];

@@ -3,10 +3,10 @@ import { isMap, unknownIn, type Value } from '../../../core/value.ts';
 import { jsonOf } from '../variables/values.ts';
 import { attemptContext } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
-import { precheck } from './kinds/observe.ts';
+import { throwIfSureToFail } from './kinds/observe.ts';
 import { noteManualSteps } from './manual-steps.ts';
 
-/** Check mode: notes the commands for a check with unknown parameters and prechecks it, as far as the known ones allow. */
+/** Check mode: notes the commands for a check with unknown parameters and predicts its failure, as far as the known ones allow. */
 export async function checkKnownParameters(execution: Execution, args: Value): Promise<void> {
   const { task, pass, cleaning } = execution;
   const { module } = task;
@@ -19,5 +19,9 @@ export async function checkKnownParameters(execution: Execution, args: Value): P
   noteManualSteps(execution, context => module.byHand?.(params, { ...context, unknown }));
   if (!pass.check || !module.precheck) return;
   const inputs = { params, variables: {}, mode: 'check' } as const;
-  await precheck(module, await attemptContext(execution, inputs, pass.waitSignal(cleaning), () => {}), unknown);
+  await throwIfSureToFail(
+    module,
+    await attemptContext(execution, inputs, pass.waitSignal(cleaning), () => {}),
+    unknown,
+  );
 }

@@ -132,7 +132,7 @@ export async function predictCommand(risks: readonly Risk[], attempt: GuardedAtt
   const { safety, where } = attempt;
   const cluster = endangeredCluster(risks, attempt);
   if (!cluster) return;
-  safety.dryRun.proofForecast.noteCommand(attempt.play, where.on);
+  safety.dryRun.proofCount.noteCommand(attempt.play, where.on);
   if (safety.dryRun.assumed.some(({ kind }) => kind === 'opaque')) return;
   const verdict = verdictOnCommand(risks, await readMembership(safety, safety.dryRun.assumed, cluster), attempt);
   if (!verdict) return;

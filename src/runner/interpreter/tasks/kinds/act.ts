@@ -41,14 +41,14 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
     const changes = interrupted?.changes ?? [];
     return { kind: 'done', changed: changes.length > 0, changes, result: resultMap(doneResult) };
   }
-  const foreseen = attempt.mode === 'real' ? undefined : await foreseeAct(module, attempt);
-  if (foreseen) return foreseen;
+  const predicted = attempt.mode === 'real' ? undefined : await predictAct(module, attempt);
+  if (predicted) return predicted;
   const change = await guardChange(module.risks(params, where.on, attempt.probe.files), attempt);
   const { risks } = change;
   const completed =
     interrupted && mustRunOnce(module, risks, attempt) && (await completedEarlier(module, risks, interrupted, attempt));
   if (completed) return completed;
-  if (attempt.mode === 'check') return await predictAct(module, change, attempt, hasRead);
+  if (attempt.mode === 'check') return await skipAct(module, change, attempt, hasRead);
   if (attempt.mode === 'alone') return skippedByOwnMode(where, describeAction(module, risks, attempt));
   // A command that runs in spite of check mode does not see the skipped changes.
   if (pass.dryRun.hasSkippedChanges) pass.dryRun.noteDivergence();
@@ -102,7 +102,7 @@ function showDiff({ diff }: ValueMap, { pass, where, connectionOptions }: Attemp
 }
 
 /** Runs a module's own check mode. Returns undefined if the module cannot predict its effect. */
-async function foreseeAct(module: ActModule, attempt: AttemptContext): Promise<Done | undefined> {
+async function predictAct(module: ActModule, attempt: AttemptContext): Promise<Done | undefined> {
   const { pass, where, params, mode } = attempt;
   let returned: unknown;
   try {
@@ -126,7 +126,7 @@ async function foreseeAct(module: ActModule, attempt: AttemptContext): Promise<D
 }
 
 /** Check mode: the action is not run, and its result is unknown. */
-async function predictAct(
+async function skipAct(
   module: ActModule,
   change: GuardedChange,
   attempt: AttemptContext,

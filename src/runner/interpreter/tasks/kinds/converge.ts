@@ -115,8 +115,8 @@ async function predictFailure(
   const { pass, where, params, probe } = attempt;
   if (!pass.check || failure.code === 'unreachable') throw failure;
   // The commands of shipped steps are known to leave the members alone.
-  const isForeseen = isShippedStep(where) && failure instanceof Mismatch && failure.subject.kind === 'members';
-  const endsTask = !pass.dryRun.hasSkippedChanges || isForeseen;
+  const isSure = isShippedStep(where) && failure instanceof Mismatch && failure.subject.kind === 'members';
+  const endsTask = !pass.dryRun.hasSkippedChanges || isSure;
   if ((await isSureFailure(failure, attempt, endsTask)) || endsTask) throw failure;
   const paths = module.writes?.(params);
   if (paths) pass.dryRun.assumeWrites(where, paths);

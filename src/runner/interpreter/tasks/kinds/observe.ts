@@ -23,7 +23,7 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
     noteManualSteps(attempt, context => module.byHand?.(params, context));
   const foresees = module.foresees && module.measures?.(params) !== true;
   if (pass.check && pass.dryRun.hasSkippedChanges && !foresees) {
-    await precheck(module, attempt);
+    await throwIfSureToFail(module, attempt);
     const text = 'not run: the module cannot take the skipped changes into account';
     return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes: [], text };
   }
@@ -41,7 +41,7 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
 }
 
 /** Throws if a task that check mode cannot run would surely fail. The parameters in `unknown` have no value yet. */
-export async function precheck(
+export async function throwIfSureToFail(
   module: ObserveModule,
   attempt: AttemptContext,
   unknown: readonly string[] = [],

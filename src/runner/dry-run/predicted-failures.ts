@@ -4,7 +4,7 @@ import type { DryFailure } from '../interpreter/parts.ts';
 import { isAffected, mayAffect, type SkippedEffect } from './skipped-effects.ts';
 
 /** Decides what the failures of a pass in check mode say about the real run. */
-export class FailureForecast {
+export class PredictedFailures {
   readonly #effects: readonly SkippedEffect[];
   /** The executions that surely fail. */
   readonly #sure = new Set<string>();

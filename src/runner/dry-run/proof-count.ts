@@ -4,7 +4,7 @@ import type { Play } from '../../core/plan.ts';
 const MANY_PROOFS = 20;
 
 /** Counts how often the commands of each play will wait for a proof, so that the plan can say why a play takes long. */
-export class ProofForecast {
+export class ProofCount {
   /** For each play, the hosts in the order in which they are proven. */
   readonly #proofs = new Map<Play, string[]>();
 
