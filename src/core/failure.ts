@@ -1,7 +1,7 @@
 import type { Code } from './codes.ts';
 import type { NextCommand } from './commands/next-command.ts';
 import type { Span } from './source.ts';
-import type { Json } from './value.ts';
+import type { Json, Lost } from './value.ts';
 
 /**
  * Why a task failed: thrown by modules, guards, transports and expressions. It carries what a user needs at three in
@@ -56,6 +56,17 @@ export class Failure extends Error {
  * An expression uses an undefined value. `default(…)` and `is defined` catch this, even if it occurs inside a variable.
  */
 export class Undefined extends Failure {}
+
+/** An expression uses a value that a resume has lost. Nothing in a playbook catches this. */
+export class ValueLost extends Failure {
+  readonly lost: Lost;
+  constructor(lost: Lost) {
+    super('outcome-unknown', `${lost.dependsOn} is hidden, and was lost when the run was interrupted`, {
+      hint: `to run that task again, resume with --repeat ${lost.origin.task}`,
+    });
+    this.lost = lost;
+  }
+}
 
 /** The work that a change has set off is reported as failed, so it is of no use to wait for its effect. */
 export class EffectFailed extends Failure {}

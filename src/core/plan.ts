@@ -333,6 +333,8 @@ export interface Include extends StepBase {
   readonly runOnce?: Template;
   /** If true, hosts continue when the include cannot be entered. */
   readonly ignoreErrors?: Template;
+  /** If true, the items of the loop and the cause of a failure are hidden. */
+  readonly noLog?: boolean;
   /** For a role: decides whether this use repeats an earlier one. */
   readonly identity?: RoleIdentity;
   /** The name under which the result of the include itself is kept. */

@@ -22,6 +22,8 @@ export interface RecordedResult {
   readonly facts: { readonly [name: string]: Value };
   /** True if the journal lacks the result or parts of it, because they are secret. */
   readonly withheld: boolean;
+  /** True for a hidden read that would give another result now, because the run has changed its file since. */
+  readonly isOutdated?: true;
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
   readonly error?: ErrorReport | undefined;

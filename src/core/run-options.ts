@@ -340,7 +340,7 @@ export const resumeOptions = {
   },
   repeat: {
     flags: '--repeat <task>',
-    help: 'run this interrupted task again',
+    help: 'run this task again: an interrupted one, or one whose hidden result is lost',
     type: 'texts',
     recorded: false,
     suggested: 'never',

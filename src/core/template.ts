@@ -10,8 +10,12 @@ export interface Scope {
   get(name: string): Value | undefined;
   /** Lists the variable names, for callers that search among them. */
   names?(): Iterable<string>;
+  /** True while the value of this variable is being evaluated. */
+  isEvaluating?(name: string): boolean;
   /** Gives lookups access to the local machine. If it is absent, lookups find nothing. */
   readonly machine?: Machine | undefined;
+  /** True if `machine`, or its absence, also applies to templates that were bound to one when they were read. */
+  readonly overridesMachine?: boolean | undefined;
   /**
    * Called with each value that a filter, method or slice derives from another, because values derived from a secret
    * are secret.
@@ -40,8 +44,8 @@ export interface Machine {
   look(path: string): FoundFile | undefined;
   /** Returns the sorted paths that match a glob pattern, such as `conf.d/*.yml`. */
   glob(pattern: string): readonly string[];
-  /** Runs a command in a shell and returns what it prints. Throws Failure `evaluation-failed`. */
-  run(command: string): string;
+  /** Runs a command in a shell, in `folder` if given, and returns its output. Throws Failure `evaluation-failed`. */
+  run(command: string, folder?: string): string;
   /** Returns the text at a URL. Throws Failure `evaluation-failed`. */
   fetch(url: string, headers: Readonly<Record<string, string>>): string;
   /** Returns the current time in milliseconds since 1970. */

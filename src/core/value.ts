@@ -11,6 +11,22 @@ export class Unknown {
   }
 }
 
+/** A hidden value of a completed task, which a resume cannot obtain again. An expression that uses it stops the run. */
+export class Lost extends Unknown {
+  readonly origin: { readonly task: string; readonly name: string; readonly host: string };
+  /** True if the task may run again without the user's permission. */
+  readonly isRepeatable: boolean;
+
+  constructor(origin: Lost['origin'], isRepeatable = false) {
+    super(`the result of “${origin.name}” on ${origin.host}`);
+    this.origin = origin;
+    this.isRepeatable = isRepeatable;
+  }
+}
+
+/** In a result that is known only in part, the unknown value under this key stands for all fields that are not listed. */
+export const OTHER_FIELDS = '\u0001other';
+
 /**
  * A number whose written form a JavaScript number would lose: an integer beyond 2^53, such as an etcd ID, or, with
  * Ansible's semantics, a float such as `8.0` or an octal such as `0644`. In JSON it becomes a string with its original

@@ -18,6 +18,7 @@ import { summarizeResult } from './interpreter/summarize-result.ts';
 import { secretsOfPlan } from './interpreter/variables/role-secrets.ts';
 import { planChanges } from './plan-changes.ts';
 import type { Assembly } from './recovery/assembly.ts';
+import { settleLostValues } from './recovery/resume/lost-values.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './recovery/resume/resume.ts';
 import { takeBackAfter, undoRecordedRun } from './recovery/undo/take-back.ts';
@@ -75,6 +76,7 @@ async function runPhases(plan: Plan, own: Assembly): Promise<Assembly> {
   const { pass, safety } = own;
   safety.writeWatch.follow(plan);
   await settleInterruptedChanges(pass);
+  await settleLostValues(plan, own, assemble);
   const wasSeen = safety.history.clusters.length > 0;
   const before = await showMembership(plan, safety, 'before');
   const differences = await findDifferences(plan, safety, wasSeen);

@@ -73,6 +73,20 @@ function atTerminal(line) {
   return { sees, press, hangUp, exitCode, answer: word => sees(QUESTION).then(() => press(`${word}\n`)) };
 }
 
+test('the answer to a pause decides about a guarded task', async () => {
+  await finishChange();
+  const tasks = [
+    { pause: { prompt: 'Type stop' }, register: 'answer' },
+    { systemd_service: { name: 'etcd', state: 'stopped' }, when: "answer.user_input == 'stop'" },
+  ];
+  await here.write('play.yml', JSON.stringify([{ hosts: 'localhost', tasks }]));
+  const person = atTerminal('quorate run play.yml -i hosts.yml --allow unseen --yes');
+  await person.sees('Type stop');
+  person.press('stop\n');
+  expect(await person.exitCode).toBe(0);
+  expect(exists('stopped')).toBe(true);
+});
+
 describe('consent', () => {
   test('a declined run is resumed only by its name', async () => {
     await finishChange();

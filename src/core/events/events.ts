@@ -137,6 +137,7 @@ export const events = {
       anything('The state before the change, if the module needs it to detect whether the change was made.'),
     ),
     starts: optional(texts('The hosts on which the change may start etcd.')),
+    outdates: optional(list(where, 'The hidden reads of a file that the change names. A resume cannot repeat them.')),
     mayStop: mark('The effect of the change is unknown, so it may stop the member on its host.'),
     job: optional(
       objectFor<JobRecord>(
@@ -183,7 +184,7 @@ export const events = {
     status,
     durationMs: ms('The duration'),
     changes,
-    result: anything('The registered result; empty with `no_log`.'),
+    result: anything('The registered result. With `no_log`, it has only the flags that the status does not imply.'),
     facts: optional(byName(anything(), 'The facts that the task set.')),
     factsForm: optional(
       anything<Form>(

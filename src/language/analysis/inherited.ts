@@ -41,11 +41,11 @@ export function inherit(context: Context, values: Values<InheritedKeywords>): In
 export function settingsOfInclude(
   context: Context,
   values: Values<Pick<InheritedKeywords, 'run_once' | 'ignore_errors' | 'no_log'>>,
-): { readonly own: Pick<Include, 'runOnce' | 'ignoreErrors'>; readonly inside: Inherited } {
+): { readonly own: Pick<Include, 'runOnce' | 'ignoreErrors' | 'noLog'>; readonly inside: Inherited } {
   const { runOnce, ignoreErrors } = { ...context.inherited, ...settingsOf(context, values, inheritedSettings) };
   const noLog = values.no_log?.value ?? context.inherited.noLog;
   return {
-    own: withoutUndefined({ runOnce, ignoreErrors }),
+    own: withoutUndefined({ runOnce, ignoreErrors, noLog }),
     inside: { ...context.inherited, ...withoutUndefined({ noLog }) },
   };
 }

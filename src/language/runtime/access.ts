@@ -1,4 +1,4 @@
-import { ExactNumber, isList, isMap, Unknown, type Value, type ValueMap } from '../../core/value.ts';
+import { ExactNumber, isList, isMap, OTHER_FIELDS, Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { Missing, type Slot } from './missing.ts';
 import { OperandError } from './operand-error.ts';
@@ -17,7 +17,10 @@ export function lookUp(value: Value, key: Value): Value | undefined {
   if (isMap(value)) {
     // Numeric keys, as in `1: a` or `{1: 'a'}`, are stored as strings.
     const name = typeof key === 'number' || key instanceof ExactNumber ? String(key) : key;
-    return typeof name === 'string' && Object.hasOwn(value, name) ? value[name] : undefined;
+    if (typeof name === 'string' && Object.hasOwn(value, name)) return value[name];
+    const other = value[OTHER_FIELDS];
+    // The status of a task is never lost.
+    return other instanceof Unknown && name !== 'skipped' && name !== 'unreachable' ? other : undefined;
   }
   const index = typeof key === 'string' && /^\d+$/.test(key) ? Number(key) : key;
   if (typeof value === 'string' && typeof index === 'string') {

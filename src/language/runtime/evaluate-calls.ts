@@ -1,6 +1,6 @@
 import type { Locate } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
-import { isList, isMap, Unknown, unknownIn, type Value } from '../../core/value.ts';
+import { isList, isMap, Lost, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import {
   type Arguments,
   type CallNode,
@@ -139,6 +139,7 @@ export class CallEvaluator {
     return scope => {
       const slot = of(scope);
       if (asksForBeing && slot instanceof Unknown) {
+        if (holder && slot instanceof Lost) return slot;
         const held = holder?.(scope);
         return held instanceof Unknown ? held : (spec.name === 'defined') !== node.negated;
       }

@@ -1,4 +1,4 @@
-import { Failure, Undefined } from '../../core/failure.ts';
+import { Failure, Undefined, ValueLost } from '../../core/failure.ts';
 import type { Locate } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
 import { ExactNumber, mapFrom, Unknown, unknownIn, type Value } from '../../core/value.ts';
@@ -64,11 +64,12 @@ export class Evaluator {
         return literal(node);
       case 'name': {
         const { name } = node;
-        const missing = new Missing(() => undefinedName(name, this.#locate(node.start, node.end)));
         return scope => {
           try {
             const value = scope.get(name);
-            return value === undefined ? missing : value;
+            return value === undefined
+              ? new Missing(() => undefinedName(name, this.#locate(node.start, node.end), scope))
+              : value;
           } catch (error) {
             // As in Ansible, a variable is undefined if its own template uses an undefined value.
             if (error instanceof Undefined) return new Missing(() => error);
@@ -205,7 +206,7 @@ export class Evaluator {
         return other === settles ? other : value;
       } catch (error) {
         // The unknown left operand may be guarding against this failure.
-        if (error instanceof Failure) return value;
+        if (error instanceof Failure && !(error instanceof ValueLost)) return value;
         throw error;
       }
     };
@@ -247,8 +248,9 @@ function literal({ value, decimal, digits, verbatim }: Extract<Node, { kind: 'li
   return typeof value === 'number' && decimal ? scope => floatOf(value, scope) : () => value;
 }
 
-function undefinedName(name: string, span: ReturnType<Locate>): Failure {
+function undefinedName(name: string, span: ReturnType<Locate>, scope: Scope): Failure {
   const hint = knownReplacement(name);
   const result = { msg: undefinedMessage(`'${name}' is undefined`) };
-  return new Undefined('undefined-name', `\`${name}\` is not defined`, { span, result, hint });
+  const why = scope.isEvaluating?.(name) ? 'has no value, because it refers to itself' : 'is not defined';
+  return new Undefined('undefined-name', `\`${name}\` ${why}`, { span, result, hint });
 }

@@ -1,5 +1,6 @@
+import { ValueLost } from '../../core/failure.ts';
 import type { Scope } from '../../core/template.ts';
-import type { Value } from '../../core/value.ts';
+import { Lost, type Value } from '../../core/value.ts';
 
 /** Represents an undefined name, attribute or index. Using it fails, but testing for it does not. */
 export class Missing {
@@ -46,8 +47,9 @@ export function withoutGaps(slot: Slot): Slot {
 /** The raw result of an expression, which may be undefined. */
 export type Slot = Value | Missing;
 
-/** Returns the value, or throws if it is undefined. */
+/** Returns the value, or throws if it is undefined or lost. */
 export function need(slot: Slot): Value {
+  if (slot instanceof Lost) throw new ValueLost(slot);
   if (!(slot instanceof Missing)) return slot;
   if (slot.instead === undefined) throw slot.failure();
   return slot.instead;

@@ -79,7 +79,7 @@ export function bindMachine({ machine }: Parser, template: TypedTemplate): Typed
     get: name => scope.get(name),
     names: () => scope.names?.() ?? [],
   });
-  return { ...template, render: scope => template.render(onMachine(scope)) };
+  return { ...template, render: scope => template.render(scope.overridesMachine ? scope : onMachine(scope)) };
 }
 
 /** Parses a vault value, which is decrypted on use. The password is checked now if decryption is available. */

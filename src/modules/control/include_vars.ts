@@ -48,7 +48,12 @@ export const includeVars = control({
   ),
   freeForm: 'file',
   readsVars: { from: 'file', folder: 'dir', under: 'name' },
-  returns: Type.Object({ ansible_included_var_files: Type.Array(Type.String()) }),
+  returns: Type.Object({
+    ansible_included_var_files: Type.Array(Type.String()),
+    ansible_facts: Type.Optional(
+      Type.Record(Type.String(), Type.Unknown(), { description: 'With `register`: the variables.' }),
+    ),
+  }),
   examples: [
     { title: 'Variables of one site', yaml: '- include_vars: "{{ item }}"\n  loop: [common.yml, north.yml]' },
     { title: 'All files of a directory', yaml: '- include_vars:\n    dir: settings' },

@@ -41,7 +41,7 @@ export const pause = control<typeof params, typeof returns>({
   summary: 'Waits for some time, or until someone presses Enter.',
   description: [
     'With a duration, the run waits that long. Without one, it asks at the terminal, once for all hosts of the play, and fails if there is no',
-    'terminal. In check mode and in the dry run, it neither waits nor asks.',
+    'terminal. In check mode and in the dry run, it neither waits nor asks, so the plan lacks the changes that depend on the answer.',
     '',
     'Waiting for a fixed time does not prove that something has happened. If you can check it, use `wait_for`, `systemd_check`, `etcd_health` or',
     '`until` instead.',

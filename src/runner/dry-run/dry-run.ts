@@ -1,5 +1,16 @@
+// A dry run is the real engine in check mode. It rests on five ideas:
+//
+// - To *predict* a task is to work out its result without making its change. Modules take part through the abilities
+//   `foresees`, `foresee`, `foreseen` and `precheck`. A result that cannot be predicted is `Unknown`.
+// - To *assume* a skipped change is to let later tasks and guards see the cluster as if it had been made.
+// - A dry run is *exact* as long as each task has done just what it does in a real run. If it is exact to its end, it
+//   takes the place of the run. Otherwise the run executes every task anew, and inherits no result.
+// - A predicted failure is *sure* if nothing that was skipped can prevent it, and the run is then refused. Any other is
+//   a *doubt*, which the plan shows as a warning.
+// - A *blind* pass treats the answers of hosts as unknown. An error that occurs even so lies in the playbook itself.
+
 import { isShippedStep, type RunEvent } from '../../core/event.ts';
-import { Failure, type Refused } from '../../core/failure.ts';
+import { Failure, type Refused, ValueLost } from '../../core/failure.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { TaskFault } from '../interpreter/fault.ts';
 import { runPlays } from '../interpreter/steps/run-plays.ts';
@@ -57,7 +68,8 @@ export async function runDry<P extends CheckPass>(
   // The playbook may pause so that somebody can start a host.
   const hasPaused = dryRun.effects.some(({ where }) => where?.module === 'pause' && !isShippedStep(where));
   if (!hasPaused) throwUnreachable(faults);
-  const undecided = faults.find(({ failure }) => failure.code === 'outcome-unknown');
+  // The resume has already looked for lost values, on the path that the real run takes.
+  const undecided = faults.find(({ failure }) => failure.code === 'outcome-unknown' && !(failure instanceof ValueLost));
   if (undecided) throw undecided.failure;
   const fault = faults[0];
   if (!fault || fault.kind === 'interrupted') return { checked };

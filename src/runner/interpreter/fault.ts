@@ -1,7 +1,7 @@
 import type { ErrorReport } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import { positionOf, type Span } from '../../core/source.ts';
-import type { ValueMap } from '../../core/value.ts';
+import type { Value, ValueMap } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 
 /** The reason why a host stopped running tasks. */
@@ -12,8 +12,10 @@ export interface TaskFault {
   readonly task?: string;
   /** The module of the task in which the fault occurred. */
   readonly module?: string;
-  /** The registered result of that task, unless it has `no_log`. */
+  /** The registered result of that task. */
   readonly register?: ValueMap;
+  /** With `no_log`, the real message and result of the failure. Only a `rescue` section may see them. */
+  readonly hidden?: { readonly message: Value; readonly result: ValueMap };
 }
 
 /** Maps each host to the fault that stopped it. */

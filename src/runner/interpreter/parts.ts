@@ -9,13 +9,14 @@ import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import type { Interruption } from '../../core/modules/abilities.ts';
 import type { Subject } from '../../core/modules/mismatch.ts';
-import type { Play, Task } from '../../core/plan.ts';
+import type { Play, Step, Task } from '../../core/plan.ts';
 import type { KeptFile } from '../../core/platform/provisioning.ts';
 import type { InterruptedChange, RecordedResult } from '../../core/recorded-run.ts';
-import type { Json, Value } from '../../core/value.ts';
+import type { Json, Value, ValueMap } from '../../core/value.ts';
 import type { Faults, TaskFault } from './fault.ts';
 import type { ConnectionOptions } from './hosts/host.ts';
 import type { Timeout } from './timeout.ts';
+import type { Names } from './variables/scope.ts';
 
 /** One attempt of a task on one host, with valid parameters. */
 export interface Attempt {
@@ -25,7 +26,7 @@ export interface Attempt {
   readonly params: Readonly<Record<string, Json>>;
   readonly probe: Probe;
   readonly connectionOptions: ConnectionOptions;
-  /** The task's time limit. An attempt that is only foreseen has none. */
+  /** The task's time limit. An attempt that is prepared outside its turn has none. */
   readonly timeout?: Timeout;
   /** True in an `always` section, which runs even when the run is being stopped. */
   readonly cleaning: boolean;
@@ -133,7 +134,7 @@ export interface GuardedChange {
   /** Runs the work when no other risky change is under way. `hasWaited` is true if one was, so the host may have changed. */
   inTurn<T>(work: (hasWaited: boolean) => Promise<T>): Promise<T>;
   /** Checks the change just before it is made. Returns what the journal must record of it. */
-  permit(byHand: ByHand): Promise<Pick<Changing, 'commands' | 'starts' | 'mayStop'>>;
+  permit(byHand: ByHand): Promise<Pick<Changing, 'commands' | 'starts' | 'mayStop' | 'outdates'>>;
   /** Watches the cluster while the module makes the change. */
   watch(): Promise<ChangeWatch>;
   /** Reads the cluster after a change that has succeeded. */
@@ -158,6 +159,12 @@ export interface Recollection {
 export interface Resume {
   /** True while a resumed run repeats its checks from the beginning. Read-only commands then run in check mode too. */
   readonly isRechecking: boolean;
+  /** Defined in the pass that looks for lost values, which runs no task on a host. Throws `ValueLost`. */
+  readonly lookAhead?: ((steps: readonly Step[], names: Names) => void) | undefined;
+  /** The IDs of the completed tasks that run again if their hidden values are lost. */
+  readonly repeatedTasks: ReadonlySet<string>;
+  /** Reads a hidden result from its host, once for all passes. */
+  readOnce(record: RecordedResult, read: () => Promise<ValueMap | undefined>): Promise<ValueMap | undefined>;
   /** True if the host has passed its recorded results, and now runs tasks for real. */
   isLive(host: string): boolean;
   /**
@@ -165,6 +172,8 @@ export interface Resume {
    * passes the value that `isLive` had when the loop began. Includes and whole loops pass no task.
    */
   recall(where: Where, task?: Task, isLive?: boolean): Recollection | undefined;
+  /** True if the journal has an item of a hidden include under its own label, as formats before 10 do. */
+  hasOpenLabel(include: string, within: readonly string[]): boolean;
   /** The host on which an earlier process completed or started this task. */
   hostOf(task: string, within: readonly string[]): string | undefined;
   /** While the checks are repeated: the record of an action that was completed, and whose effect cannot be observed. */

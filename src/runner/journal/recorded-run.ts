@@ -110,6 +110,7 @@ class RecordedResults {
       case 'changing': {
         const { where, changes, state, job, atMs } = event;
         this.#runsLive(where);
+        for (const read of event.outdates ?? []) this.#outdate(executionKey(read));
         const before = state === undefined ? {} : { state };
         this.#started.add(executionKey(where));
         this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, job });
@@ -138,10 +139,16 @@ class RecordedResults {
     else if (this.#started.has(key) && error?.code !== 'answer-lost') this.#distrustRecord(key);
     if (this.#repeated.delete(key)) {
       const at = this.#current.findLastIndex(it => executionKey(it.where) === key);
+      // A task that was repeated only for its hidden values stays completed if the repetition fails.
+      if (this.#current[at]?.withheld && !isFinal(status)) return;
       if (at >= 0) this.#current.splice(at, 1);
     }
     const why = withoutUndefined({ error, notMade });
     this.#current.push({ where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why });
+  }
+
+  #outdate(key: string): void {
+    this.#current = this.#current.map(it => (executionKey(it.where) === key ? { ...it, isOutdated: true } : it));
   }
 
   /** Discards the results of a block that is taken back, and all later ones of its host, so that a resume repeats them. */

@@ -55,7 +55,7 @@ function commandsOnward({ kind, failure }: TaskFault, on: string, pass: Pass): r
   if (kind === 'defect') return [status];
   // The user knows why the run was stopped, so without changes there is nothing to suggest.
   if (kind === 'interrupted') return isUnchanged && !recordedRun ? [] : [on];
-  if (failure instanceof Refused && failure.next) return failure.next;
+  if (kind === 'refused' && failure.next) return failure.next;
   if (failure.next && (failure.againWith === undefined ? isUnchanged : failure.againWith === ''))
     return failure.next.map(next => withHostOptions(next, pass.deps));
   if (failure.againWith !== undefined) return [status, `${on} ${failure.againWith}`.trimEnd()];

@@ -180,7 +180,7 @@ describe('what must happen once, and was under way on a host that has lost its r
     const dead = await disturbed(/task +waits/, kill, 'resume', run, '-e', `token=${SECRET}`, '--assume-done', 'count');
     expect(dead.stdout).toContain('decided     here: count (two) was completed and will not run again (--assume-done)');
     const last = await quorate('resume', run, '-e', `token=${SECRET}`);
-    expect(last.stdout).toContain('earlier     here: secretive (changed; checked again)');
+    expect(last.stdout).toContain('earlier     here: secretive (changed)');
     expect(last.exitCode).toBe(0);
     expect(await logged()).toBe(`one\ntwo\nlast ${SECRET.length} me\n`);
     expect((await runs())[0]).toMatchObject({ run, outcome: 'done' });

@@ -375,43 +375,40 @@ describe('what is recalled', () => {
     expect(log).toEqual(['1', '2', '2', '3', '2', '2']);
   });
 
-  fixedTest(
-    'not a result that is secret: looking is done again, and what must happen once is asked about',
-    async () => {
-      const log: string[] = [];
-      const hidden = { noLog: true, register: 'kept' };
-      const site = (name: string, module: Module) =>
-        siteOf(
-          log,
-          task(module, { id: 't0', name, ...hidden }),
-          task(act(log, 'use'), { id: 't1', args: args({ it: ref('kept.changed') }) }),
-        );
-      for (const [name, module, times] of [
-        ['looks', looks(async () => ({ at: log.push('looks') })), 2],
-        ['safe', act(log, 'safe', { repeat: () => 'safe' }), 2],
-        ['done', act(log, 'done', { done: async () => (log.includes('done') ? {} : undefined) }), 1],
-        ['once', act(log, 'once'), 1],
-      ] as const) {
-        const first = await process(
-          site(name, module),
-          [],
-          event => event.type === 'task-started' && event.task === 't1',
-        );
-        expect(first.outcome).toBe('killed');
-        const asked: string[] = [];
-        const decide = (what: string) => {
-          asked.push(what);
-          return 'done' as const;
-        };
-        expect((await process(site(name, module), first.journal, undefined, { decide })).outcome).toBe('done');
-        expect(
-          log.filter(text => text === name),
-          name,
-        ).toHaveLength(times);
-        expect(asked).toHaveLength(name === 'once' ? 1 : 0);
-      }
-    },
-  );
+  fixedTest('the status of a hidden result: only a read is repeated, and nobody is asked', async () => {
+    const log: string[] = [];
+    const hidden = { noLog: true, register: 'kept' };
+    const site = (name: string, module: Module) =>
+      siteOf(
+        log,
+        task(module, { id: 't0', name, ...hidden }),
+        task(act(log, 'use'), { id: 't1', args: args({ it: ref('kept.changed') }) }),
+      );
+    for (const [name, module, times] of [
+      ['looks', looks(async () => ({ at: log.push('looks') })), 2],
+      ['safe', act(log, 'safe', { repeat: () => 'safe' }), 1],
+      ['done', act(log, 'done', { done: async () => (log.includes('done') ? {} : undefined) }), 1],
+      ['once', act(log, 'once'), 1],
+    ] as const) {
+      const first = await process(
+        site(name, module),
+        [],
+        event => event.type === 'task-started' && event.task === 't1',
+      );
+      expect(first.outcome).toBe('killed');
+      const asked: string[] = [];
+      const decide = (what: string) => {
+        asked.push(what);
+        return 'done' as const;
+      };
+      expect((await process(site(name, module), first.journal, undefined, { decide })).outcome).toBe('done');
+      expect(
+        log.filter(text => text === name),
+        name,
+      ).toHaveLength(times);
+      expect(asked).toEqual([]);
+    }
+  });
 
   fixedTest('what is done once, though the host on which it would be first now had failed then', async () => {
     const log: string[] = [];

@@ -9,12 +9,12 @@ import { playOfTasks } from './play-of-tasks.ts';
 
 /** Returns the step that runs a file of tasks as a play on `host`. `id` is that of the include with `play_on`. */
 export function nestedPlay(
-  { analysis, analyzeNested }: Context,
+  { analysis, analyzeNested, inherited }: Context,
   file: ParsedTree<readonly StepSyntax[]>,
   host: Template,
   id: string,
 ): readonly Block[] {
-  const play = analyzeNested?.(analysis, playOfTasks(file), `${id}.p`);
+  const play = analyzeNested?.(analysis, playOfTasks(file, inherited.noLog), `${id}.p`);
   if (!play) return [];
   const { span, tasks, handlers, roleVars } = play;
   const folder = posix.dirname(analysis.machine?.look(file.path)?.realPath ?? file.path);

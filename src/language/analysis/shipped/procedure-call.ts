@@ -46,7 +46,14 @@ export function analyzeProcedureCall(context: Context, call: ProcedureCall, id: 
         analysis.order.called(() => analyzeSteps(inside, steps, `${id}.i`)),
       );
       const step = { id, span: call.map.span, when, vars, tags, file: named.value, body, procedure };
-      return [{ kind: 'include', mode: 'include', ...step, ...withoutUndefined({ name: title, loop }) }];
+      return [
+        {
+          kind: 'include',
+          mode: 'include',
+          ...step,
+          ...withoutUndefined({ name: title, loop, noLog: context.inherited.noLog }),
+        },
+      ];
     }),
   );
 }

@@ -22,6 +22,8 @@ export interface StepContext {
   readonly pass: Pass;
   /** The current loop items of the enclosing includes, outermost first. */
   readonly within: readonly string[];
+  /** The keys of the current iterations, outermost first. They may be secret. */
+  readonly iterationKeys?: readonly (string | undefined)[];
   /** Conditions of the enclosing blocks and imports, evaluated for each task. */
   readonly conditions: readonly Template[];
   /** True if a `rescue` will handle failures. */
@@ -130,6 +132,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
     [
       'check_mode',
       () => {
+        if (pass.resume.lookAhead) return false;
         pass.dryRun.noteDifference();
         pass.dryRun.noteDivergence();
         return pass.dryRun.isBlind ? new Unknown('check mode') : pass.check;
@@ -172,6 +175,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
   const names = new Names(fixed, layers, {
     derived,
     machine: machine && pass.readAhead.watch(machine),
+    overridesMachine: machine !== undefined,
     extraVars,
     mergesMaps,
   });

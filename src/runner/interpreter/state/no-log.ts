@@ -1,6 +1,10 @@
-import type { RunEvent } from '../../../core/event.ts';
+import { isShippedStep, type RunEvent, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
+import { type Include, tasksOf } from '../../../core/plan.ts';
+import type { NameUse } from '../../../core/template.ts';
+import { isMap, type Json } from '../../../core/value.ts';
 import type { TaskFault } from '../fault.ts';
+import type { Attempt } from '../parts.ts';
 
 const HIDDEN = '(hidden by no_log)';
 
@@ -9,6 +13,21 @@ export class HiddenTasks {
   readonly noLog = new Set<string>();
   /** The tasks with `diff: false`. */
   readonly noDiff = new Set<string>();
+  /** The hidden reads whose results a resume could still obtain again, by the host that was read. */
+  readonly #reads = new Map<string, Set<Pick<Attempt, 'where' | 'params'>>>();
+
+  noteRead({ task, where, params }: Attempt): void {
+    if (!task.noLog || task.register === undefined || isShippedStep(where)) return;
+    this.#reads.set(where.on, (this.#reads.get(where.on) ?? new Set()).add({ where, params }));
+  }
+
+  /** Returns the hidden reads of the files that a change names, and forgets them. */
+  takeReadsOutdatedBy({ where, params }: Attempt): readonly Where[] {
+    const reads = this.#reads.get(where.on) ?? new Set();
+    const outdated = [...reads].filter(read => namesFileOf(read.params, params) || namesFileOf(params, read.params));
+    for (const read of outdated) reads.delete(read);
+    return outdated.map(read => read.where);
+  }
 
   visiblePartOf(event: RunEvent): RunEvent | undefined {
     if (!('where' in event)) return event;
@@ -16,6 +35,14 @@ export class HiddenTasks {
     const visible = this.noLog.has(task) ? withoutDetails(event) : event;
     return visible && this.noDiff.has(task) ? withoutDiff(visible) : visible;
   }
+}
+
+/** True if the parameters of one task, such as its command line, name the file on which another task works. */
+function namesFileOf({ path, dest, src, creates, removes }: Attempt['params'], other: Attempt['params']): boolean {
+  const file = path ?? dest ?? src ?? creates ?? removes;
+  const { src: source, content: _, ...rest } = other;
+  const words = JSON.stringify([rest, other.dest ?? source]).split(/[\s"'\\=<>;]/);
+  return typeof file === 'string' && words.includes(file);
 }
 
 /** Reduces an event of a task with `no_log` to whether it ran, where, and with which status. */
@@ -32,11 +59,24 @@ function withoutDetails(event: RunEvent): RunEvent | undefined {
     case 'ended': {
       const { text: _text, facts: _facts, factsForm: _form, answer: _answer, condition, ...rest } = event;
       const why = condition ? { condition: { ...condition, values: {} } } : {};
-      return { ...rest, ...why, changes: [], result: {}, withheld: true };
+      return { ...rest, ...why, changes: [], result: flagsOf(event), withheld: true };
     }
     default:
       return event;
   }
+}
+
+/** Returns the flags of a result that a resume could not tell from the status. */
+function flagsOf({ status, result, error }: Extract<RunEvent, { type: 'ended' }>): Json {
+  const implied = {
+    changed: status === 'unknown' ? undefined : status === 'changed',
+    failed: error !== undefined,
+    unreachable: false,
+  };
+  const flags = Object.entries(implied).flatMap(([name, value]) =>
+    isMap(result) && name in result && result[name] !== value ? [[name, result[name] === true]] : [],
+  );
+  return Object.fromEntries(flags);
 }
 
 /** Keeps the descriptions of changes, without the values before and after. */
@@ -45,9 +85,11 @@ function withoutDiff(event: RunEvent): RunEvent {
   return { ...event, changes: event.changes.map(({ what }) => ({ what })) };
 }
 
-/** Labels a loop item by its number, because the item may be secret. */
-export function hiddenLabel(index: number): string {
-  return `#${index + 1}`;
+/** True if the include has `no_log`, or if its label would be a whole item that a task with `no_log` uses. */
+export function hidesItems({ noLog, loop, body }: Include): boolean {
+  if (!loop) return false;
+  const isItem = ({ name }: NameUse): boolean => name === loop.variable;
+  return noLog ?? (!loop.label && tasksOf(body).some(task => task.noLog && task.args.uses().some(isItem)));
 }
 
 /**
@@ -58,5 +100,5 @@ export function hiddenFault(fault: TaskFault): TaskFault {
   const { kind, failure } = fault;
   if (kind !== 'failed' && kind !== 'defect') return fault;
   const { code, span } = failure;
-  return { kind, failure: new Failure(code, `failed: ${code} ${HIDDEN}`, { span }) };
+  return { kind, failure: new Failure(code, `failed: ${code} ${HIDDEN}`, { span }), hidden: failure };
 }

@@ -1,4 +1,5 @@
 import type { SnapshotEvidence } from '../../../core/guard.ts';
+import type { Value } from '../../../core/value.ts';
 import type { TaskFault } from '../fault.ts';
 import type { Semaphore } from '../parallel.ts';
 import type { LaterParts } from '../parts.ts';
@@ -22,6 +23,8 @@ interface Shared {
   readonly roleRuns: RoleRuns;
   /** The user's answers to prompts, by task and items. */
   readonly promptAnswers: Map<string, Promise<string>>;
+  /** The answers that the user has given to earlier processes of the run, under the same keys. */
+  readonly recordedAnswers: Map<string, Value>;
   /** One semaphore for each task, which enforces `throttle` under the strategy `free`. */
   readonly throttleTurns: Map<string, Semaphore>;
 }
@@ -57,7 +60,13 @@ export function newPass(surroundings: PassSurroundings, hosts: Iterable<string>)
     notifiedHandlers: new NotifiedHandlers(),
     jobs: new DetachedJobs(),
     readAhead: new ReadAhead(),
-    shared: { runOnceResults: new Map(), roleRuns: new RoleRuns(), promptAnswers: new Map(), throttleTurns: new Map() },
+    shared: {
+      runOnceResults: new Map(),
+      roleRuns: new RoleRuns(),
+      promptAnswers: new Map(),
+      recordedAnswers: new Map(),
+      throttleTurns: new Map(),
+    },
     evidence: [],
   };
 }

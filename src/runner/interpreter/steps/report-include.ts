@@ -6,9 +6,10 @@ import type { Unknown } from '../../../core/value.ts';
 import { faultOf, isCatchable, reportOf, type TaskFault } from '../fault.ts';
 import { skippedRegister, statusOf } from '../result.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
+import { hiddenFault } from '../state/no-log.ts';
 import { reportRecollection, reportTaskEnd } from '../state/report.ts';
 import { phaseOf } from '../tasks/phase.ts';
-import { stepName } from '../variables/step-name.ts';
+import { includeName } from '../variables/step-name.ts';
 import { isSurelyTrue } from '../variables/values.ts';
 
 /**
@@ -23,6 +24,7 @@ export function reportSkipped(
   label?: string,
 ): void {
   const { pass } = stepContext;
+  if (reason !== false) pass.resume.lookAhead?.([include], context.names.withoutMachine());
   const hostVars = pass.variables.hostVarsOf(context.host);
   for (const task of tasksOf(include.procedure ? [] : include.body)) {
     if (task.register === undefined) continue;
@@ -54,7 +56,7 @@ export function reportFailure(
   error: unknown,
 ): { readonly fault: TaskFault; readonly isIgnored: boolean } {
   const { pass } = stepContext;
-  const fault = faultOf(error);
+  const fault = include.noLog ? hiddenFault(faultOf(error)) : faultOf(error);
   const where = whereOf(include, context, stepContext);
   const isIgnored = isCatchable(fault) && isSurelyTrue(include.ignoreErrors, context.names);
   pass.halt(fault);
@@ -73,7 +75,7 @@ export function reportFailure(
 }
 
 function whereOf(include: Include, context: HostContext, stepContext: StepContext, label?: string): Where {
-  const name = stepName(include, include.file, context.names);
+  const name = includeName(include, context.names);
   return {
     task: include.id,
     name,

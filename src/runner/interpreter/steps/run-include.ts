@@ -7,13 +7,14 @@ import type { Faults } from '../fault.ts';
 import { commonFields, failedRegister, loopResult, skippedRegister, withItem } from '../result.ts';
 import { waiterOf } from '../run-context.ts';
 import type { HostContext, RunSteps, StepContext } from '../state/host-context.ts';
+import { hidesItems } from '../state/no-log.ts';
 import type { Pass } from '../state/pass.ts';
 import { enteringHosts } from '../tasks/once.ts';
 import { phaseOf } from '../tasks/phase.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { enterRole } from '../variables/role-secrets.ts';
 import { type Names, valuesLayer, varsLayer } from '../variables/scope.ts';
-import { stepName } from '../variables/step-name.ts';
+import { includeName } from '../variables/step-name.ts';
 import { allHold, jsonOf, numberIfKnown } from '../variables/values.ts';
 import { reportFailure, reportSkipped } from './report-include.ts';
 import { runNestedPlay } from './run-nested-play.ts';
@@ -118,13 +119,13 @@ export async function runInclude(
         fail(context, error);
       }
     }
-    // Hosts whose iterations have the same label, and enter the same file or role, run together.
+    // Hosts whose iterations have the same key, and enter the same file or role, run together.
     for (const group of Map.groupBy(entries, entryKey).values()) {
       const [first] = group;
       const inner = group.map(entry => entry.context);
       const entered = first?.late ? { ...include, body: first.late.steps } : include;
       const run = trackingRole(include, first?.iteration.item ?? null, enter);
-      for (const [host, fault] of await runIteration(entered, first?.iteration.label, inner, stepContext, run))
+      for (const [host, fault] of await runIteration(entered, first?.iteration, inner, stepContext, run))
         faults.set(host, fault);
     }
   }
@@ -142,14 +143,21 @@ export async function runInclude(
  * not be valid if the conditions are false regardless of the item.
  */
 function iterationsOfInclude(
-  { vars, when }: Include,
+  include: Include,
   loop: Loop,
   { names }: HostContext,
-  { conditions }: StepContext,
+  { conditions, within, pass }: StepContext,
 ): readonly Iteration[] | Unknown {
+  const { id, vars, when, span } = include;
   const withVars = names.with(...varsLayer('task', vars));
   try {
-    return iterationsOf(loop, withVars);
+    // The items of shipped steps are members, which the plan must name.
+    if (!hidesItems(include) || pass.deps.isShipped?.(span.source)) return iterationsOf(loop, withVars);
+    const iterations = iterationsOf(loop, withVars, true);
+    if (iterations instanceof Unknown) return iterations;
+    return iterations.map(one =>
+      one.key && pass.resume.hasOpenLabel(id, [...within, one.key]) ? { ...one, label: one.key } : one,
+    );
   } catch (error) {
     if (isSurelyFalse([...conditions, ...when], withVars)) return [];
     throw error;
@@ -177,7 +185,7 @@ function registerOf({ file, vars }: Include, inner: HostContext | undefined): Va
 
 /** Returns a key that is equal for hosts that run an iteration together. */
 function entryKey({ iteration, late }: Entry): string {
-  return JSON.stringify([iteration.label, late?.name]);
+  return JSON.stringify([iteration.key, late?.name]);
 }
 
 /** Resolves a computed include and loads its steps, once for all hosts that resolve the same name. */
@@ -208,17 +216,18 @@ function chosenSteps({ choice, body }: Include, names: Names): Late | Unknown | 
 
 async function runIteration(
   include: Include,
-  label: string | undefined,
+  iteration: Iteration | undefined,
   contexts: readonly HostContext[],
   stepContext: StepContext,
   enter: RunSteps,
 ): Promise<Faults> {
-  const { pass, cleaning } = stepContext;
+  const { pass, cleaning, iterationKeys = [] } = stepContext;
+  const { label, key } = iteration ?? {};
   const halted = pass.halted(cleaning);
   if (halted) return new Map(contexts.map(({ host }) => [host, halted]));
   exportRole(include, stepContext);
   const within = label === undefined ? stepContext.within : [...stepContext.within, label];
-  const name = stepName(include, include.file, contexts[0]?.names);
+  const name = includeName(include, contexts[0]?.names);
   pass.emit({
     type: 'include-entered',
     step: include.id,
@@ -229,7 +238,7 @@ async function runIteration(
   });
   // Continue on an empty stack, which a file that does nothing but include itself would otherwise overflow.
   if (include.late) await Promise.resolve();
-  const inside = { ...stepContext, within };
+  const inside = { ...stepContext, within, iterationKeys: [...iterationKeys, key] };
   const [first] = include.body;
   const nested = first?.kind === 'block' && first.play ? { ...first.play, tasks: first.body } : undefined;
   const run = (context: StepContext): Promise<Faults> =>

@@ -160,6 +160,9 @@ async function runBlock(block: Block, contexts: readonly HostContext[], stepCont
 async function runSections(block: Block, inner: readonly HostContext[], inside: StepContext): Promise<Faults> {
   const rescues = block.rescue.length > 0;
   const faults = await runSteps(block.body, inner, { ...inside, rescued: rescues || inside.rescued });
+  const { resume } = inside.pass;
+  for (const { host, names } of inner)
+    resume.lookAhead?.([...(resume.isLive(host) ? block.rescue : []), ...block.undo], names.withoutMachine());
   if (rescues) {
     const rescued = inner.flatMap(context => {
       const fault = faults.get(context.host);
@@ -174,8 +177,9 @@ async function runSections(block: Block, inner: readonly HostContext[], inside: 
 }
 
 /** Adds the variables with which Ansible describes the failure to a `rescue` section. */
-function rescueContext(context: HostContext, { failure, register, task = '', module = '' }: TaskFault): HostContext {
-  const { message, result } = failure;
+function rescueContext(context: HostContext, fault: TaskFault): HostContext {
+  const { failure, hidden, register, task = '', module = '' } = fault;
+  const { message, result } = hidden ?? failure;
   // A loop has its `results`, and beside them the fields of the first item that failed.
   const fields = { ...register, msg: message, ...result };
   const ansible_failed_result = {

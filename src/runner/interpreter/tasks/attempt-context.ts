@@ -1,12 +1,13 @@
 import type { Form } from '../../../core/ansible/forms.ts';
 import type { Where } from '../../../core/event.ts';
 import type { LocalFiles, Probe, TaskHost } from '../../../core/host.ts';
-import type { Json } from '../../../core/value.ts';
+import { withPathsBeside } from '../../../core/parameters/local-path.ts';
+import type { Json, Value } from '../../../core/value.ts';
 import { withAbsolutePaths } from '../../../host/host-path.ts';
 import { reusingReads } from '../../../host/shared-reads.ts';
 import { type ConnectionOptions, type Environment, probeOf, withoutGateways } from '../hosts/host.ts';
 import type { Attempt } from '../parts.ts';
-import { ownDiff } from '../variables/values.ts';
+import { jsonOf, ownDiff } from '../variables/values.ts';
 import { adoptStartLimit, isChosenByUser, userLimitMs } from './chosen-limits.ts';
 import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
@@ -34,6 +35,13 @@ interface AttemptInputs {
   readonly form?: Form | null;
   readonly variables: Environment;
   readonly mode: Mode;
+}
+
+/** Validates the rendered parameters of a task, and masks the secrets among them. Throws Failure. */
+export function validParams({ task: { module }, names, pass: { deps } }: Execution, args: Value): Params {
+  const params = withPathsBeside(String(names.get('playbook_dir') ?? ''), module, deps.validate(module, jsonOf(args)));
+  for (const secret of module.secretsIn?.(params) ?? []) deps.hide(secret);
+  return params;
 }
 
 /** Prepares an attempt with valid parameters. Throws Failure `file-not-found`. */

@@ -10,7 +10,8 @@ import { faultOf, isCatchable, reportOf } from '../fault.ts';
 import { type ExecutionResult, failedRegister, skippedRegister, statusOf, withReachability } from '../result.ts';
 import { hiddenFault } from '../state/no-log.ts';
 import { reportTaskEnd } from '../state/report.ts';
-import { isSurelyTrue, jsonOf } from '../variables/values.ts';
+import { isSurelyTrue, jsonOf, throwIfLost } from '../variables/values.ts';
+import { describeResult } from './attempt-context.ts';
 import { describeCondition } from './condition.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
@@ -92,6 +93,8 @@ export function skippedResult({ task, names }: Execution, condition: Template): 
 /** Check mode: the result if the condition, the list or the host is unknown. */
 export function unknownResult(execution: Execution, unknown: Unknown): ExecutionResult {
   const { task, names, where, pass } = execution;
+  throwIfLost(unknown);
+  pass.resume.lookAhead?.([task], names.withoutMachine());
   if (task.module.kind === 'control' && task.module.namesFacts) {
     assumeFacts(execution, task.args.render(names), unknown);
   }
@@ -106,6 +109,9 @@ export function unknownResult(execution: Execution, unknown: Unknown): Execution
 export function failedResult(execution: Execution, error: unknown): ExecutionResult {
   const { task, names, where, rescued, pass } = execution;
   const thrown = faultOf(error);
+  // The search for lost values runs no task, so an expression may fail only for want of a result.
+  if (pass.resume.lookAhead && isCatchable(thrown))
+    return { status: 'unknown', changes: [], register: new Unknown(describeResult(where)) };
   const fault = { ...(task.noLog ? hiddenFault(thrown) : thrown), task: where.name, module: where.module };
   pass.halt(fault);
   const ignoresError = isCatchable(fault) ? task.ignoreErrors : undefined;

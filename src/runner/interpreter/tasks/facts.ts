@@ -2,7 +2,7 @@ import { isLoginVariable } from '../../../core/ansible/connection-vars.ts';
 import type { Where } from '../../../core/event.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
-import { isMap, type Json, type Value, type ValueMap } from '../../../core/value.ts';
+import { isMap, type Json, Lost, type Value, type ValueMap } from '../../../core/value.ts';
 import { jsonOf } from '../variables/values.ts';
 import type { AttemptContext } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
@@ -16,7 +16,9 @@ export function factsHost({ delegateFacts }: Task, { host, on }: Where): string 
 export function assumeFacts({ task, where, pass }: Execution, args: Value, instead?: Value): void {
   if (task.module.kind !== 'control' || !task.module.namesFacts || !isMap(args)) return;
   for (const [name, value] of Object.entries(args)) {
-    pass.variables.hostVarsOf(factsHost(task, where)).set(name, instead ?? value);
+    const hostVars = pass.variables.hostVarsOf(factsHost(task, where));
+    // If the task may be skipped, a lost value may remain.
+    if (!instead || !(hostVars.get(name) instanceof Lost)) hostVars.set(name, instead ?? value);
     pass.recorder?.factSet(where, name, instead ?? value);
   }
 }

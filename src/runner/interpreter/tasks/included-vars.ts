@@ -1,6 +1,7 @@
+import { Failure } from '../../../core/failure.ts';
 import type { Task } from '../../../core/plan.ts';
 import { mergedTemplate, type Scope, type Template } from '../../../core/template.ts';
-import { isMap, Unknown, type Value } from '../../../core/value.ts';
+import { isMap, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import type { Pass } from '../state/pass.ts';
 
 interface Including {
@@ -16,6 +17,21 @@ export function includeVars({ task, names, pass }: Including, host: string, file
     const earlier = pass.deps.machine?.mergesMaps ? hostVars.get(name) : undefined;
     hostVars.set(name, earlier ? mergedTemplate(earlier, template) : template);
   }
+}
+
+/** Only a registered result has the variables. One that cannot be evaluated yet is given as it is written. */
+export function includedVarsResult({ task, names }: Including, file: string): ValueMap {
+  const files = { ansible_included_var_files: [file] };
+  if (task.register === undefined) return files;
+  const variables = [...(task.included?.from(file, names) ?? [])].map(([name, template]) => {
+    try {
+      return [name, template.render(names)];
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      return [name, template.span.source.text.slice(template.span.start, template.span.end)];
+    }
+  });
+  return { ...files, ansible_facts: Object.fromEntries(variables) };
 }
 
 /** Sets the variables again for a task that an earlier process completed. In a simulation, the file may be unknown. */

@@ -1,6 +1,7 @@
 import { isShippedStep } from '../../../core/event.ts';
 import { saysNoChange, type Task } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
+import type { Attempt } from '../parts.ts';
 import { switchIfKnown } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 
@@ -30,6 +31,9 @@ export function isReadOnly(task: Task, params: Params): boolean {
   return changes === 'no' || (changes === 'unknown' && saysNoChange(task));
 }
 
+export const onlyReads = ({ task, params }: Attempt): boolean =>
+  task.module.kind === 'observe' || isReadOnly(task, params);
+
 /** True if the task is known to do the same in check mode as in a real run, provided that it finds nothing to change. */
 export function isSameInCheckMode({ task: { module, poll }, where }: Execution, params: Params): boolean {
   if (poll) return false;
@@ -52,5 +56,5 @@ export function isOutOfSight({ task: { module }, pass }: Execution, params: Para
   if (module.kind === 'control') return module.control(params).some(({ kind }) => kind === 'ask' || kind === 'job');
   // A skipped snapshot is no change of the cluster, but its file is missing.
   const missesSnapshot = pass.evidence.length > 0 && module.kind === 'observe' && !module.foresees;
-  return hasSkippedChanges || missesSnapshot;
+  return hasSkippedChanges || missesSnapshot || pass.resume.lookAhead !== undefined;
 }

@@ -1,31 +1,30 @@
 import type { Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import { isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
-import { isMap, type Value } from '../../../core/value.ts';
+import { isMap, OTHER_FIELDS, type Value } from '../../../core/value.ts';
 import type { TaskFault } from '../fault.ts';
-import { type ExecutionResult, skippedRegister } from '../result.ts';
+import type { Recollection } from '../parts.ts';
+import { type ExecutionResult, skippedRegister, withReachability } from '../result.ts';
 import type { Pass } from '../state/pass.ts';
 import { reportRecollection } from '../state/report.ts';
 import { jsonOf } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 import { factsHost } from './facts.ts';
 import { restoreGrowth } from './grow-inventory.ts';
+import { withHiddenValues } from './hidden-result.ts';
 import { restoreIncludedVars } from './included-vars.ts';
+import { restoreAnswer } from './kinds/control.ts';
 import { jobAt } from './run-detached.ts';
 
-/**
- * Restores the recorded result of this execution, with its facts and evidence. Returns undefined if the task must run.
- * `live` has the same meaning as in `Resume.recall`.
- */
-export function restoreResult(execution: Execution, live: boolean): ExecutionResult | undefined {
+/** Restores a recorded result, with its facts and evidence. Returns undefined if the task must run again. */
+export async function restoreResult(
+  execution: Execution,
+  recalled: Recollection,
+): Promise<ExecutionResult | undefined> {
   const { pass, task, where } = execution;
-  const recollection = pass.resume.recall(where, task, live);
-  if (!recollection) return undefined;
-  if (recollection.runsAgain) {
-    reportRecollection(recollection, where, pass);
-    return undefined;
-  }
-  const { record } = recollection;
+  const { record, runsAgain } = await completed(recalled, execution);
+  reportRecollection({ record, runsAgain }, where, pass);
+  if (runsAgain) return undefined;
   for (const [name, value] of Object.entries(record.facts))
     pass.variables.setFact(factsHost(task, record.where), name, value);
   if (isCompleted(record)) restoreIncludedVars(execution, factsHost(task, record.where), record.result);
@@ -34,15 +33,24 @@ export function restoreResult(execution: Execution, live: boolean): ExecutionRes
   if (task.module.kind === 'act' && task.module.proves && isCompleted(record)) {
     pass.evidence.push(...(record.proved ?? task.module.proves(record.result, record.endedAtMs)));
   }
-  reportRecollection(recollection, where, pass);
+  if (record.status !== 'skipped') restoreAnswer(execution, record.result);
   const fault = recordedFault(record);
   return {
     status: record.status,
     on: record.where.on,
     changes: record.changes,
-    register: record.status === 'skipped' ? skippedRegister() : record.result,
+    ...(record.error ? {} : { facts: record.facts }),
+    register: record.status === 'skipped' ? withReachability(task, skippedRegister(), false) : record.result,
     ...(fault === undefined ? {} : { fault }),
   };
+}
+
+async function completed(recalled: Recollection, execution: Execution): Promise<Recollection> {
+  const { resume, connections } = execution.pass;
+  const { withheld, status, where } = recalled.record;
+  if (recalled.runsAgain || !withheld || status === 'skipped' || connections.frozen) return recalled;
+  if (resume.repeatedTasks.has(where.task) && !resume.lookAhead) return { ...recalled, runsAgain: true };
+  return { record: await withHiddenValues(recalled.record, execution), runsAgain: false };
 }
 
 /** Restores the result of a `poll: 0` task that had finished. */
@@ -53,10 +61,12 @@ function restoreJob(where: Where, started: Value, { jobs, resume }: Pass): void 
 }
 
 /** The recorded failure, if it was ignored or rescued. */
-function recordedFault({ error, result, where }: RecordedResult): TaskFault | undefined {
+function recordedFault({ error, result, where, withheld }: RecordedResult): TaskFault | undefined {
   if (!error) return undefined;
   const { code, message, hint } = error;
   const knownResult = isMap(result) ? Object.fromEntries(Object.entries(result).map(([k, v]) => [k, jsonOf(v)])) : {};
   const failure = new Failure(code, message, { result: knownResult, hint });
-  return { kind: 'failed', failure, task: where.name };
+  const fault = { kind: 'failed', failure, task: where.name, module: where.module } as const;
+  if (!withheld || !isMap(result)) return fault;
+  return { ...fault, hidden: { message: result[OTHER_FIELDS] ?? result.message ?? message, result } };
 }

@@ -1,12 +1,19 @@
 import { formOf } from '../../../core/ansible/forms.ts';
 import { Failure } from '../../../core/failure.ts';
-import { withPathsBeside } from '../../../core/parameters/local-path.ts';
 import type { Template } from '../../../core/template.ts';
 import { type Json, Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import { faultOf, isCatchable } from '../fault.ts';
 import { commonFields, type Done, type ModuleOutcome, type OpenConditions, secretsOf } from '../result.ts';
-import { allHold, jsonOf, numberIfKnown, valueIfKnown, withoutOmitted, withRegister } from '../variables/values.ts';
-import { type AttemptContext, attemptContext, describeResult, type Retry } from './attempt-context.ts';
+import {
+  allHold,
+  jsonOf,
+  numberIfKnown,
+  throwIfLost,
+  valueIfKnown,
+  withoutOmitted,
+  withRegister,
+} from '../variables/values.ts';
+import { type AttemptContext, attemptContext, describeResult, type Retry, validParams } from './attempt-context.ts';
 import { environmentOf } from './environment.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
@@ -14,7 +21,7 @@ import { acceptedFailure } from './failures/failed-attempt.ts';
 import { startTaskTimeout } from './failures/time-limit.ts';
 import { applyModule } from './kinds/apply-module.ts';
 import { checkKnownParameters } from './known-parameters.ts';
-import { isOutOfSight, isSameInCheckMode, modeOf } from './mode.ts';
+import { isOutOfSight, isSameInCheckMode, modeOf, onlyReads } from './mode.ts';
 
 /** Records whether an action that must run only once has started. */
 export interface OnceOnly {
@@ -42,9 +49,7 @@ export async function runAttempt(
   const variables = environmentOf(task, names);
   if (variables instanceof Unknown) return await unknownOutcome(execution, args, variables);
 
-  const valid = pass.deps.validate(task.module, jsonOf(args));
-  const params = withPathsBeside(String(names.get('playbook_dir') ?? ''), task.module, valid);
-  for (const secret of task.module.secretsIn?.(params) ?? []) pass.deps.hide(secret);
+  const params = validParams(execution, args);
   // This throws for a mistyped `delegate_to`, which a blind pass must find too.
   if (pass.dryRun.isBlind && task.module.kind !== 'control') pass.connections.inventoryHost(execution.where.on);
   if (isOutOfSight(execution, params)) return unseenOutcome(execution);
@@ -61,6 +66,7 @@ export async function runAttempt(
       once.begin,
     );
     const attempt = { ...context, timeout };
+    if (onlyReads(attempt)) pass.hiddenTasks.noteRead(attempt);
     outcome = await applyModule(attempt).catch(error => repeatIfDisturbed(error, attempt, once));
   } catch (error) {
     outcome = acceptedFailure(execution, timeout.explain(error), attemptCount);
@@ -154,6 +160,7 @@ const unseenOutcome = ({ where }: Execution): ModuleOutcome => ({
 
 /** Check mode: the outcome if parameters are unknown. */
 async function unknownOutcome(execution: Execution, args: Value, because: Unknown): Promise<ModuleOutcome> {
+  throwIfLost(because);
   assumeFacts(execution, args);
   await checkKnownParameters(execution, args);
   return { kind: 'unknown', because, changes: [], text: `depends on ${because.dependsOn}` };

@@ -25,7 +25,8 @@ import { delegateOf, type Target, targetOn } from './target.ts';
  * and never throws. See `Resume.recall` for `live`.
  */
 export async function runTaskOnHost(execution: Execution, live = isLive(execution)): Promise<ExecutionResult> {
-  const restored = restoreResult(execution, live);
+  const recollection = execution.pass.resume.recall(execution.where, execution.task, live);
+  const restored = recollection && (await restoreResult(execution, recollection));
   if (restored) {
     recordLeftFiles(execution, restored);
     passOnResult(execution, restored);
@@ -59,6 +60,12 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
   } catch (error) {
     result = { ...failedResult(execution, error), on };
   }
+  // A task that runs again has still made its change.
+  if (recollection?.record.status === 'changed' && result.status === 'ok' && isMap(result.register)) {
+    const { changes, notMade } = recollection.record;
+    const register = { ...result.register, changed: true };
+    result = { ...result, status: 'changed', changes, register, ...withoutUndefined({ notMade }) };
+  }
   passOnResult(execution, result);
   reportEnd(execution, result, startMs);
   return result;
@@ -90,6 +97,7 @@ function targetOf(execution: Execution): Target | ExecutionResult {
   const failing = firstFailing(conditionsOf(execution), names);
   if (failing instanceof Unknown) return unknownResult(execution, failing);
   if (failing) return skippedResult(execution, failing);
+  execution.pass.resume.lookAhead?.([task], names);
   const delegate = delegateOf(task, names) ?? where.host;
   if (delegate instanceof Unknown) return unknownResult(execution, delegate);
   const target = targetOn(execution, delegate);

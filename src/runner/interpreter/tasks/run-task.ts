@@ -40,7 +40,7 @@ export async function runTask(
   const faults: Faults = new Map();
   for (const [i, { host }] of contexts.entries()) {
     const result = results[i];
-    const fault = result ? unignoredFault(task, result) : pass.halted(cleaning);
+    const fault = result ? unignoredFault(result) : pass.halted(cleaning);
     if (fault) faults.set(host, fault);
   }
   return faults;
@@ -93,7 +93,7 @@ async function runOnce(task: Task, contexts: readonly HostContext[], stepContext
   const { pass, batch, within, cleaning } = stepContext;
   const onAllHosts = (fault: TaskFault | undefined): Faults =>
     new Map(fault ? contexts.map(({ host }) => [host, fault]) : []);
-  const key = JSON.stringify([task.id, within]);
+  const key = JSON.stringify([task.id, stepContext.iterationKeys]);
   const isAsInAnsible = stepContext.play.semantics === 'ansible';
   const earlierBatch = isAsInAnsible ? undefined : pass.shared.runOnceResults.get(key);
   const recordedHost = pass.resume.hostOf(task.id, within);
@@ -114,7 +114,7 @@ async function runOnce(task: Task, contexts: readonly HostContext[], stepContext
     if (task.delegateFacts) continue;
     for (const [name, value] of Object.entries(result.facts ?? {})) pass.variables.setFact(host, name, value);
   }
-  return onAllHosts(unignoredFault(task, result));
+  return onAllHosts(unignoredFault(result));
 }
 
 /** Runs a task for one host when it is its turn. Returns undefined if the run was halted before that. */
@@ -161,7 +161,7 @@ function registerResult({ register }: Task, host: string, result: ExecutionResul
   if (register !== undefined) pass.variables.hostVarsOf(host).set(register, result.register);
 }
 
-function unignoredFault({ noLog }: Task, { status, fault, register }: ExecutionResult): TaskFault | undefined {
+function unignoredFault({ status, fault, register }: ExecutionResult): TaskFault | undefined {
   if (status === 'ignored' || !fault) return undefined;
-  return isMap(register) && !noLog ? { ...fault, register } : fault;
+  return isMap(register) ? { ...fault, register } : fault;
 }

@@ -4,7 +4,7 @@ import type { Loop } from '../../../core/plan.ts';
 import { isList, OMIT, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { type Names, valuesLayer } from './scope.ts';
-import { textOf } from './values.ts';
+import { textOf, throwIfLost } from './values.ts';
 
 /**
  * One iteration of a loop, with its variable scope and label. A step without a loop has a single iteration without a
@@ -12,7 +12,10 @@ import { textOf } from './values.ts';
  */
 export interface Iteration {
   readonly names: Names;
+  /** Names the iteration in events. If the items are hidden, it is their number. */
   readonly label?: string;
+  /** The label as it would be without `no_log`. Hosts whose keys are equal share the iteration. */
+  readonly key?: string;
   readonly item?: Value;
   /** The variables that the loop sets, such as the item and its index. */
   readonly loopVars?: ValueMap;
@@ -22,7 +25,7 @@ export interface Iteration {
  * Returns the iterations of a loop, or `Unknown` if its list is unknown. Throws Failure if the loop's value is not a
  * list.
  */
-export function iterationsOf(loop: Loop, names: Names): readonly Iteration[] | Unknown {
+export function iterationsOf(loop: Loop, names: Names, isHidden = false): readonly Iteration[] | Unknown {
   const list = loop.list.render(names);
   if (list instanceof Unknown) return list;
   if (!isList(list)) {
@@ -48,7 +51,11 @@ export function iterationsOf(loop: Loop, names: Names): readonly Iteration[] | U
     // A result does not get `allitems`, with which the journal would grow with the square of the list.
     const withItems = loop.extended === 'all' ? { ansible_loop: positionIn(list, index, true) } : {};
     const itemNames = names.with(valuesLayer('handed', { ...loopVars, ...withItems }));
-    return { names: itemNames, item, loopVars, label: textOf(loop.label?.render(itemNames) ?? item) };
+    const shown = loop.label?.render(itemNames) ?? item;
+    // A resume finds the result of an item by its label.
+    if (!isHidden) throwIfLost(shown);
+    const key = textOf(shown);
+    return { names: itemNames, item, loopVars, key, label: isHidden ? `#${index + 1}` : key };
   });
 }
 

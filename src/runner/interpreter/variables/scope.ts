@@ -10,7 +10,7 @@ export type Layer = { readonly level: Level } & (
 );
 
 /** The options that all variable scopes of a play share. */
-interface ScopeOptions extends Pick<Scope, 'derived' | 'machine'> {
+interface ScopeOptions extends Pick<Scope, 'derived' | 'machine' | 'overridesMachine'> {
   /** The `-e` values, if the playbook declares no params. */
   readonly extraVars?: Play['extraVars'];
   readonly mergesMaps?: boolean | undefined;
@@ -35,12 +35,14 @@ export class Names implements Scope {
 
   readonly derived: Derived | undefined;
   readonly machine: Machine | undefined;
+  readonly overridesMachine: boolean | undefined;
 
   constructor(fixed: ReadonlyMap<string, () => Value>, layers: readonly Layer[], options: ScopeOptions = {}) {
     this.#fixed = fixed;
     this.#options = options;
     this.derived = options.derived;
     this.machine = options.machine;
+    this.overridesMachine = options.overridesMachine;
     this.#layers = layers.toReversed().sort((a, b) => byLevel(b.level, a.level));
   }
 
@@ -65,6 +67,11 @@ export class Names implements Scope {
     const { extraVars = {} } = this.#options;
     const yieldsToExtraVar = Object.hasOwn(extraVars, name) && byLevel(layer.level, 'params') > 0;
     return yieldsToExtraVar ? undefined : this.#render(template);
+  }
+
+  isEvaluating(name: string): boolean {
+    const templates = this.#layers.flatMap(layer => (layer.kind === 'vars' && layer.vars.get(name)) || []);
+    return templates.some(template => this.#rendering.has(template));
   }
 
   names(): Iterable<string> {
@@ -95,7 +102,11 @@ export class Names implements Scope {
    * are unknown.
    */
   withoutMachine(): Names {
-    return new Names(this.#fixed, this.#layers.toReversed(), { ...this.#options, machine: undefined });
+    return this.withMachine(undefined);
+  }
+
+  withMachine(machine: Machine | undefined): Names {
+    return new Names(this.#fixed, this.#layers.toReversed(), { ...this.#options, machine, overridesMachine: true });
   }
 
   /** Returns this scope without the playbook's variables and params. Results and facts remain. */

@@ -1,4 +1,4 @@
-import type { Task } from '../../../core/plan.ts';
+import type { Include, Task } from '../../../core/plan.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import { Unknown } from '../../../core/value.ts';
 import { type Names, valuesLayer } from './scope.ts';
@@ -19,6 +19,11 @@ export function stepName(step: { readonly name?: Template }, otherwise: string, 
   }
   const written = name.span.source.text.slice(name.span.start, name.span.end).trim();
   return written.replace(/^(["'])(.*)\1$/s, '$2');
+}
+
+/** The name of an include, which must not show a hidden item. */
+export function includeName(include: Include, names: Scope | undefined): string {
+  return stepName(include, include.file, include.noLog && include.loop ? undefined : names);
 }
 
 /** The name of a whole task. In the name of a loop, `…` replaces what differs between items. */

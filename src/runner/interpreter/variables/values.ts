@@ -1,4 +1,4 @@
-import { Failure } from '../../../core/failure.ts';
+import { Failure, ValueLost } from '../../../core/failure.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
@@ -8,6 +8,7 @@ import {
   isList,
   isMap,
   type Json,
+  Lost,
   mapFrom,
   OMIT,
   Unknown,
@@ -86,6 +87,12 @@ export function switchIfKnown(template: Template | undefined, scope: Scope): boo
   if (template === undefined) return undefined;
   const value = template.render(scope);
   return value === null || value instanceof Unknown ? undefined : holds(value, template.span);
+}
+
+/** Throws `ValueLost` if any part of a value is lost. */
+export function throwIfLost(value: Value): void {
+  if (value instanceof Lost) throw new ValueLost(value);
+  if (isList(value) || isMap(value)) Object.values(value).forEach(throwIfLost);
 }
 
 /** The value, or `undefined` if it is unknown. */

@@ -41,7 +41,8 @@ export class ResumeState {
   takeResult(where: Where, live = this.isLive(where.host)): RecordedResult | undefined {
     if (this.#empty) return undefined;
     const next = live ? undefined : this.#ended.get(this.#keyOf(where))?.shift();
-    if (next && isFinal(next.status)) return next;
+    // In a real run, `unknown` follows from a task's own `check_mode`, and the run has gone on.
+    if (next && (isFinal(next.status) || next.status === 'unknown')) return next;
     if (next || !gathersFacts(where)) this.#live.add(where.host);
     return undefined;
   }
@@ -68,11 +69,6 @@ export class ResumeState {
   /** The hosts whose job records may still reveal the outcome of an interrupted command. */
   get unsettledHosts(): ReadonlySet<string> {
     return new Set(this.#underWay.values().flatMap(({ where, job }) => (job ? [where.on] : [])));
-  }
-
-  /** Marks a change as interrupted, because the task runs again although its outcome is recorded. */
-  reopen(where: Where, { changes, endedAtMs }: RecordedResult): void {
-    this.#underWay.set(this.#keyOf(where), { where, changes, begunAtMs: endedAtMs });
   }
 
   /** Marks an interrupted change as resolved, because its outcome is now known. */

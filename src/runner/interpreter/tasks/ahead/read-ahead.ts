@@ -11,7 +11,7 @@ import type { HostContext, StepContext } from '../../state/host-context.ts';
 import type { Window } from '../../state/read-ahead-state.ts';
 import { valuesLayer } from '../../variables/scope.ts';
 import { type AttemptContext, probeForObservation } from '../attempt-context.ts';
-import { foresee, MOST_AHEAD } from '../foresee.ts';
+import { MOST_AHEAD, prepareAttempts } from './prepare-attempts.ts';
 
 /**
  * Starts prefetching the reads of this task and the following ones, unless an earlier task has already done so. Never
@@ -34,10 +34,10 @@ export async function startReadAhead(
     if (next !== task) tasks.add(next);
     if (next.register) known = known.with(valuesLayer('found', { [next.register]: new Unknown('an earlier task') }));
     if (next.module.kind !== 'observe') continue;
-    const foreseen = await foresee(next, { host, names: known }, stepContext).catch(() => undefined);
+    const ofNext = await prepareAttempts(next, { host, names: known }, stepContext).catch(() => undefined);
     // The task reports the error when it runs.
-    if (!foreseen) break;
-    attempts.push(...foreseen);
+    if (!ofNext) break;
+    attempts.push(...ofNext);
   }
   const answers = new Map<string, Promise<unknown>>();
   for (const attempt of attempts.length > 1 ? attempts.slice(0, MOST_AHEAD) : []) request(attempt, answers);

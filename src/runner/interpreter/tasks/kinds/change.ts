@@ -5,7 +5,7 @@ import type { Host } from '../../../../core/host.ts';
 import { type ConnectionOptions, hostOf, withoutGateways } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
 import type { AttemptContext } from '../attempt-context.ts';
-import { isReadOnly } from '../mode.ts';
+import { isReadOnly, onlyReads } from '../mode.ts';
 
 /** Hands a change to the run's safety, whose checks and waits do not count towards the task's time limit. */
 export async function guardChange(risks: readonly Risk[], attempt: AttemptContext): Promise<GuardedChange> {
@@ -22,7 +22,11 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
   return {
     ...change,
     predict: () => untimed(change.predict),
-    permit: byHand => untimed(() => change.permit(byHand)),
+    async permit(byHand) {
+      const details = await untimed(() => change.permit(byHand));
+      const outdates = onlyReads(attempt) ? [] : pass.hiddenTasks.takeReadsOutdatedBy(attempt);
+      return outdates.length === 0 ? details : { ...details, outdates };
+    },
     conclude: () => untimed(change.conclude),
     async watch() {
       const { beforeWrite, end } = await untimed(change.watch);

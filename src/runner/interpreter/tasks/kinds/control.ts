@@ -4,17 +4,26 @@ import { unreachable } from '../../../../core/event.ts';
 import { Cancelled, Failure } from '../../../../core/failure.ts';
 import type { ControlModule } from '../../../../core/module.ts';
 import type { RunEffect } from '../../../../core/modules/run-effect.ts';
-import { type Json, mergedMaps, Unknown, type ValueMap } from '../../../../core/value.ts';
+import {
+  isMap,
+  type Json,
+  mergedMaps,
+  OTHER_FIELDS,
+  Unknown,
+  type Value,
+  type ValueMap,
+} from '../../../../core/value.ts';
 import { pause } from '../../../../host/retry.ts';
-import type { ModuleOutcome } from '../../result.ts';
+import type { Done } from '../../result.ts';
 import { jsonOf } from '../../variables/values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
+import type { Execution } from '../execution.ts';
 import { factsHost } from '../facts.ts';
 import { growInventory } from '../grow-inventory.ts';
-import { includeVars } from '../included-vars.ts';
+import { includedVarsResult, includeVars } from '../included-vars.ts';
 
 /** Carries out the effects that a module requests from the runner. */
-export async function applyControl(module: ControlModule, attempt: AttemptContext): Promise<ModuleOutcome> {
+export async function applyControl(module: ControlModule, attempt: AttemptContext): Promise<Done> {
   const texts: string[] = [];
   let result: ValueMap = {};
   let facts: ValueMap | undefined;
@@ -27,7 +36,7 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         break;
       case 'include-vars':
         includeVars(attempt, factsHost(attempt.task, attempt.where), effect.file);
-        result = { ...result, ansible_included_var_files: [effect.file] };
+        result = { ...result, ...includedVarsResult(attempt, effect.file) };
         break;
       case 'add-host':
       case 'join-group': {
@@ -97,9 +106,11 @@ function show(effect: Extract<RunEffect, { kind: 'show' }>, attempt: AttemptCont
 async function answerTo(
   { text, unattended }: Extract<RunEffect, { kind: 'ask' }>,
   attempt: AttemptContext,
-): Promise<string | Unknown> {
+): Promise<Value> {
   const { pass, mode, where } = attempt;
   const { options, prompts } = pass.deps;
+  const recorded = pass.shared.recordedAnswers.get(promptKey(attempt));
+  if (recorded !== undefined) return recorded;
   if (unattended !== undefined && (options.yes || !prompts.prompt)) return unattended;
   if (mode === 'real') return await ask(text, attempt);
   if (mode === 'alone' || options.check) return unattended ?? '';
@@ -151,7 +162,7 @@ async function wait(ms: number, { probe }: AttemptContext): Promise<void> {
 /** Throws Failure `not-confirmed` if there is no terminal, and `Cancelled` if the answer is no. */
 async function confirm(question: string, attempt: AttemptContext): Promise<void> {
   const { options, prompts } = attempt.pass.deps;
-  if (attempt.probe.check || options.yes) return;
+  if (attempt.probe.check || options.yes || attempt.pass.shared.recordedAnswers.has(promptKey(attempt))) return;
   if (!prompts.prompt)
     throw new Failure('not-confirmed', `there is no terminal to ask: ${question}`, {
       hint: 'run it at a terminal, or add --yes to answer yes',
@@ -161,15 +172,26 @@ async function confirm(question: string, attempt: AttemptContext): Promise<void>
 }
 
 /** Prompts the user once, for the first host. The other hosts reuse the answer. */
-async function ask(text: string, { pass, where, play, batch }: AttemptContext): Promise<string> {
+async function ask(text: string, attempt: AttemptContext): Promise<string> {
+  const { pass } = attempt;
   const { prompts } = pass.deps;
   if (!prompts.prompt) {
     throw new Failure('task-failed', `a prompt needs a terminal, and there is none: ${text}`, {
       hint: 'run it at a terminal, or set `seconds` or `minutes` of `pause`',
     });
   }
-  const key = JSON.stringify([where.task, where.within, where.item, play.semantics === 'ansible' && batch.hosts]);
+  const key = promptKey(attempt);
   const typed = pass.shared.promptAnswers.get(key) ?? prompts.prompt(pass.deps.mask(text));
   pass.shared.promptAnswers.set(key, typed);
   return await typed;
+}
+
+const promptKey = ({ task, iterationKeys, play, batch }: Execution): string =>
+  JSON.stringify([task.id, iterationKeys, play.semantics === 'ansible' && batch.hosts]);
+
+/** Keeps a recorded answer for the hosts that have not reached its prompt yet. */
+export function restoreAnswer(execution: Execution, result: Value): void {
+  const answer =
+    execution.task.module.awaitsOthers && isMap(result) ? (result.user_input ?? result[OTHER_FIELDS]) : undefined;
+  if (answer !== undefined) execution.pass.shared.recordedAnswers.set(promptKey(execution), answer);
 }

@@ -5,7 +5,6 @@ import { isCatchable, type TaskFault, worstOf } from '../../fault.ts';
 import { Semaphore, valuesOf } from '../../parallel.ts';
 import { type ExecutionResult, loopResult, loopStatus, withItem } from '../../result.ts';
 import { waiterOf } from '../../run-context.ts';
-import { hiddenLabel } from '../../state/no-log.ts';
 import { reportRecollection } from '../../state/report.ts';
 import { type Iteration, iterationsOf } from '../../variables/loop.ts';
 import { stepName } from '../../variables/step-name.ts';
@@ -24,7 +23,7 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   const startMs = pass.deps.clock.now();
   let result: ExecutionResult;
   try {
-    const iterations = iterationsOf(loop, names);
+    const iterations = iterationsOf(loop, names, execution.task.noLog);
     result =
       iterations instanceof Unknown
         ? (skippedByCondition(execution) ?? unknownResult(execution, iterations))
@@ -94,7 +93,7 @@ async function runInOrder(
       await pause(waiterOf(pass, pass.waitSignal(cleaning)), pauseMs).catch(() => {});
     const halted = pass.halted(cleaning);
     if (halted) return { results, halted };
-    const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
+    const result = await runTaskOnHost(itemExecution(execution, iteration), live);
     results.push(withItemOf(iteration, itemResultToKeep(execution, index, result)));
     if (breaksAfter(execution, iteration, result) || endsLoop(result)) break;
   }
@@ -112,7 +111,7 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
     try {
       if (!isEnded) halted ??= pass.halted(cleaning);
       if (isEnded || halted) return [];
-      const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
+      const result = await runTaskOnHost(itemExecution(execution, iteration), live);
       isEnded ||= endsLoop(result);
       return [withItemOf(iteration, itemResultToKeep(execution, index, result))];
     } finally {
@@ -134,10 +133,10 @@ function breaksAfter({ task }: Execution, { names }: Iteration, { register }: Ex
   return allHold(conditions, withRegister(task, names, register)) === true;
 }
 
-function itemExecution(execution: Execution, { names, label = '' }: Iteration, index: number): Execution {
-  const { task, where } = execution;
-  const item = task.noLog ? hiddenLabel(index) : label;
-  return { ...execution, names, where: { ...where, name: stepName(task, task.module.name, names), item } };
+function itemExecution(execution: Execution, { names, key, label = '' }: Iteration): Execution {
+  const { task, where, iterationKeys = [] } = execution;
+  const name = task.noLog ? where.name : stepName(task, task.module.name, names);
+  return { ...execution, names, iterationKeys: [...iterationKeys, key], where: { ...where, name, item: label } };
 }
 
 /** The result if the conditions skip the task regardless of its items; otherwise undefined. */

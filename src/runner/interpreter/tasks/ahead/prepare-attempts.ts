@@ -1,0 +1,53 @@
+// Works out the hosts and the parameters of a task outside its turn, so that its reads can start early or be repeated.
+import { formOf } from '../../../../core/ansible/forms.ts';
+import type { Task } from '../../../../core/plan.ts';
+import { Unknown, unknownIn } from '../../../../core/value.ts';
+import type { HostContext, StepContext } from '../../state/host-context.ts';
+import { iterationsOf } from '../../variables/loop.ts';
+import { type Names, varsLayer } from '../../variables/scope.ts';
+import { allHold, withoutOmitted } from '../../variables/values.ts';
+import { type AttemptContext, attemptContext, validParams } from '../attempt-context.ts';
+import { environmentOf } from '../environment.ts';
+import { conditionsOf, type Execution } from '../execution.ts';
+import { type Mode, modeOf } from '../mode.ts';
+import { delegateOf, targetOn } from '../target.ts';
+
+/** The maximum number of attempts that start early for one host. */
+export const MOST_AHEAD = 100;
+
+/** Returns the attempts that a task will make, as far as they can be determined in advance. Throws Failure. */
+export async function prepareAttempts(
+  task: Task,
+  context: HostContext,
+  stepContext: StepContext,
+): Promise<readonly AttemptContext[]> {
+  const { host } = context;
+  const where = { task: task.id, name: '', module: task.module.name, host, on: host, within: stepContext.within };
+  const attempts = scopesOf(task, context.names.with(...varsLayer('task', task.vars)))
+    .map(names => ({ ...stepContext, task, names, where }))
+    .filter(execution => allHold(conditionsOf(execution), execution.names) === true)
+    .map(execution => prepareAttempt(execution));
+  return (await Promise.all(attempts)).flatMap(attempt => (attempt instanceof Unknown ? [] : [attempt]));
+}
+
+function scopesOf({ loop }: Task, names: Names): readonly Names[] {
+  const iterations = loop ? iterationsOf(loop, names) : [{ names }];
+  return iterations instanceof Unknown ? [] : iterations.slice(0, MOST_AHEAD).map(iteration => iteration.names);
+}
+
+/** Prepares an attempt without evaluating the task's conditions, or returns the unknown value that prevents that. */
+export async function prepareAttempt(execution: Execution, mode?: Mode): Promise<AttemptContext | Unknown> {
+  const { task, names, pass, cleaning } = execution;
+  const args = withoutOmitted(task.args.render(names));
+  const unknown = unknownIn(args);
+  if (unknown) return unknown;
+  const variables = environmentOf(task, names);
+  if (variables instanceof Unknown) return variables;
+  const on = delegateOf(task, names) ?? execution.where.host;
+  const target = on instanceof Unknown ? on : targetOn(execution, on);
+  if (target instanceof Unknown) return target;
+  const where = { ...execution.where, ...target };
+  const params = validParams(execution, args);
+  const inputs = { params, form: formOf(args), variables, mode: mode ?? modeOf(execution, params) };
+  return await attemptContext({ ...execution, where }, inputs, pass.waitSignal(cleaning), () => {});
+}

@@ -1,0 +1,47 @@
+// A playbook does the same with a dry run, a resume and `no_log` as without them. The plain run is the oracle.
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import * as keywords from '../../../src/language/syntax/keywords.ts';
+import { modules } from '../../../src/modules/index.ts';
+import { sweepSize } from '../../support/sweeps.ts';
+import { compareVariants } from './differences.ts';
+import { Project, playbooks } from './drawn-playbooks.ts';
+
+const NOT_DRAWN = {
+  'is settled before the run': `tags collections module_defaults args vars_files params common_params vars_prompt
+    expect_hosts import_playbook dependencies argument_specs galaxy_info tasks_from handlers_from vars_from defaults_from
+    rolespec_validate private default unsafe encrypt salt salt_size`,
+  'only decides which variables an item gets': 'loop_var extended_allitems',
+  'concerns logins, which these hosts do not have':
+    'become become_user become_method become_flags remote_user port connection ignore_unreachable',
+  'concerns facts, which these hosts do not have': 'gather_subset gather_timeout fact_path',
+  'needs a cluster': 'allow lowers_fault_tolerance include_procedure inputs',
+  'makes the plain run depend on timing': 'timeout async poll async_status parallel',
+};
+
+test('each keyword and control module is drawn, or listed with a reason', () => {
+  const tables = Object.entries(keywords).filter(([name]) => name.endsWith('Keywords'));
+  const words = new Set([
+    ...tables.flatMap(([, table]) => Object.keys(table)),
+    ...keywords.metaActions,
+    ...modules.filter(({ kind }) => kind === 'control').map(({ name }) => name),
+  ]);
+  const drawn = JSON.stringify(
+    fc.sample(playbooks, 1000).map(one => new Project(one, { dryRun: false, noLog: true }).files),
+  );
+  const listed = Object.values(NOT_DRAWN).flatMap(list => list.split(/\s+/));
+  expect([...words].filter(word => !drawn.includes(`"${word}"`)).toSorted()).toEqual(listed.toSorted());
+});
+
+test('no variant of a drawn playbook differs from its plain run', { timeout: 3_600_000 }, async () => {
+  const totals = { resumes: 0, stops: 0 };
+  const holds = fc.asyncProperty(playbooks, fc.noBias(fc.nat(9999)), async (playbook, pick) => {
+    const { differences, resumes, stops } = await compareVariants(playbook, pick);
+    expect(JSON.stringify([...differences])).toBe('[]');
+    totals.resumes += resumes;
+    totals.stops += stops;
+  });
+  await fc.assert(holds, { numRuns: sweepSize({ ci: 80, wide: 500, exhaustive: 2000 }) });
+  // A resume that always stopped would never differ.
+  expect(totals.stops).toBeLessThan(totals.resumes / 10);
+});
