@@ -340,6 +340,8 @@ const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
   'cli/commands/doctor.ts': ['bcm'],
   'doctor/': ['bcm'],
   'sdk/testing/scripted-host.ts': ['bcm'],
+  // Only BCM is known to require TLS between peers.
+  'lint/procedure/follow.ts': ['bcm'],
   // The vendor's article is about BCM.
   'reference/article.ts': ['bcm'],
   // The practice cluster, the in-memory cluster and the demo build one.

@@ -18,7 +18,7 @@ export function checkRules(
   isWhole = true,
   isForAnsible: () => boolean = () => false,
 ): readonly Diagnostic[] {
-  const inProcedures = isWhole ? checkProcedures(sequences) : [];
+  const inProcedures = isWhole ? checkProcedures(sequences, inventory) : [];
   const reported = new Set(
     inProcedures.filter(({ diagnostic }) => taskCodes.some(code => code === diagnostic.code)).map(({ task }) => task),
   );

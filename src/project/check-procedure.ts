@@ -11,12 +11,12 @@ import type { LoadedPlan } from './run/run-origin.ts';
  */
 export async function checkProcedure(
   io: Io,
-  { plan, playbook, files }: LoadedPlan,
+  { plan, playbook, files, inventory }: LoadedPlan,
   { tags = [], skipTags = [], startAtTask }: Partial<PlaybookOptions>,
 ): Promise<boolean> {
   if (!needsConfirmation(plan)) return true;
   const { checkProcedures } = await import('../lint/procedure/follow.ts');
-  const found = checkProcedures(playbook.sequences()).map(({ diagnostic }) => diagnostic);
+  const found = checkProcedures(playbook.sequences(), inventory).map(({ diagnostic }) => diagnostic);
   if (found.length === 0) return true;
   const { withoutIgnored } = await import('../lint/ignores.ts');
   // With tags or a start task, the faulty step may not run at all, so it is only a warning. So is a predicted refusal,

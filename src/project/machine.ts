@@ -40,7 +40,8 @@ function realMachine(io: Io): Machine {
       globSync(whole(pattern))
         .filter(path => statSync(path, { throwIfNoEntry: false })?.isFile())
         .toSorted(),
-    run: command => outputOf('/bin/sh', ['-c', command], io, 'the command of `pipe`'),
+    run: (command, folder = '.') =>
+      outputOf('/bin/sh', ['-c', command], { ...io, cwd: whole(folder) }, 'the command of `pipe`'),
     fetch: (url, headers) =>
       outputOf(execPath, [...REQUEST, url, JSON.stringify(headers)], io, `the request to ${url}`),
     now: () => io.clock.now(),
@@ -75,6 +76,11 @@ process.stdout.write(Buffer.from(await answer.arrayBuffer()));`,
   '--',
 ];
 
+const LIMIT_ERRORS: Readonly<Record<string, string>> = {
+  ETIMEDOUT: `it did not finish within ${TIMEOUT_MS / 1000} s, the limit for lookups`,
+  ENOBUFS: 'it printed more than 1 MiB, the limit for lookups',
+};
+
 function outputOf(program: string, args: readonly string[], io: Io, what: string): string {
   const { spawnSync } = process.getBuiltinModule('node:child_process');
   const { status, stdout, stderr, error } = spawnSync(program, args, {
@@ -85,7 +91,8 @@ function outputOf(program: string, args: readonly string[], io: Io, what: string
     maxBuffer: MOST_BYTES,
   });
   if (status === 0) return decoded(stdout, what);
-  const why = error?.message ?? stderr.toString().trim().split('\n').at(-1) ?? '';
+  const limit = error && 'code' in error ? LIMIT_ERRORS[String(error.code)] : undefined;
+  const why = limit ?? error?.message ?? stderr.toString().trim().split('\n').at(-1) ?? '';
   throw new Failure('evaluation-failed', `${what} failed on this machine${why === '' ? '' : `: ${why}`}`);
 }
 

@@ -1,4 +1,6 @@
+import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { MeaningName } from '../core/ansible/semantics.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../core/diagnostic.ts';
 import type { Plan } from '../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../core/run-options.ts';
@@ -18,6 +20,7 @@ import { promptForInputs } from './inputs/missing-inputs.ts';
 import { type LoadedInventory, loadInventory } from './inventory/hosts.ts';
 import { readLimit } from './inventory/limit.ts';
 import { otherVarsFolders } from './inventory/vars-folders.ts';
+import { machineOf } from './machine.ts';
 import { type LoadOptions, loadPlaybook } from './playbook.ts';
 import { checkTopology } from './run/connector.ts';
 import type { LoadedPlan } from './run/run-origin.ts';
@@ -108,15 +111,14 @@ function statusOf(findings: readonly Diagnostic[]): number {
 }
 
 /** Returns notices about differences from Ansible. A playbook that declares params was not written for it and gets none. */
-function notices(
-  { conventions }: Io,
-  plan: Plan | undefined,
-  files: ReadonlyMap<string, string>,
-): readonly Diagnostic[] {
+function notices(io: Io, plan: Plan | undefined, files: ReadonlyMap<string, string>): readonly Diagnostic[] {
+  const { conventions } = io;
   if (!conventions || !plan?.plays.some(play => play.extraVars)) return [];
   const sources = [...files].map(([name, text]) => ({ name, text }));
   const { semantics, settings } = conventions;
-  return noticesOf(plan.plays, sources, semantics, settings.ansible_managed === undefined ? [] : ['managed']);
+  const settled: MeaningName[] = settings.ansible_managed === undefined ? [] : ['managed'];
+  if (dirname(plan.source.name) === '.') settled.push('command-lookups');
+  return noticesOf(plan.plays, sources, semantics, settled, machineOf(io));
 }
 
 /** True if the playbook is given as a path. Shipped playbooks have plain names, and need no implicit localhost. */

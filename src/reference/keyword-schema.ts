@@ -1,4 +1,6 @@
 // The JSON Schemas of the values that keywords accept.
+import { MEMBERS_GROUP } from '../core/cluster.ts';
+import { risks } from '../core/risk-names.ts';
 import type { Json } from '../core/value.ts';
 import type { Schema } from '../language/schemas/schema-walk.ts';
 import {
@@ -14,6 +16,13 @@ import {
 import { orExpression, ref } from './module-schema.ts';
 
 const identifier: Schema = { type: 'string', pattern: '^[A-Za-z_][A-Za-z0-9_]*$' };
+
+/** Any other name stays valid, because a playbook with it still runs, but editors warn of it. */
+const risk = {
+  anyOf: [{ enum: Object.keys(risks) }, ref('scalar')],
+  if: { pattern: `^(${Object.keys(risks).join('|')}|[, ])+$`, type: 'string' },
+  else: { deprecated: true, deprecationMessage: 'This is not a risk. To list them: quorate doc risks' },
+};
 
 /** The schema that an editor uses for each shape of value. */
 export const shapes: Readonly<Record<Shape, Schema>> = {
@@ -31,7 +40,7 @@ export const shapes: Readonly<Record<Shape, Schema>> = {
   count: orExpression({ type: 'integer', minimum: 0 }),
   conditions: { type: ['string', 'boolean', 'array'], items: { type: ['string', 'boolean'] } },
   template: {},
-  names: { type: ['string', 'array'], items: { type: 'string' } },
+  risks: { anyOf: [risk, { type: 'array', items: risk }] },
   tags: { type: ['string', 'array'], items: { type: 'string' } },
   vars: { type: 'object', propertyNames: { pattern: '^[A-Za-z_][A-Za-z0-9_]*$' } },
   'vars-files': { type: ['string', 'array'], items: { type: ['string', 'array'], items: { type: 'string' } } },
@@ -77,7 +86,6 @@ const alsoAccepted: Partial<Readonly<Record<Shape, readonly Schema[]>>> = {
   'vars-prompt': [ref('varsPrompt')],
   args: [ref('expression')],
   conditions: [{ type: 'array' }, ...otherBooleans],
-  names: [ref('scalar'), scalars],
   tags: [ref('scalar'), { type: 'array' }],
   hosts: [ref('scalar'), scalars],
   vars: [{ type: 'array', items: { type: 'object' } }],
@@ -92,7 +100,7 @@ const alsoAccepted: Partial<Readonly<Record<Shape, readonly Schema[]>>> = {
 /** Examples that an editor offers if the shape alone is not enough. */
 export const shapeExamples: Partial<Readonly<Record<Shape, readonly Json[]>>> = {
   conditions: ['result.changed', ['first is succeeded', 'nodes | length > 1']],
-  hosts: ['all', 'headnode', 'etcd:!node003'],
+  hosts: ['all', 'headnode', MEMBERS_GROUP, 'etcd:!node003'],
   'vars-files': [['vars/common.yml']],
   vars: [{ etcd_port: 2379 }],
   params: [{ node: { type: 'string', description: 'The node that is meant' } }],

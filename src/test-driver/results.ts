@@ -74,9 +74,10 @@ export function resultText({ title, trials, durationMs, failures, assumptions, s
   if (skipped !== undefined) return `  - ${visibleLine(title)}: skipped, because ${skipped}\n`;
   const effort = [trials > 1 && counted(trials, 'trial'), seconds(durationMs)].filter(Boolean).join(', ');
   const head = `  ${failures.length > 0 ? '✘' : '✔'} ${visibleLine(title)}  ${effort}\n`;
-  const assumed = assumptionLines(assumptions, MOST_ASSUMPTIONS).map(line => `    ${visibleLine(line)}\n`);
-  if (failures.length === 0) return head + assumed.join('');
-  return head + failures.map(failure => `${indented(failureText(failure), '    ')}\n\n`).join('');
+  // An answer that was never asked for may be the reason why a test fails.
+  const shown = assumptions.filter(({ kind }) => failures.length === 0 || kind === 'unused');
+  const assumed = assumptionLines(shown, MOST_ASSUMPTIONS).map(line => `    ${visibleLine(line)}\n`);
+  return head + assumed.join('') + failures.map(failure => `${indented(failureText(failure), '    ')}\n\n`).join('');
 }
 
 export function summaryText(results: readonly TestResult[]): string {

@@ -64,9 +64,9 @@ export async function runCase(
   if (obstacle !== undefined) return result(obstacle);
   const inMemory = new MemoryTrials(io, testCase, { modules: options.modules, stop });
   const undisturbed = await inMemory.play();
-  if (!record(undisturbed)) return result();
+  const wanted = record(undisturbed) ? selected(undisturbed.repetitions, options) : [];
   // The first failure of each kind is enough, because the later ones usually have the same cause.
-  const kinds = Map.groupBy(selected(undisturbed.repetitions, options), ({ failingVoter }) => !failingVoter);
+  const kinds = Map.groupBy(wanted, ({ failingVoter }) => !failingVoter);
   for (const repetitions of kinds.values())
     for (const repetition of repetitions) if (!record(await inMemory.play(repetition), repetition)) break;
   assumed.push(...inMemory.answerAssumptions());

@@ -52,3 +52,13 @@ test.each([
 ])('a variable with %s that is used as in `%s` gets no notice', (expression, use) => {
   expect(notices(`nodes: "{{ ${expression} }}"\nuse: "${use}"\n`, 'ansible')).toEqual([]);
 });
+
+test.each([
+  ['{"name": "a", "port": 2379, "address": "10.0.0.1"}', 0],
+  ['{"id": 10276657743932975437}', 1],
+  ['{"version": 3.0}', 1],
+  [undefined, 1],
+])('`from_json` over the file %s gets %d notices', (content, count) => {
+  const source = { name: 'site.yml', text: `users: "{{ lookup('file', 'users.json') | from_json }}"` };
+  expect(noticesOf([], [source], undefined, [], { text: () => content })).toHaveLength(count);
+});

@@ -36,14 +36,24 @@ export const meanings = {
   },
   numbers: {
     subject: 'a number',
-    quorate:
-      'has no `.0`, is decimal even as `0644` (except as a `mode`), and is a string as a key, or beyond 2^53 in `from_json` and `from_yaml`',
+    quorate: 'has no `.0`, is decimal even as `0644` (except as a `mode`), and is a string as a key',
     ansible: 'keeps its point, is octal as `0644`, and stays a number',
     signs: [
       /(?<=[:=,[-] {0,9})\d{1,20}\.0{1,9}(?= {0,9}(?:$|[,\]}#]))|(?:\| ?(?:round|float)(?:\([^()\n]{0,40}\))?|[\w)] \/ [\w.]{1,80}) ?\}\}/m,
       /(?<=(?<!\bmode|\bdirectory_mode): {1,9})0[0-7]{2,10}(?= {0,9}(?:$|[,}#]))/m,
-      /(?<=^ {1,40}(?:- )?|[{,] {0,9})\d{1,15}(?=:(?: |$))|\bfrom_(?:json|yaml)\b/m,
+      /(?<=^ {1,40}(?:- )?|[{,] {0,9})\d{1,15}(?=:(?: |$))/m,
     ],
+  },
+  'parsed-numbers': {
+    subject: 'a number from `from_json` or `from_yaml`',
+    quorate: 'loses its `.0`, and is a string beyond 2^53',
+    ansible: 'stays as it is',
+  },
+  'command-lookups': {
+    subject: 'the command of the lookup `pipe` or `lines`',
+    quorate: 'runs in the current folder',
+    ansible: "runs in the playbook's folder",
+    signs: [/\b(?:lookup|query|q)\( ?["'](?:ansible\.builtin\.)?(?:pipe|lines)["']|\bwith_(?:pipe|lines):/],
   },
   backslashes: {
     subject: 'a backslash in a string inside `{{ … }}`',

@@ -8,6 +8,9 @@ import {
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { type Play, type Step, stepsOf } from '../../core/plan.ts';
 import type { Source } from '../../core/source.ts';
+import type { Machine } from '../../core/template.ts';
+import { pathsOf } from '../analysis/local-files.ts';
+import { lookupFolders } from '../runtime/lookups/lookup-paths.ts';
 import { ambiguousBackslashes } from './backslashes.ts';
 import { failureUses } from './failure-notices.ts';
 import { jsonStringNotices } from './json-strings.ts';
@@ -23,6 +26,7 @@ export function noticesOf(
   sources: readonly Source[],
   chosen: Semantics | undefined,
   settled: readonly MeaningName[],
+  machine?: Pick<Machine, 'text'>,
 ): readonly Diagnostic[] {
   if (chosen === 'quorate') return [];
   const strings = writtenStrings(sources);
@@ -31,6 +35,7 @@ export function noticesOf(
   const uses: MeaningUses = [
     ...plays.flatMap(play => usesInPlay(play, sources)),
     ...sources.flatMap(usesInText),
+    ...sources.flatMap(source => parsedNumbers(source, machine)),
     ...ambiguousBackslashes(strings).map(span => ['backslashes', span] as const),
     ...ambiguousLineBreaks(strings).map(span => ['line-breaks', span] as const),
   ];
@@ -95,6 +100,28 @@ function rolesWithOtherKeywords(steps: readonly Step[]): readonly Step[] {
     if (!firstKeywords.has(key)) firstKeywords.set(key, keywords);
     return firstKeywords.get(key) !== keywords;
   });
+}
+
+/** Matches a filter that parses text, and captures the name of the file if the text comes straight from one. */
+const PARSES =
+  /(?:lookup\(["'](?:ansible\.builtin\.)?file["'], ?["']([^"'\n]{1,200})["']\) ?\| ?)?\bfrom_(?:json|yaml)\b/g;
+
+/** Matches a whole float, an octal, a very long integer, or a number as a key. */
+const AMBIGUOUS_NUMBER = /(?<![\w."])(?:\d+\.0+|[\d.]+e[+-]?\d+|0\d+|\d{16,})(?![\w.])|(?<![\w.])\d+:\s/i;
+
+function parsedNumbers(source: Source, machine: Pick<Machine, 'text'> | undefined): MeaningUses {
+  const isHarmless = (file: string): boolean => {
+    try {
+      const text = machine?.text(pathsOf(file, lookupFolders(source.name)));
+      return text !== undefined && !AMBIGUOUS_NUMBER.test(text);
+    } catch {
+      // The lookup reports why the file cannot be read.
+      return false;
+    }
+  };
+  return [...source.text.matchAll(PARSES)]
+    .filter(([, file]) => file === undefined || !isHarmless(file))
+    .map(({ index, 0: text }) => ['parsed-numbers', { source, start: index, end: index + text.length }]);
 }
 
 const isMeaning = (name: string): name is MeaningName => Object.hasOwn(meanings, name);

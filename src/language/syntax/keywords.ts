@@ -18,7 +18,7 @@ export type Shape =
   | 'count'
   | 'conditions'
   | 'template'
-  | 'names'
+  | 'risks'
   | 'tags'
   | 'vars'
   | 'vars-files'
@@ -257,7 +257,7 @@ export const taskKeywords = {
   ...notifying,
   args: { shape: 'args', about: 'More parameters of the module; those below its name win.' },
   allow: {
-    shape: 'names',
+    shape: 'risks',
     about: 'Risks that the task may take although a guard would refuse them. The run still needs `--allow`.',
   },
 } as const satisfies Keywords;

@@ -1,4 +1,5 @@
-import { surelyMeant } from '../hints/did-you-mean.ts';
+import { risks } from '../../core/risk-names.ts';
+import { didYouMean, surelyMeant } from '../hints/did-you-mean.ts';
 import { invalidTemplate, literalTemplate, type TypedTemplate } from '../templates/typed-template.ts';
 import { holdsExpression, type Located, type MapNode, type Node, textsIn } from './document.ts';
 import { parseEnvironment } from './environment.ts';
@@ -51,11 +52,11 @@ const parsers = {
   'loop-control': asWritten,
   meta: asWritten,
   'module-defaults': asWritten,
-  names: parseNames,
   order: parseOrder,
   notify: parseNotify,
   params: asWritten,
   percentage: parseAmount,
+  risks: parseRisks,
   role: asWritten,
   roles: asWritten,
   seconds: parseAmount,
@@ -147,6 +148,18 @@ function parseTopics(parser: Parser, node: Node, what: string): readonly Located
   const topics = textsIn(node, true);
   if (!topics) parser.invalid(node, what, 'a name or a list of names');
   return topics ?? [];
+}
+
+/** Parses `allow`. An unknown name is not an error, because it accepts nothing. */
+function parseRisks(parser: Parser, node: Node, what: string): readonly string[] {
+  if (node.kind === 'list' && node.items.every(({ kind }) => kind === 'scalar'))
+    return node.items.flatMap(item => parseRisks(parser, item, what));
+  const names = parseNames(parser, node, what);
+  for (const name of names.filter(one => !Object.hasOwn(risks, one))) {
+    const hint = didYouMean(name, Object.keys(risks)) ?? 'to list the risks: quorate doc risks';
+    parser.warning('invalid-value', node.span, `\`${name}\` is not a risk, so it has no effect in ${what}`, { hint });
+  }
+  return names;
 }
 
 /** Parses tags. One with an expression is kept unevaluated, so it cannot be selected. */

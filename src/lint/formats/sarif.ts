@@ -37,8 +37,11 @@ export function asSarif({ version, judged, repositoryPath }: LintReport): string
   return `${JSON.stringify(log, undefined, 2)}\n`;
 }
 
-/** Builds a SARIF message with its braces doubled, because single braces mark a placeholder (SARIF 3.11.5). */
-const message = (text: string) => ({ text: text.replaceAll(/[{}]/g, '$&$&') });
+/** Builds a SARIF message, in which single braces would mark a placeholder, and `[text](url)` a link (3.11.5, 3.11.6). */
+function message(text: string): { readonly text: string } {
+  const withoutLinks = text.includes('](') ? text.replaceAll(/[\\[\]]/g, '\\$&') : text;
+  return { text: withoutLinks.replaceAll(/[{}]/g, '$&$&') };
+}
 
 const messageWithHint = (finding: Diagnostic) =>
   message(finding.hint === undefined ? finding.message : `${finding.message}\n${finding.hint}`);

@@ -30,11 +30,11 @@ export function lacksDelegation(step: ProcedureStep, steps: readonly ProcedureSt
   return named.length > 0 && !named.some(({ name }) => name === 'headnode');
 }
 
-export function* checkAddresses(steps: readonly ProcedureStep[]): Findings {
+export function* checkAddresses(steps: readonly ProcedureStep[], mayBeBcm: boolean): Findings {
   const reported = new Set<Json | undefined>();
   for (const step of steps) {
     yield* checkHost(step, steps);
-    const problem = peerUrlProblem(step, steps);
+    const problem = peerUrlProblem(step, steps, mayBeBcm);
     if (problem === undefined || reported.has(urlOf(step))) continue;
     reported.add(urlOf(step));
     const hint = advice(
@@ -84,14 +84,14 @@ function urlOf(step: ProcedureStep): Json | undefined {
   return (step.kind === 'membership' ? step.risk.member.peerUrl : undefined) ?? step.at.params.peer_url;
 }
 
-function peerUrlProblem(step: ProcedureStep, steps: readonly ProcedureStep[]): string | undefined {
+function peerUrlProblem(step: ProcedureStep, steps: readonly ProcedureStep[], mayBeBcm: boolean): string | undefined {
   const url = urlOf(step);
   const [node] = nodesOf(step);
   if (typeof url !== 'string' || !node) return undefined;
   const shown = withExpressions(url);
   const isSet = isChange(step, 'add-learner', 'add-voter', 'update');
   if (isSet) {
-    const problem = problemOfUrl(url, step);
+    const problem = problemOfUrl(url, step, mayBeBcm);
     if (problem !== undefined) return `${shown} ${problem}`;
   }
   // A removal frees the URL, and a member that is added again or updated may get another one.
@@ -108,14 +108,14 @@ function peerUrlProblem(step: ProcedureStep, steps: readonly ProcedureStep[]): s
   return undefined;
 }
 
-function problemOfUrl(url: string, step: ProcedureStep): string | undefined {
+function problemOfUrl(url: string, step: ProcedureStep, mayBeBcm: boolean): string | undefined {
   const [, scheme, host = '', port] = /^(https?):\/\/(.+?)(?::(\d+))?\/?$/u.exec(url) ?? [];
   if (port === '2379') return 'has the port for clients; members reach each other on port 2380';
   if (scheme === undefined) return undefined;
   if (port === undefined && textIfKnown(host.slice(-1))) return 'has no port; members reach each other on port 2380';
   // If `endpoints` is set, the cluster is not managed by BCM and may be a test cluster.
   if (step.at.params.endpoints !== undefined) return undefined;
-  if (scheme === 'http') return 'is without TLS, but members under BCM use https';
+  if (scheme === 'http') return mayBeBcm ? 'is without TLS, but members under BCM use https' : undefined;
   if (/^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\])$/.test(host))
     return 'is not an address at which other members can reach the node';
   const [name = ''] = nodesOf(step).map(node => textIfKnown(node.name) ?? '');

@@ -1,5 +1,7 @@
 // Simulates each node's state through the tasks of a playbook, and reports the steps that conflict with that state.
+
 import type { Diagnostic } from '../../core/diagnostic.ts';
+import type { Inventory } from '../../core/inventory.ts';
 import type { Task } from '../../core/plan.ts';
 import type { TaskSequence, TaskSequences } from '../../language/analysis/occurrences/task-order.ts';
 import { diagnosticOf } from '../rule.ts';
@@ -28,7 +30,7 @@ export interface FoundInProcedure {
   readonly diagnostic: Diagnostic;
 }
 
-export function checkProcedures(sequences: TaskSequences): readonly FoundInProcedure[] {
+export function checkProcedures(sequences: TaskSequences, inventory?: Inventory): readonly FoundInProcedure[] {
   const isAboutEtcd = sequences.some(({ occurrences }) =>
     occurrences.some(at => ETCD_MODULES.test(at.task.module.name) || memberChangesOf(at).length > 0),
   );
@@ -36,18 +38,22 @@ export function checkProcedures(sequences: TaskSequences): readonly FoundInProce
   // Findings are uncertain if there is a `rescue`, which may expect the failure, or a handler, which may perform the
   // missing step.
   const isCertain = sequences.length === 1;
+  // Lint's inventory has no clusters, but its hosts may name their platform.
+  const named = [...(inventory?.hosts.values() ?? [])].flatMap(({ vars }) => vars.etcd_platform ?? []);
+  const platforms = inventory?.clusters?.map(({ platform }) => platform) ?? named;
+  const mayBeBcm = platforms.length === 0 || platforms.includes('bcm');
   return sequences
-    .flatMap(sequence => withoutConsequences(follow(sequence, isCertain)))
+    .flatMap(sequence => withoutConsequences(follow(sequence, isCertain, mayBeBcm)))
     .map(finding => ({
       task: finding.occurrence.task,
       diagnostic: diagnosticOf({ code: finding.code, severity: finding.isError ? 'error' : 'warning' }, finding),
     }));
 }
 
-function* follow({ occurrences, isComplete }: TaskSequence, isCertain: boolean): Findings {
+function* follow({ occurrences, isComplete }: TaskSequence, isCertain: boolean, mayBeBcm: boolean): Findings {
   const procedure = procedureOf(occurrences);
   const all = procedure.steps.slice(0, MAX_STEPS);
-  yield* checkAddresses(all);
+  yield* checkAddresses(all, mayBeBcm);
   yield* checkIgnoredFailures(all);
   // Treat a step on the wrong host as having unknown effects, since it may have been meant for any node.
   const steps = all.map(

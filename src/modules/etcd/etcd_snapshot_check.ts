@@ -1,12 +1,13 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { compareTexts } from '../../core/value.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
-import { checkOnAllHosts, readOnce, snapshotContents } from '../../etcd/client/snapshot/check.ts';
+import { checkOnAllHosts, contentsWithoutTools, readOnce, snapshotContents } from '../../etcd/client/snapshot/check.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
 import { openClientOrSpare } from '../../etcd/client/survey/spare-client.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -98,8 +99,10 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
         hint: await newestSnapshots(probe, hosts, directory),
       });
     const { size, sha256, hasChecksum } = await checkOnAllHosts(probe, also_on, path, without_checksum);
-    const client = await openClientOrSpare(probe, accessOf(probe, { environment_module }));
-    const { size: needed, ...contents } = await snapshotContents(client, path, argv => readOnce(probe, path, argv));
+    const client = await orNothing(() => openClientOrSpare(probe, accessOf(probe, { environment_module })));
+    const { size: needed, ...contents } = client
+      ? await snapshotContents(client, path, argv => readOnce(probe, path, argv))
+      : await contentsWithoutTools(probe, path);
     if (!hasChecksum && (needed === 0 || needed > size))
       throw new Failure('task-failed', `${path} is truncated, damaged, or not an etcd database`, {
         hint: "use another member's copy, or a snapshot",

@@ -143,8 +143,13 @@ export async function snapshotContents(
     // Up to 3.5, `totalKey` also counts etcd's own entries, so it is above 0 even if no key was ever written.
     return { revision, keys: revision === 0 ? 0 : numberIn(status.totalKey), size: numberIn(status.totalSize) };
   }
-  const database = valueIfRead(await readDatabaseOn(client.probe, path));
+  return await contentsWithoutTools(client.probe, path);
+}
+
+/** Reads the figures from the file's own pages. The keys are not counted. */
+export async function contentsWithoutTools(probe: Probe, path: string): Promise<Contents> {
+  const database = valueIfRead(await readDatabaseOn(probe, path));
   if (!database) return { revision: 0, keys: 0, size: 0 };
-  const { pageBytes, pageCount } = await readHeader(readerOn(client.probe, path));
+  const { pageBytes, pageCount } = await readHeader(readerOn(probe, path));
   return { revision: database.revision, keys: 0, size: pageBytes * pageCount };
 }

@@ -145,7 +145,7 @@ export class Names implements TypeScope {
     return type;
   }
 
-  /** Explains an undefined variable that is an input of another play, or whose value leads back to it through others. */
+  /** Explains an undefined variable that is an input of another play, or whose value leads back to it. */
   private withCause(finding: Diagnostic): Diagnostic {
     const { absent } = finding;
     if (absent?.kind !== 'variable') return finding;
@@ -154,7 +154,11 @@ export class Names implements TypeScope {
       const hint = `an input belongs to the play that declares it, so declare \`${absent.name}\` in this play too`;
       return { ...finding, hint };
     }
-    if (!values.some(named => this.variables.isUnderwayOutside(named))) return finding;
+    if (!values.some(named => this.variables.isUnderwayOutside(named))) {
+      if (!values.some(named => this.variables.isUnderway(named))) return finding;
+      const hint = 'give it another name than the variable that it uses';
+      return { ...finding, message: `\`${absent.name}\` has no value, because it refers to itself`, hint };
+    }
     return {
       ...finding,
       message: `\`${absent.name}\` has no value, because it and the variable that uses it here define each other`,

@@ -5,6 +5,7 @@ import type { Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { pythonText } from '../text.ts';
 import { flatTerms, type LookupSpec, option, textTerms } from './lookup.ts';
+import { besidePlaybook } from './lookup-paths.ts';
 import { password } from './password.ts';
 
 const linesOf = (text: string): readonly string[] => text.replace(/\n$/, '').split('\n');
@@ -94,14 +95,14 @@ export const machineLookups: readonly LookupSpec[] = [
     summary: 'The output of a shell command that runs on this machine, without the final line break.',
     example: "lookup('pipe', 'git rev-parse HEAD')",
     usesMachine: true,
-    find: call => textTerms(call).map(command => call.machine().run(command).trimEnd()),
+    find: call => textTerms(call).map(command => outputOf(command, call).trimEnd()),
   },
   {
     name: 'lines',
     summary: 'The output lines of a shell command that runs on this machine.',
     example: "query('lines', 'ls /etc/etcd')",
     usesMachine: true,
-    find: call => textTerms(call).flatMap(command => linesOf(call.machine().run(command))),
+    find: call => textTerms(call).flatMap(command => linesOf(outputOf(command, call))),
   },
   {
     name: 'url',
@@ -151,3 +152,8 @@ export const machineLookups: readonly LookupSpec[] = [
     },
   },
 ];
+
+function outputOf(command: string, call: Call): string {
+  const machine = call.machine();
+  return machine.run(command, machine.semantics === 'ansible' ? besidePlaybook('.', call.context) : undefined);
+}
