@@ -17,11 +17,17 @@ import { orExpression, ref } from './module-schema.ts';
 
 const identifier: Schema = { type: 'string', pattern: '^[A-Za-z_][A-Za-z0-9_]*$' };
 
+/** Whoever writes `voter-down` almost always means `voters-down`. */
+const offeredRisks = Object.keys(risks).filter(name => name !== 'voter-down');
+
 /** Any other name stays valid, because a playbook with it still runs, but editors warn of it. */
 const risk = {
-  anyOf: [{ enum: Object.keys(risks) }, ref('scalar')],
-  if: { pattern: `^(${Object.keys(risks).join('|')}|[, ])+$`, type: 'string' },
-  else: { deprecated: true, deprecationMessage: 'This is not a risk. To list them: quorate doc risks' },
+  anyOf: [{ enum: offeredRisks }, ref('scalar')],
+  if: { pattern: `^(${offeredRisks.join('|')}|[, ])+$`, type: 'string' },
+  else: {
+    deprecated: true,
+    deprecationMessage: 'This is probably not the risk that you mean. To list them: quorate doc risks',
+  },
 };
 
 /** The schema that an editor uses for each shape of value. */

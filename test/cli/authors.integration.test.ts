@@ -33,7 +33,7 @@ test('a run names a variable that refers to itself, and the limit that a lookup 
 });
 
 test('lint names unknown risks and a variable that refers to itself, and SARIF has no links', async () => {
-  const tasks = [{ debug: { msg: '{{ port }}' }, allow: ['voters-dwn', 'unseen', '[a](url)'] }];
+  const tasks = [{ debug: { msg: '{{ port }}' }, allow: ['voters-dwn', 'voter-down', 'unseen', '[a](url)'] }];
   const here = await project({ hosts: HOSTS, 'site.yml': playOf({ vars: { port: '{{ port }}' }, tasks }) });
   const { stdout } = await here.quorate('lint', '-i', 'hosts', '--format', 'sarif', 'site.yml');
   const messages = JSON.parse(stdout)
@@ -41,6 +41,7 @@ test('lint names unknown risks and a variable that refers to itself, and SARIF h
     .join('\n');
   expect(messages).toMatch(/`voters-dwn` is not a risk.*\n.*voters-down/);
   expect(messages).toContain('`\\[a\\](url)` is not a risk');
+  expect(messages).toContain('`voter-down` does not accept');
   expect(messages).toContain('refers to itself');
   expect(messages).not.toContain('unseen');
 });

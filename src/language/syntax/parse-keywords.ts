@@ -152,13 +152,17 @@ function parseTopics(parser: Parser, node: Node, what: string): readonly Located
 
 /** Parses `allow`. An unknown name is not an error, because it accepts nothing. */
 function parseRisks(parser: Parser, node: Node, what: string): readonly string[] {
-  if (node.kind === 'list' && node.items.every(({ kind }) => kind === 'scalar'))
-    return node.items.flatMap(item => parseRisks(parser, item, what));
   const names = parseNames(parser, node, what);
+  const warn = (name: string, why: string, hint: string): void => {
+    const item = node.kind === 'list' ? node.items.find(one => one.kind === 'scalar' && one.value === name) : node;
+    parser.warning('invalid-value', (item ?? node).span, `\`${name}\` ${why}`, { hint });
+  };
   for (const name of names.filter(one => !Object.hasOwn(risks, one))) {
     const hint = didYouMean(name, Object.keys(risks)) ?? 'to list the risks: quorate doc risks';
-    parser.warning('invalid-value', node.span, `\`${name}\` is not a risk, so it has no effect in ${what}`, { hint });
+    warn(name, `is not a risk, so it has no effect in ${what}`, hint);
   }
+  if (names.includes('voter-down') && !names.includes('voters-down'))
+    warn('voter-down', 'does not accept the usual refusal while a voter is down', 'did you mean `voters-down`?');
   return names;
 }
 
