@@ -22,7 +22,7 @@ export interface RecordedResult {
   readonly facts: { readonly [name: string]: Value };
   /** True if the journal lacks the result or parts of it, because they are secret. */
   readonly withheld: boolean;
-  /** True for a hidden read that would give another result now, because the run has changed its file since. */
+  /** True for a hidden read that would give another result now, because the run has changed its subject since. */
   readonly isOutdated?: true;
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;

@@ -137,7 +137,7 @@ export const events = {
       anything('The state before the change, if the module needs it to detect whether the change was made.'),
     ),
     starts: optional(texts('The hosts on which the change may start etcd.')),
-    outdates: optional(list(where, 'The hidden reads of a file that the change names. A resume cannot repeat them.')),
+    outdates: optional(list(where, 'The hidden reads that would give another result after this change.')),
     mayStop: mark('The effect of the change is unknown, so it may stop the member on its host.'),
     job: optional(
       objectFor<JobRecord>(

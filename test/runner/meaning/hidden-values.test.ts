@@ -1,5 +1,8 @@
 // Which hidden values a resume obtains again, and which it names as lost.
+
 import { expect, test } from 'vitest';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
 import { tasksToRepeat } from './differences.ts';
 import { planOf, type State, trial } from './trial.ts';
 
@@ -92,3 +95,19 @@ test('without a terminal, a resume ends although two hosts need a decision', asy
   const journal = whole.journal.filter(({ type }) => type !== 'ended' && type !== 'run-ended');
   expect((await trial(plan, { ...whole, journal })).end.error.code).toBe('outcome-unknown');
 });
+
+test.each(['bcm', 'systemd', 'kubeadm'])(
+  'under %s, a hidden reading of the members is lost once they restart',
+  async platform => {
+    const tasks = [
+      hidden({ etcd_status: {} }),
+      { include_procedure: 'rolling-restart' },
+      { name: 'Gate', debug: { var: 'first.leader' } },
+    ];
+    const cluster = await memoryCluster({ voters: 3, platform });
+    const playbook = `${JSON.stringify([{ hosts: 'headnode', gather_facts: false, tasks }])}\n`;
+    const at = ({ event }) => (event?.type === 'task-started' && event.name === 'Gate' ? 'kill' : undefined);
+    const killed = await runOn(cluster, playbook, {}, { at });
+    expect((await killed.resume()).error.message).toContain('is lost: the result of “First”');
+  },
+);

@@ -1,5 +1,6 @@
 import { isShippedStep, type RunEvent, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
+import type { Risk } from '../../../core/guard.ts';
 import { type Include, tasksOf } from '../../../core/plan.ts';
 import type { NameUse } from '../../../core/template.ts';
 import { isMap, type Json } from '../../../core/value.ts';
@@ -8,24 +9,34 @@ import type { Attempt } from '../parts.ts';
 
 const HIDDEN = '(hidden by no_log)';
 
+/** No host has this name. */
+const MEMBERS = '';
+
 /** The tasks whose events must not show everything, by their IDs. */
 export class HiddenTasks {
   readonly noLog = new Set<string>();
   /** The tasks with `diff: false`. */
   readonly noDiff = new Set<string>();
-  /** The hidden reads whose results a resume could still obtain again, by the host that was read. */
+  /** The hidden reads whose results a resume could still obtain again, by the host that was read, or `MEMBERS`. */
   readonly #reads = new Map<string, Set<Pick<Attempt, 'where' | 'params'>>>();
 
   noteRead({ task, where, params }: Attempt): void {
     if (!task.noLog || task.register === undefined || isShippedStep(where)) return;
-    this.#reads.set(where.on, (this.#reads.get(where.on) ?? new Set()).add({ where, params }));
+    const subject = task.module.kind === 'observe' && task.module.members ? MEMBERS : where.on;
+    this.#reads.set(subject, (this.#reads.get(subject) ?? new Set()).add({ where, params }));
   }
 
-  /** Returns the hidden reads of the files that a change names, and forgets them. */
-  takeReadsOutdatedBy({ where, params }: Attempt): readonly Where[] {
+  /** Returns the hidden reads of the files, units and members that a change affects, and forgets them. */
+  takeReadsOutdatedBy({ where, params }: Attempt, risks: readonly Risk[]): readonly Where[] {
     const reads = this.#reads.get(where.on) ?? new Set();
-    const outdated = [...reads].filter(read => namesFileOf(read.params, params) || namesFileOf(params, read.params));
+    const outdated = [...reads].filter(
+      read => namesTargetOf(read.params, params) || namesTargetOf(params, read.params),
+    );
     for (const read of outdated) reads.delete(read);
+    if (risks.some(({ kind }) => kind === 'membership' || kind === 'service')) {
+      outdated.push(...(this.#reads.get(MEMBERS) ?? []));
+      this.#reads.delete(MEMBERS);
+    }
     return outdated.map(read => read.where);
   }
 
@@ -37,12 +48,15 @@ export class HiddenTasks {
   }
 }
 
-/** True if the parameters of one task, such as its command line, name the file on which another task works. */
-function namesFileOf({ path, dest, src, creates, removes }: Attempt['params'], other: Attempt['params']): boolean {
-  const file = path ?? dest ?? src ?? creates ?? removes;
+/** True if the parameters of one task, such as its command line, name the file or unit on which another task works. */
+function namesTargetOf(
+  { path, dest, src, creates, removes, name }: Attempt['params'],
+  other: Attempt['params'],
+): boolean {
+  const target = path ?? dest ?? src ?? creates ?? removes ?? name;
   const { src: source, content: _, ...rest } = other;
   const words = JSON.stringify([rest, other.dest ?? source]).split(/[\s"'\\=<>;]/);
-  return typeof file === 'string' && words.includes(file);
+  return typeof target === 'string' && words.includes(target);
 }
 
 /** Reduces an event of a task with `no_log` to whether it ran, where, and with which status. */

@@ -293,6 +293,6 @@ async function pauseBetweenItems(
   { pass, cleaning }: StepContext,
 ): Promise<void> {
   const pauseS = context && numberIfKnown(include.loop?.pause, context.names, 'pause');
-  if (!pauseS || !pass.resume.isLive(context.host)) return;
+  if (!pauseS || pass.dryRun.isBlind || !pass.resume.isLive(context.host)) return;
   await pause(waiterOf(pass, pass.waitSignal(cleaning)), pauseS * 1000).catch(() => {});
 }

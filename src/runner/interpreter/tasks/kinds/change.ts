@@ -24,7 +24,7 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
     predict: () => untimed(change.predict),
     async permit(byHand) {
       const details = await untimed(() => change.permit(byHand));
-      const outdates = onlyReads(attempt) ? [] : pass.hiddenTasks.takeReadsOutdatedBy(attempt);
+      const outdates = onlyReads(attempt) ? [] : pass.hiddenTasks.takeReadsOutdatedBy(attempt, change.risks);
       return outdates.length === 0 ? details : { ...details, outdates };
     },
     conclude: () => untimed(change.conclude),

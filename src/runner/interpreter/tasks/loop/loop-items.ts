@@ -89,7 +89,7 @@ async function runInOrder(
   const live = isLive(execution);
   const results: ExecutionResult[] = [];
   for (const [index, iteration] of iterations.entries()) {
-    if (index > 0 && pauseMs > 0 && pass.resume.isLive(where.host))
+    if (index > 0 && pauseMs > 0 && !pass.dryRun.isBlind && pass.resume.isLive(where.host))
       await pause(waiterOf(pass, pass.waitSignal(cleaning)), pauseMs).catch(() => {});
     const halted = pass.halted(cleaning);
     if (halted) return { results, halted };
