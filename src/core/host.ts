@@ -135,7 +135,7 @@ export interface Probe {
   /** True in check mode and in the dry run before a run: nothing changes, so there is no need to wait for effects. */
   readonly check: boolean;
   /** True in the dry run before a run, once it has skipped a change. The run will then repeat the task. */
-  readonly isForecast?: boolean;
+  readonly leavesWaitsToRun?: boolean;
   /** True with `--diff`, in which case each change must include the full contents before and after. */
   readonly diff?: true;
   /** True in a simulation: the hosts never change, so nothing needs to be read twice. */

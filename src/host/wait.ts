@@ -148,7 +148,7 @@ class Polls<Reading, Suspect> {
     const { limit, findCause } = this.#wait;
     const shown = suspect && this.#cause ? { ...progress, text: this.#cause } : progress;
     if (shown) this.#probe.progress(Number.isFinite(limitMs) ? { limitMs, ...shown } : shown);
-    if (limit && this.#probe.isForecast && (await this.#starts.hasPassed(FORECAST)))
+    if (limit && this.#probe.leavesWaitsToRun && (await this.#starts.hasPassed(FORECAST)))
       throw new Failure('timed-out', `the dry run leaves this wait to the run: ${shown?.text}`);
     this.#cause = suspect ? await findCause?.(suspect, this.#starts) : undefined;
   }

@@ -107,7 +107,7 @@ export const waitFor = observe<typeof params, typeof returns>({
     if (given.delay > 0) await pause(probe, given.delay * 1000);
     const isOnlyTime = given.port === undefined && given.path === undefined;
     // A wait for nothing but time is never in vain, so a dry run must not give it up.
-    const { reading: match } = await wait(isOnlyTime ? { ...probe, isForecast: false } : probe, {
+    const { reading: match } = await wait(isOnlyTime ? { ...probe, leavesWaitsToRun: false } : probe, {
       everyMs: given.sleep * 1000,
       limit: { ms: given.timeout * 1000, sinceMs: startedMs, isFixed: true },
       read: () => look(probe, given),

@@ -9,8 +9,6 @@ import {
 } from '../../core/guard.ts';
 import { lossOf } from './consent.ts';
 
-export { isAllowed };
-
 /** Combines a verdict with the execution it belongs to. */
 export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
   return {

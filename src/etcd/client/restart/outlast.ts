@@ -24,7 +24,7 @@ export async function outlastRestart(
   if (!restart) return await read();
   let askedMs = 0;
   // A dry run waits too, because it must not plan with these voters down.
-  const waiter = { ...probe, isForecast: false };
+  const waiter = { ...probe, leavesWaitsToRun: false };
   const { reading } = await wait(waiter, {
     everyMs: POLL_MS,
     limit: { ms: LIMITS.effect.ms, sinceMs: restart.dueByMs },

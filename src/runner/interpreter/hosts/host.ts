@@ -36,7 +36,7 @@ export interface TaskContext {
   localPath(path: string): string;
   /** Returns a variable's value on the task's host. */
   variable(name: string): Value | undefined;
-  readonly isForecast: boolean;
+  readonly leavesWaitsToRun: boolean;
   isChosenByUser(parameter: string): boolean;
 }
 
@@ -136,7 +136,9 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     caller: connections.caller,
     clusterCache: connections.clusterCache,
     files: connectionOptions.files ?? new Map(),
-    ...(ofTask ? { taskHost: ofTask.host, isChosenByUser: ofTask.isChosenByUser, isForecast: ofTask.isForecast } : {}),
+    ...(ofTask
+      ? { taskHost: ofTask.host, isChosenByUser: ofTask.isChosenByUser, leavesWaitsToRun: ofTask.leavesWaitsToRun }
+      : {}),
     localPath: path => ofTask?.localPath(path) ?? path,
     setting: variable => {
       const value = etcdVars?.[variable] ?? (name === ofTask?.host.name ? ofTask.variable(variable) : vars[variable]);

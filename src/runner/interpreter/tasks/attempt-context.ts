@@ -72,7 +72,7 @@ export async function attemptContext(
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),
       variable: name => execution.names.get(name),
-      isForecast: leavesWaitsToRun(execution),
+      leavesWaitsToRun: leavesWaitsToRun(execution),
       isChosenByUser: parameter => isChosenByUser(execution, parameter),
     },
     login: where.as,

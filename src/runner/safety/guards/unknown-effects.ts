@@ -1,10 +1,17 @@
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import { Cancelled, Refused } from '../../../core/failure.ts';
-import { type MembershipView, type Risk, refusedVerdict, type ServiceRisk, type Verdict } from '../../../core/guard.ts';
+import {
+  isAllowed,
+  type MembershipView,
+  type Risk,
+  refusedVerdict,
+  type ServiceRisk,
+  type Verdict,
+} from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { saysNoChange } from '../../../core/plan.ts';
 import { CLUSTER_CHANGED, describeDifferences } from '../../dry-run/confirm.ts';
-import { describeChange, isAllowed, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
+import { describeChange, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
 import { refusalFailure, UNKNOWN_EFFECT } from '../../dry-run/refusal.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';

@@ -160,7 +160,7 @@ async function settle(
   const limitMs = module.settleMs(params);
   if (limitMs > 0) pass.emit({ type: 'settling', where, limitMs });
   // A task with `check_mode: false` has made its change, so even a dry run waits for the effect.
-  const waiter = { ...probe, isForecast: false };
+  const waiter = { ...probe, leavesWaitsToRun: false };
   const { reading } = await wait(waiter, {
     everyMs: SETTLE_POLL_MS,
     isEager: true,
