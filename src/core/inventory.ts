@@ -76,7 +76,7 @@ export interface InventoryHost extends SshSettings {
    * True for the local machine if the inventory does not list it. A playbook can name it, but it belongs to no group.
    */
   readonly isImplicit?: true;
-  /** Why the last login has failed. Only a run sets this, when it tries again. */
+  /** The failure of the last login, if the host may be off. Only a run sets this, when it tries again. */
   readonly lastFailure?: Unreachable;
 }
 

@@ -28,7 +28,7 @@ export const isDown = ({ clusterCache }: Probe, host: string): boolean =>
   storeIn(clusterCache, downHosts).get(host)?.isMissed === true;
 
 /**
- * Calls `connect` with the failure of the host's last login, if there is one. If the same login was slow to fail and
+ * Calls `connect` with the failure of the host's last login, if it may be off. If the same login was slow to fail and
  * that answer still stands, this throws it at once, and the new attempt informs the next caller.
  */
 export async function logIn<T>(
@@ -41,7 +41,7 @@ export async function logIn<T>(
   const standing = failure && standingAnswer(asker, key);
   const startedMs = clock.now();
   const keep = answerKeeper(clusterCache);
-  const answer = connect(failure);
+  const answer = connect(failure?.presence === 'unknown' ? failure : undefined);
   const note = (outcome: unknown): void => {
     const endedMs = clock.now();
     noteDown(clusterCache, host, { failure: outcome instanceof Unreachable ? outcome : undefined });

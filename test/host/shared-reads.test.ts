@@ -211,3 +211,10 @@ test('each login is told of the failure before it, until the host is back', asyn
   expect(await logIn(async last => [last])).toEqual([failure]);
   expect(await logIn()).toBeUndefined();
 });
+
+test.each(['busy', 'locked'])('a host that is %s is not taken to be off', async presence => {
+  const { real } = runWithHosts();
+  const failure = new Unreachable('node001', 'no login', undefined, presence);
+  await expect(downHosts.logIn(real, 'login', () => Promise.reject(failure))).rejects.toBe(failure);
+  expect(await downHosts.logIn(real, 'login', async last => last)).toBeUndefined();
+});

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 
 /** The commands that count towards each part of a budget. */
 const COUNTED = {
-  /** This budget is about 5 % above the need. The procedures that wait for BCM spend most of it on polling. */
+  /** This budget is about 5 % above the need. */
   commands: /^/,
   /** A call of cmsh can take seconds. */
   cmsh: /^\S+ \S*cmsh /,
@@ -13,24 +13,24 @@ const COUNTED = {
 };
 
 const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  'add-member': { commands: 555, cmsh: 17, passes: 9 },
+  'add-member': { commands: 465, cmsh: 17, passes: 9 },
   'backup-member': { commands: 225, cmsh: 10, passes: 2 },
   'cancel-add': { commands: 240, cmsh: 10, passes: 8 },
   compact: { commands: 65, cmsh: 0, passes: 0 },
   defragment: { commands: 175, cmsh: 2, passes: 5 },
-  'extend-to-three': { commands: 1175, cmsh: 28, passes: 6 },
-  'migrate-member': { commands: 920, cmsh: 23, passes: 14 },
+  'extend-to-three': { commands: 755, cmsh: 28, passes: 6 },
+  'migrate-member': { commands: 710, cmsh: 23, passes: 14 },
   'move-leader': { commands: 60, cmsh: 0, passes: 0 },
   preflight: { commands: 80, cmsh: 4, passes: 3 },
   'raise-quota': { commands: 485, cmsh: 40, passes: 2 },
   'remove-member': { commands: 240, cmsh: 10, passes: 7 },
   'renew-certificate': { commands: 310, cmsh: 4, passes: 2 },
-  'replace-failed-member': { commands: 530, cmsh: 19, passes: 7 },
-  'replace-online-member': { commands: 920, cmsh: 68, passes: 8 },
+  'replace-failed-member': { commands: 455, cmsh: 19, passes: 7 },
+  'replace-online-member': { commands: 710, cmsh: 68, passes: 8 },
   'restart-api-server': { commands: 55, cmsh: 3, passes: 0 },
-  'restore-cluster': { commands: 1145, cmsh: 22, passes: 9 },
+  'restore-cluster': { commands: 835, cmsh: 22, passes: 9 },
   'restore-keys': { commands: 70, cmsh: 0, passes: 0 },
-  'restore-member': { commands: 385, cmsh: 10, passes: 7 },
+  'restore-member': { commands: 300, cmsh: 10, passes: 7 },
   'rolling-restart': { commands: 290, cmsh: 2, passes: 2 },
   'rotate-authority': { commands: 620, cmsh: 0, passes: 2 },
   'schedule-snapshots': { commands: 80, cmsh: 0, passes: 0 },
