@@ -43,8 +43,7 @@ export function connector(io: Io, run: string, { planned = [], warn = () => {}, 
     await cleared;
     // A short test of the port spares the run from waiting for the timeout of ssh again.
     const { lastFailure } = host;
-    if (lastFailure && (await isSshPortSilent(host, { environment: io.env })))
-      throw lastFailure;
+    if (lastFailure && (await isSshPortSilent(host, { environment: io.env }))) throw lastFailure;
     const open = () =>
       openConnection(host, run, { clock: io.clock, environment: io.env, signal, opener, takeTurn, fleet, ...more });
     // A host behind a gateway needs no handshake slot, because the gateway performs the handshake.

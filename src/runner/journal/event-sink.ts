@@ -48,6 +48,7 @@ export function createEventSink(
   let journalFailure: Failure | undefined;
   let sequence = last;
   let pauses = 0;
+  let hasEnded = false;
 
   const show = (event: StampedEvent) => {
     const failed: string[] = [];
@@ -71,6 +72,9 @@ export function createEventSink(
   };
 
   const send = (event: RunEvent) => {
+    // A read that nobody waits for may still report a stall.
+    if (hasEnded && event.type === 'progress') return;
+    hasEnded ||= event.type === 'run-ended';
     sequence += 1;
     const stamped: StampedEvent = { ...withoutSecrets(event, mask), sequence, atMs: clock.now() };
     let failure: Failure | undefined;
