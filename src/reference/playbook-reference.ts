@@ -11,11 +11,10 @@ export function headOf(text: string): string {
     .trim();
 }
 
-/** Converts a playbook's header comment to Markdown. Indented lines are commands, and become code blocks. */
+/** Converts a playbook's header comment to Markdown. Indented lines become code blocks, unless they continue a list item. */
 export function asMarkdown(head: string): string {
-  return head.replace(
-    /(?:^ {2,}.*(?:\n|$))+/gm,
-    lines => `\`\`\`\n${lines.trimEnd().replace(/^ {2}/gm, '')}\n\`\`\`\n`,
+  return head.replace(/(^- .*\n)?(?:^ {2,}.*(?:\n|$))+/gm, (lines, item?: string) =>
+    item === undefined ? `\`\`\`\n${lines.trimEnd().replace(/^ {2}/gm, '')}\n\`\`\`\n` : lines,
   );
 }
 
