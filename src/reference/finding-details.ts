@@ -1,4 +1,28 @@
 import type { FindingKind } from '../diagnosis/finding.ts';
+import type { PlaybookName } from '../platforms/shipped-playbooks.ts';
+
+/** The findings that a playbook usually repairs. `status` prints its complete command, or another that fits better. */
+export const USUAL_PLAYBOOKS = {
+  'add-member': ['outside-overlay'],
+  'cancel-add': ['learner-unwanted'],
+  defragment: ['quota-exceeded', 'quota-near'],
+  'export-objects': ['keys-deleted'],
+  'extend-to-three': ['voters-few', 'learner-wanted'],
+  'raise-quota': ['quota-small'],
+  'remove-member': ['voter-never-started', 'removed-member-runs', 'data-deleted', 'data-differ'],
+  'renew-certificate': ['certificate-wrong', 'certificate-expires'],
+  'replace-failed-member': ['data-corrupt', 'data-gone'],
+  'restart-api-server': ['api-server-hangs'],
+  'restore-cluster': ['majority-lost', 'started-empty', 'cluster-reset', 'addresses-changed'],
+  'restore-member': ['awaits-restore'],
+  'rotate-authority': ['authority-expires', 'rotation-unfinished'],
+  'schedule-snapshots': ['schedule-outdated'],
+  snapshot: ['backup-missing', 'snapshot-unusable'],
+  'start-api-servers': ['api-server-stopped'],
+  'start-member': ['etcd-stopped', 'overlay-emptied', 'voter-not-joined'],
+  'update-etcd': ['versions-differ'],
+  'update-peer-url': ['peer-url-wrong'],
+} satisfies Partial<Record<PlaybookName, readonly FindingKind[]>>;
 
 /** The method and the limits of some findings, as paragraphs. The rules themselves say when a finding occurs. */
 export const FINDING_DETAILS: Readonly<Partial<Record<FindingKind, readonly string[]>>> = {

@@ -51,7 +51,7 @@ describe.each(names)('%s', name => {
     const evidence = evidenceOf(recording.situation, recording.site, recording.atMs);
     const voters = evidence.cluster.members.filter(({ role }) => role === 'voter');
     const { kept, explained } = applyRules(RULES, voters, evidence);
-    const undeclared = [...kept, ...explained].filter(({ rule, finding }) => !rule.kinds.includes(finding.kind));
+    const undeclared = [...kept, ...explained].filter(({ rule, finding }) => !(finding.kind in rule.finds));
     expect(undeclared.map(({ rule }) => rule.id).filter(id => id !== 'membership/learners')).toEqual([]);
   });
 });

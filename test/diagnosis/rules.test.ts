@@ -12,6 +12,11 @@ test('every group that a rule explains or implies exists', () => {
   expect(groups.filter(group => !RULES.some(({ id }) => isBelow(id, group)))).toEqual([]);
 });
 
+test('no two kinds share a sentence', () => {
+  const sentences = findingKinds().flatMap(kind => [...new Set(occasionsOf(kind))]);
+  expect(sentences.filter((sentence, at) => sentences.indexOf(sentence) !== at)).toEqual([]);
+});
+
 test('the reference says for every kind when it is found', () => {
   expect(findingKinds().filter(kind => occasionsOf(kind).length === 0)).toEqual([]);
 });

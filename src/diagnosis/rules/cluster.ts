@@ -26,8 +26,9 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'runs/half-restored',
     check: 'runs',
-    kinds: ['run-unfinished'],
-    when: 'An interrupted restore has left the old data on some hosts and the new data on others.',
+    finds: {
+      'run-unfinished': 'An interrupted restore has left the old data on some hosts and the new data on others.',
+    },
     needs: ['undecided', 'unfinishedRun'],
     explains: { allBut: ['node-off', 'node-unreachable'], anywhere: true },
     applies: isHalfRestored,
@@ -36,8 +37,9 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'clusters/undecided',
     check: 'other-clusters',
-    kinds: ['cluster-undecided'],
-    when: 'Several clusters are on the hosts, and the evidence does not show which one is yours.',
+    finds: {
+      'cluster-undecided': 'Several clusters are on the hosts, and the evidence does not show which one is yours.',
+    },
     needs: ['undecided'],
     explains: { allBut: [], anywhere: true },
     find: undecidedCluster,
@@ -45,8 +47,7 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'clusters/breakaway',
     check: 'other-clusters',
-    kinds: ['cluster-apart'],
-    when: 'A member has split off, as after `--force-new-cluster`, and makes the others exit.',
+    finds: { 'cluster-apart': 'A member has split off, as after `--force-new-cluster`, and makes the others exit.' },
     needs: ['database'],
     explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
     applies: ({ nodes }) => runningBreakaway(nodes) !== undefined,
@@ -55,8 +56,10 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'identity/older-data',
     check: 'identity',
-    kinds: ['empty-members-run'],
-    when: "The cluster has started empty, and older data lie on a node without a member, one folder too deep in a member's data directory, or in a copy from section 7.1 of the vendor's article.",
+    finds: {
+      'empty-members-run':
+        "The cluster has started empty, and older data lie on a node without a member, one folder too deep in a member's data directory, or in a copy from section 7.1 of the vendor's article.",
+    },
     needs: [],
     explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
     find: olderDataOutside,
@@ -64,8 +67,10 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'membership/addresses',
     check: 'membership',
-    kinds: ['addresses-changed'],
-    when: 'All nodes have new addresses, so the members cannot find each other. Only a restore changes their peer URLs.',
+    finds: {
+      'addresses-changed':
+        'All nodes have new addresses, so the members cannot find each other. Only a restore changes their peer URLs.',
+    },
     needs: ['storedCluster'],
     explains: {
       rules: ['member/silent', 'links', 'clients'],
@@ -77,8 +82,10 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'membership/impersonated',
     check: 'membership',
-    kinds: ['member-impersonated'],
-    when: "A copy of a member's data was started on another host, and has published that host's name and client URLs for the member.",
+    finds: {
+      'member-impersonated':
+        "A copy of a member's data was started on another host, and has published that host's name and client URLs for the member.",
+    },
     needs: [],
     // The findings about the next start stay, because the remedy is a restart.
     explains: {
@@ -92,8 +99,9 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'data/hashes',
     check: 'data',
-    kinds: ['data-differ'],
-    when: 'The voters have different hashes at the same revision. Those of a majority count as right.',
+    finds: {
+      'data-differ': 'The voters have different hashes at the same revision. Those of a majority count as right.',
+    },
     needs: ['hashes', 'dispute', 'metrics'],
     // A resumed run would fail at its verification, or copy corrupt data to a new member.
     explains: { rules: ['runs/unfinished'], anywhere: true },
@@ -103,8 +111,10 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'runs/unfinished',
     check: 'runs',
-    kinds: ['run-unfinished'],
-    when: 'A run has made changes and was not completed. While it can be continued, what it has left half done on its nodes is not listed.',
+    finds: {
+      'run-unfinished':
+        'A run has made changes and was not completed. While it can be continued, what it has left half done on its nodes is not listed.',
+    },
     needs: ['unfinishedRun'],
     explains: {
       kinds: [
@@ -120,8 +130,11 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'clusters/separate',
     check: 'other-clusters',
-    kinds: ['cluster-apart', 'stray-etcd'],
-    when: "An etcd that is not a member runs on one of the cluster's hosts.",
+    finds: {
+      'cluster-apart':
+        "An etcd on one of the cluster's hosts has formed a separate cluster, which clients could take for yours.",
+      'stray-etcd': "An etcd with default settings, as a package starts it, runs on one of the cluster's hosts.",
+    },
     needs: ['strangers'],
     // The members log an error for each message that it sends them.
     explains: { kinds: ['errors-logged'], anywhere: true },
@@ -130,24 +143,28 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'identity/reset',
     check: 'identity',
-    kinds: ['cluster-reset'],
-    when: 'The cluster has another ID or identity than before, or its revision has gone back.',
+    finds: { 'cluster-reset': 'The cluster has another ID or identity than before, or its revision has gone back.' },
     needs: ['sightings', 'identity', 'loss', 'settledMs'],
     find: resetCluster,
   },
   {
     id: 'data/deleted',
     check: 'data',
-    kinds: ['keys-deleted'],
-    when: 'Under Kubernetes, more keys are gone since the last healthy check than single deletions explain, by ten keys and 5 %.',
+    finds: {
+      'keys-deleted':
+        'Under Kubernetes, more keys are gone since the last healthy check than single deletions explain, by ten keys and 5 %.',
+    },
     needs: ['metrics', 'lastHealthy', 'apiServers'],
     find: evidence => deletedKeys(evidence).findings,
   },
   {
     id: 'alarms/space',
     check: 'alarms',
-    kinds: ['quota-exceeded', 'quota-near', 'quota-small'],
-    when: 'The alarm NOSPACE is raised, or the database has more than 80 % of its quota.',
+    finds: {
+      'quota-exceeded': 'The database has reached its quota, so etcd accepts no writes (alarm NOSPACE).',
+      'quota-near': 'The database has more than 80 % of its quota.',
+      'quota-small': 'The data that are in use nearly fill the quota, so a defragmentation would not make enough room.',
+    },
     needs: ['cluster', 'isCompacted'],
     applies: withQuorum,
     find: spaceFindings,
@@ -155,8 +172,7 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'alarms/corruption',
     check: 'alarms',
-    kinds: ['alarm-raised'],
-    when: 'etcd has raised the alarm CORRUPT.',
+    finds: { 'alarm-raised': 'etcd has raised the alarm CORRUPT.' },
     needs: ['cluster'],
     applies: withQuorum,
     find: corruptionAlarm,
@@ -164,8 +180,10 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'alarms/held-pages',
     check: 'alarms',
-    kinds: ['pages-held'],
-    when: 'A member sends a snapshot to a client, and uses three times as much of its database as the others, and 50 MB more.',
+    finds: {
+      'pages-held':
+        'A member sends a snapshot to a client, and uses three times as much of its database as the others, and 50 MB more.',
+    },
     needs: ['metrics'],
     applies: withQuorum,
     find: heldPages,
@@ -173,8 +191,7 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'alarms/history',
     check: 'alarms',
-    kinds: ['history-grows'],
-    when: 'A database above 100 MB is mostly history, and nothing compacts it.',
+    finds: { 'history-grows': 'A database above 100 MB is mostly history, and nothing compacts it.' },
     needs: ['metrics', 'apiServers'],
     applies: withQuorum,
     find: growingHistory,
@@ -182,8 +199,7 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'alarms/v2-store',
     check: 'alarms',
-    kinds: ['v2-store-large'],
-    when: 'The keys of the v2 API take more than 100 MB.',
+    finds: { 'v2-store-large': 'The keys of the v2 API take more than 100 MB.' },
     needs: [],
     applies: withQuorum,
     find: largeV2Store,
@@ -191,8 +207,7 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'membership/left-over',
     check: 'membership',
-    kinds: ['removed-member-runs'],
-    when: 'A node that is not a member runs etcd, or would start it at the next boot.',
+    finds: { 'removed-member-runs': 'A node that is not a member runs etcd, or would start it at the next boot.' },
     needs: ['role'],
     applies: withQuorum,
     find: leftOverNodes,
@@ -200,8 +215,11 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'membership/learners',
     check: 'membership',
-    kinds: ['learner-wanted', 'learner-unwanted'],
-    when: 'There is a learner. It is promoted if it helps to reach three voters and can serve, and else removed.',
+    finds: {
+      'learner-wanted': 'There is a learner that can serve, and that helps to reach three voters.',
+      'learner-unwanted':
+        'There is a learner that cannot serve or is not needed. It keeps other members from being added.',
+    },
     needs: ['spares', 'unfinishedRun'],
     applies: withQuorum,
     find: aboutLearners,
@@ -209,8 +227,7 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'membership/voters',
     check: 'membership',
-    kinds: ['voters-few'],
-    when: 'There are fewer than three voters, or an even number of them and a spare node.',
+    finds: { 'voters-few': 'There are fewer than three voters, or an even number of them and a spare node.' },
     needs: ['spares'],
     applies: withQuorum,
     find: ({ cluster, spares }) => tooFewVoters(cluster.members, spares),
@@ -221,56 +238,65 @@ const SETTINGS: readonly ClusterRule[] = [
   {
     id: 'settings/versions',
     check: 'settings',
-    kinds: ['versions-differ'],
-    when: 'The members run different minor versions.',
+    finds: { 'versions-differ': 'The members run different minor versions.' },
     needs: ['cluster'],
     find: compare.mixedVersions,
   },
   {
     id: 'settings/names',
     check: 'settings',
-    kinds: ['name-shared'],
-    when: 'Two members have the same name, or will after their next start.',
+    finds: { 'name-shared': 'Two members have the same name, or will after their next start.' },
     needs: [],
     find: compare.sharedNames,
   },
   {
     id: 'settings/request-size',
     check: 'settings',
-    kinds: ['writes-refused', 'requests-fail'],
-    when: 'A member has `--max-request-bytes=0`, which etcd takes literally.',
+    finds: {
+      'writes-refused': 'A member runs with `--max-request-bytes=0`, which etcd takes literally.',
+      'requests-fail': 'A member has `--max-request-bytes=0` in its settings, and would refuse writes after a restart.',
+    },
     needs: ['properties'],
     find: compare.refusedWrites,
   },
   {
     id: 'settings/agreement',
     check: 'settings',
-    kinds: ['settings-differ'],
-    when: 'Members differ in the heartbeat, the election timeout, the quota, the limits on requests or `--enable-v2`.',
+    finds: {
+      'settings-differ':
+        'Members differ in the heartbeat, the election timeout, the quota, the limits on requests or `--enable-v2`.',
+    },
     needs: ['properties'],
     find: compare.disagreeingSettings,
   },
   {
     id: 'certificates/rotation',
     check: 'certificates',
-    kinds: ['rotation-unfinished'],
-    when: '`rotate-authority` has begun to change the authority, and the old one is not dropped yet.',
+    finds: {
+      'rotation-unfinished':
+        '`rotate-authority` has begun to change the authority, and the old one is not dropped yet.',
+    },
     needs: ['rotation'],
     find: unfinishedRotation,
   },
   {
     id: 'certificates/clients',
     check: 'certificates',
-    kinds: ['client-certificate-wrong', 'client-certificate-expires'],
-    when: 'The certificate with which etcdctl or an API server logs in is not valid, or expires within 30 days.',
+    finds: {
+      'client-certificate-wrong': 'The certificate with which etcdctl or an API server logs in is not valid.',
+      'client-certificate-expires':
+        'The certificate with which etcdctl or an API server logs in expires within 30 days.',
+    },
     needs: ['clientCertificates'],
     find: clientCertificateFaults,
   },
   {
     id: 'clocks/offset',
     check: 'clocks',
-    kinds: ['clock-wrong', 'own-clock-wrong'],
-    when: 'The clock of a node, or of this machine, is more than five seconds off.',
+    finds: {
+      'clock-wrong': 'The clock of a node is more than five seconds off.',
+      'own-clock-wrong': "The nodes agree on the time, but this machine's clock is more than five seconds off.",
+    },
     needs: ['clockOffsetMs'],
     find: wrongClocks,
   },
@@ -280,8 +306,7 @@ const UPKEEP: readonly ClusterRule[] = [
   {
     id: 'backups/script',
     check: 'backups',
-    kinds: ['schedule-outdated'],
-    when: "The schedule's script is that of an earlier release.",
+    finds: { 'schedule-outdated': "The schedule's script is that of an earlier release." },
     needs: ['snapshotSchedule'],
     explains: { kinds: ['backup-missing'], anywhere: true },
     find: backups.outdatedScript,
@@ -289,8 +314,11 @@ const UPKEEP: readonly ClusterRule[] = [
   {
     id: 'backups/schedule',
     check: 'backups',
-    kinds: ['snapshot-failed', 'snapshot-missed', 'schedule-outdated'],
-    when: 'The last scheduled snapshot has failed or is overdue, or the schedule is stopped or missing on a host.',
+    finds: {
+      'snapshot-failed': 'The last scheduled snapshot has failed, or so has its command or its copy off the site.',
+      'snapshot-missed': 'A scheduled snapshot is overdue, or the schedule is stopped or missing on a host.',
+      'schedule-outdated': 'The schedule on the head node does not know a voter, as after a change of members by hand.',
+    },
     needs: ['snapshotSchedule'],
     explains: { kinds: ['backup-missing'], anywhere: true },
     find: backups.aboutSchedule,
@@ -298,24 +326,27 @@ const UPKEEP: readonly ClusterRule[] = [
   {
     id: 'backups/hanging-storage',
     check: 'backups',
-    kinds: ['storage-hangs'],
-    when: "The storage of the snapshots or of the state directory does not answer, on this machine or on a voter's host.",
+    finds: {
+      'storage-hangs':
+        "The storage of the snapshots or of the state directory does not answer, on this machine or on a voter's host.",
+    },
     needs: [],
     find: backups.storageHangs,
   },
   {
     id: 'backups/storage',
     check: 'backups',
-    kinds: ['storage-not-shared'],
-    when: 'A node has not mounted the shared storage to which it writes its snapshots.',
+    finds: { 'storage-not-shared': 'A node has not mounted the shared storage to which it writes its snapshots.' },
     needs: ['backups', 'properties'],
     find: backups.notShared,
   },
   {
     id: 'backups/newest',
     check: 'backups',
-    kinds: ['snapshot-unusable', 'backup-missing'],
-    when: 'There is no snapshot of this cluster, or the newest one does not match its checksum.',
+    finds: {
+      'snapshot-unusable': 'The newest snapshot is damaged, or does not match its checksum.',
+      'backup-missing': 'There is no snapshot of this cluster, or the newest one is more than 30 days old.',
+    },
     needs: ['backups'],
     find: backups.lackOfSnapshot,
   },
@@ -323,16 +354,17 @@ const UPKEEP: readonly ClusterRule[] = [
   {
     id: 'runs/access',
     check: 'runs',
-    kinds: ['access-denied'],
-    when: "Authentication is on, and quorate's user in etcd may not read keys.",
+    finds: { 'access-denied': "Authentication is on, and quorate's user in etcd may not read keys." },
     needs: ['authentication'],
     find: access.deniedAccess,
   },
   {
     id: 'runs/lock',
     check: 'runs',
-    kinds: ['run-active', 'lock-broken'],
-    when: "A run holds the lock on the membership, or the lock's key was written by something else.",
+    finds: {
+      'run-active': 'A run holds the lock on the membership.',
+      'lock-broken': "Something other than quorate has written the lock's key, so no run can take the lock.",
+    },
     needs: ['lock', 'brokenLock'],
     find: access.takenLock,
   },

@@ -30,8 +30,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
   {
     id: 'member/ended',
     check: 'members',
-    kinds: ['etcd-starting'],
-    when: 'The process of etcd ended during the check.',
+    finds: { 'etcd-starting': 'The process of etcd ended during the check.' },
     needs: [],
     explains: ALL_OTHERS,
     findFor: ({ member, evidence }) => justEnded(member, evidence),
@@ -39,8 +38,12 @@ const WHEREABOUTS: readonly MemberRule[] = [
   {
     id: 'member/joining',
     check: 'members',
-    kinds: ['voter-never-started', 'voter-not-joined', 'etcd-starting'],
-    when: 'A voter was added, and has not joined the cluster. It is started if that can work, and else removed.',
+    finds: {
+      'voter-never-started':
+        'A voter was added and has never started, and it either cannot join or is not needed for a quorum.',
+      'voter-not-joined': 'A voter was added and has not joined yet, but it can be started.',
+      'etcd-starting': 'The platform is starting a voter that has just been added.',
+    },
     needs: ['role', 'log', 'data'],
     explains: { rules: ['member/unread'] },
     findFor: ({ member, node, evidence }) =>
@@ -51,8 +54,9 @@ const WHEREABOUTS: readonly MemberRule[] = [
   onHost({
     id: 'member/initial-cluster',
     check: 'members',
-    kinds: ['option-wrong'],
-    when: 'A new member is turned away, because its `--initial-cluster` does not match the members.',
+    finds: {
+      'option-wrong': 'A new member is turned away, because its `--initial-cluster` does not match the members.',
+    },
     needs: ['role', 'log', 'data'],
     explains: ALL_OTHERS,
     applies: ({ member, node, evidence }) => !isStarted(member) && isSetUp(member, node, evidence),
@@ -61,16 +65,21 @@ const WHEREABOUTS: readonly MemberRule[] = [
   afterFirstStart({
     id: 'member/host-unknown',
     check: 'members',
-    kinds: ['host-unknown'],
-    when: 'A voter does not answer, and no host that answers has its address.',
+    finds: { 'host-unknown': 'A voter does not answer, and no host that answers has its address.' },
     needs: [],
     findFor: subject => (isDown(subject) && !subject.node ? hostUnknown(subject.member, subject.evidence) : undefined),
   }),
   {
     id: 'member/unexamined',
     check: 'members',
-    kinds: ['node-starting', 'node-slow', 'login-fails', 'node-unreachable', 'node-off'],
-    when: 'A voter does not answer, and its host boots, is too slow, refuses the login or does not answer either.',
+    finds: {
+      'node-starting': 'A voter does not answer, because its node is booting or being installed.',
+      'node-slow': 'A voter does not answer, and its host is up but too slow to be examined.',
+      'login-fails':
+        'A voter does not answer, and the login on its host is refused, lacks rights or cannot run a script.',
+      'node-unreachable': 'A voter does not answer, and neither does ssh on its host.',
+      'node-off': "A voter's node does not answer over ssh, and BCM lists it as DOWN.",
+    },
     needs: ['isSlow', 'loginProblem', 'deviceStatus'],
     explains: ALL_OTHERS,
     findFor: ({ node, ...subject }) =>
@@ -79,8 +88,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
   onHost({
     id: 'member/wrong-machine',
     check: 'members',
-    kinds: ['wrong-machine'],
-    when: "The machine at a node's address has the host name and the peer URL of another node.",
+    finds: { 'wrong-machine': "The machine at a node's address has the host name and the peer URL of another node." },
     needs: [],
     explains: ALL_OTHERS,
     applies: isDown,
@@ -90,8 +98,10 @@ const WHEREABOUTS: readonly MemberRule[] = [
   onHost({
     id: 'member/unmanaged',
     check: 'members',
-    kinds: ['etcd-crashes'],
-    when: 'etcd does not run, on a platform on which quorate knows neither its unit nor its data directory.',
+    finds: {
+      'etcd-crashes':
+        'etcd does not run, on a platform on which quorate knows neither its unit nor its data directory.',
+    },
     needs: [],
     explains: ALL_OTHERS,
     applies: subject => isDown(subject) && !platformOf(subject.evidence.site.cluster).traits.starts_members,
@@ -102,24 +112,24 @@ const WHEREABOUTS: readonly MemberRule[] = [
 const HIDDEN_DATA: readonly MemberRule[] = [
   hidingData({
     id: 'member/hidden/broken-settings',
-    kinds: ['option-wrong'],
-    when: 'A file of settings is missing or malformed, so the place of the data is unknown.',
+    finds: { 'option-wrong': 'A file of settings is missing or malformed, so the place of the data is unknown.' },
     needs: ['nextStart'],
     applies: ({ node }) => node.report.host?.conditions?.defect !== undefined,
     find: ({ node, evidence }) => obstaclesToStart(node, evidence).find(({ kind }) => kind === 'option-wrong'),
   }),
   hidingData({
     id: 'member/hidden/lost-settings',
-    kinds: ['settings-lost'],
-    when: "The member's data are there, but etcd starts with its default settings.",
+    finds: { 'settings-lost': "The member's data are there, but etcd starts with its default settings." },
     needs: ['nextStart'],
     explains: { rules: ['node/options'] },
     find: ({ member, node, evidence }) => lostSettings(member, node, evidence),
   }),
   hidingData({
     id: 'member/hidden/unit',
-    kinds: ['unit-missing'],
-    when: "The member's data are there, but the unit or the manifest that starts etcd with them is missing.",
+    finds: {
+      'unit-missing':
+        "The member's data are there, but the unit or the manifest that starts etcd with them is missing.",
+    },
     needs: [],
     explains: { rules: ['member/stopped/masked'] },
     // BCM writes the unit when the node gets its role back.
@@ -129,8 +139,10 @@ const HIDDEN_DATA: readonly MemberRule[] = [
   }),
   hidingData({
     id: 'member/hidden/place',
-    kinds: ['not-mounted', 'data-elsewhere'],
-    when: "The member's data are on a file system that is not mounted, beneath a mount, or in another directory.",
+    finds: {
+      'not-mounted': "The file system with the member's data is not mounted, or another mount hides them.",
+      'data-elsewhere': "The member's data are in another directory than the one with which etcd starts.",
+    },
     needs: [],
     find: ({ member, node, evidence }) =>
       hiddenData(member, node, evidence).filter(({ kind }) => kind !== 'unit-missing'),
@@ -142,31 +154,27 @@ const HIDDEN_DATA: readonly MemberRule[] = [
 const HOST_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/port',
-    kinds: ['cannot-start'],
-    when: 'Another program holds a port on which etcd has to listen.',
+    finds: { 'cannot-start': 'Another program holds a port on which etcd has to listen.' },
     needs: ['log'],
     find: ({ node }) => obstacles.portTaken(node),
   }),
   obstacle({
     id: 'node/loopback',
-    kinds: ['loopback-down'],
-    when: 'The loopback interface of the host is down.',
+    finds: { 'loopback-down': 'The loopback interface of the host is down.' },
     needs: [],
     explains: { rules: ['latency/measurements'] },
     find: ({ node }) => obstacles.loopbackDown(node),
   }),
   obstacle({
     id: 'node/storage',
-    kinds: ['storage-fault'],
-    when: 'The data directory is read-only, or etcd has logged an error of its disk.',
+    finds: { 'storage-fault': 'The data directory is read-only, or etcd has logged an error of its disk.' },
     needs: [],
     explains: { rules: ['node/disk'] },
     find: ({ node }) => obstacles.storageFault(node),
   }),
   obstacle({
     id: 'node/disk',
-    kinds: ['disk-full'],
-    when: 'The file system of the data or of the log has less than 64 MiB free, or no inodes.',
+    finds: { 'disk-full': 'The file system of the data or of the log has less than 64 MiB free, or no inodes.' },
     needs: [],
     find: ({ node }) => (obstacles.isFull(node.report.disk) ? obstacles.diskFull(node, node.report.disk) : undefined),
   }),
@@ -175,15 +183,15 @@ const HOST_OBSTACLES: readonly MemberRule[] = [
 const SET_UP_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/forced',
-    kinds: ['new-cluster-forced'],
-    when: 'The settings for the next start have `--force-new-cluster`.',
+    finds: { 'new-cluster-forced': 'The settings for the next start have `--force-new-cluster`.' },
     needs: [],
     find: ({ node }) => obstacles.forcedCluster(node),
   }),
   obstacle({
     id: 'node/options/rejected',
-    kinds: ['option-wrong'],
-    when: 'etcd has logged that it rejects an option which the trial start leaves out, such as a URL.',
+    finds: {
+      'option-wrong': 'etcd has logged that it rejects an option which the trial start leaves out, such as a URL.',
+    },
     needs: ['log'],
     find: ({ node, evidence }) => obstacles.rejectedOption(node, evidence),
   }),
@@ -191,42 +199,51 @@ const SET_UP_OBSTACLES: readonly MemberRule[] = [
   ...UNIT_OBSTACLES,
   obstacle({
     id: 'member/own-name',
-    kinds: ['path-broken'],
-    when: "`/etc/hosts` gives the name in a member's own peer URL the address of another member.",
+    finds: { 'path-broken': "`/etc/hosts` gives the name in a member's own peer URL the address of another member." },
     needs: ['properties'],
     applies: isDown,
     find: ({ member, node, evidence }) => misleadingName(member, node, evidence),
   }),
   obstacle({
     id: 'member/start/files',
-    kinds: ['option-wrong', 'cannot-start', 'need-failed', 'version-refused'],
-    when: 'The files, settings, limits or installed version of a member that is down keep it from starting.',
+    finds: {
+      'option-wrong': 'A member is down, and etcd rejects its settings.',
+      'cannot-start': 'A member is down, and its files or limits keep it from starting.',
+      'need-failed': 'A member is down, and something that its start depends on does not run.',
+      'version-refused': 'A member is down, and the installed version of etcd does not fit its data or its peers.',
+    },
     needs: ['nextStart'],
     applies: isDown,
     find: ({ node, evidence }) => obstaclesToStart(node, evidence),
   }),
   obstacle({
     id: 'member/start/loopback',
-    kinds: ['option-wrong'],
-    when: 'A stopped member would listen for peers on loopback only, unlike the others.',
+    finds: { 'option-wrong': 'A stopped member would listen for peers on loopback only, unlike the others.' },
     needs: ['properties'],
     applies: isDown,
     find: ({ member, node, evidence }) => unreachableAfterStart(member, node, evidence),
   }),
   obstacle({
     id: 'node/certificates',
-    kinds: [
-      ...(['certificate-wrong', 'authority-expired', 'authority-differs'] as const),
-      ...(['clients-blocked', 'option-wrong', 'cannot-start'] as const),
-    ],
-    when: "A member's certificate is missing, expires within a week, or does not fit its key, address or authority.",
+    finds: {
+      'certificate-wrong':
+        "A member's certificate is missing, expires within a week, or does not fit its key, address or authority.",
+      'authority-expired': 'The certificate authority that a member trusts has expired.',
+      'authority-differs': "A member's file of authorities lacks the one that the other members use.",
+      'clients-blocked':
+        "The authority that a member trusts for clients has not issued its own certificate, which quorate's etcdctl uses.",
+      'option-wrong': "A member's settings name the wrong certificate or key.",
+      'cannot-start': "A member's certificate is missing or for another address, and kubeadm has to create it again.",
+    },
     needs: ['certificates'],
     find: ({ node, evidence }) => certificateObstacles(node, evidence),
   }),
   obstacle({
     id: 'member/new-address',
-    kinds: ['peer-url-wrong'],
-    when: 'A node has a new address, so that neither its certificate nor the peer URL of its member fits.',
+    finds: {
+      'peer-url-wrong':
+        'A node has a new address, so that neither its certificate nor the peer URL of its member fits.',
+    },
     needs: ['certificates'],
     applies: subject => isDown(subject) && certificatesForOthers(subject.node).length > 0,
     find: ({ member, node }) => wrongPeerUrl(member, node),
@@ -235,8 +252,10 @@ const SET_UP_OBSTACLES: readonly MemberRule[] = [
 
 const CRASH = stopped({
   id: 'member/stopped/cause/crash',
-  kinds: ['etcd-crashes', 'cannot-start'],
-  when: 'The last start has failed for a reason that no other rule names, and nothing has changed since.',
+  finds: {
+    'etcd-crashes': 'The last start has failed for a reason that no other rule names, and nothing has changed since.',
+    'cannot-start': 'The first start of a new member has failed, for a reason that no other rule names.',
+  },
   needs: ['log'],
   implies: ['member/stopped/state'],
   applies: ({ node, evidence }) => !node.report.unit.masked && hasFailed(node, evidence),
@@ -253,24 +272,27 @@ const STOPPED: readonly MemberRule[] = [
   STOPPED_AND_MASKED,
   stopped({
     id: 'member/stopped/cause/launching',
-    kinds: ['etcd-starting'],
-    when: 'The settings have changed in the last minute, and the platform is about to start etcd with them.',
+    finds: {
+      'etcd-starting':
+        'The settings have changed in the last minute, and the platform is about to start etcd with them.',
+    },
     needs: ['log', 'properties'],
     explains: { rules: ['member/stopped'] },
     find: ({ node, evidence }) => launching(node, evidence),
   }),
   stopped({
     id: 'member/stopped/cause/overdue',
-    kinds: ['etcd-crashes'],
-    when: 'etcd is set to run and logs nothing, but differs from the others in a setting that may be the reason.',
+    finds: {
+      'etcd-crashes':
+        'etcd is set to run and logs nothing, but differs from the others in a setting that may be the reason.',
+    },
     needs: ['log', 'properties'],
     implies: ['member/stopped/state'],
     find: ({ node, evidence }) => doesNotComeUp(node, evidence),
   }),
   stopped({
     id: 'member/stopped/state/stopped',
-    kinds: ['etcd-stopped'],
-    when: 'etcd is stopped, and its data are there.',
+    finds: { 'etcd-stopped': 'etcd is stopped, and its data are there.' },
     needs: ['log'],
     applies: ({ node }) => !node.report.unit.masked,
     find: ({ node, evidence }) => plainStop(node, evidence),
@@ -280,81 +302,76 @@ const STOPPED: readonly MemberRule[] = [
 const SILENT: readonly MemberRule[] = [
   silent({
     id: 'member/silent/proxy',
-    kinds: ['clients-blocked'],
-    when: "Another program has the port of the member's client URL, and does not pass gRPC on.",
+    finds: { 'clients-blocked': "Another program has the port of the member's client URL, and does not pass gRPC on." },
     needs: [],
     find: ({ member, node }) => proxyInFront(member, node),
   }),
   silent({
     id: 'member/silent/old-settings',
-    kinds: ['restart-pending'],
-    when: 'etcd does not answer, and still runs with settings that have been changed since.',
+    finds: { 'restart-pending': 'etcd does not answer, and still runs with settings that have been changed since.' },
     needs: ['nextStart'],
     find: ({ member, node, evidence }) => pendingRestart(member, node, evidence),
   }),
   silent({
     id: 'member/silent/files',
-    kinds: ['limit-reached'],
-    when: 'etcd does not answer, and has used up its file descriptors.',
+    finds: { 'limit-reached': 'etcd does not answer, and has used up its file descriptors.' },
     needs: ['nextStart'],
     find: ({ node }) => outOfFiles(node),
   }),
   silent({
     id: 'member/silent/shutdown',
-    kinds: ['etcd-starting'],
-    when: 'etcd has got a signal, and is shutting down.',
+    finds: { 'etcd-starting': 'etcd has got a signal, and is shutting down.' },
     needs: ['log'],
     find: ({ node }) => running.shuttingDown(node),
   }),
   silent({
     id: 'member/silent/script',
-    kinds: ['etcd-stalled'],
-    when: 'The unit runs a script that has not started etcd after five seconds.',
+    finds: { 'etcd-stalled': 'The unit runs a script that has not started etcd after five seconds.' },
     needs: [],
     find: ({ node, evidence }) => running.stuckInScript(node, evidence),
   }),
   silent({
     id: 'member/silent/peer-url',
-    kinds: ['peer-url-wrong'],
-    when: 'A member does not answer, and none of its registered peer URLs leads to it.',
+    finds: { 'peer-url-wrong': 'A member does not answer, and none of its registered peer URLs leads to it.' },
     needs: [],
     find: ({ member, node }) => wrongPeerUrl(member, node),
   }),
   silent({
     id: 'member/silent/leader-link',
-    kinds: ['cut-from-leader'],
-    when: 'A member has lost its connection to the leader, but not to all others.',
+    finds: { 'cut-from-leader': 'A member has lost its connection to the leader, but not to all others.' },
     needs: ['metrics'],
     find: ({ member, evidence }) => cutFromLeader(member, evidence),
   }),
   silent({
     id: 'member/silent/unexplained/crash-loop',
-    kinds: ['etcd-crashes'],
-    when: 'etcd has just been started again, after more than three failures in ten minutes.',
+    finds: { 'etcd-crashes': 'etcd has just been started again, after more than three failures in ten minutes.' },
     needs: ['log'],
     applies: ({ node, evidence }) => running.isComingUp(node) && running.isInCrashLoop(node, evidence),
     find: ({ node, evidence }) => running.crashes(node, evidence),
   }),
   silent({
     id: 'member/silent/unexplained/starting',
-    kinds: ['etcd-starting'],
-    when: 'etcd was started less than five minutes ago, and has not yet reported that it is ready.',
+    finds: {
+      'etcd-starting': 'etcd was started less than five minutes ago, and has not yet reported that it is ready.',
+    },
     needs: [],
     applies: ({ node, evidence }) => running.isComingUp(node) && !running.awaitsQuorum(node, evidence),
     find: ({ node }) => running.stillStarting(node),
   }),
   silent({
     id: 'member/silent/unexplained/busy-leader',
-    kinds: ['etcd-stalled'],
-    when: 'The leader serves its peers, but does not answer its own clients in time.',
+    finds: { 'etcd-stalled': 'The leader serves its peers, but does not answer its own clients in time.' },
     needs: [],
     applies: ({ member, evidence }) => member.id === silentLeader(evidence)?.id,
     find: ({ member, evidence }) => running.busyLeader(member, evidence),
   }),
   silent({
     id: 'member/silent/unexplained/stuck',
-    kinds: ['etcd-stalled', 'etcd-hangs'],
-    when: 'etcd runs and does not answer. A restart is advised only if no other check has reached it, and nothing suggests that it would stall again.',
+    finds: {
+      'etcd-stalled': 'etcd runs and does not answer, and a restart would probably not help.',
+      'etcd-hangs':
+        'etcd runs and does not answer. No other check has reached it, and nothing suggests that it would stall again after a restart.',
+    },
     needs: ['log'],
     applies: ({ node, evidence }) => !running.awaitsQuorum(node, evidence),
     find: ({ member, node, evidence }) => running.whyStuck(member, node, evidence),
@@ -364,8 +381,10 @@ const SILENT: readonly MemberRule[] = [
 const LOSS = onHost({
   id: 'member/loss',
   check: 'members',
-  kinds: ['data-corrupt', 'data-gone'],
-  when: "The write-ahead log is missing, damaged or another member's, or etcd has logged that its data are unusable.",
+  finds: {
+    'data-corrupt': "A member's write-ahead log or database is damaged, or etcd has logged that its data are unusable.",
+    'data-gone': 'A member that has run before no longer has its own data.',
+  },
   needs: ['log', 'damage', 'nextStart', 'role', 'stoppedForBackup'],
   explains: { rules: ['member/stopped', ...LAST_RESORTS] },
   applies: isDown,
@@ -375,8 +394,7 @@ const LOSS = onHost({
 const UNREAD: MemberRule = {
   id: 'member/unread',
   check: 'members',
-  kinds: ['node-slow'],
-  when: 'A voter does not answer, and the facts that could tell why were not read.',
+  finds: { 'node-slow': 'A voter does not answer, and the facts that could tell why were not read.' },
   needs: [],
   findFor: subject => (isDown(subject) && subject.node ? partlyExamined(subject.node) : undefined),
 };

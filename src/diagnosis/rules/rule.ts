@@ -20,9 +20,8 @@ interface Row {
   readonly id: string;
   /** The check that fails if the rule has a finding, and is incomplete if the rule lacks a fact. */
   readonly check: CheckName;
-  readonly kinds: readonly FindingKind[];
-  /** A sentence for the reference that says when the rule has a finding. */
-  readonly when: string;
+  /** The kinds of its findings, each with a sentence for the reference that says when it occurs. */
+  readonly finds: Partial<Record<FindingKind, string>>;
   readonly needs: readonly (ClusterFact | HostFact)[];
   /** The findings that are dropped beside one of this rule. */
   readonly explains?: Consequences;

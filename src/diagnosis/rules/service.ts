@@ -15,8 +15,12 @@ export const PATH_RULES: readonly ClusterRule[] = [
   {
     id: 'links/paths',
     check: 'links',
-    kinds: ['link-down', 'port-blocked', 'path-broken'],
-    when: 'A connection between members fails. The first layer that fails is named: the name, the route, the port or TLS.',
+    finds: {
+      'link-down': 'A connection between members fails, and nothing shows at which end the fault is.',
+      'port-blocked': 'A member listens on its peer port, but the others cannot connect to it, as behind a firewall.',
+      'path-broken':
+        'A connection between members fails. The first layer that fails is named, such as the name, the route or TLS.',
+    },
     needs: ['paths'],
     explains: {
       rules: ['member/silent/unexplained', 'member/unread', 'links/metrics', 'requests/log'],
@@ -28,8 +32,10 @@ export const PATH_RULES: readonly ClusterRule[] = [
   {
     id: 'clients/paths',
     check: 'clients',
-    kinds: ['clients-blocked'],
-    when: 'A voter does not answer at its client URL from another host, or another member answers there.',
+    finds: {
+      'clients-blocked':
+        'A voter does not answer at its client URL from another host, or another member answers there.',
+    },
     needs: ['paths'],
     explains: { rules: ['member/silent/unexplained'] },
     find: unreachableMembers,
@@ -45,8 +51,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'links/proxy',
     check: 'links',
-    kinds: ['path-broken'],
-    when: 'etcd has a proxy in its environment, and logs that connections through it fail.',
+    finds: { 'path-broken': 'etcd has a proxy in its environment, and logs that connections through it fail.' },
     needs: ['log', 'properties'],
     explains: { rules: ['links/metrics'], anywhere: true },
     find: behindProxy,
@@ -54,24 +59,26 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'links/metrics',
     check: 'links',
-    kinds: ['link-down'],
-    when: 'The metrics of two members show no connection between them, although a new one can be opened.',
+    finds: {
+      'link-down': 'The metrics of two members show no connection between them, although a new one can be opened.',
+    },
     needs: ['metrics', 'paths'],
     find: lostLinks,
   },
   {
     id: 'clients/api-servers',
     check: 'clients',
-    kinds: ['api-server-cut-off'],
-    when: 'An API server reaches none of its etcd servers.',
+    finds: { 'api-server-cut-off': 'An API server reaches none of its etcd servers.' },
     needs: ['paths'],
     find: cutOffFindings,
   },
   {
     id: 'latency/processor',
     check: 'latency',
-    kinds: ['processor-short'],
-    when: 'A slow member waits for a processor five times as long as it has one, and not mainly for its disk.',
+    finds: {
+      'processor-short':
+        'A slow member waits for a processor five times as long as it has one, and not mainly for its disk.',
+    },
     needs: ['metrics', 'workloads'],
     explains: { rules: SLOWNESS, anywhere: true },
     find: performance.shortOfProcessor,
@@ -79,8 +86,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'latency/disk',
     check: 'latency',
-    kinds: ['disk-slow'],
-    when: 'More than 1 % of the writes of the log take over 512 ms, or of the commits over 256 ms.',
+    finds: { 'disk-slow': 'More than 1 % of the writes of the log take over 512 ms, or of the commits over 256 ms.' },
     needs: ['metrics'],
     explains: { rules: SLOWNESS, anywhere: true },
     find: performance.slowDisks,
@@ -88,24 +94,26 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'latency/peers',
     check: 'latency',
-    kinds: ['peers-slow'],
-    when: 'More than 1 % of the round trips between members take over 205 ms, and no disk or processor explains it.',
+    finds: {
+      'peers-slow':
+        'More than 1 % of the round trips between members take over 205 ms, and no disk or processor explains it.',
+    },
     needs: ['metrics'],
     find: performance.slowPeers,
   },
   {
     id: 'latency/measurements',
     check: 'latency',
-    kinds: ['requests-slow'],
-    when: 'A member serves, but the measurements on its node do not end within ten seconds.',
+    finds: { 'requests-slow': 'A member serves, but the measurements on its node do not end within ten seconds.' },
     needs: ['metrics', 'paths'],
     find: performance.tooSlowToMeasure,
   },
   {
     id: 'leader/elections',
     check: 'leader',
-    kinds: ['leader-unstable'],
-    when: 'There were three unplanned elections in ten minutes, and the next one is not overdue.',
+    finds: {
+      'leader-unstable': 'There were three unplanned elections in ten minutes, and the next one is not overdue.',
+    },
     needs: ['log'],
     explains: { rules: ['leader/none'], anywhere: true },
     find: performance.unstableLeader,
@@ -113,8 +121,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'leader/none',
     check: 'leader',
-    kinds: ['no-leader'],
-    when: 'The voters do not agree on a leader.',
+    finds: { 'no-leader': 'The voters do not agree on a leader.' },
     needs: ['cluster'],
     applies: withQuorum,
     find: ({ cluster }) => (cluster.leaderId === undefined ? performance.NO_LEADER : undefined),
@@ -122,8 +129,10 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'requests/failures',
     check: 'requests',
-    kinds: ['requests-fail'],
-    when: 'In three seconds, at least two requests of one kind, and more than 1 %, fail with the same code of gRPC.',
+    finds: {
+      'requests-fail':
+        'In three seconds, at least two requests of one kind, and more than 1 %, fail with the same code of gRPC.',
+    },
     needs: ['workloads'],
     explains: { rules: ['requests/log'], anywhere: true },
     applies: withQuorum,
@@ -132,8 +141,10 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'requests/slow/timeouts',
     check: 'requests',
-    kinds: ['requests-fail'],
-    when: 'In three seconds, at least two requests of one kind, and more than 1 %, time out, and no disk or processor explains it.',
+    finds: {
+      'requests-fail':
+        'In three seconds, at least two requests of one kind, and more than 1 %, time out, and no disk or processor explains it.',
+    },
     needs: ['workloads'],
     explains: { rules: ['requests/log'], anywhere: true },
     applies: withQuorum,
@@ -142,8 +153,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'requests/leaks',
     check: 'requests',
-    kinds: ['requests-slow'],
-    when: 'A member has over 50,000 watchers or 10,000 leases, and gets more.',
+    finds: { 'requests-slow': 'A member has over 50,000 watchers or 10,000 leases, and gets more.' },
     needs: ['workloads'],
     explains: { rules: ['requests/slow'] },
     applies: withQuorum,
@@ -152,8 +162,10 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'requests/slow/answers',
     check: 'requests',
-    kinds: ['requests-slow'],
-    when: "By etcd's own count, ten requests and a quarter of all are slow; or three and 5 %, among 500 requests or 30 MB.",
+    finds: {
+      'requests-slow':
+        "By etcd's own count, ten requests and a quarter of all are slow; or three and 5 %, among 500 requests or 30 MB.",
+    },
     needs: ['workloads'],
     explains: { rules: ['requests/slow'] },
     applies: withQuorum,
@@ -162,8 +174,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'requests/slow/watchers',
     check: 'requests',
-    kinds: ['requests-slow'],
-    when: 'Watchers lag behind the changes at two readings.',
+    finds: { 'requests-slow': 'Watchers lag behind the changes at two readings.' },
     needs: ['workloads'],
     applies: withQuorum,
     find: burdens.laggingWatchers,
@@ -171,8 +182,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'requests/foreign-cluster',
     check: 'requests',
-    kinds: ['errors-logged'],
-    when: 'An etcd of another cluster keeps calling the members.',
+    finds: { 'errors-logged': 'An etcd of another cluster keeps calling the members.' },
     needs: ['log'],
     applies: withQuorum,
     find: foreignCallers,
@@ -180,8 +190,9 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'requests/log',
     check: 'requests',
-    kinds: ['errors-logged'],
-    when: 'All members serve without an alarm, and one has logged the same error three times in a minute.',
+    finds: {
+      'errors-logged': 'All members serve without an alarm, and one has logged the same error three times in a minute.',
+    },
     needs: ['log'],
     applies: withQuorum,
     find: loggedErrors,
@@ -189,8 +200,10 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'api-servers/faults',
     check: 'api-servers',
-    kinds: ['api-server-fails', 'api-server-denied'],
-    when: 'An API server fails because of its own settings, its pod or an object that it cannot read, or etcd denies it requests.',
+    finds: {
+      'api-server-fails': 'An API server fails because of its own settings, its pod or an object that it cannot read.',
+      'api-server-denied': 'An API server runs, but etcd denies some of its requests.',
+    },
     needs: ['apiServers', 'hangingApiServers'],
     applies: withQuorum,
     find: apiServers.ownFaults,
@@ -198,8 +211,13 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'api-servers/not-ready',
     check: 'api-servers',
-    kinds: ['authentication-on', 'api-server-starting', 'api-server-hangs'],
-    when: 'etcd answers, but an API server is not ready, or none runs.',
+    finds: {
+      'authentication-on':
+        "Authentication is enabled in etcd, and the API server's certificate has no user with access to its keys.",
+      'api-server-starting':
+        'An API server is not ready yet, because it or etcd has only just started, or none runs and no log says why.',
+      'api-server-hangs': 'etcd answers, but an API server is not ready, or all have exited with an error.',
+    },
     needs: ['apiServers', 'hangingApiServers', 'authentication'],
     applies: withQuorum,
     find: apiServers.notReady,
@@ -207,8 +225,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'api-servers/left-stopped',
     check: 'api-servers',
-    kinds: ['api-server-stopped'],
-    when: 'The unit of an API server is stopped, or a run has moved its manifest aside.',
+    finds: { 'api-server-stopped': 'The unit of an API server is stopped, or a run has moved its manifest aside.' },
     needs: ['apiServersAside'],
     applies: withQuorum,
     find: apiServers.leftStopped,
@@ -216,8 +233,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'api-servers/missing',
     check: 'api-servers',
-    kinds: ['api-server-missing'],
-    when: 'A host of the control plane has neither a running API server nor its manifest.',
+    finds: { 'api-server-missing': 'A host of the control plane has neither a running API server nor its manifest.' },
     needs: ['apiServers'],
     applies: withQuorum,
     find: apiServers.missing,
@@ -225,8 +241,10 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'api-servers/outdated',
     check: 'api-servers',
-    kinds: ['api-server-outdated'],
-    when: 'The list of etcd servers of an API server has a former member, or under BCM lacks a voter.',
+    finds: {
+      'api-server-outdated':
+        'The list of etcd servers of an API server has a former member, or under BCM lacks a voter.',
+    },
     needs: ['apiServers'],
     applies: withQuorum,
     find: outdatedLists,
@@ -234,8 +252,10 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'api-servers/agreement',
     check: 'api-servers',
-    kinds: ['prefixes-differ', 'encryption-differs'],
-    when: 'The API servers differ in `--etcd-prefix`, or only some of them encrypt.',
+    finds: {
+      'prefixes-differ': 'The API servers differ in `--etcd-prefix`, so they see different objects.',
+      'encryption-differs': 'Only some of the API servers encrypt, so the others cannot read what those write.',
+    },
     needs: ['apiServers'],
     applies: withQuorum,
     find: apiServers.disagreements,

@@ -17,24 +17,24 @@ const explains = { rules: ['serving/unsteady'] };
 export const SERVING_RULES: readonly Rule[] = [
   serving({
     id: 'serving/peer-url',
-    kinds: ['peer-url-wrong'],
-    when: 'A member serves, but none of its registered peer URLs leads to it.',
+    finds: { 'peer-url-wrong': 'A member serves, but none of its registered peer URLs leads to it.' },
     needs: [],
     explains,
     find: ({ member, node }) => wrongPeerUrl(member, node),
   }),
   serving({
     id: 'serving/old-settings',
-    kinds: ['restart-pending', 'reload-pending'],
-    when: 'Connections to a member fail, and it still runs with settings that have been changed since.',
+    finds: {
+      'restart-pending': 'Connections to a member fail, and it still runs with settings that have been changed since.',
+      'reload-pending': 'Connections to a member fail, and systemd has not read its changed unit yet.',
+    },
     needs: ['nextStart'],
     explains,
     find: ({ member, node, evidence }) => pendingRestart(member, node, evidence),
   }),
   serving({
     id: 'serving/files',
-    kinds: ['limit-reached'],
-    when: 'A member serves, but has used up its file descriptors.',
+    finds: { 'limit-reached': 'A member serves, but has used up its file descriptors.' },
     needs: ['nextStart'],
     explains,
     find: ({ node }) => outOfFiles(node),
@@ -43,15 +43,18 @@ export const SERVING_RULES: readonly Rule[] = [
   ...POD_THREATS,
   serving({
     id: 'serving/unsteady/failures',
-    kinds: ['etcd-unsteady'],
-    when: 'A member has failed three times in ten minutes while it served, or once because of a setting that it still has.',
+    finds: {
+      'etcd-unsteady':
+        'A member has failed three times in ten minutes while it served, or once because of a setting that it still has.',
+    },
     needs: ['log', 'properties'],
     find: ({ node, evidence }) => unsteadiness(node, evidence),
   }),
   serving({
     id: 'serving/founds-alone',
-    kinds: ['founds-alone'],
-    when: 'If the member ever started without its data, its settings would make it a cluster of its own.',
+    finds: {
+      'founds-alone': 'If the member ever started without its data, its settings would make it a cluster of its own.',
+    },
     needs: ['nextStart'],
     find: ({ node, evidence }) => foundsAlone(node, evidence),
   }),
@@ -59,24 +62,33 @@ export const SERVING_RULES: readonly Rule[] = [
   serving({
     id: 'serving/next-start',
     check: 'restart',
-    kinds: ['data-deleted', 'option-wrong', 'cannot-start', 'need-failed', 'version-refused'],
-    when: 'A member serves, but its open files were deleted, or its files, settings, limits or version would fail a start.',
+    finds: {
+      'data-deleted': 'A member serves from files that were deleted, so its data are gone as soon as it stops.',
+      'option-wrong': 'A member serves, but etcd would reject its settings at the next start.',
+      'cannot-start': 'A member serves, but its files or limits would fail the next start.',
+      'need-failed': 'A member serves, but something that its next start depends on does not run.',
+      'version-refused':
+        'A member serves, but its next start would make a change of version that etcd does not support.',
+    },
     needs: ['nextStart'],
     find: ({ node, evidence }) => startFindings(node, evidence),
   }),
   serving({
     id: 'serving/next-boot',
     check: 'restart',
-    kinds: ['not-enabled', 'data-not-durable'],
-    when: 'A member would not start after a reboot, or would lose data in a reboot or a power failure.',
+    finds: {
+      'not-enabled': 'A member would not start after a reboot.',
+      'data-not-durable': 'A member would lose data in a reboot or a power failure.',
+    },
     needs: [],
     find: ({ node, evidence }) => bootFindings(node, evidence),
   }),
   {
     id: 'serving/peers-unencrypted',
     check: 'links',
-    kinds: ['peers-unencrypted'],
-    when: "A member's settings advertise an https peer URL, but the member is registered with http.",
+    finds: {
+      'peers-unencrypted': "A member's settings advertise an https peer URL, but the member is registered with http.",
+    },
     needs: ['settings'],
     applies: withQuorum,
     find: unencryptedPeers,
@@ -84,16 +96,20 @@ export const SERVING_RULES: readonly Rule[] = [
   {
     id: 'certificates/expiry',
     check: 'certificates',
-    kinds: ['certificate-expires', 'authority-expires'],
-    when: "A member's certificate expires within 30 days, or its authority within 90.",
+    finds: {
+      'certificate-expires': "A member's certificate expires within 30 days.",
+      'authority-expires': "The members' certificate authority expires within 90 days.",
+    },
     needs: ['certificates'],
     find: expiringCertificates,
   },
   {
     id: 'serving/unexamined',
     check: 'members',
-    kinds: ['not-examined'],
-    when: 'A member serves, but its host is unknown, refuses the login, or has not delivered all its facts in time.',
+    finds: {
+      'not-examined':
+        'A member serves, but its host is unknown, refuses the login, or has not delivered all its facts in time.',
+    },
     needs: [],
     find: servingUnexamined,
   },

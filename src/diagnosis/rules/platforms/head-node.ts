@@ -17,8 +17,7 @@ import { type ClusterRule, isDown, onHost } from '../rule.ts';
 export const DAEMON_DOWN: ClusterRule = {
   id: 'runs/platform',
   check: 'runs',
-  kinds: ['platform-down'],
-  when: "BCM's CMDaemon does not answer. The members that were seen last are examined instead.",
+  finds: { 'platform-down': "BCM's CMDaemon does not answer. The members that were seen last are examined instead." },
   needs: ['platformProblem'],
   find({ platformProblem, site }) {
     if (platformProblem === undefined) return undefined;
@@ -31,8 +30,7 @@ export const DAEMON_DOWN: ClusterRule = {
 export const CONTACT_LOST: ClusterRule = {
   id: 'runs/contact',
   check: 'runs',
-  kinds: ['contact-lost'],
-  when: 'BCM lists a node as DOWN that answers over ssh.',
+  finds: { 'contact-lost': 'BCM lists a node as DOWN that answers over ssh.' },
   needs: [],
   find: ({ nodes }) =>
     nodes
@@ -48,8 +46,7 @@ export const CONTACT_LOST: ClusterRule = {
 export const ROLE_ON_CATEGORY: ClusterRule = {
   id: 'membership/category',
   check: 'membership',
-  kinds: ['role-on-category'],
-  when: 'A category gives the role that runs etcd to nodes on which no member has joined.',
+  finds: { 'role-on-category': 'A category gives the role that runs etcd to nodes on which no member has joined.' },
   needs: ['role'],
   explains: { kinds: ['cluster-apart', 'removed-member-runs', 'option-wrong', 'cannot-start'] },
   find(evidence) {
@@ -71,8 +68,7 @@ export const ROLE_ON_CATEGORY: ClusterRule = {
 export const AWAITS_RESTORE = onHost({
   id: 'member/awaits-restore',
   check: 'members',
-  kinds: ['awaits-restore'],
-  when: 'A member was stopped and copied, as by `backup-member`, and the copy is not stale.',
+  finds: { 'awaits-restore': 'A member was stopped and copied, as by `backup-member`, and the copy is not stale.' },
   needs: ['stoppedForBackup', 'role'],
   explains: { rules: ['member/loss', 'member/stopped', ...LAST_RESORTS] },
   applies: isDown,
@@ -81,8 +77,10 @@ export const AWAITS_RESTORE = onHost({
 
 export const OVERLAY_EMPTIED = stopped({
   id: 'member/stopped/state/no-role',
-  kinds: ['overlay-emptied'],
-  when: 'A member is stopped because its node has lost the role that runs etcd, and there is no quorum or no up-to-date unit.',
+  finds: {
+    'overlay-emptied':
+      'A member is stopped because its node has lost the role that runs etcd, and there is no quorum or no up-to-date unit.',
+  },
   needs: ['role'],
   explains: { rules: ['member/stopped'] },
   applies: ({ node, evidence }) =>
@@ -107,8 +105,10 @@ function hasCurrentUnit({ report }: ExaminedNode, { description }: ClusterEviden
 
 export const OUTSIDE_OVERLAY = serving({
   id: 'serving/no-role',
-  kinds: ['outside-overlay'],
-  when: "A voter serves, but its node lacks the role that runs etcd, or has it from the learners' or a trial overlay.",
+  finds: {
+    'outside-overlay':
+      "A voter serves, but its node lacks the role that runs etcd, or has it from the learners' or a trial overlay.",
+  },
   needs: ['role'],
   applies: ({ node, evidence }) => node.role !== undefined && stateOf(node, evidence).toVoter.includes('give-role'),
   find: ({ node, evidence }) => ({ kind: 'outside-overlay', text: describeState(node, evidence) }),
@@ -117,8 +117,10 @@ export const OUTSIDE_OVERLAY = serving({
 export const COPY_NOT_PUT_BACK: ClusterRule = {
   id: 'member/copy',
   check: 'members',
-  kinds: ['awaits-restore'],
-  when: "There is no quorum, and one of at most two members is empty, but has a copy from section 7.1 of the vendor's article.",
+  finds: {
+    'awaits-restore':
+      "There is no quorum, and one of at most two members is empty, but has a copy from section 7.1 of the vendor's article.",
+  },
   needs: [],
   explains: { rules: ['member/joining', 'member/loss', 'member/stopped', ...LAST_RESORTS] },
   applies: ({ cluster }) => !cluster.linearizable,
@@ -172,6 +174,6 @@ function awaitsRestore({ name, role }: ExaminedNode, evidence: ClusterEvidence):
       inputs: { node: name, copies_dir: backup?.copiesDir },
       allow: ['voters-down'],
     },
-    hint: `Finish your work on the node first. For this, ${platformOf(evidence.site.cluster).starter} restarts the other voters: etcd is down for some seconds`,
+    hint: `Finish your work on the node first. When the member returns, ${platformOf(evidence.site.cluster).starter} restarts the other voters: etcd is down for some seconds`,
   };
 }

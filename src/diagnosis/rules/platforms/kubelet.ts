@@ -17,8 +17,7 @@ import { type ClusterRule, isDown, type MemberRule, onHost, type Subject } from 
 export const POD_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/runtime-disk',
-    kinds: ['disk-full'],
-    when: "A file system of the kubelet, of containerd or of the pods' logs is full.",
+    finds: { 'disk-full': "A file system of the kubelet, of containerd or of the pods' logs is full." },
     needs: [],
     find({ node }) {
       const { fullDisks = [], disk } = node.report;
@@ -27,8 +26,7 @@ export const POD_OBSTACLES: readonly MemberRule[] = [
   }),
   obstacle({
     id: 'node/options/manifest-copy',
-    kinds: ['option-wrong'],
-    when: "A copy of etcd's manifest lies in the folder from which the kubelet runs every file.",
+    finds: { 'option-wrong': "A copy of etcd's manifest lies in the folder from which the kubelet runs every file." },
     needs: [],
     find: ({ node }) => (node.report.unit.copies ?? []).map(copy => manifestCopy(node, copy)),
   }),
@@ -39,8 +37,7 @@ const ENDED_EARLY =
 
 export const CONTAINER_ENDED = stopped({
   id: 'member/stopped/cause/ended-early',
-  kinds: ['etcd-crashes'],
-  when: `The pod does not run, and ${ENDED_EARLY}`,
+  finds: { 'etcd-crashes': `The pod does not run, and ${ENDED_EARLY}` },
   needs: ['properties'],
   implies: ['member/stopped/state'],
   find: ({ node }) => endedEarly('etcd-crashes', node),
@@ -49,23 +46,23 @@ export const CONTAINER_ENDED = stopped({
 export const POD_THREATS: readonly MemberRule[] = [
   serving({
     id: 'serving/outside-pod',
-    kinds: ['outside-unit'],
-    when: 'A unit runs the member on a node on which a static pod is meant to.',
+    finds: { 'outside-unit': 'A unit runs the member on a node on which a static pod is meant to.' },
     needs: ['nextStart'],
     find: ({ node }) => outsidePod(node),
   }),
   serving({
     id: 'serving/unsteady/ended-early',
-    kinds: ['etcd-unsteady'],
-    when: `The member serves, but ${ENDED_EARLY}`,
+    finds: { 'etcd-unsteady': `The member serves, but ${ENDED_EARLY}` },
     needs: ['properties'],
     find: ({ node }) => endedEarly('etcd-unsteady', node),
   }),
   serving({
     id: 'serving/annotation',
     check: 'settings',
-    kinds: ['annotation-outdated'],
-    when: 'The annotation from which kubeadm takes the client URL of a pod has a port on which etcd does not listen.',
+    finds: {
+      'annotation-outdated':
+        'The annotation from which kubeadm takes the client URL of a pod has a port on which etcd does not listen.',
+    },
     needs: [],
     find: outdatedAnnotation,
   }),
@@ -74,8 +71,10 @@ export const POD_THREATS: readonly MemberRule[] = [
 export const REINSTALLED = onHost({
   id: 'member/reinstalled',
   check: 'members',
-  kinds: ['data-gone'],
-  when: "Neither the member's data nor its manifest are left on its node, as after a reinstallation or `kubeadm reset`.",
+  finds: {
+    'data-gone':
+      "Neither the member's data nor its manifest are left on its node, as after a reinstallation or `kubeadm reset`.",
+  },
   needs: ['log'],
   explains: { rules: ['member', 'node'] },
   applies: subject => isDown(subject) && isStarted(subject.member),
@@ -86,24 +85,30 @@ export const CONTROL_PLANE_RULES: readonly ClusterRule[] = [
   {
     id: 'control-plane/certificates',
     check: 'certificates',
-    kinds: ['kubernetes-certificate-expired', 'kubernetes-certificate-expires', 'kubernetes-authority-expires'],
-    when: 'A certificate that kubeadm manages has expired or expires within 30 days, or an authority of Kubernetes within 90.',
+    finds: {
+      'kubernetes-certificate-expired': 'A certificate that kubeadm manages has expired.',
+      'kubernetes-certificate-expires': 'A certificate that kubeadm manages expires within 30 days.',
+      'kubernetes-authority-expires': 'An authority of Kubernetes expires within 90 days.',
+    },
     needs: ['provisions'],
     find: controlPlane.kubernetesCertificates,
   },
   {
     id: 'control-plane/manifest-copy',
     check: 'api-servers',
-    kinds: ['manifest-copied'],
-    when: "A copy of the API server's manifest lies in the folder from which the kubelet runs every file.",
+    finds: {
+      'manifest-copied':
+        "A copy of the API server's manifest lies in the folder from which the kubelet runs every file.",
+    },
     needs: ['provisions'],
     find: controlPlane.apiServerCopies,
   },
   {
     id: 'control-plane/restore-tool',
     check: 'backups',
-    kinds: ['restore-tool-missing'],
-    when: 'Neither a node nor its image of etcd has a program that can restore a snapshot.',
+    finds: {
+      'restore-tool-missing': 'Neither a node nor its image of etcd has a program that can restore a snapshot.',
+    },
     needs: ['provisions'],
     find: controlPlane.missingRestoreTools,
   },

@@ -14,8 +14,10 @@ import type { MemberRule } from '../rule.ts';
 
 export const MASK_WITHOUT_DATA = hidingData({
   id: 'member/hidden/mask',
-  kinds: ['unit-missing'],
-  when: "The unit is masked, and the member's data were not found, so the settings behind the mask may be a package's.",
+  finds: {
+    'unit-missing':
+      "The unit is masked, and the member's data were not found, so the settings behind the mask may be a package's.",
+  },
   needs: ['log'],
   explains: { rules: ['member/stopped/masked', 'member/stopped/state/stopped'] },
   find: ({ node, evidence }) => maskWithoutData(node, manualSteps(evidence.site, evidence.overlay)),
@@ -24,37 +26,34 @@ export const MASK_WITHOUT_DATA = hidingData({
 export const UNIT_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/reload',
-    kinds: ['reload-pending'],
-    when: 'The start of etcd fails, and systemd has not read the changed files of its unit.',
+    finds: { 'reload-pending': 'The start of etcd fails, and systemd has not read the changed files of its unit.' },
     needs: [],
     applies: ({ node: { report } }) => report.unit.needsReload === true && !report.unit.hasProcess,
     find: ({ node }) => (node.report.unit.state === 'inactive' ? undefined : pendingReload(node)),
   }),
   obstacle({
     id: 'node/needed-unit',
-    kinds: ['need-failed'],
-    when: 'A unit that etcd needs has failed, or does not run.',
+    finds: { 'need-failed': 'A unit that etcd needs has failed, or does not run.' },
     needs: [],
     find: ({ node }) => node.report.unit.failedNeeds.map(need => failedNeed(node, need)),
   }),
   obstacle({
     id: 'node/queued',
-    kinds: ['need-failed'],
-    when: 'systemd has queued the start of etcd behind units that are still starting.',
+    finds: { 'need-failed': 'systemd has queued the start of etcd behind units that are still starting.' },
     needs: [],
     find: ({ node }) => queuedStart(node),
   }),
   obstacle({
     id: 'node/ordering-cycle',
-    kinds: ['cannot-start'],
-    when: 'systemd has dropped the start of etcd at boot, to break a cycle in the order of its units.',
+    finds: {
+      'cannot-start': 'systemd has dropped the start of etcd at boot, to break a cycle in the order of its units.',
+    },
     needs: [],
     find: ({ node }) => orderingCycle(node),
   }),
   obstacle({
     id: 'node/conflict',
-    kinds: ['cannot-start'],
-    when: 'A running unit conflicts with that of etcd.',
+    finds: { 'cannot-start': 'A running unit conflicts with that of etcd.' },
     needs: [],
     find: ({ node }) => (node.report.unit.rivals ?? []).map(rival => conflict(node, rival)),
   }),
@@ -62,8 +61,7 @@ export const UNIT_OBSTACLES: readonly MemberRule[] = [
 
 export const STOPPED_AND_MASKED = stopped({
   id: 'member/stopped/masked',
-  kinds: ['unit-masked'],
-  when: 'etcd is stopped, and its unit is masked.',
+  finds: { 'unit-masked': 'etcd is stopped, and its unit is masked.' },
   needs: [],
   explains: { rules: ['member/stopped/state'] },
   applies: ({ node }) => node.report.unit.masked,
@@ -76,8 +74,7 @@ export const STOPPED_AND_MASKED = stopped({
 export const UNIT_THREATS: readonly MemberRule[] = [
   serving({
     id: 'serving/masked',
-    kinds: ['unit-masked'],
-    when: 'etcd serves, but its unit is masked.',
+    finds: { 'unit-masked': 'etcd serves, but its unit is masked.' },
     needs: [],
     explains: { rules: ['serving/unsteady'] },
     applies: ({ node }) => node.report.unit.masked,
@@ -88,22 +85,21 @@ export const UNIT_THREATS: readonly MemberRule[] = [
   }),
   serving({
     id: 'serving/outside-unit',
-    kinds: ['outside-unit'],
-    when: 'The process of etcd was started by hand, so its unit can neither start nor stop it.',
+    finds: { 'outside-unit': 'The process of etcd was started by hand, so its unit can neither start nor stop it.' },
     needs: ['nextStart'],
     find: ({ node }) => outsideUnit(node),
   }),
   serving({
     id: 'serving/unsteady/unfinished-start',
-    kinds: ['etcd-unsteady'],
-    when: 'etcd serves, but the `ExecStartPost` of its unit has run for 15 seconds, and may time out.',
+    finds: {
+      'etcd-unsteady': 'etcd serves, but the `ExecStartPost` of its unit has run for 15 seconds, and may time out.',
+    },
     needs: [],
     find: ({ node, evidence }) => unfinishedStart(node, evidence),
   }),
   serving({
     id: 'serving/unsteady/restarts',
-    kinds: ['etcd-unsteady'],
-    when: 'The unit was stopped four times at equal intervals of at most ten minutes.',
+    finds: { 'etcd-unsteady': 'The unit was stopped four times at equal intervals of at most ten minutes.' },
     needs: ['log'],
     find: ({ node }) => regularRestarts(node),
   }),
