@@ -107,6 +107,7 @@ export const RISK_SCENES: Readonly<Record<keyof typeof risks, readonly Scene[] |
       prepare: restoreAndCompact,
       playbook: 'remove-member',
       inputs: { node: 'node001' },
+      isHarmed: cluster => leadingServer(cluster).data.log.members.length < 3,
     },
     { name: 'start after an empty start', prepare: foundAgain, playbook: START },
     { name: 'wipe after an empty start', site: BCM, prepare: foundAgain, playbook: WIPE },
