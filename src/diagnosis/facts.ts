@@ -51,6 +51,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   isCompacted: 'the size of the history',
   hangingApiServers: 'the readiness of the API servers',
   apiServersAside: 'the stopped API servers',
+  apiServersSilent: 'the hosts of API servers that do not answer',
   apiServersMissing: 'the hosts without their API server',
   apiServers: 'the API servers',
   lacksUpdater: 'the program that updates the API servers',

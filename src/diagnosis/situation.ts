@@ -327,6 +327,8 @@ export interface Situation {
   readonly apiServersAside?: readonly string[];
   /** The hosts that should run an API server according to the platform, and have none. */
   readonly apiServersMissing?: readonly string[];
+  /** The hosts that should have an API server, and could not be read. */
+  readonly apiServersSilent?: readonly string[];
   /** True if the platform lacks its program for updating the API servers. It is read only if the plan needs that. */
   readonly lacksUpdater?: boolean | undefined;
   /** The API servers that use this cluster. */

@@ -54,12 +54,19 @@ export const checkApiServers: Check = evidence => {
   const { waiting, stopped } = byState(evidence);
   const reported = [...nodesOf(ownFaults(evidence)), ...hostsDown(evidence)];
   const unasked = evidence.apiServers?.filter(({ isUnasked }) => isUnasked) ?? [];
+  // The host of a member has a finding of its own.
+  const silent = evidence.apiServersSilent?.filter(host => !nodesOf(evidence.cluster.members).includes(host)) ?? [];
   return {
     gaps: [
       ...[...waiting].map(host => `the API server on ${host} gets no answer from etcd`),
       ...unasked.map(({ host }) => `curl could not ask the API server on ${host} whether it is ready`),
     ],
-    news: stopped.filter(({ host }) => !reported.includes(host)).map(describeStopped),
+    news: [
+      ...stopped.filter(({ host }) => !reported.includes(host)).map(describeStopped),
+      ...silent.map(
+        host => `${host} belongs to the control plane and does not answer, so Kubernetes may lack its API server`,
+      ),
+    ],
     proof,
   };
 };

@@ -30,7 +30,7 @@ export function wrongPeerUrl(member: Member, { name, address, report }: Examined
   if (leadsToIt) return undefined;
   return {
     kind: 'peer-url-wrong',
-    text: `the other members try to reach ${name} at ${member.peerUrls.join(', ')}, but it listens at ${wanted}`,
+    text: `etcd's list of members has ${name} at ${member.peerUrls.join(', ')}, but it listens at ${wanted}`,
   };
 }
 
@@ -51,6 +51,8 @@ export function unencryptedPeers(evidence: ClusterEvidence): Finding | undefined
   const isPlain = (url: string): boolean => url.startsWith('http://');
   const plain = examinedMembers(evidence).filter(({ member, node }) => {
     const advertised = node.report.settings.get('initial-advertise-peer-urls') ?? '';
+    // The correction of a wrong URL brings TLS with it.
+    if (wrongPeerUrl(member, node)) return false;
     return member.health === 'healthy' && advertised.startsWith('https://') && member.peerUrls.every(isPlain);
   });
   const names = plain.map(({ node }) => node.name).toSorted();

@@ -57,7 +57,7 @@ export async function absentApiServers(
   nodes: Nodes,
   expected: readonly string[],
   found: readonly PlacedApiServer[],
-): Promise<Pick<Situation, 'apiServersAside' | 'apiServersMissing'>> {
+): Promise<Pick<Situation, 'apiServersAside' | 'apiServersMissing' | 'apiServersSilent'>> {
   const suspects = expected.filter(name => !found.some(({ host }) => host.name === name));
   // The first search does not tell a host without an API server from one that could not be read.
   const read = await nodes.onEach(suspects, host =>
@@ -66,6 +66,7 @@ export async function absentApiServers(
   const stoppedUnits = read.filter(({ server }) => server?.runsAs === 'systemd unit' && server.pid === undefined);
   return {
     apiServersAside: [...found.filter(isMovedAside), ...stoppedUnits].map(({ host }) => host.name),
+    apiServersSilent: suspects.filter(name => !read.some(({ host }) => host.name === name)),
     apiServersMissing: read.filter(({ server }) => !server).map(({ host }) => host.name),
   };
 }

@@ -244,7 +244,7 @@ export async function readSituation(
     apiServers: servers,
     ...(quorate
       ? await absentApiServers(nodes, withApiServer, await allApiServers)
-      : { apiServersAside: [], apiServersMissing: [] }),
+      : { apiServersAside: [], apiServersMissing: [], apiServersSilent: [] }),
     snapshotSchedule,
     authentication,
     ...locks,

@@ -3,12 +3,14 @@
 
 import type { NextInputs } from '../../core/commands/next-command.ts';
 import { learnersOf, votersOf } from '../../etcd/model/cluster.ts';
+import type { NodeStateName } from '../../etcd/model/node-table.ts';
 import { type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
 import { holdsCopyOfAnother } from '../checks/member/lost-data.ts';
+import { stateOf } from '../checks/node-states.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
 import type { Proposal, Remedy } from './remedy.ts';
-import { blockersOf, isLost, memberOf, type PlanState, withMembers, withVoters } from './state.ts';
+import { blockersOf, isLost, memberOf, type PlanState, settled, withMembers, withVoters } from './state.ts';
 
 const AWAY: readonly FindingKind[] = ['node-off', 'node-unreachable', 'host-unknown', 'storage-fault'];
 
@@ -179,6 +181,30 @@ const grow: Remedy = {
   },
 };
 
+/** The states that a failed addition leaves, and that the playbooks which add a member clean up themselves. */
+const FAILED_ADDITIONS: readonly NodeStateName[] = ['started as new', 'not added'];
+
+/** Makes one run of a node's removal and its addition, if the cluster would need that node again. */
+const addAgain: Remedy = {
+  cures: ['learner-unwanted', 'voter-never-started', 'removed-member-runs'],
+  propose(finding, state, evidence) {
+    const node = evidence.nodes.find(({ name }) => name === finding.node);
+    if (!isExamined(node) || !FAILED_ADDITIONS.includes(stateOf(node, evidence).name)) return undefined;
+    const [freeing] = [cancelAdd, removeLost, finishRemoval]
+      .filter(({ cures }) => cures.includes(finding.kind))
+      .map(remedy => remedy.propose(finding, state, evidence));
+    const free = freeing?.effect;
+    if (!free) return undefined;
+    const freed = settled(free(state));
+    const few = freed.open.find(({ kind }) => kind === 'voters-few');
+    const adding = few && freed.spares[0] === node.name ? grow.propose(few, freed, evidence) : undefined;
+    const add = adding?.effect;
+    if (!add) return undefined;
+    const { change: _, ...step } = adding;
+    return { ...step, cures: [...freeing.cures, ...adding.cures], effect: now => add(free(now)) };
+  },
+};
+
 const configure: Remedy = {
   cures: ['outside-overlay'],
   propose: finding => ({
@@ -192,5 +218,5 @@ const configure: Remedy = {
 
 /** The remedies in order of preference. If two apply to a finding, the first reaches the same result in fewer steps. */
 export const MEMBERSHIP_CHANGES: readonly Remedy[] = [
-  ...[replace, removeLost, removeSpoilt, cancelAdd, finishRemoval, grow, configure],
+  ...[replace, addAgain, removeLost, removeSpoilt, cancelAdd, finishRemoval, grow, configure],
 ];

@@ -59,10 +59,10 @@ export function plan(start: PlanState, evidence: ClusterEvidence): readonly Repa
 }
 
 /** Announces that the step interrupts a cluster that serves. */
-function aboutRestart({ restartsVoters }: Proposal, { site, cluster }: ClusterEvidence): string | undefined {
+function aboutRestart({ action, restartsVoters }: Proposal, { site, cluster }: ClusterEvidence): string | undefined {
   const { traits, starter } = platformOf(site.cluster);
   if (!restartsVoters || !traits.writes_settings || !cluster.linearizable) return undefined;
-  return `For this, ${starter} may restart the other voters, so writes pause for some seconds`;
+  return `${sentence(action)}. ${starter} may then restart the other voters, so writes pause for some seconds`;
 }
 
 function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Finding; proposal: Proposal } | undefined {

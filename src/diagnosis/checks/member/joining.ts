@@ -101,7 +101,7 @@ function howToJoin(node: string, { site, overlay, isPresumed }: ClusterEvidence)
   if (!traits.writes_settings) return { command };
   return {
     command: { ...command, allow: [isPresumed ? 'unseen' : 'voters-down'] },
-    hint: `For this, ${starter} also restarts the other voter`,
+    hint: `As it starts ${node}, ${starter} also restarts the other voter`,
   };
 }
 
