@@ -78,7 +78,11 @@ function nodesInHand(run: UnfinishedRun, evidence: ClusterEvidence): readonly st
     const node = nodeOfMember(evidence, voter);
     return node?.report?.unit.state === 'failed' && node.role !== null && !canDoWithout(run, node.name);
   });
-  return run.nodes.filter(node => isRestore(run) || !nodesOf(failed).includes(node));
+  // The inputs of a user's playbook need not name the nodes that it adds.
+  const added = evidence.cluster.members.filter(({ id }) => run.wayBack?.some(({ inputs }) => inputs.id === id));
+  return [...new Set([...run.nodes, ...nodesOf(added)])].filter(
+    node => isRestore(run) || !nodesOf(failed).includes(node),
+  );
 }
 
 function describeRun({ run, playbook, setback }: UnfinishedRun): string {

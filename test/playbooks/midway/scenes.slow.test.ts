@@ -157,3 +157,14 @@ test('a resume that lacks an input is not offered again', async () => {
   expect(resumed.outcome).toBe('failed');
   expect(nextOf(resumed).join()).not.toContain('resume');
 });
+
+test("status leaves the learner of a user's playbook to its resume, although no input names it", async () => {
+  const { cluster, status, type, earlierRuns } = await scene(1);
+  await type(
+    MIGRATE,
+    after('Start node002', () => 'stop'),
+  );
+  await cluster.pass(90);
+  for await (const { header } of earlierRuns()) Object.assign(header.about, { playbook: 'retire.yml', inputs: {} });
+  expect((await status()).plan.map(({ command }) => command)).toEqual([expect.stringMatching(/^quorate resume/)]);
+});
