@@ -48,7 +48,7 @@ describe('after a restore from the wrong snapshot', () => {
     const { cluster, inputs } = await withOldSnapshot();
     const run = await runOn(cluster, 'restore-cluster', inputs, { allow });
     expect(said(run)).toBe('');
-    expect(warningsOf(run)).toMatch(/on node001, node002, node003, .* may delete \/var\/lib\/etcd\.aside/);
+    expect(warningsOf(run).match(/may delete \/var\/lib\/etcd\.aside/g)).toHaveLength(nodes.length);
     expect(warningsOf(run)).toContain(`saved in ${REPLACED}`);
     expect(copiesAside(cluster)).toEqual(nodes);
 

@@ -24,8 +24,11 @@ export async function addIdleNodes(cluster: MemoryCluster, count: number): Promi
   });
 }
 
+/** The warnings of a run, and the notes of its plan. */
 export const warningsOf = ({ events }: Pick<MemoryRun, 'events'>): string =>
-  events.flatMap(event => (event.type === 'warning' ? [event.message] : [])).join('\n');
+  events
+    .flatMap(event => (event.type === 'warning' ? event.message : (event.notes?.map(({ text }) => text) ?? [])))
+    .join('\n');
 
 /** Returns the names of the risks for which a run was refused. */
 export const refusalsIn = ({ events }: MemoryRun): readonly string[] =>
