@@ -1,4 +1,6 @@
-// The one place that decides whether an earlier answer from the hosts still stands.
+// The one place that decides whether an earlier answer from the hosts still stands. The run's `ClusterCache` owns all
+// answers, and each probe has one `ReadPolicy`. A read only names its topic, and a command how far it can reach. A dry run
+// reads everything once, and with `--yes` leaves its answers to the real run (`runner/safety/hand-over.ts`).
 import type { ReadPolicy } from '../core/survey/cluster-cache.ts';
 
 /**
