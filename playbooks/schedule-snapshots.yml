@@ -19,9 +19,10 @@
 # its off-site copy `SNAPSHOT-HOST.tar.gz.age`. Beside each lies an unencrypted file `.history` with the cluster's identity, ID and
 # revision. If the identity or the ID changes, or the revision falls, all earlier copies are kept. `etcd-CLUSTER.nodes` lists the members.
 #
-# If the passive head node is off, add `--limit headnode`, and run the playbook again later. Members that quorate adds inherit the schedule,
-# but you must install age and rclone on them. Run the playbook again after you have added a member by other means, or removed one. After a
-# boot, the service waits up to ten minutes for etcd.
+# If the passive head node is off, add `--limit headnode`, and run the playbook again later. The schedule follows the members that the
+# shipped playbooks add. Run this one again after you have added a member by other means. Without a head node, you must also install age and
+# rclone on a new member, and run this playbook again to end the schedule on a removed one. After a boot, the service waits up to ten minutes
+# for etcd.
 - name: Schedule snapshots of an etcd cluster
   hosts: headnode,passive_headnode
   params:
@@ -31,7 +32,7 @@
       enum: ["", "1", "2", "3", "4", "6", "8", "12", "24", never]
       default: ""
     keep:
-      description: How many of the newest scheduled snapshots to keep; the run asks before a lower number deletes any. By default as before, or 28
+      description: How many of the newest scheduled snapshots to keep; the run asks before a lower number deletes any. Here 0 leaves the number as it is, and a new schedule then keeps 28
       type: integer
       minimum: 0
       default: 0
