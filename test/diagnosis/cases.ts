@@ -94,6 +94,7 @@ export const causeCases: readonly CauseCase[] = [
     edit: all(silenced(NODE), unexamined([NODE], { deviceStatus: 'INSTALLING' })),
     command: null,
   },
+  { cause: 'contact-lost', edit: onNodes([NODE], () => ({ deviceStatus: 'DOWN' })), command: null },
   { cause: 'node-slow', edit: all(silenced(NODE), unexamined([NODE], { isSlow: true })), command: null },
   {
     cause: 'not-mounted',
