@@ -140,19 +140,33 @@ test.each([
   expect([error?.message, cluster.etcd.servers.has('node001')]).toEqual([expect.stringContaining('(only-copy'), false]);
 });
 
+function refuseLogins(cluster: MemoryCluster, hosts: readonly string[]): void {
+  for (const host of hosts) setLogin(cluster, host, 'refused');
+}
+
+function slowDownDisks(cluster: MemoryCluster, hosts: readonly string[]): void {
+  cluster.hangs = (host, { argv }) => hosts.includes(host) && argv[3] === 'data';
+}
+
 describe.each([
-  ['refuses the login', (cluster: MemoryCluster) => setLogin(cluster, 'node002', 'refused')],
-  [
-    'is slow to read its data',
-    (cluster: MemoryCluster) => {
-      cluster.hangs = (host, { argv }) => host === 'node002' && argv[3] === 'data';
-    },
-  ],
-])('beside a serving host that %s', (_, hideHost) => {
+  ['refuse the login', refuseLogins],
+  ['are slow to read their data', slowDownDisks],
+])('beside serving hosts that %s', (_, hide) => {
+  test('the survivor of an empty start stays stopped, even if no other host can be read', async () => {
+    const cluster = await clusterWithout([], { platform: 'bcm' });
+    await foundAgain(cluster);
+    hide(cluster, OTHERS);
+    const { error } = await runOn(
+      cluster,
+      '- hosts: node001\n  tasks: [systemd_service: { name: etcd, state: started }]\n',
+    );
+    expect(error?.message).toContain('(only-copy');
+  });
+
   test('the survivor of a restore by hand stays stopped', async () => {
     const cluster = await clusterWithout([]);
     await restoreByHand(cluster);
-    hideHost(cluster);
+    hide(cluster, ['node002']);
     const { error } = await runOn(cluster, 'start-member', { node: 'node001' });
     expect(cluster.etcd.servers.has('node001')).toBe(false);
     expect(error?.message).toContain('(only-copy');
@@ -163,7 +177,7 @@ describe.each([
     const cluster = await clusterWithout([]);
     await stopFirst(cluster);
     put(cluster, 'later');
-    hideHost(cluster);
+    hide(cluster, ['node002']);
     expect(await runOn(cluster, 'start-member', { node: 'node001' })).toMatchObject({ outcome: 'done' });
   });
 });

@@ -20,8 +20,12 @@ export interface NoAnswer {
   readonly lacksProgram?: true;
 }
 
-/** True if the host cannot be told from one that is off. Any other host that was not read may hide anything. */
+/** True if the host cannot be told from one that is off. */
 export const mayBeOff = ({ isUnreachable, isLocked }: NoAnswer): boolean => isUnreachable === true && !isLocked;
+
+/** True if a host is up and could not be read, so that it may hide anything. */
+export const isHidden = (answer: ValueOrReason<unknown> | undefined): boolean =>
+  answer !== undefined && 'why' in answer && !mayBeOff(answer);
 
 /** Returns the value, or undefined if the read failed. Use it only if no conclusion is drawn from a missing value. */
 export function valueIfRead<T>(answer: ValueOrReason<T>): T | undefined {

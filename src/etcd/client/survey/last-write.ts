@@ -1,9 +1,8 @@
 // Finds out whether the serving cluster has what a stopped member last committed. That needs no earlier record, no journal and
 // no clock. The member's database is compared, and not its log, which may end with entries that were never committed.
 import type { ClusterAccess } from '../../../core/cluster.ts';
-import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
-import { mayBeOff, type NoAnswer, type ValueOrReason } from '../../model/answer.ts';
+import { isHidden, type NoAnswer, type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { displayName, type Member, revisionOf, votersOf } from '../../model/cluster.ts';
 import { lastWriteIn } from '../../model/database/compare.ts';
 import type { Database, StoredChange } from '../../model/database/database.ts';
@@ -13,10 +12,11 @@ import { fieldsOf } from '../../model/wal.ts';
 import { lastLine, otherHost, readEtcdctl } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson } from '../json.ts';
-import { type ClusterView, readCluster } from '../read-cluster.ts';
 import { attempt } from '../reads.ts';
 import { attemptToRead, databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { hasServed } from './member-data.ts';
+import type { ClusterView } from './observe.ts';
+import { readServing, readServingFromAfar } from './serving.ts';
 
 export interface Comparison {
   readonly access: ClusterAccess;
@@ -70,11 +70,13 @@ export async function readPeersWithoutData(probe: Probe, comparison: Comparison)
   if (kinship === 'older' && lacking <= 0) return { value: voters.map(({ host }) => host) };
 
   const serving = comparison.view ? { value: comparison.view } : await readServing(probe, access);
-  if ('value' in serving) {
-    const member = { installation: own.value, data, voterIds, kinship, writes };
-    return await attempt(async () => (serving.value ? await compareWithCluster(probe, member, serving.value) : NONE));
-  }
-  if (lacking > unread.filter(answer => !mayBeOff(answer)).length) return NONE;
+  const hidden = votersOf(opened.value.members).filter(voter =>
+    isHidden(installations.get(nodeOf(probe, voter) ?? '')),
+  );
+  const view = valueIfRead(serving) ?? (await readServingFromAfar(probe, access, hidden));
+  const member = { installation: own.value, data, voterIds, kinship, writes };
+  if (view) return await attempt(() => compareWithCluster(probe, member, view));
+  if ('value' in serving || lacking > unread.filter(isHidden).length) return NONE;
   return kinship === 'same' && (await hasStored(probe, voters, writes.revision)) ? NONE : serving;
 }
 
@@ -105,22 +107,6 @@ async function compareWithCluster(probe: Probe, member: StoppedMember, view: Clu
 async function hasStored(probe: Probe, peers: readonly Peer[], revision: number): Promise<boolean> {
   const reads = peers.map(({ host, dataDir }) => readDatabaseOn(otherHost(probe, host), databaseIn(dataDir)));
   return (await Promise.all(reads)).some(database => 'value' in database && database.value.revision >= revision);
-}
-
-/**
- * Reads the cluster as it really is, also in a dry run. The value is undefined if there is no quorum: such members
- * overwrite nothing, and the stopped member may be the one that they need.
- */
-export function readServing(probe: Probe, access: ClusterAccess): Promise<ValueOrReason<ClusterView | undefined>> {
-  return attempt(async () => {
-    try {
-      const view = await readCluster({ ...probe, assumed: [] }, access);
-      return { value: view.cluster.linearizable ? view : undefined };
-    } catch (error) {
-      if (error instanceof Failure && error.code === 'no-quorum') return { value: undefined };
-      throw error;
-    }
-  });
 }
 
 /** True if the data with which the peers serve were accepted or verified in spite of this member's. */

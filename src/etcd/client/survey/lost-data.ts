@@ -1,7 +1,7 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
-import { mayBeOff, type ValueOrReason, valueIfRead } from '../../model/answer.ts';
+import { isHidden, type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { votersOf } from '../../model/cluster.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { Installation } from '../../model/survey/host.ts';
@@ -63,10 +63,9 @@ export async function readLostData(
     else lacking.set(host, peers.value);
   }
   const byAge = await refoundingByAge(probe, installations, { known, voters });
-  const unreadPeers = seenHosts(probe, access).filter(host => {
-    const answer = installations.get(host);
-    return answer && 'why' in answer && !mayBeOff(answer) && !moreHosts.includes(host);
-  });
+  const unreadPeers = seenHosts(probe, access).filter(
+    host => isHidden(installations.get(host)) && !moreHosts.includes(host),
+  );
   if (!byAge && unreadPeers.length > 0) {
     const worst = await refoundingByAge(probe, withFoundersOn(unreadPeers, installations), { known, voters });
     const why = `${unreadPeers.join(', ')} cannot be read, and may have started empty as another member has`;

@@ -83,30 +83,34 @@ export async function surveyHosts(
   { hosts = etcdctlHosts(probe, access), attempts, installations }: SurveyOptions = {},
 ): Promise<readonly SurveyedHost[]> {
   const awaited = reachableHosts(probe, hosts);
+  // What etcd has answered counts even if the files of its host are not read in time.
+  const answered = new Map<string, EtcdAnswers>();
+  const ask = async (host: string): Promise<EtcdAnswers> => {
+    const asked = await (attempts?.get(host) ?? askHost(probe, host, access));
+    const answers = { status: statusIn(asked), members: await membersListedBy(asked) };
+    answered.set(host, answers);
+    return answers;
+  };
   const surveys = new Map(
-    hosts.map(host => {
-      const asking = attempts?.get(host) ?? askHost(probe, host, access);
-      return [host, surveyHost(otherHost(probe, host), asking, installations?.get(host))];
-    }),
+    hosts.map(host => [host, surveyHost(otherHost(probe, host), ask(host), installations?.get(host))]),
   );
   const found = await valuesWithin(probe, LIMITS.examination.ms, surveys, awaited);
-  return hosts.map(name => found.get(name) ?? silentHost(name));
+  return hosts.map(name => found.get(name) ?? { ...silentHost(name), ...answered.get(name) });
 }
+
+type EtcdAnswers = Pick<SurveyedHost, 'status' | 'members'>;
 
 function silentHost(name: string): SurveyedHost {
   const silence = { why: 'it does not answer' };
   return { name, installation: silence, status: silence, members: silence, database: silence };
 }
 
-async function surveyHost(host: Probe, asking: Promise<Attempt>, known?: Installation): Promise<SurveyedHost> {
+async function surveyHost(host: Probe, asking: Promise<EtcdAnswers>, known?: Installation): Promise<SurveyedHost> {
   const [installation, asked] = await Promise.all([known ? { value: known } : readInstallation(host), asking]);
   const found = valueIfRead(installation);
-  const readsDatabase = found?.data !== undefined && asked.kind !== 'answers';
-  const [members, database] = await Promise.all([
-    membersListedBy(asked),
-    readsDatabase ? readDatabaseOn(host, databaseIn(found.dataDir)) : { why: 'it was not read' },
-  ]);
-  const surveyed = { name: host.name, installation, status: statusIn(asked), members, database };
+  const readsDatabase = found?.data !== undefined && 'why' in asked.members;
+  const database = readsDatabase ? await readDatabaseOn(host, databaseIn(found.dataDir)) : { why: 'it was not read' };
+  const surveyed = { name: host.name, installation, ...asked, database };
   noteHost(host, surveyed);
   return surveyed;
 }
