@@ -45,7 +45,6 @@ export async function askHost(probe: Probe, host: string, access: ClusterAccess)
   if (done.kind === 'no-client' && done.isUnmeasured) return done;
   if (done.kind === 'answers') unresponsive.delete(done.host);
   else unresponsive.add(done.host);
-  if (done.kind === 'no-client' && done.unreachable) noteDown(probe.clusterCache, host, { isMissed: true });
   return done;
 }
 
@@ -108,6 +107,9 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
     }
     return { host, kind: 'no-read', client, why, status: reported };
   } catch (error) {
+    // A host that is busy, or that rejects the login, is not down.
+    if (error instanceof Unreachable && error.presence === 'unknown')
+      noteDown(probe.clusterCache, host, { isMissed: true });
     // Strip the host name from the reason, because it is reported separately.
     const why = describeFailure(error);
     const prefix = `${host}: `;
