@@ -95,9 +95,9 @@ test.each([
 describe('a wrapper whose call has failed its preconditions', () => {
   const tasks = [SCRIPT, { include_procedure: 'migrate-member', inputs: { from: 'node003', to: 'node002' } }];
 
-  test.each([false, true])('asks before its first change, and gets the answer %s', async answer => {
-    const run = await runTasks(tasks, { prompts: { ask: async () => answer } });
-    expect(hasChanged(run)).toBe(answer);
+  test('asks nothing, because no member would be lost', async () => {
+    const run = await runTasks(tasks, { prompts: { ask: async () => false } });
+    expect([run.outcome, run.error.message]).toEqual(['failed', expect.stringContaining('already a voter')]);
   });
 
   test('only warns with --yes', async () => {
