@@ -61,7 +61,10 @@ export async function runDry<P extends CheckPass>(
   const checked = beginPass(deps, collect, { isBlind: false });
   const { pass, dryRun } = checked;
   await runPlays(plan, pass);
-  if (dryRun.isExact && dryRun.plannedChanges.length === 0 && !pass.halted(false)) return { checked, events };
+  // Only a real pass can take back what the earlier processes of the run have changed.
+  const needsUndo = pass.failedHosts.size > 0 && (deps.recordedRun?.undoable?.length ?? 0) > 0;
+  if (dryRun.isExact && !needsUndo && dryRun.plannedChanges.length === 0 && !pass.halted(false))
+    return { checked, events };
   for (const message of dryRun.warnings) deps.emit({ type: 'warning', message });
 
   const faults = [...pass.failedHosts.values()];
