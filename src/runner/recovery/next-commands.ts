@@ -71,12 +71,13 @@ function commandsOnward({ kind, failure }: TaskFault, on: string, pass: Pass): r
 /** A run that has been taken back is not resumed, because it would fail in the same way. */
 function afterUndo(
   { done, command }: UndoSummary,
-  { kind }: TaskFault,
+  { kind, failure }: TaskFault,
   onward: readonly Command[],
   { suggestions: { status } }: RunDeps,
 ): readonly Command[] {
   const namesUndo = command !== undefined && onward.some(line => typeof line === 'string' && line.startsWith(command));
   if (kind === 'defect' || kind === 'locked' || namesUndo) return onward;
+  if (failure.code === 'outcome-unknown' && failure.next) return onward;
   if (kind === 'interrupted') return done.length > 0 ? [status, ...onward] : onward;
   return command === undefined ? [status] : [status, command];
 }

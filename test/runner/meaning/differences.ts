@@ -1,6 +1,5 @@
 // Compares each variant of a drawn playbook with its plain run.
 import { isDeepStrictEqual } from 'node:util';
-import type { Plan } from '../../../src/core/plan.ts';
 import { type DrawnPlaybook, HIDDEN, Project, SECRET } from './drawn-playbooks.ts';
 import { planOf, type State, type Trial, trial } from './trial.ts';
 
@@ -40,7 +39,7 @@ function findLeak({ journal }: State, isAllHidden: boolean): string | undefined 
 
 /** Returns the tasks that the advice of a stopped resume repeats. */
 export const tasksToRepeat = ({ end }: Trial): readonly string[] =>
-  [...(end.error?.hint ?? '').matchAll(/--repeat ([\w.]+)/g)].map(([, task]) => task);
+  [...end.next.join().matchAll(/--repeat ([\w.]+)/g)].map(([, task]) => task);
 
 export interface Findings {
   /** One example for each way in which the playbook differs. */
@@ -81,16 +80,12 @@ export async function compareVariants(playbook: DrawnPlaybook, pick: number): Pr
       findings.resumes += 1;
       if (variant.noLog && run.end.error?.message.includes('is lost') && run.changes.length === from.changes.length) {
         findings.stops += 1;
-        if (!(await leadsOn(plan, run))) note('advice', { error: run.end.error });
+        const { outcome, error } = (await trial(plan, run, tasksToRepeat(run))).end;
+        if (outcome !== 'done' && outcome !== 'failed') note('advice', { advice: run.end.next, error });
         break;
       }
       compare(`${name}, resume`, run, from);
     }
   }
   return findings;
-}
-
-async function leadsOn(plan: Plan, stopped: Trial): Promise<boolean> {
-  const next = await trial(plan, stopped, tasksToRepeat(stopped));
-  return ['done', 'failed'].includes(next.end.outcome);
 }

@@ -44,7 +44,11 @@ test.each([
   ['a whole result', [CHANGE], { debug: { var: 'first' } }],
   ['a fact from such output', [CHANGE, fact('first.stdout')], use('hostvars.one.fact')],
   ['a password', [PASSWORD], use('fact')],
-  ['a password that only a rescue needs', [PASSWORD], { block: [GATE], rescue: [use('fact')] }],
+  [
+    'a password that only a rescue needs',
+    [PASSWORD],
+    { block: [GATE], rescue: [use('ansible_failed_result.rc }} {{ fact')] },
+  ],
   ['the time', [fact('now().timestamp()')], use('fact')],
   ['a read of a file that has been written since', [READ, WRITE], use('first.stdout')],
 ])('a resume names %s as lost before any change, and its command leads on', async (_, before, after) => {
@@ -87,6 +91,14 @@ test('a journal that has the items of a hidden include in clear is resumed', asy
   const resumed = await trial(await planWith(true), older.kills[3]);
   expect(linesOf(resumed)).toEqual(linesOf(older));
   expect(resumed.journal.findLast(event => event.type === 'ended').where.within).toEqual(['#3']);
+});
+
+test('a resume whose dry run fails takes the earlier changes back', async () => {
+  const guarded = { systemd_service: { name: 'etcd', state: 'restarted' }, when: false };
+  const tasks = [{ block: [GATE], undo: [use("'undo'")] }, guarded, { fail: { msg: 'on purpose' } }];
+  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks }] });
+  const { kills } = await trial(plan);
+  expect(linesOf(await trial(plan, kills.at(-1)))).toEqual(['gate', 'use undo']);
 });
 
 test('without a terminal, a resume ends although two hosts need a decision', async () => {

@@ -88,6 +88,8 @@ function lookAhead(steps: readonly Step[], outer: Names): void {
 /** A name that is undefined may still be set. Other errors are left to the task. */
 function evaluate(template: Template | undefined, names: Names): Value {
   try {
+    // An unknown expression in a string must not hide those after it.
+    template?.outline?.(expression => evaluate(expression, names));
     return (
       template?.render({ get: name => names.get(name) ?? LATER, machine: names.machine, overridesMachine: true }) ??
       null
