@@ -184,7 +184,7 @@ describe('settling', () => {
   test('not there in time: not-settled, with what is still to do', async () => {
     const module = brings({ value: 'x' }, 'y', { settleMs: () => 3000, apply: async () => undefined });
     const { events, clock } = await runSteps([task(module)]);
-    expect(clock.slept).toEqual([100, 200, 400, 800, 1000, 1000]);
+    expect(clock.slept).toEqual([100, 200, 400, 800, 1000, 500]);
     expect(eventsOf(events, 'ended')[0]?.error).toMatchObject({
       code: 'not-settled',
       message: 'the change was made, but its effect was not seen within 3 s: still to do: value',

@@ -76,7 +76,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect([resumed.outcome, checksIn(resumed)]).toEqual(['done', 2]);
   });
 
-  test('a dry run makes independent checks at once, and each only once', async () => {
+  test('a dry run makes each check only once', async () => {
     const text = `- hosts: node001\n  tasks: [${check('node002')}, ${check('node003')}]\n`;
     const order: string[] = [];
     const at = (moment: Moment) => {
@@ -85,9 +85,6 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
       return undefined;
     };
     await runOn(await threeVoters(), text, {}, { at, check: true });
-    expect([order.slice(0, 2).toSorted(), order.slice(2)]).toEqual([
-      ['node002', 'node003'],
-      ['ended', 'ended'],
-    ]);
+    expect(order).toEqual(['node002', 'ended', 'node003', 'ended']);
   });
 });
