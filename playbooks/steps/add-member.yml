@@ -26,9 +26,6 @@
     # Section 6.4. The article promotes before 6.5, whose restart then costs a voter.
     - when: "'promote' in steps"
       block:
-        # The schedule knows the node before it votes, wherever this run may stop.
-        - import_tasks: update-schedule.yml
-          vars: { member_nodes: "{{ plan.member_nodes + plan.to_finish }}" }
         - name: Wait until {{ node }} is in sync
           wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0, polls: "{{ polls }}" }
           # If the platform has restarted the new learner, join.yml has just watched it stay in sync.

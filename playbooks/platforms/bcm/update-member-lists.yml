@@ -6,8 +6,23 @@
     - name: Read the voters
       etcd_status: { via: "{{ restore.voters | default(omit) }}" }
       register: current
-    - import_tasks: ../../steps/update-schedule.yml
-      vars: { member_nodes: "{{ current.voter_nodes | sort }}" }
+    # By itself, the schedule learns of new members only from one that it knows already. A failure here does not stop the run.
+    - name: Update the schedule of snapshots
+      when: not check_mode
+      block:
+        - name: Look for a schedule of snapshots
+          etcd_schedule: { hosts: ["{{ inventory_hostname }}"] }
+          register: scheduled
+        - name: Write the schedule's list of members
+          vars: { addresses: "{{ current.voter_nodes | sort | map('extract', hostvars, 'address') | list }}" }
+          copy: { dest: "{{ scheduled.backup_dir }}/etcd-{{ scheduled.etcd_cluster }}.nodes", content: "{{ addresses | join('\n') }}\n" }
+          when: scheduled.hosts != [] and addresses | sort != scheduled.addresses | sort
+          timeout: 30
+      rescue:
+        - name: Report that the schedule was not updated
+          debug:
+            msg: "scheduled snapshots may fail, because their list of members was not updated: {{ ansible_failed_result.msg }}. To update it"
+            next: { playbook: schedule-snapshots }
     - name: Update the API servers' list of members
       api_server_members:
         hosts: "{{ site.api_hosts }}"

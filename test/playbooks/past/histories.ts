@@ -185,14 +185,15 @@ async function happen(cluster: MemoryCluster, what: (typeof HAPPENINGS)[number],
 
 /**
  * Checks that the schedule takes a snapshot whenever there is a quorum. Its script learns the members as it does so.
- * That is undone, unless a playbook that is not shipped has run, so that the check does not do the playbooks' work.
+ * That is undone after a whole run of a shipped playbook, so that the check does not do the playbooks' work.
  */
 async function expectScheduledSnapshot(cluster: MemoryCluster, witness: Witness, event: HistoryEvent): Promise<void> {
   if (cluster.healthyVoters.length === 0) return;
   const { disk } = cluster.machine('headnode');
   const known = disk.text(SCHEDULED_NODES) ?? '';
   witness.expect(await takeScheduledSnapshot(cluster), 'the schedule takes no snapshot');
-  if (!('playbook' in event && event.playbook.endsWith('.yml'))) disk.writeText(SCHEDULED_NODES, known);
+  const isLeftToScript = 'playbook' in event && (event.playbook.endsWith('.yml') || event.end !== 'undisturbed');
+  if (!isLeftToScript) disk.writeText(SCHEDULED_NODES, known);
 }
 
 /** Plays a history. Each run that ends with 0 must have reached its goal, and the advice must then lead to health. */
