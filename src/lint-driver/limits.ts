@@ -24,7 +24,7 @@ export interface LintLimits {
 
 const START_FACTOR = 5;
 
-const USUAL: LintLimits = {
+export const USUAL_LIMITS: LintLimits = {
   usualCharacters: 100_000,
   usualMs: 1500,
   fileMs: 6_000,
@@ -58,7 +58,7 @@ export async function check(
   io: Io,
   paths: readonly string[],
   settings: Settings,
-  limits: LintLimits = USUAL,
+  limits: LintLimits = USUAL_LIMITS,
 ): Promise<Checked> {
   let left = limits.usualCharacters;
   const announce = (characters: number): void => {
