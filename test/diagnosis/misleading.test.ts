@@ -259,7 +259,7 @@ test('two causes with the same step show it once', () => {
 });
 
 test('under BCM, the replacement of a member announces that the others are restarted', () => {
-  expect(statusOf(after(wiped('node003'))).advice.reason).toContain('BCM may restart the other voters');
+  expect(statusOf(after(wiped('node003'))).advice.reason).toContain('BCM may then restart the other voters');
 });
 
 test('an API server that rejects etcd after a change is told about that change', () => {

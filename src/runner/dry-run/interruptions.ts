@@ -7,11 +7,21 @@ export function describeInterruptions(
   changes: readonly PlannedChange[],
   others: readonly Interruption[],
 ): string | undefined {
-  const all = [...changes.flatMap(interruptionsOfEtcd), ...others];
+  // A learner that the run itself adds serves nobody yet, so its restart interrupts nothing.
+  const addsLearner = changes.some(
+    ({ verdict: { risk } }) => risk.kind === 'membership' && risk.change === 'add-learner',
+  );
+  const noticed = addsLearner ? changes.filter(change => !restartsOnlyLearner(change)) : changes;
+  const all = [...noticed.flatMap(interruptionsOfEtcd), ...others];
   const clauses = [...Map.groupBy(all, ({ effect, of }) => `${effect}s ${of}`)].map(
     ([action, alike]) => `${action} on ${[...new Set(alike.map(({ host }) => host))].toSorted().join(', ')}`,
   );
   return clauses.length === 0 ? undefined : `The run ${clauses.join('; it ')}.`;
+}
+
+function restartsOnlyLearner({ verdict: { risk, before, after } }: PlannedChange): boolean {
+  if (risk.kind !== 'service' || risk.effect !== 'restart' || !before) return false;
+  return before.learners > 0 && before.healthy === after?.healthy;
 }
 
 function interruptionsOfEtcd({ verdict: { kind, risk } }: PlannedChange): readonly Interruption[] {

@@ -34,9 +34,12 @@ test.each([
   expect(commands.filter(command => /systemctl .*restart/.test(command))).toHaveLength(1);
 });
 
-test.each(['pause: { seconds: 60 }', 'etcd_health: { stable_for: 60, timeout: 100 }'])('`%s` takes its time once, although nothing is to be changed', async task => {
-  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
-  const { error, events } = await runOn(cluster, play([task, `${RESTART}, when: false`]));
-  expect(error).toBeUndefined();
-  expect(Math.floor(events.at(-1).durationMs / 60_000)).toBe(1);
-});
+test.each(['pause: { seconds: 60 }', 'etcd_health: { stable_for: 60, timeout: 100 }'])(
+  '`%s` takes its time once, although nothing is to be changed',
+  async task => {
+    const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+    const { error, events } = await runOn(cluster, play([task, `${RESTART}, when: false`]));
+    expect(error).toBeUndefined();
+    expect(Math.floor(events.at(-1).durationMs / 60_000)).toBe(1);
+  },
+);
