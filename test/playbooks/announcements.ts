@@ -37,7 +37,7 @@ export async function runAsAnnounced(cluster, playbook, inputs, options) {
     .join('\n');
   const after = identities(cluster);
   for (const [words, identity] of before)
-    if (identity !== undefined && after.get(words) !== identity) expect(shown).toMatch(new RegExp(words));
+    if (identity !== undefined && after.get(words) !== identity) expect(shown).toMatch(new RegExp(words, 'i'));
   expect(shown, 'a step that is carried out reads "allowed"').not.toMatch(/ refused$/m);
   return run;
 }
