@@ -32,7 +32,8 @@ export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<La
   const layout = { ...options, paint, columns, isBrief: brief !== undefined };
   const { playbook, inputs, members, steps, plannedChanges } = report;
   const writesIdentity = report.warnings.includes(IDENTITY_ANNOUNCEMENT);
-  const warnings = report.warnings.filter(warning => warning !== IDENTITY_ANNOUNCEMENT);
+  const inTable = report.notes?.map(({ text }) => text);
+  const warnings = report.warnings.filter(warning => warning !== IDENTITY_ANNOUNCEMENT && !inTable?.includes(warning));
   const shown = steps.filter(step => step.status !== 'skipped');
   const skipped = brief ? 0 : steps.length - shown.length;
   const sections = [

@@ -87,6 +87,8 @@ export function planView(): View & { report(): PlanReport } {
         case 'planned-changes':
           plannedChanges = event.steps;
           notes = event.notes;
+          // Programs look for the notes of steps among the warnings.
+          for (const { step, text } of notes ?? []) if (step !== undefined) warnings.push(text);
           break;
         case 'ended':
           ended(event);

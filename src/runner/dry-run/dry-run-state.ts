@@ -78,7 +78,8 @@ export class DryRunState implements DryRun {
 
   get notes(): readonly PlanNote[] {
     const text = describeInterruptions(this.plannedChanges, this.#interruptions);
-    return [...this.#notes, ...this.#keptFiles.notesIn(this.plannedChanges), ...(text === undefined ? [] : [{ text }])];
+    const atSteps = this.#notes.filter(({ step = 0 }) => step <= this.plannedChanges.length);
+    return [...atSteps, ...this.#keptFiles.notesIn(this.plannedChanges), ...(text === undefined ? [] : [{ text }])];
   }
 
   /** The warnings about what may go otherwise than planned. */

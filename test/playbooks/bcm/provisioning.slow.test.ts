@@ -1,6 +1,8 @@
 // BCM deletes at each boot what no exclude list covers. No run may lose the only copy of any data that way.
 
 import { describe, expect, test } from 'vitest';
+import { planView } from '../../../src/cli/output/plan.ts';
+import { renderPlan } from '../../../src/cli/output/plan-text.ts';
 import { CURRENT_ETCD } from '../../../src/lab/image/files.ts';
 import { MODULE_DIRECTORY } from '../../../src/lab/standin/cmdaemon/environment-module.ts';
 import { UNIT_PATH } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
@@ -182,6 +184,19 @@ test.each([
   const cluster = await memoryCluster({ voters: 3 });
   expireCertificateSoon(cluster, 'node003');
   expect(warningsOf(await runOn(cluster, playbook, inputs))).toContain(`may delete ${path}, because no exclude list`);
+});
+
+test('`plan` shows such a note once, and still lists it among the warnings of its JSON', async () => {
+  const { events } = await runOn(
+    await memoryCluster({ voters: 3 }),
+    'remove-member',
+    { node: 'node003' },
+    { check: true },
+  );
+  const view = planView();
+  for (const event of events) view.event(event);
+  expect(view.report().warnings).toContainEqual(expect.stringContaining('may delete /var/lib/etcd.aside/'));
+  expect(renderPlan(view.report()).match(/may delete/g)).toHaveLength(1);
 });
 
 describe('a reboot', () => {
