@@ -47,6 +47,8 @@ describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
 
   test('is resumed to three healthy voters, without a question about the shipped playbooks', async () => {
     await lab.must('headnode', ['sh', '-c', UNPACK], archive);
+    // As in the fixtures, a later `status` then has remarks on what has changed since this one.
+    await lab.exec('headnode', ['/opt/old/bin/quorate', 'status']);
     succeeded(await lab.lab('writer', 'start'));
     const extend = `/opt/old/bin/quorate run extend-to-three -e nodes=${NODES.join()} --yes --json`;
     expect(await killed(lab, extend, '"type":"changing".*"name":"[^"]*Move node002')).toMatch(/^status 137$/m);
