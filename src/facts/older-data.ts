@@ -39,7 +39,7 @@ export interface OlderDataSearch {
   readonly found: readonly OlderData[];
   /** The number of nodes and copies that were beyond the limit, or could not be read. */
   readonly unsearched: number;
-  /** Those of them that are known to have data one folder too deep. It is absent from older recordings. */
+  /** The subset that is known to have data one folder too deep. It is absent from older recordings. */
   readonly suspectHosts?: readonly string[];
 }
 

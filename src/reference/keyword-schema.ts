@@ -17,7 +17,7 @@ import { orExpression, ref } from './module-schema.ts';
 
 const identifier: Schema = { type: 'string', pattern: '^[A-Za-z_][A-Za-z0-9_]*$' };
 
-/** Whoever writes `voter-down` almost always means `voters-down`. */
+/** An author who writes `voter-down` almost always means `voters-down`. */
 const offeredRisks = Object.keys(risks).filter(name => name !== 'voter-down');
 
 /** Any other name stays valid, because a playbook with it still runs, but editors warn of it. */

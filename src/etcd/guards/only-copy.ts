@@ -20,7 +20,7 @@ import { unreadRefusals, unseenRefusal } from './hosts.ts';
 
 const NEXT = 'to see how to recover the earlier data: quorate status. Only if you accept losing it: --allow only-copy';
 
-/** What each change would do to the only copy. */
+/** The effect of each change on the only copy. */
 const HARMS = {
   start: 'the newly bootstrapped members would overwrite it',
   wipe: 'this change removes that copy',

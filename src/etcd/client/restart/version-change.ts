@@ -17,7 +17,7 @@ import { dataPathsIn } from '../survey/member-data.ts';
 import { dataProblemFor36 } from '../update-checks.ts';
 
 /**
- * Returns the version that the next start would run, or undefined if no program is set up that could tell. Throws a
+ * Returns the version that the next start would run, or undefined if no program is set up to report it. Throws a
  * Failure if the program gives no answer.
  */
 export async function readInstalledVersion(probe: Probe, host: HostSettings): Promise<string | undefined> {

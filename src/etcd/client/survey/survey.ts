@@ -83,7 +83,7 @@ export async function surveyHosts(
   { hosts = etcdctlHosts(probe, access), attempts, installations }: SurveyOptions = {},
 ): Promise<readonly SurveyedHost[]> {
   const awaited = reachableHosts(probe, hosts);
-  // What etcd has answered counts even if the files of its host are not read in time.
+  // etcd's answer counts even if the files of its host are not read in time.
   const answered = new Map<string, EtcdAnswers>();
   const ask = async (host: string): Promise<EtcdAnswers> => {
     const asked = await (attempts?.get(host) ?? askHost(probe, host, access));

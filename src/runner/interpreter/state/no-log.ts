@@ -80,7 +80,7 @@ function withoutDetails(event: RunEvent): RunEvent | undefined {
   }
 }
 
-/** Returns the flags of a result that a resume could not tell from the status. */
+/** Returns the flags of a result that a resume cannot derive from the status. */
 function flagsOf({ status, result, error }: Extract<RunEvent, { type: 'ended' }>): Json {
   const implied = {
     changed: status === 'unknown' ? undefined : status === 'changed',
