@@ -6,9 +6,7 @@
 # A snapshot must not fill the disk that etcd needs. On a member's disk and on any network file system, it fails unless the size of the
 # database and 128 MiB stay free. The run warns if the shared storage is not mounted on a node.
 #
-# In every playbook, `keep` deletes only copies that quorate has named itself, and only if a newer one continues the same data. So it leaves
-# those of another cluster, those from before a restore or an empty start, those with a higher revision, and those that it cannot read. It
-# also leaves the folder `replaced` alone.
+# docs/backups.md says which snapshots `keep` deletes.
 - name: Take a snapshot of each healthy voter
   hosts: headnode
   expect_hosts: 1

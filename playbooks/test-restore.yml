@@ -7,12 +7,7 @@
 # authentication enabled, set `etcdctl_password` in the inventory. Keys for encryption at rest are compared by name only. Under kubeadm, the
 # test also checks that a control plane could be rebuilt from an off-site copy. A snapshot that you name may be in gzip or zip.
 #
-# Here and in the other playbooks, the newest snapshot is the one with the highest revision since quorate last restored the cluster. If the
-# cluster has started empty, it is the last one from before that. To give up those data, type `quorate status --accept`, and send off-site
-# copies to a new path. If the copies do not show which history is the present one, you must name one.
-#
-# A restore is recognised by the identity key or by its raised revision. If it has left neither, only the machine that made it knows of
-# it, and you must name off-site copies from then on.
+# docs/backups.md says which snapshot counts as the newest.
 #
 # An off-site copy is decrypted below `scratch_dir` and removed afterwards. After a kill, the next such command removes it once it is three
 # hours old. If the key has a passphrase, run quorate at a terminal of the machine that has the key.

@@ -15,7 +15,7 @@ export const risks = {
     summary: 'The cluster, or enough of it, cannot be read.',
     explanation:
       'The guard cannot tell what the change would cost. Make the members reachable first; `quorate status` shows what stands in the way.',
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'status.md#reading-the-report',
   },
   'quorum-lost': {
     summary: 'The change itself would leave too few healthy voters for a quorum.',
@@ -26,13 +26,13 @@ export const risks = {
   'last-voter': {
     summary: 'The last voter would be removed.',
     explanation: 'A cluster without voters cannot be started again. Add and promote another member first.',
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'members.md#moving-a-member',
   },
   'last-api-server': {
     summary: 'A node would be reinstalled that has the last ready API server of Kubernetes.',
     explanation:
       'Kubernetes would have no API server, and BCM may not set this one up again. Make one ready on another node first. If you accept the risk, the run still fails unless the API server is back at its end.',
-    page: 'bcm.md',
+    page: 'bcm.md#the-kubernetes-api-servers',
   },
   'only-copy': {
     summary:
@@ -76,14 +76,14 @@ export const risks = {
       'The change adds or promotes a member, or takes a healthy voter out of service, while one or more voters are down.',
     explanation:
       'The quorum would be kept, or lost only during a restart, but one more failure could lose it for good. Repair or remove the voters that are down first. This is the usual refusal in a weakened cluster, even if only one voter is down; `--allow voter-down` does not accept it.',
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'members.md#replacing-a-failed-member',
   },
   'voter-down': {
     summary:
       'The general health check before a change finds an unhealthy voter, and no other refusal covers that voter.',
     explanation:
       'You almost certainly mean `voters-down`, which replaces this risk whenever both apply. Repair or remove the unhealthy voter first.',
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'members.md#replacing-a-failed-member',
   },
   'learner-down': {
     summary: 'The learner to promote is dead.',
@@ -101,13 +101,13 @@ export const risks = {
     summary: 'The leader would stop while another voter could lead.',
     explanation:
       'An election pauses writes far longer than a handover. Use `etcd_move_leader` first, or `order: leader_last` in the play.',
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'writing-playbooks.md#one-member-after-the-other',
   },
   'cannot-start': {
     summary: 'A healthy voter would be stopped or restarted, and would not come back.',
     explanation:
       'The refusal names the file or setting that would keep it from starting, or the connection that it could not make again. Repair that first; an earlier task of the playbook may do so.',
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'maintenance.md#restarts-reboots-and-patches',
   },
   'member-harmed': {
     summary: 'Since the last change, a member no longer serves, takes writes or accepts new connections.',
@@ -119,31 +119,31 @@ export const risks = {
     summary: 'The next start would make a change of version that `update-etcd` refuses.',
     explanation:
       'The installed etcd is not the one that is running, and etcd does not support that step. Install a version that fits, and use `update-etcd`.',
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'maintenance.md#updating-etcd',
   },
   'new-cluster': {
     summary: 'etcd would start with settings that bootstrap a new cluster.',
     explanation:
       'It would serve clients beside the real cluster, or overwrite its data. Remove `--force-new-cluster`, or let the member join with the state `existing`.',
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'status.md#which-cluster-is-yours',
   },
   'small-quota': {
     summary: 'A new member would start with a quota below the size of the database.',
     explanation:
       "It would raise the alarm NOSPACE, which stops all writes to the cluster. Start it with the quota of the voters. Under BCM, an old learners' overlay may lack that: set its options to `learner_options` of `etcd_site`.",
-    page: 'safety.md#before-a-change-the-guard',
+    page: 'maintenance.md#space',
   },
   'unknown-effect': {
     summary: 'A voter is down, none is spare, and an unknown command would run on the host of a healthy voter.',
     explanation:
       'quorate cannot tell what a command or a module of Ansible does, and if it stopped this voter, the quorum would be lost. Repair the cluster first, or accept it if you know that the command leaves etcd alone.',
-    page: 'reference/risks.md#unknown-effect',
+    page: 'safety.md#after-a-change-the-proof',
   },
   'restart-all': {
     summary: 'BCM would restart all members at once to change their options.',
     explanation:
       'BCM keeps the option for the whole cluster, or the overlay of the members has the highest priority, so no second overlay can change them one by one. Clients cannot write until they are back.',
-    page: 'maintenance.md',
+    page: 'maintenance.md#options',
   },
   'other-cluster': {
     summary: 'A node would be cleaned up whose etcd runs as another cluster, which has keys of its own.',
@@ -191,6 +191,6 @@ export const risks = {
     summary: 'etcd has an active alarm, such as NOSPACE or CORRUPT.',
     explanation:
       'The cluster accepts no writes until the cause is fixed and the alarm is disarmed. `quorate status` names the playbook that does so.',
-    page: 'status.md',
+    page: 'maintenance.md#space',
   },
 } as const satisfies Record<string, RiskEntry>;
