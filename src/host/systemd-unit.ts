@@ -108,5 +108,5 @@ async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
   // Use the later of the two times, because systemd's clock stops during a suspend, and a process starts before it is
   // ready.
   const ageMs = uptimeMs - Math.max(Number(activeAtUs) / 1000, startedAtMs);
-  return ageMs > 0 ? ageMs : 0;
+  return Math.max(ageMs || 0, 0);
 }

@@ -42,14 +42,7 @@ export type Login = 'root' | 'hangs' | 'refused' | 'unprivileged';
  * - `module`: there is no environment module for etcd.
  */
 export type Lack =
-  | 'creation-times'
-  | 'lasting-journal'
-  | 'first-segment'
-  | 'module'
-  | 'curl'
-  | 'openssl'
-  | 'journalctl'
-  | ScriptName;
+  'creation-times' | 'lasting-journal' | 'first-segment' | 'module' | 'curl' | 'openssl' | 'journalctl' | ScriptName;
 
 export interface HostSpec {
   readonly name: string;

@@ -15,8 +15,7 @@ interface Param {
 
 /** A parsed input, or a `fault` message worded to follow the input's name. */
 export type TypedValue =
-  | { readonly value: Json }
-  | { readonly fault: string; readonly hint?: string; readonly isUnknownNode?: boolean };
+  { readonly value: Json } | { readonly fault: string; readonly hint?: string; readonly isUnknownNode?: boolean };
 
 export interface NodeOptions {
   /** Without an inventory, only the syntax of node names is checked. */

@@ -14,14 +14,11 @@ export interface PluginsWork {
 }
 
 export type PluginQuestion =
-  | { readonly ask: 'exists'; readonly plugin: PluginName }
-  | { readonly ask: 'result'; readonly plugin: PluginCall };
+  { readonly ask: 'exists'; readonly plugin: PluginName } | { readonly ask: 'result'; readonly plugin: PluginCall };
 
 /** A reply from the plugin thread. `exists` is undefined if ansible-core is not installed. */
 export type PluginAnswer =
-  | { readonly exists: boolean | undefined }
-  | { readonly result: Json }
-  | { readonly error: string };
+  { readonly exists: boolean | undefined } | { readonly result: Json } | { readonly error: string };
 
 /** Loads `node:worker_threads` only when a plugin is needed, because lint imports this file too. */
 const threads = () => process.getBuiltinModule('node:worker_threads');

@@ -88,7 +88,7 @@ export function parsePodState(output: string): PodState | undefined {
     const environment = assignments(linesOf('environment', pid), manifest?.path);
     const launch: Launch = { words, environment, workingDirectory: '/' };
     const ageMs = uptimeMs - processStartMs(find('stat', pid)?.text ?? '');
-    return { pid: Number(pid), ageMs: ageMs > 0 ? ageMs : 0, settings: settingsOnHost(launch, pod?.mounts ?? []) };
+    return { pid: Number(pid), ageMs: Math.max(ageMs || 0, 0), settings: settingsOnHost(launch, pod?.mounts ?? []) };
   });
   const running = processes.find(({ settings }) => isMember(settings, pod));
   const starts = linesOf('logs').map(path => Number.parseInt(posix.basename(path), 10) || 0);

@@ -38,14 +38,7 @@ import { connector } from './connector.ts';
 import { fullDisk } from './full-disk.ts';
 
 type Shared =
-  | 'inventory'
-  | 'options'
-  | 'prompts'
-  | 'suggestions'
-  | 'resume'
-  | 'undoCommand'
-  | 'recordedRun'
-  | 'repeated';
+  'inventory' | 'options' | 'prompts' | 'suggestions' | 'resume' | 'undoCommand' | 'recordedRun' | 'repeated';
 
 /** The parts that differ between the commands that run a plan. */
 export interface RunParts extends Pick<RunDeps, Shared> {
