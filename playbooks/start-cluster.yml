@@ -57,10 +57,12 @@
           delay: 1
           when: not check_mode
 
-    - name: Remove the data that the restore has built on {{ item }}
-      etcd_discard_restore: { dest: "{{ site.data_dirs[item] }}" }
-      delegate_to: "{{ item }}"
-      loop: "{{ nodes }}"
+    - name: Clean up after the restore
+      block:
+        - name: Remove the data that the restore has built on {{ item }}
+          etcd_discard_restore: { dest: "{{ site.data_dirs[item] }}" }
+          delegate_to: "{{ item }}"
+          loop: "{{ nodes }}"
 
     - name: Start the API servers
       block:

@@ -1,5 +1,5 @@
 # Runs the final steps of restore-cluster, once the new cluster is up.
-- name: Verify
+- name: Check the restored cluster
   block:
     - import_tasks: read-site.yml
     - name: Wait until all voters are healthy and hold the same data

@@ -21,7 +21,7 @@
           ignore_unreachable: true
           register: answer
         - name: Report that {{ node }} does not answer
-          debug: { msg: "{{ node }} does not answer, so quorate cannot verify that etcd has stopped there. Its data stays in {{ data_dir }}; add-member moves it aside" }
+          debug: { msg: "{{ node }} does not answer, so quorate cannot verify that etcd has stopped there. If it comes back with its old data in {{ data_dir }}, add-member moves them aside" }
           when: answer is unreachable
         - name: Take a snapshot before the removal
           etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", not_from: "{{ node }}" }

@@ -1,5 +1,5 @@
 # Renews the faulty certificates on `nodes`, all at once, and starts those members. `found` holds the results of etcd_certificate.
-- name: Renew the certificate of {{ nodes | join(', ') }}
+- name: "{{ 'Renew' if replaced != [] else 'Keep' }} the certificate of {{ (replaced | map(attribute='item') | list if replaced != [] else nodes) | join(', ') }}"
   vars:
     replaced: "{{ found.results | rejectattr('good') | selectattr('item', 'in', nodes) | list }}"
   block:

@@ -38,6 +38,8 @@ for (const [scenario, platform] of onceEach)
     const { outcome, commands, events } = await playOn(platform, scenario);
     expect(outcome).toBe('done');
     expectWithinBudget(playbook, commands);
+    const titles = events.flatMap(event => (event.type === 'task-started' ? [`${event.phase}: ${event.name}`] : []));
+    expect(titles.filter(title => title.includes('…'))).toEqual([]);
     if (!CHANGE_NOTHING.includes(playbook)) expectGoalChecked(playbook, events);
     await expect(traceOf(`${titleOf(scenario)}, on ${platform}`, events)).toMatchFileSnapshot(`traces/${playbook}.txt`);
   });

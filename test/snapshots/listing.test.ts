@@ -54,6 +54,20 @@ etcd-other-20260101180000         1   6h  21 kB  2 hosts  none
 `);
 });
 
+test('a long name gets a line of its own, so that no snapshot loses its age', () => {
+  const usual = snapshot('blue', 4, { revision: 600 });
+  const rescued = snapshot('node001', 9, { revision: 700 });
+  const snapshots = [usual, { ...rescued, path: `${rescued.path}-without-quorum` }];
+  const style = { paint: painter(false), columns: 80, nowMs: NOW_MS };
+  const text = renderSnapshots(listSnapshots(snapshots, lineages, new Map()), style);
+  expect(text.replaceAll('\u00a0', ' ')).toBe(`blue: /backups
+NAME                      REVISION  AGE   SIZE  ON       LAST CHECK
+etcd-node001-20260101150000-without-quorum
+                               700   9h  21 kB  2 hosts  none
+etcd-blue-20260101200000       600   4h  21 kB  2 hosts  checksum, 3h 59m
+`);
+});
+
 test.each([
   ['a file that no run and no schedule has made', snapshot('node001', 3, {}), undefined],
   ['a scheduled one that was copied back', snapshot('blue', 3, { writtenMs: NOW_MS }), undefined],

@@ -1,5 +1,6 @@
 // Renders the summary of a run that did not succeed: one cause, the next commands, and then the details. The number of
 // lines is limited so that the cause stays on the screen; `quorate runs show` prints everything.
+import { isDeepStrictEqual } from 'node:util';
 import type { ErrorReport, RunResult } from '../../core/event.ts';
 import { describeChanges } from './changes.ts';
 import type { Layout } from './detail.ts';
@@ -30,7 +31,7 @@ export function renderUnfinished(
   }
   const details = [
     ...changes(story),
-    ...(isBrief && changedNothing(story) && !story.after ? [] : cluster(story, paint)),
+    ...(isBrief && changedNothing(story) && hasSameMembers(story, paint) ? [] : cluster(story, paint)),
     ...failures(story, end),
     ...waiting(end),
     ...leftFileRows(end.left),
@@ -48,6 +49,12 @@ export function renderUnfinished(
 
 function changedNothing({ changed, partialChanges, interrupted }: RunProgress): boolean {
   return changed.size === 0 && partialChanges.length === 0 && interrupted.size === 0;
+}
+
+/** True if the summary would only repeat the members that the run has shown at its beginning. */
+function hasSameMembers({ before, after }: RunProgress, paint: Paint): boolean {
+  if (!after) return true;
+  return before !== undefined && isDeepStrictEqual(memberRows('', before, paint), memberRows('', after, paint));
 }
 
 const outcomes: Readonly<Record<Exclude<RunResult, 'done' | 'interrupted'>, string>> = {

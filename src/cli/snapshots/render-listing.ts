@@ -4,8 +4,10 @@ import { ageOf } from '../../diagnosis/words.ts';
 import type { OffsiteCopy } from '../../etcd/client/offsite/copies.ts';
 import { type Io, wantsColour } from '../../io/io.ts';
 import type { ListedSnapshot } from '../../snapshots/listing.ts';
-import { fitLines, fittedTable } from '../output/text/columns.ts';
+import { fitLines, fittedTable, table, width } from '../output/text/columns.ts';
 import { type Paint, painter } from '../output/text/paint.ts';
+
+const SIZE_COLUMN = 3;
 
 interface Style {
   readonly paint: Paint;
@@ -27,7 +29,7 @@ export function renderCopies(copies: readonly OffsiteCopy[], { paint, columns, n
     const figures = [String(revision ?? '-'), ageOf(nowMs - takenMs), formatBytes(sizeBytes)];
     return [path, ...figures, revision === null ? paint('yellow', 'no side file') : contents];
   });
-  return `${fittedTable([head, ...rows], { columns, right: [1, 2, 3], optional: [3, 2] }).join('\n')}\n`;
+  return `${fileTable([head, ...rows], columns).join('\n')}\n`;
 }
 
 /** Renders a table of snapshots for each cluster and directory. Ends with a newline. */
@@ -44,10 +46,20 @@ export function renderSnapshots(snapshots: readonly ListedSnapshot[], style: Sty
       checkText(snapshot, style),
     ]);
     const damages = group.flatMap(({ path, damage }) => (damage === null ? [] : [`${basename(path)}: ${damage}`]));
-    const table = fittedTable([head, ...rows], { columns, right: [1, 2, 3], optional: [3, 2] });
-    return [paint('bold', heading), ...table, ...damages.map(line => paint('red', line))].join('\n');
+    const lines = fileTable([head, ...rows], columns);
+    return [paint('bold', heading), ...lines, ...damages.map(line => paint('red', line))].join('\n');
   });
   return `${fitLines(sections.join('\n\n'), columns)}\n`;
+}
+
+/** Only the size may be left out. A name that leaves no room for the other columns gets a line of its own. */
+function fileTable(rows: readonly (readonly string[])[], columns: number): string[] {
+  const essentials = table(rows.map(row => row.with(0, '').toSpliced(SIZE_COLUMN, 1)));
+  const room = columns - Math.max(...essentials.map(width));
+  const longNames = rows.map(([name = '']) => (width(name) > room ? name : undefined));
+  const shortRows = rows.map((row, i) => (longNames[i] ? row.with(0, '') : row));
+  const lines = fittedTable(shortRows, { columns, right: [1, 2, SIZE_COLUMN], optional: [SIZE_COLUMN] });
+  return lines.flatMap((line, i) => (longNames[i] ? [longNames[i], line] : [line]));
 }
 
 function headingOf({ cluster, isOfFormerMembers, path }: ListedSnapshot): string {

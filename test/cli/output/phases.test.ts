@@ -4,7 +4,7 @@ import { plainView } from '../../../src/cli/output/plain.ts';
 import { terminalView } from '../../../src/cli/output/terminal/terminal.ts';
 import type { RunEvent } from '../../../src/core/event.ts';
 import { HandClock } from '../../support/hand-clock.ts';
-import { stamped, where } from '../../support/run-events.ts';
+import { halfWay, single, stamped, where } from '../../support/run-events.ts';
 import { FakeTerminal } from '../../support/screen.ts';
 
 type Ended = Extract<RunEvent, { type: 'ended' }>;
@@ -61,6 +61,20 @@ Play  headnode
     restart the API servers
   ✔ My own task                                        0.5s
 `);
+  });
+
+  test.each([
+    ['does not repeat the same members', single, 1],
+    ['shows members that have changed by themselves', halfWay, 2],
+  ])('a run that fails before any change %s', async (_, after, times) => {
+    const events = [
+      { type: 'membership', moment: 'before', view: single },
+      PLAY,
+      { type: 'membership', moment: 'after', view: after },
+      { ...DONE, outcome: 'failed' },
+    ];
+    const text = await lastFrame(events, { brief: { playbook: 'add-member' } });
+    expect(text.match(/node001 \(leader\)/g)).toHaveLength(times);
   });
 
   test('-v shows checks and skipped tasks below their phases', async () => {

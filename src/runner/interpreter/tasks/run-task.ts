@@ -1,3 +1,4 @@
+import { isShippedStep } from '../../../core/event.ts';
 import type { Task } from '../../../core/plan.ts';
 import { isMap } from '../../../core/value.ts';
 import type { Faults, TaskFault } from '../fault.ts';
@@ -7,7 +8,7 @@ import type { ExecutionResult } from '../result.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import type { Pass } from '../state/pass.ts';
 import { varsLayer } from '../variables/scope.ts';
-import { taskName } from '../variables/step-name.ts';
+import { shippedTaskName, taskName } from '../variables/step-name.ts';
 import { numberIfKnown, ownDiff } from '../variables/values.ts';
 import { isInstant, startReadAhead } from './ahead/read-ahead.ts';
 import { failedResult } from './end-execution.ts';
@@ -49,15 +50,17 @@ export async function runTask(
 function announceTask(task: Task, contexts: readonly HostContext[], stepContext: StepContext): void {
   const { pass, within, play } = stepContext;
   const namesOf = ({ names }: HostContext) => names.with(...varsLayer('task', task.vars));
-  const name = taskName(task, contexts[0] && namesOf(contexts[0]));
+  const names = contexts[0] && namesOf(contexts[0]);
+  const name = taskName(task, names);
+  const phase = phaseOf(task, name, stepContext);
   if (task.noLog) pass.hiddenTasks.noLog.add(task.id);
   if (task.diff && contexts.some(context => ownDiff(task, namesOf(context)) === false))
     pass.hiddenTasks.noDiff.add(task.id);
   pass.emit({
     type: 'task-started',
     task: task.id,
-    name,
-    ...phaseOf(task, name, stepContext),
+    name: names && task.loop && isShippedStep(phase) ? shippedTaskName(task, names) : name,
+    ...phase,
     module: task.module.name,
     within,
     hosts: contexts.map(context => context.host),

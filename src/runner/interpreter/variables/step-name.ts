@@ -1,6 +1,7 @@
 import type { Include, Task } from '../../../core/plan.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import { Unknown } from '../../../core/value.ts';
+import { iterationsOf } from './loop.ts';
 import { type Names, valuesLayer } from './scope.ts';
 import { textOf } from './values.ts';
 
@@ -32,4 +33,19 @@ export function taskName(task: Task, names: Names | undefined): string {
   if (!loop || !names) return stepName(task, module.name, names);
   const allItems = names.with(valuesLayer('handed', { [loop.variable]: '…' }));
   return stepName(task, module.name, allItems).replaceAll(/\{\{(?:(?!\{\{).)*?\}\}/gs, '…');
+}
+
+/**
+ * The name under which a task of a shipped playbook is announced. The items in these names are nodes, and the lists have
+ * no lookups, so it is harmless to evaluate them once more.
+ */
+export function shippedTaskName(task: Task, names: Names): string {
+  try {
+    const iterations = task.loop && !task.noLog ? iterationsOf(task.loop, names) : [];
+    const [first, second] = iterations instanceof Unknown ? [] : iterations;
+    if (first && !second) return stepName(task, task.module.name, first.names);
+  } catch {
+    // The task reports this itself, unless it is skipped.
+  }
+  return taskName(task, names).replaceAll('…', 'each node');
 }
