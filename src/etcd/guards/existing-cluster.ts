@@ -9,7 +9,7 @@ import { valueIfRead } from '../model/answer.ts';
 import { isStarted, type Member } from '../model/cluster.ts';
 import { initialMember } from '../model/initial-ids.ts';
 import type { EtcdSettings } from '../model/settings.ts';
-import { isUnconfigured, ownerOn, type SurveyedHost } from '../model/survey/host.ts';
+import { isUnconfigured, ownerOn, revisionOn, type SurveyedHost } from '../model/survey/host.ts';
 import { foundingIds, initialCluster } from '../model/survey/next-start.ts';
 import type { DataOwner } from '../model/wal.ts';
 
@@ -60,6 +60,7 @@ function awaits(host: SurveyedHost, founder: DataOwner): boolean {
   if (ownerOn(host)?.clusterId !== founder.clusterId || !members) return false;
   // An initial member has its name from the beginning, but publishes its client URLs only when it has joined.
   const hasRun = (member: Member): boolean => isStarted(member) && member.clientUrls.length > 0;
-  const listed = members.find(({ id }) => id === founder.memberId);
-  return listed ? !hasRun(listed) : !members.some(hasRun);
+  // etcd 3.5.1 to 3.5.19 store no client URLs in the database, so only the writes show that its members have run.
+  if (!members.some(hasRun)) return (revisionOn(host) ?? 0) <= 1;
+  return members.some(member => member.id === founder.memberId && !hasRun(member));
 }

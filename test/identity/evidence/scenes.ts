@@ -258,6 +258,14 @@ export const RISK_SCENES: Readonly<Record<keyof typeof risks, readonly Scene[] |
       playbook: START,
     },
     {
+      name: 'empty start while the only peer with data is stopped',
+      async prepare(cluster) {
+        await stopThird(cluster);
+        for (const node of ['node001', 'node002']) emptyDisk(cluster, node);
+      },
+      playbook: START,
+    },
+    {
       name: 'start with --force-new-cluster',
       prepare(cluster) {
         cluster.machine('node001').stop();
