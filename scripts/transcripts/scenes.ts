@@ -6,6 +6,7 @@ export type Transcripts = Readonly<Record<string, string>>;
 
 export interface Extension {
   readonly transcripts: Transcripts;
+  /** The screen in the middle of the run. */
   readonly withColours: string;
   readonly report: string;
 }
@@ -16,7 +17,7 @@ const DECLINED = 130;
 
 async function outputOf(command: string, exitCode = 0): Promise<string> {
   const terminal = await Terminal.start(command);
-  return (await terminal.finish(exitCode)).text;
+  return await terminal.finish(exitCode);
 }
 
 /** Returns the screen at the confirmation prompt, and declines the run. */
@@ -25,6 +26,12 @@ async function planOf(command: string): Promise<string> {
   const plan = await terminal.answer('no');
   await terminal.finish(DECLINED);
   return plan;
+}
+
+async function confirmedRunOf(command: string): Promise<string> {
+  const terminal = await Terminal.start(command);
+  await terminal.answer('yes');
+  return await terminal.finish();
 }
 
 function excerpt(text: string, pattern: RegExp): string {
@@ -37,9 +44,11 @@ export async function extendToThree(): Promise<Extension> {
   const terminal = await Terminal.start('quorate run extend-to-three -e nodes=node001..node003');
   await terminal.answer('yes');
   const midway = await terminal.waitFor(/Step 6 of 8[\s\S]* [23]\ds\n.*at most \w+/);
-  const { text, withColours } = await terminal.finish();
+  const withColours = await terminal.withColours();
+  const text = await terminal.finish();
   const report = await lab('exec', 'headnode', '--', 'quorate', 'report', 'last', '--format', 'html');
-  return { transcripts: { extension: text, progress: excerpt(midway, /^ *Step 6 of 8[\s\S]*/m) }, withColours, report };
+  const progress = excerpt(midway, /^ *Step 6 of 8[\s\S]*/m);
+  return { transcripts: { extension: text, progress }, withColours, report };
 }
 
 export async function useHealthyCluster(): Promise<Transcripts> {
@@ -49,6 +58,7 @@ export async function useHealthyCluster(): Promise<Transcripts> {
     snapshots: await outputOf('quorate snapshots'),
     migration: await planOf('quorate run migrate-member -e from=node003 -e to=node004'),
     reinstallation: await planOf('quorate run replace-online-member -e node=node003'),
+    restart: await planOf('quorate run rolling-restart'),
   };
 }
 
@@ -68,8 +78,6 @@ export async function loseQuorum(): Promise<Transcripts> {
   await lab('fault', 'power-off', 'node002');
   const outage = await outputOf('quorate status', PROBLEM_FOUND);
   const rescue = await outputOf(excerpt(outage, /quorate run snapshot-without-quorum .*/));
-  const terminal = await Terminal.start(excerpt(rescue, /quorate run restore-cluster .*/));
-  await terminal.answer('yes');
-  const { text: restore } = await terminal.finish();
+  const restore = await confirmedRunOf(excerpt(rescue, /quorate run restore-cluster .*/));
   return { outage, rescue, restore, restored: await outputOf('quorate status') };
 }

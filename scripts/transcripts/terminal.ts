@@ -14,12 +14,6 @@ export async function lab(command: string, ...words: readonly string[]): Promise
   return stdout;
 }
 
-export interface Screen {
-  /** The plain text, in which a line that the terminal has wrapped is whole again. */
-  readonly text: string;
-  readonly withColours: string;
-}
-
 /** Each terminal runs one command. It ends with its shell, at the latest when the cluster is removed. */
 export class Terminal {
   readonly #server = `quorate-manual-${randomUUID()}`;
@@ -49,18 +43,22 @@ export class Terminal {
   }
 
   /** Waits for the end of the command. Another exit code throws, so that no page shows a failure by accident. */
-  async finish(exitCode = 0): Promise<Screen> {
+  async finish(exitCode = 0): Promise<string> {
     const text = (await this.waitFor(PROMPT)).replace(PROMPT, '').trimEnd();
-    const withColours = (await this.#capture('-e')).replace(/\n.*$/, '');
     await this.#type('echo "exit code $?"');
     const [, actual] = EXIT_CODE.exec(await this.#poll(shown => EXIT_CODE.test(shown))) ?? [];
     await this.#type('exit');
     if (Number(actual) !== exitCode) throw new Error(`the exit code is ${actual} instead of ${exitCode}:\n${text}`);
-    return { text, withColours };
+    return text;
+  }
+
+  withColours(): Promise<string> {
+    return this.#capture('-e');
   }
 
   #poll(isReady: (text: string) => boolean): Promise<string> {
     return pRetry(async () => {
+      // This option joins the lines that the terminal has wrapped.
       const text = await this.#capture('-J');
       if (!isReady(text)) throw new Error(`the terminal is stuck at:\n${text}`);
       return text;
