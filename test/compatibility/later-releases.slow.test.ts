@@ -24,6 +24,7 @@ const RELEASES = [
   { commit: 'e306d91a', killedIn: 'Start node002' },
   { commit: 'acffd98d', killedIn: 'Start node002' },
   { commit: '93da7241', killedIn: 'Start node002' },
+  { commit: '186ec79a', killedIn: 'Start node002' },
 ];
 
 const nodes = ['node001', 'node002', 'node003'];

@@ -68,6 +68,8 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['acffd98d', 'systemd'],
   ['93da7241', 'bcm'],
   ['93da7241', 'systemd'],
+  ['186ec79a', 'bcm'],
+  ['186ec79a', 'systemd'],
 ];
 
 describe.each(COPIES.map((copy, turn) => [...copy, turn] as const))(
