@@ -11,6 +11,9 @@ import { type Coverage, coverageOf, type KnownKinship } from '../model/database/
 import { type Database, readDatabase } from '../model/database/database.ts';
 import { attempt } from './reads.ts';
 
+/** The errors with which a disk, XFS and ext4 report damage. */
+export const DAMAGED_DISK = /Input\/output error|Structure needs cleaning|Bad message/;
+
 export const databaseIn = (dataDir: string): string => posix.join(dataDir, 'member/snap/db');
 
 /** Reads a snapshot or a member's database file on the probe's host. */
@@ -40,7 +43,7 @@ export function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<
       return { value: await read() };
     } catch (error) {
       if (error instanceof RangeError) return { why: `${what} cannot be read: ${error.message}`, isDamaged: true };
-      if (error instanceof Failure && /No such file|Input\/output error/.test(error.message))
+      if (error instanceof Failure && (/No such file/.test(error.message) || DAMAGED_DISK.test(error.message)))
         return { why: error.message, isDamaged: true };
       throw error;
     }

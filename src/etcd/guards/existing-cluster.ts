@@ -58,9 +58,11 @@ function peerHosts(probe: Probe, settings: EtcdSettings | undefined): readonly s
 function awaits(host: SurveyedHost, founder: DataOwner): boolean {
   const members = valueIfRead(host.members) ?? valueIfRead(host.database)?.members;
   if (ownerOn(host)?.clusterId !== founder.clusterId || !members) return false;
+  // etcd 3.5.1 to 3.5.19 store no client URLs in the database, and after an update only some members have them. So
+  // only the writes show whether the members of a stored list have run.
+  if ('why' in host.members) return (revisionOn(host) ?? 0) <= 1;
   // An initial member has its name from the beginning, but publishes its client URLs only when it has joined.
   const hasRun = (member: Member): boolean => isStarted(member) && member.clientUrls.length > 0;
-  // etcd 3.5.1 to 3.5.19 store no client URLs in the database, so only the writes show that its members have run.
   if (!members.some(hasRun)) return (revisionOn(host) ?? 0) <= 1;
   return members.some(member => member.id === founder.memberId && !hasRun(member));
 }

@@ -6,7 +6,10 @@ import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts
 import { readCommand } from '../../host/read-command.ts';
 import { overlapsDirectory, touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { etcdctlHosts, openClient, otherHost, seenHosts } from '../client/client.ts';
+import { nodeOf } from '../client/find-member.ts';
+import { readCluster } from '../client/read-cluster.ts';
 import { readSettings } from '../client/read-settings.ts';
+import { readInstallation } from '../client/survey/member-data.ts';
 import type { EtcdSettings, HostSettings } from '../model/settings.ts';
 
 /**
@@ -72,16 +75,30 @@ function accessThrough(host: string, { clientUrls, serverCertificate, program }:
   };
 }
 
-/** True if a path resembles a member's data directory, but etcd on that host keeps its data elsewhere. */
+/** True if a path resembles a member's data directory, but no member keeps its data there. */
 async function isCopy({ effect, path, hosts: [host = ''] }: ServiceRisk, probe: Probe): Promise<boolean> {
   if (effect === 'stop' || path === undefined || touchesDataDirectory(path)) return false;
   const found = await settingsOn(host, probe);
   const launches = [found?.running, found?.nextStart, found?.afterReload].filter(settings => settings !== undefined);
-  if (launches.length === 0 || found?.unreadable.length !== 0) return false;
+  if (found?.unreadable.length !== 0) return false;
+  if (launches.length === 0) return found.others.length === 0 && !(await mayBeOfMember(host, path, probe));
   const directories = [...new Set(launches.flatMap(({ dataDir, walDir }) => [dataDir, walDir]))];
   const out = await otherHost(probe, host).read(readCommand(['readlink', '-m', '--', path, ...directories]));
   const [realPath = '', ...realDirectories] = out.stdout.trimEnd().split('\n');
   if (out.code !== 0 || realDirectories.length !== directories.length) return false;
   const isInUse = (one: string) => [...directories, ...realDirectories].some(used => overlapsDirectory(one, used));
   return !isInUse(path) && !isInUse(realPath);
+}
+
+/** Judges a path on a host without settings of etcd, which may have lost its unit, or mount another host's data. */
+async function mayBeOfMember(host: string, path: string, probe: Probe): Promise<boolean> {
+  const clusters = probe.clusters.filter(({ group }) => probe.group(group).length > 0);
+  if (clusters.some(({ group }) => probe.group(group).includes(host))) return true;
+  const found = await readInstallation(otherHost(probe, host), { dataDir: path, walDir: `${path}/member/wal` });
+  if ('why' in found) return true;
+  const { clusterId } = found.value.data ?? {};
+  const views = await Promise.all(clusters.map(({ access }) => orNothing(() => readCluster(probe, access))));
+  return views.some(
+    view => !view || view.cluster.id === clusterId || view.cluster.members.some(one => nodeOf(probe, one) === host),
+  );
 }

@@ -1,11 +1,11 @@
 import type { Probe } from '../../core/host.ts';
 import { findDeletedDatabase } from '../../etcd/client/restart/next-start.ts';
-import { databaseIn } from '../../etcd/client/stored-database.ts';
+import { DAMAGED_DISK, databaseIn } from '../../etcd/client/stored-database.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import { readCommand } from '../../host/read-command.ts';
 
 /** The errors of `stat` that leave open whether the file exists. */
-const INCONCLUSIVE = /Permission denied|Input\/output error|Stale file handle|Structure needs cleaning|Bad message/;
+const INCONCLUSIVE = new RegExp(`Permission denied|Stale file handle|${DAMAGED_DISK.source}`);
 
 export const UNKNOWN_TIME = 'at an unknown time';
 

@@ -27,8 +27,11 @@ for (const { words, scene, turn } of SCENES)
     expect(JSON.stringify(said)).toContain(words);
     expect(usual.isHarmed).toBe(false);
 
+    // An unreadable host hides the most, so each sample has all of those.
+    const { hosts = [], others = [] } = Object.groupBy(gapsIn(reads), gap => ('login' in gap ? 'hosts' : 'others'));
+    const gaps = [...hosts, ...shareOf(others, { every: EVERY, turn })];
     const holes: string[] = [];
-    for await (const { gap, run, isHarmed } of trialsOf(scene, shareOf(gapsIn(reads), { every: EVERY, turn })))
+    for await (const { gap, run, isHarmed } of trialsOf(scene, gaps))
       if (run.outcome === 'defect' || (isHarmed && !scene.limits?.test(gap))) holes.push(gap);
     expect(holes).toEqual([]);
   });

@@ -314,7 +314,7 @@ export const RISK_SCENES: Readonly<Record<keyof typeof risks, readonly Scene[] |
   alarm: [
     {
       name: 'removal during an alarm',
-      prepare: cluster => exceedQuota(stageOn(cluster), 'node002'),
+      prepare: cluster => exceedQuota(stageOn(cluster)),
       playbook: member('node003', 'absent'),
     },
   ],
@@ -344,7 +344,7 @@ export const PRECONDITION_SCENES: Readonly<Record<string, Scene>> = {
   'etcd3 does not answer': { name: 'addition beside a dead voter', prepare: stopThird, ...ADD_FOURTH },
   'has raised the alarm': {
     name: 'addition during an alarm',
-    prepare: cluster => exceedQuota(stageOn(cluster), 'node002'),
+    prepare: cluster => exceedQuota(stageOn(cluster)),
     ...ADD_FOURTH,
   },
   'could copy corrupt data': {

@@ -70,10 +70,11 @@ export async function readPeersWithoutData(probe: Probe, comparison: Comparison)
   if (kinship === 'older' && lacking <= 0) return { value: voters.map(({ host }) => host) };
 
   const serving = comparison.view ? { value: comparison.view } : await readServing(probe, access);
-  const hidden = votersOf(opened.value.members).filter(voter =>
-    isHidden(installations.get(nodeOf(probe, voter) ?? '')),
+  // A host whose ssh is filtered looks as if it were off, so its etcd is asked as well.
+  const unseen = votersOf(opened.value.members).filter(
+    voter => 'why' in (installations.get(nodeOf(probe, voter) ?? '') ?? {}),
   );
-  const view = valueIfRead(serving) ?? (await readServingFromAfar(probe, access, hidden));
+  const view = valueIfRead(serving) ?? (await readServingFromAfar(probe, access, unseen));
   const member = { installation: own.value, data, voterIds, kinship, writes };
   if (view) return await attempt(() => compareWithCluster(probe, member, view));
   if ('value' in serving || lacking > unread.filter(isHidden).length) return NONE;
