@@ -71,6 +71,9 @@ export class ValueLost extends Failure {
 /** The work that a change has set off is reported as failed, so it is of no use to wait for its effect. */
 export class EffectFailed extends Failure {}
 
+/** A new reading has shown that a change was not made, for a reason that passes. It can be judged and sent again. */
+export class ChangeNotMade extends Failure {}
+
 /**
  * Classifies a host after a failed connection. `busy` means that it is up but answers too slowly. `locked` means that
  * it may be up, but something such as its host key keeps ssh out.

@@ -1,6 +1,6 @@
 // Repeats an attempt with p-retry, on the real clock or a simulated one.
 import pRetry from 'p-retry';
-import { Cancelled } from '../core/failure.ts';
+import { Cancelled, ChangeNotMade } from '../core/failure.ts';
 import type { Clock } from '../core/host.ts';
 import type { ClusterCache } from '../core/survey/cluster-cache.ts';
 import { forgetSharedReads } from './shared-reads.ts';
@@ -29,6 +29,13 @@ export interface RetryOptions {
   shouldRetry(error: Error): boolean;
   onWait?(error: Error, attempt: number, waitMs: number): void;
 }
+
+/** These retries outlast the 5 s for which etcd refuses changes of members after a peer has connected. */
+export const WHILE_NOT_MADE: RetryOptions = {
+  retries: 5,
+  delayMs: 2000,
+  shouldRetry: error => error instanceof ChangeNotMade,
+};
 
 /**
  * Calls `attempt` with the attempt number, starting at 1, until it succeeds. If the retries run out, it throws the last

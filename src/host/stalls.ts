@@ -2,12 +2,14 @@
 // run passes through here, so that no module, guard or wait has to know of stalls: to them, the answer is only late.
 import { AnswerLost, Unreachable } from '../core/failure.ts';
 import type { Progress } from '../core/host.ts';
+import type { Login } from '../core/inventory.ts';
 import { LIMITS } from '../core/limits/site-limits.ts';
 import { type ClusterCache, type Store, storeIn } from '../core/survey/cluster-cache.ts';
 import { retry, type Waiter } from './retry.ts';
 import { isTimeout } from './timeouts.ts';
 
-const AGAIN_MS = 1000;
+/** The delay grows, because sshd may lock out a client whose logins fail in quick succession. */
+const RETRIES = { retries: Infinity, delayMs: 1000, factor: 1.5, mostDelayMs: 5000 };
 
 interface Stalls {
   /** Set by the first change. It fires when the run is aborted or over. */
@@ -16,9 +18,21 @@ interface Stalls {
   readonly sinceMs: Map<string, number>;
   /** When a command last failed during a stall that the run outlasts. */
   lastMs: number;
+  /** The number of such failures. */
+  count: number;
+  /** The logins that have worked in this run. */
+  readonly logins: Set<string>;
+  /** The hosts that the run reboots, and whether each has gone down yet. */
+  readonly reboots: Map<string, 'expected' | 'down'>;
 }
 
-const stalls: Store<Stalls> = () => ({ sinceMs: new Map(), lastMs: -Infinity });
+const stalls: Store<Stalls> = () => ({
+  sinceMs: new Map(),
+  lastMs: -Infinity,
+  count: 0,
+  logins: new Set(),
+  reboots: new Map(),
+});
 
 /** Makes the run outlast stalls from now on. */
 export function beginPatience(cache: ClusterCache, until: AbortSignal): void {
@@ -32,8 +46,16 @@ export const patienceMs = (cache: ClusterCache): number =>
 export const hasStalledSince = (cache: ClusterCache, sinceMs: number): boolean =>
   storeIn(cache, stalls).lastMs >= sinceMs;
 
+export const countStalls = (cache: ClusterCache): number => storeIn(cache, stalls).count;
+
+/** Notes that these hosts are about to go down on purpose, which is not a stall. */
+export function expectReboot(cache: ClusterCache, hosts: readonly string[]): void {
+  for (const host of hosts) storeIn(cache, stalls).reboots.set(host, 'expected');
+}
+
 interface Request {
   readonly host: string;
+  readonly login: Login | undefined;
   readonly program: string;
   /** False for a change, which is sent again only if it is known not to have reached the host. */
   readonly isRepeatable: boolean;
@@ -45,32 +67,41 @@ interface Request {
 /**
  * Repeats `send` while it meets a stall, until an attempt that began after the run's patience has failed too. A host or
  * a program that had stopped answering before the first change, or has used up that time, gets none until it answers.
+ * Neither does a host to which the run has never logged in.
  */
 export function outlastStall<T>(
   { clusterCache, ...waiter }: Required<Waiter>,
-  { host, program, isRepeatable, userLimitMs = Infinity, progress }: Request,
+  { host, login, program, isRepeatable, userLimitMs = Infinity, progress }: Request,
   send: (attempt: number) => Promise<T>,
 ): Promise<T> {
   const state = storeIn(clusterCache, stalls);
   const { clock } = waiter;
   const subjects = [host, `${program} on ${host}`];
+  const loginKey = [host, login?.address, login?.port, login?.user].join();
   const isPatient = patienceMs(clusterCache) > 0;
   const beganMs = clock.now();
   let sentMs = beganMs;
   const shouldRetry = (error: Error): boolean => {
-    if (!isTimeout(error) && !(error instanceof AnswerLost)) return false;
+    if (error instanceof Unreachable) {
+      const isRebooting = state.reboots.has(host) && !isTimeout(error);
+      if (isRebooting) state.reboots.set(host, 'down');
+      if (isRebooting || !state.logins.has(loginKey)) return false;
+    } else if (!isTimeout(error) && !(error instanceof AnswerLost)) return false;
     const earlier = subjects.flatMap(subject => state.sinceMs.get(subject) ?? []);
     const sinceMs = Math.min(isPatient ? beganMs : -Infinity, ...earlier);
     for (const subject of subjects) state.sinceMs.set(subject, sinceMs);
     if (sentMs - sinceMs >= patienceMs(clusterCache)) return false;
     state.lastMs = clock.now();
+    state.count += 1;
     return (isRepeatable || error instanceof Unreachable) && clock.now() - sinceMs < userLimitMs;
   };
   const onWait = (): void => progress({ text: `${program} on ${host} has not answered in time; trying again` });
-  return retry(waiter, { retries: Infinity, delayMs: AGAIN_MS, shouldRetry, onWait }, async attempt => {
+  return retry(waiter, { ...RETRIES, shouldRetry, onWait }, async attempt => {
     sentMs = clock.now();
     const answer = await send(attempt);
     for (const subject of subjects) state.sinceMs.delete(subject);
+    state.logins.add(loginKey);
+    if (state.reboots.get(host) === 'down') state.reboots.delete(host);
     return answer;
   });
 }

@@ -1,4 +1,4 @@
-import { AnswerLost, Failure } from '../../core/failure.ts';
+import { AnswerLost, ChangeNotMade, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { type Store, storeIn } from '../../core/survey/cluster-cache.ts';
@@ -13,15 +13,6 @@ import { readCluster } from './read-cluster.ts';
 /** The timeout for a change exceeds the server's own limit of 7 s, so that its answer is not missed. */
 const CHANGE_TIMEOUT_S = 10;
 
-/** A change was not made, for a reason that passes. */
-class TooEarly extends Failure {}
-
-/**
- * etcd refuses to add or remove a member with `unhealthy cluster` until its peers have been connected for 5 s, so that
- * error is retried.
- */
-const WHILE_TOO_EARLY = { retries: 5, delayMs: 2000, shouldRetry: (error: Error) => error instanceof TooEarly };
-
 /**
  * etcd derives a member ID from the peer URLs and the current second, so a URL must not be added again in the second of
  * its removal. A voter that has served got its ID in an earlier second, so its removal does not count.
@@ -33,6 +24,19 @@ const lastRemoval: Store<{ atMs: number }> = () => ({ atMs: Number.NEGATIVE_INFI
 
 /** The outcome of a change. After a timeout, a crash or a lost answer, it is unknown until the members are listed. */
 export type ChangeResult = { readonly kind: 'done' } | { readonly kind: 'refused' | 'unknown'; readonly why: string };
+
+/**
+ * Returns the failure of a change that a new reading shows not to have been made. It is `ChangeNotMade` if the cause
+ * passes: etcd answers `unhealthy cluster` until its peers have been connected for 5 s.
+ */
+export function failureOfChange(
+  what: string,
+  { kind, why }: Exclude<ChangeResult, { kind: 'done' }>,
+  hint = 'to see the state of the cluster: quorate status',
+): Failure {
+  const passes = kind === 'unknown' || /unhealthy cluster|leader changed/.test(why);
+  return new (passes ? ChangeNotMade : Failure)('task-failed', `${what}: ${why}`, { hint });
+}
 
 /**
  * Adds a learner. The member list decides the outcome, not the response: an add that timed out may have succeeded, and
@@ -49,22 +53,17 @@ export async function addLearner(
 ): Promise<void> {
   const waitMs = storeIn(host.clusterCache, lastRemoval).atMs + AFTER_REMOVE_MS - host.clock.now();
   if (waitMs > 0) await pause(host, waitMs);
-  await retry(host, WHILE_TOO_EARLY, async () => {
-    const { client, cluster } = await readCluster(host, access);
-    if (cluster.members.some(m => hasPeerUrl(m, peerUrl))) return;
-    const words = ['member', 'add', name, '--learner', `--peer-urls=${[peerUrl, ...otherPeerUrls].join(',')}`];
-    const outcome = await runChange(host, client, words, leaderEndpoints(cluster));
-    if (outcome.kind === 'done' || (await membersAfter(host, access)).some(m => hasPeerUrl(m, peerUrl))) return;
-    throw refusedAdd(peerUrl, outcome);
-  });
+  const { client, cluster } = await readCluster(host, access);
+  if (cluster.members.some(m => hasPeerUrl(m, peerUrl))) return;
+  const words = ['member', 'add', name, '--learner', `--peer-urls=${[peerUrl, ...otherPeerUrls].join(',')}`];
+  const outcome = await runChange(host, client, words, leaderEndpoints(cluster));
+  if (outcome.kind === 'done' || (await membersAfter(host, access)).some(m => hasPeerUrl(m, peerUrl))) return;
+  throw failureOfChange(`etcd did not add ${peerUrl}`, outcome, hintForRefusedAdd(outcome.why));
 }
 
-function refusedAdd(peerUrl: string, { kind, why }: Exclude<ChangeResult, { kind: 'done' }>): Failure {
-  let hint = 'to see the state of the cluster: quorate status';
-  if (/too many learner/.test(why)) hint = 'promote or remove the existing learner first: quorate status';
-  if (/unhealthy cluster/.test(why)) hint = 'every voter must have been connected for 5 s: quorate status';
-  const Refusal = kind === 'unknown' || /unhealthy cluster|leader changed/.test(why) ? TooEarly : Failure;
-  return new Refusal('task-failed', `etcd did not add ${peerUrl}: ${why}`, { hint });
+function hintForRefusedAdd(why: string): string | undefined {
+  if (/too many learner/.test(why)) return 'promote or remove the existing learner first: quorate status';
+  return /unhealthy cluster/.test(why) ? 'every voter must have been connected for 5 s: quorate status' : undefined;
 }
 
 /**
@@ -80,15 +79,10 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
   if (cluster.leaderId === id && successor) await moveLeader(host, access, client, { from: target, to: successor });
   const through = others.flatMap(m => m.clientUrls);
   const endpoints = through.length > 0 ? through : client.endpoints;
-  await retry(host, WHILE_TOO_EARLY, async () => {
-    const outcome = await runChange(host, client, ['member', 'remove', id], endpoints);
-    // etcd can answer `server stopped` or `member not found` even though the removal succeeded, so check the member list.
-    if (outcome.kind === 'done' || !(await membersAfter(host, access)).some(m => m.id === id)) return;
-    const Refusal = outcome.kind === 'refused' && outcome.why.includes('unhealthy cluster') ? TooEarly : Failure;
-    throw new Refusal('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
-      hint: 'to see the state of the cluster: quorate status',
-    });
-  });
+  const outcome = await runChange(host, client, ['member', 'remove', id], endpoints);
+  // etcd can answer `server stopped` or `member not found` even though the removal succeeded, so check the member list.
+  if (outcome.kind !== 'done' && (await membersAfter(host, access)).some(m => m.id === id))
+    throw failureOfChange(`etcd did not remove ${displayName(target)}`, outcome);
   if (target.role === 'learner' || !isStarted(target)) storeIn(host.clusterCache, lastRemoval).atMs = host.clock.now();
 }
 
@@ -114,13 +108,7 @@ export async function moveLeader(
   if (outcome.kind === 'done') return;
   const { cluster } = await readCluster(host, access);
   if (cluster.leaderId === from.id)
-    throw new Failure(
-      'task-failed',
-      `leadership was not moved from ${displayName(from)} to ${displayName(to)}: ${outcome.why}`,
-      {
-        hint: 'to see the state of the cluster: quorate status',
-      },
-    );
+    throw failureOfChange(`leadership was not moved from ${displayName(from)} to ${displayName(to)}`, outcome);
 }
 
 /**

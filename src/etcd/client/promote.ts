@@ -5,7 +5,7 @@ import { LIMITS } from '../../core/limits/site-limits.ts';
 import { wait } from '../../host/wait.ts';
 import type { Cluster, Member } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
-import { leaderEndpoints, membersAfter, runChange, writeThrough } from './change.ts';
+import { failureOfChange, leaderEndpoints, membersAfter, runChange, writeThrough } from './change.ts';
 import type { Client } from './client.ts';
 import { nodeOf } from './find-member.ts';
 import { PROMOTE_MAX_LAG, readProgress, whyNotInSync } from './progress.ts';
@@ -34,9 +34,11 @@ export async function promote(host: Host, access: ClusterAccess, id: string): Pr
   // Never --write-out=json: etcdctl 3.4.23 and 3.5.16 crash then, after the promotion was made.
   const outcome = await runChange(host, client, ['member', 'promote', id], leaderEndpoints(cluster));
   if (outcome.kind !== 'done' && roleAmong(await membersAfter(host, access), id) !== 'voter')
-    throw new Failure('task-failed', `etcd did not promote ${displayName(learner)}: ${outcome.why}`, {
-      hint: 'run the playbook again: it waits until the learner is in sync before it promotes it',
-    });
+    throw failureOfChange(
+      `etcd did not promote ${displayName(learner)}`,
+      outcome,
+      'run the playbook again: it waits until the learner is in sync before it promotes it',
+    );
   await waitUntilVoter(host, access, learner);
 }
 

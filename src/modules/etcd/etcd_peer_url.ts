@@ -6,7 +6,7 @@ import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
-import { leaderEndpoints, runChange } from '../../etcd/client/change.ts';
+import { failureOfChange, leaderEndpoints, membersAfter, runChange } from '../../etcd/client/change.ts';
 import { type Client, curlArgv, lastLine } from '../../etcd/client/client.ts';
 import { findMemberOrNode } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
@@ -94,12 +94,11 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
   async apply(host, p, { id }) {
     const { client, cluster } = await readCluster(host, accessOf(host, p));
     const outcome = await runChange(host, client, updateCommand(id, p), leaderEndpoints(cluster));
-    // If the answer was lost, the member list tells whether the change was made.
-    if (outcome.kind === 'refused')
-      throw new Failure('task-failed', `etcd did not list ${p.name} at ${p.peer_url}: ${outcome.why}`, {
-        hint: 'to see the state of the cluster: quorate status',
-      });
-    return undefined;
+    if (outcome.kind === 'done') return undefined;
+    // If the answer was lost, the member list shows whether the change was made.
+    const members = outcome.kind === 'unknown' ? await membersAfter(host, accessOf(host, p)) : [];
+    if (members.some(member => member.id === id && hasPeerUrl(member, p.peer_url))) return undefined;
+    throw failureOfChange(`etcd did not list ${p.name} at ${p.peer_url}`, outcome);
   },
   byHand: (p, { cluster, etcdHosts }, { id }) => [
     {

@@ -9,6 +9,7 @@ import { removeMember } from '../../etcd/client/change.ts';
 import { describeFailure } from '../../etcd/client/client.ts';
 import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { retry, WHILE_NOT_MADE } from '../../host/retry.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { loadScript, shellVariables } from '../../host/scripts/load.ts';
@@ -229,5 +230,5 @@ async function resetNode(host: Host, { dataDir }: Join): Promise<void> {
 
 async function removeLeftover(host: Host, peerUrl: string): Promise<void> {
   const member = await readMember(host, peerUrl);
-  if (member) await removeMember(host, accessOf(host), member.id);
+  if (member) await retry(host, WHILE_NOT_MADE, () => removeMember(host, accessOf(host), member.id));
 }

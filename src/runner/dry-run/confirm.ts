@@ -65,7 +65,7 @@ export async function confirmVerdict(
 const isMilder = (now: Verdict, planned: Verdict): boolean =>
   now.kind === 'fragile' && (planned.after?.spareVoters ?? 0) < 0;
 
-function isSameSituation(a: Verdict, b: Verdict): boolean {
+export function isSameSituation(a: Verdict, b: Verdict): boolean {
   const situation = ({ kind, before, after }: Verdict) =>
     [kind, before?.voters, before?.healthy, after?.healthy].join();
   return situation(a) === situation(b);

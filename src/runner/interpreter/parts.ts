@@ -135,6 +135,11 @@ export interface GuardedChange {
   inTurn<T>(work: (hasWaited: boolean) => Promise<T>): Promise<T>;
   /** Checks the change just before it is made. Returns what the journal must record of it. */
   permit(byHand: ByHand): Promise<Pick<Changing, 'commands' | 'starts' | 'mayStop' | 'outdates'>>;
+  /**
+   * Checks after a pause whether the last `permit` still holds, without writing to the journal. `hasBegun` is true if
+   * the module has sent a part of its commands.
+   */
+  isStillPermitted(hasBegun: boolean): Promise<boolean>;
   /** Watches the cluster while the module makes the change. */
   watch(): Promise<ChangeWatch>;
   /** Reads the cluster after a change that has succeeded. */

@@ -5,8 +5,10 @@ import { Refused } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { faultOf } from '../interpreter/fault.ts';
 import type { GuardedChange, Safety } from '../interpreter/parts.ts';
-import { checkGuards, locateRisks, predictVerdicts, recordMembership } from './guards/check-guards.ts';
+import { locateRisks, predictVerdicts, recordMembership } from './guards/check-guards.ts';
+import { prepareRecheck } from './guards/recheck.ts';
 import {
+  guardCommand,
   isRisky,
   permitChange,
   predictCommand,
@@ -21,9 +23,6 @@ import { changesMembers, recordApiServers } from './proof/api-servers.ts';
 import { examineBeforeChange } from './proof/examinations.ts';
 import { restartOrder } from './rolling-restart.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
-
-/** A verdict is written to the journal too, so storage that is always slow would outdate each new one. */
-const MOST_NEW_VERDICTS = 3;
 
 export function safetyOf(safety: SafetyState): Safety {
   return {
@@ -56,15 +55,7 @@ export function safetyOf(safety: SafetyState): Safety {
 
 function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasured: boolean): GuardedChange {
   const { safety } = attempt;
-  let pauses: number | undefined;
-  let isStillPermitted: Promise<void> | undefined;
-  /** If the journal's storage has held the run up, the lock may have expired, and the verdict may be hours old. */
-  const judgeAfterPauses = async (): Promise<void> => {
-    for (let round = 0; round < MOST_NEW_VERDICTS && pauses !== safety.deps.countPauses?.(); round += 1) {
-      pauses = safety.deps.countPauses?.();
-      await checkGuards(risks, attempt);
-    }
-  };
+  let recheck: GuardedChange['isStillPermitted'] | undefined;
   return {
     risks,
     isRisky: isRisky(risks, attempt),
@@ -88,19 +79,21 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasur
     },
 
     async permit(byHand) {
-      pauses = safety.deps.countPauses?.();
+      // The first check of a command is part of taking the turn.
+      if (recheck) await guardCommand(risks, attempt);
       // The dry run may not have foreseen this change.
       if (risks.some(changesMembers)) await recordApiServers(attempt.where.on, safety);
-      try {
-        await permitChange(risks, attempt);
-      } catch (error) {
+      const verdicts = await permitChange(risks, attempt).catch(async (error: unknown) => {
         // A refusal halts the run, so it cannot be left to `afterFailure`.
         if (!(error instanceof Refused && (await safety.possibleRestarts.waitIfCauseOf(error, attempt.where))))
           throw error;
-        await permitChange(risks, attempt);
-      }
+        return await permitChange(risks, attempt);
+      });
+      recheck = prepareRecheck(risks, verdicts, attempt);
       return { ...recordedCommands(risks, byHand, attempt), ...unjudgedEffects(risks, attempt) };
     },
+
+    isStillPermitted: async hasBegun => (await recheck?.(hasBegun)) === true,
 
     async watch() {
       const endWatch = await watchCommand(risks, attempt);
@@ -110,8 +103,6 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasur
           const cluster = safety.check ? undefined : clusterOn(host, safety);
           if (cluster && isMeasured) await safety.writeWatch.beforeWrite(host, cluster, attempt);
           else if (cluster) await examineBeforeChange(cluster, safety);
-          isStillPermitted ??= judgeAfterPauses();
-          await isStillPermitted;
         },
         end: async () => await endWatch?.(),
       };

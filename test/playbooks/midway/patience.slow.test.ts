@@ -37,6 +37,41 @@ test('a host whose logins hung before the first change gets no extra minute', as
   expect(events.findLast(({ type }) => type === 'ended')).toMatchObject({ status: 'ignored', durationMs: 30_000 });
 });
 
+test('a host that is first contacted after a change, and never answers, gets no extra minute', async () => {
+  const ping = '{ ping: {}, delegate_to: node005, ignore_unreachable: true }';
+  const connect = delayed({ loginMs: host => (host === 'node005' ? Infinity : 0) });
+  const { events } = await runOn(await memoryCluster({ voters: 3 }), play(CHANGE, ping), {}, { connect });
+  expect(events.findLast(({ type }) => type === 'ended')).toMatchObject({ status: 'ignored', durationMs: 30_000 });
+});
+
+test.each([
+  [50, undefined],
+  [500, 'unreachable'],
+])(
+  'if a host that has answered is cut off for %i s, the start of its member ends with the error %s',
+  async (seconds, code) => {
+    const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+    const machine = cluster.machine('node002');
+    const at = after('stopped', () => {
+      machine.setCut(true);
+      cluster.clock.after(seconds * 1000, () => machine.setCut(false));
+    });
+    const service = state => `{ name: ${state}, systemd_service: { name: etcd, state: ${state} } }`;
+    const { error } = await runOn(cluster, play(service('stopped'), service('started')), {}, { at });
+    expect(error?.code).toBe(code);
+  },
+);
+
+test.each([
+  ['reboots', play('reboot: {}'), () => ({})],
+  ['reinstalls', 'replace-online-member', cluster => ({ node: 'node003', boot: cluster.machine('node003').bootId })],
+])('a node that the run %s is not treated as stalled', async (_, playbook, inputsFor) => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const { error, events } = await runOn(cluster, playbook, inputsFor(cluster));
+  expect(error).toBeUndefined();
+  expect(JSON.stringify(events)).not.toContain('trying again');
+});
+
 test('a commit that has timed out is not sent again', async () => {
   let commits = 0;
   const commandMs = (_, { input }) => (/^commit/m.test(input ?? '') && ++commits ? Infinity : 0);

@@ -1,12 +1,13 @@
 // Once a run has begun to change the cluster, it outlasts a minute's stall of any one thing that it uses.
 import { expect, test } from 'vitest';
 import { sweepSize } from '../../support/sweeps.ts';
-import { stallOf, stallsFor } from './stalls.ts';
+import { stalledJournal, stallOf, stallsFor } from './stalls.ts';
 import { PROCEDURES, runWithFault } from './trials.ts';
 
-const SERIES = PROCEDURES.filter(({ discardsWrites }) => !discardsWrites).flatMap(procedure =>
-  stallsFor(procedure).map(stall => ({ procedure, stall })),
-);
+const SERIES = PROCEDURES.filter(({ discardsWrites }) => !discardsWrites).flatMap(procedure => [
+  { procedure, name: 'the journal', newStall: stalledJournal },
+  ...stallsFor(procedure).map(([name, kind, affects]) => ({ procedure, name, newStall: () => stallOf(kind, affects) })),
+]);
 
 const every = sweepSize({
   ci: { series: 23, change: 23 },
@@ -23,17 +24,20 @@ const endOf = ({ cluster, run, changes }) => ({
 
 const undisturbed = new Map();
 
-for (const [turn, { procedure, stall }] of SERIES.entries()) {
+for (const [turn, { procedure, name, newStall }] of SERIES.entries()) {
   if (turn % every.series !== 0) continue;
-  const [name, kind, affects] = stall;
   test(`${procedure.name}: ${name} stalls`, async () => {
     if (!undisturbed.has(procedure)) undisturbed.set(procedure, await runWithFault(procedure));
     const expected = endOf(undisturbed.get(procedure));
     expect(expected.error).toBeUndefined();
     const count = undisturbed.get(procedure).changes.length;
     for (let change = 1 + (turn % Math.min(count, every.change)); change <= count; change += every.change) {
-      const end = endOf(await runWithFault(procedure, stallOf(kind, affects), change));
+      const end = endOf(await runWithFault(procedure, newStall(), change));
       expect.soft(end, `after change ${change}`).toEqual(expected);
+      // Patience begins with the first change, which is the snapshot.
+      if (change === 1) continue;
+      const during = endOf(await runWithFault(procedure, { ...newStall(), strikesAtChange: true }, change));
+      expect.soft(during, `at change ${change}`).toEqual(expected);
     }
   });
 }

@@ -20,6 +20,9 @@ export function stallOf(kind: keyof Delays, affects: Affects, seconds = 60) {
   };
 }
 
+/** Returns a fault with which one write of the journal takes a minute. */
+export const stalledJournal = () => ({ set: (cluster: MemoryCluster) => cluster.clock.skip(60_000) });
+
 export function stallsFor({ site, nodes }): readonly (readonly [string, keyof Delays, Affects])[] {
   return [
     ['etcdctl', 'commandMs', (_, line) => line.includes('etcdctl')],

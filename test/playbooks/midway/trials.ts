@@ -80,7 +80,10 @@ export const PROCEDURES = Object.entries(SITES).flatMap(([place, site]) =>
     })),
 );
 
-/** Runs a procedure while a client writes after each change. The fault strikes after the change with this number. */
+/**
+ * Runs a procedure while a client writes after each change. The fault strikes after the change with this number, or
+ * with `strikesAtChange` between its verdict and its first command.
+ */
 export async function runWithFault(procedure, fault?, change?: number) {
   const cluster = await memoryCluster({ ...procedure.site, voters: procedure.voters });
   const operator = operatorAt(cluster);
@@ -91,13 +94,18 @@ export async function runWithFault(procedure, fault?, change?: number) {
   const changes: string[] = [];
   const soleCopies: string[] = [];
   const begun = new Set<string>();
+  let hasStruck = false;
   const at = ({ event }) => {
     if (event?.type === 'changing') begun.add(executionKey(event.where));
+    if (event?.type === 'changing' && fault?.strikesAtChange && !hasStruck && changes.length + 1 === change) {
+      hasStruck = true;
+      return fault.set(cluster, true);
+    }
     // The end of a loop is reported as a change too, but none has begun for it.
     if (event?.type !== 'ended' || event.status !== 'changed' || !begun.has(executionKey(event.where)))
       return undefined;
     if (!procedure.discardsWrites) cluster.write();
-    if (changes.push(event.where.name) !== change) return undefined;
+    if (changes.push(event.where.name) !== change || hasStruck) return undefined;
     const action = fault.set(cluster, true);
     const isLeft = key => cluster.machines.some(({ isOn, data }) => isOn && data?.database.keys.has(key));
     // The first write is in the run's snapshot.

@@ -38,6 +38,7 @@ const IDLE_PARTS: LaterParts = {
       predict: nothing,
       inTurn: work => work(false),
       permit: async () => ({}),
+      isStillPermitted: async () => true,
       watch: async () => ({ beforeWrite: nothing, end: nothing }),
       conclude: nothing,
     }),

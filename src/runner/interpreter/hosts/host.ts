@@ -20,6 +20,7 @@ import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { logIn, noteUp } from '../../../host/down-hosts.ts';
 import type { Reach } from '../../../host/freshness.ts';
+import { readCommand } from '../../../host/read-command.ts';
 import { noteChange } from '../../../host/shared-reads.ts';
 import { outlastStall } from '../../../host/stalls.ts';
 import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
@@ -81,6 +82,8 @@ export interface ConnectionOptions {
   readonly ofTask?: TaskContext;
   /** Called before each command or write that may change a host. */
   beforeChange?(host: string): Promise<void>;
+  /** Called just before such a command is sent, and again if a stall has kept it from reaching the host. */
+  beforeSending?(isAfterStall: boolean): Promise<void>;
   progress(progress: Progress): void;
   holdsSecret?(text: string): boolean;
 }
@@ -155,13 +158,10 @@ function readPolicyOf({ connections, check, takesRecentReadings }: ConnectionOpt
 
 /** Access that can change a host; only `apply` in a real run gets one. */
 export function hostOf(name: string, connectionOptions: ConnectionOptions): Host {
-  const { connections, signal, reach = 'site' } = connectionOptions;
-  const changed = (): void => noteChange(connections.clusterCache, name, reach);
+  const { connections, signal } = connectionOptions;
   return {
     ...probeOf(name, connectionOptions),
     run: async (argv: readonly string[], { stop, cleansUp, ...options }: RunOptions = {}) => {
-      await connectionOptions.beforeChange?.(name);
-      changed();
       const signals = [cleansUp ? [] : signal, stop ?? []].flat();
       const send = () =>
         execute(name, connectionOptions, {
@@ -172,30 +172,51 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
           signal: stop || cleansUp ? AbortSignal.any(signals) : signal,
           onOutput: options.showsOutput ? (text: string) => connectionOptions.progress({ text }) : undefined,
         });
-      // quorate's own keys are written under a condition, or with the same effect each time.
-      return await despiteStalls(name, connectionOptions, argv, reach === 'own-keys', send).finally(changed);
+      // A clean-up must not depend on the verdict on the change that it follows.
+      const { beforeSending: _, ...unguarded } = connectionOptions;
+      return await sendChange(name, cleansUp ? unguarded : connectionOptions, argv, send);
     },
     writeFile: async (path, bytes, mode) => {
-      await connectionOptions.beforeChange?.(name);
-      changed();
-      await despiteStalls(name, connectionOptions, ['cat'], false, async () => {
+      await sendChange(name, connectionOptions, ['cat'], async () => {
         const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
         const write = (stop: AbortSignal) => connection.writeFile(path, bytes, mode, stop);
         await watchingStorage(name, connectionOptions, [path], write);
-      }).finally(changed);
+      });
     },
     peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
   };
 }
 
+async function sendChange<T>(
+  host: string,
+  options: ConnectionOptions,
+  argv: readonly string[],
+  send: () => Promise<T>,
+): Promise<T> {
+  const { connections, beforeChange, beforeSending, reach = 'site' } = options;
+  const changed = (): void => noteChange(connections.clusterCache, host, reach);
+  await beforeChange?.(host);
+  await beforeSending?.(false);
+  // quorate's own keys are written under a condition, or with the same effect each time.
+  return await despiteStalls(host, options, argv, reach === 'own-keys', async attempt => {
+    if (attempt > 1 && beforeSending) {
+      // A harmless command waits for the end of the stall, which would otherwise outdate the new verdict too.
+      await probeOf(host, options).read(readCommand(['true']));
+      await beforeSending(true);
+    }
+    changed();
+    return await send().finally(changed);
+  });
+}
+
 async function despiteStalls<T>(
   host: string,
-  { connections: { clusterCache }, clock, signal, userLimitMs, progress }: ConnectionOptions,
+  { connections: { clusterCache }, clock, signal, login, userLimitMs, progress }: ConnectionOptions,
   argv: readonly string[],
   isRepeatable: boolean,
   send: (attempt: number) => Promise<T>,
 ): Promise<T> {
-  const request = { host, program: programOf(argv), isRepeatable, userLimitMs, progress };
+  const request = { host, login, program: programOf(argv), isRepeatable, userLimitMs, progress };
   const answer = await outlastStall({ clock, signal, clusterCache }, request, send);
   noteUp(clusterCache, host);
   return answer;

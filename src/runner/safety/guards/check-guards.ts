@@ -3,11 +3,10 @@ import { Failure } from '../../../core/failure.ts';
 import {
   type ClusterAccess,
   describeDrift,
-  type GuardContext,
   isAllowed,
-  type MembershipRisk,
+  type Judgement,
+  type MembershipView,
   type Risk,
-  type ServiceRisk,
   type Verdict,
 } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
@@ -37,10 +36,10 @@ function startsEtcd(risk: Risk): boolean {
 }
 
 /**
- * Checks a change against the live cluster, just before it is made. Returns if it may be made; otherwise throws Failure
- * `guard-refused` or `not-confirmed`, which playbooks cannot catch.
+ * Checks a change against the live cluster, just before it is made. Returns the verdicts if it may be made; otherwise
+ * throws Failure `guard-refused` or `not-confirmed`, which playbooks cannot catch.
  */
-export async function checkGuards(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
+export async function checkGuards(risks: readonly Risk[], attempt: GuardedAttempt): Promise<readonly Verdict[]> {
   const { safety, where } = attempt;
   const lockClient = { host: where.on, login: where.as };
   safety.dryRun.expectedOverlays.verify(executionKey(where), risks);
@@ -55,7 +54,11 @@ export async function checkGuards(risks: readonly Risk[], attempt: GuardedAttemp
     );
   }
   // A prompt can wait for hours, so the guard checks the change again after each one.
-  while (!(await isPermitted(await assessRisks(risks, attempt), attempt))) await holdLocks(lockClient, risks, safety);
+  for (;;) {
+    const verdicts = await assessRisks(risks, attempt);
+    if (await isPermitted(verdicts, attempt)) return verdicts;
+    await holdLocks(lockClient, risks, safety);
+  }
 }
 
 /**
@@ -107,7 +110,7 @@ export async function locateRisks(declared: readonly Risk[], attempt: GuardedAtt
 }
 
 /** How to reach the clusters that the risks affect, without duplicates. */
-function affectedClusters(risks: readonly Risk[]): readonly ClusterAccess[] {
+export function affectedClusters(risks: readonly Risk[]): readonly ClusterAccess[] {
   return [...new Map(risks.filter(affectsCluster).map(({ access }) => [JSON.stringify(access), access])).values()];
 }
 
@@ -136,7 +139,11 @@ export async function predictVerdicts(risks: readonly Risk[], attempt: GuardedAt
 }
 
 /** Each risk is assessed as if the earlier risks of the same change had already occurred. */
-async function assessRisks(risks: readonly Risk[], attempt: GuardedAttempt): Promise<readonly Verdict[]> {
+export async function assessRisks(
+  risks: readonly Risk[],
+  attempt: GuardedAttempt,
+  { isRecorded }: { readonly isRecorded: boolean } = { isRecorded: true },
+): Promise<readonly Verdict[]> {
   const { safety, where, connectionOptions } = attempt;
   const { guard, clock } = safety.deps;
   const assessed: Risk[] = [];
@@ -161,35 +168,28 @@ async function assessRisks(risks: readonly Risk[], attempt: GuardedAttempt): Pro
       restoredClusters,
       leavingHosts,
     };
-    const verdict = affectsCluster(risk)
-      ? await judgeAndRecord(risk, context, safety)
-      : (await guard.judge(risk, context)).verdict;
+    const known = affectsCluster(risk)
+      ? { known: (now: MembershipView) => safety.history.known(risk.access, now) }
+      : {};
+    const judgement = await guard.judge(risk, { ...context, ...known });
+    const { verdict } = judgement;
+    if (isRecorded && affectsCluster(risk)) recordReading(risk.access, judgement, safety);
     // A start is worth a row in the planned changes only if it is refused.
     if (startsEtcd(risk) && verdict.kind !== 'refused') continue;
     assessed.push(risk);
     verdicts.push(verdict);
+    if (!isRecorded) continue;
     safety.dryRun.plannedChanges.push(plannedChange(where, verdict));
     safety.emit({ type: 'judged', where, verdict });
   }
   return verdicts;
 }
 
-/** Gets the guard's verdict, and records the members that the guard saw or the fact that it could not read them. */
-async function judgeAndRecord(
-  risk: MembershipRisk | ServiceRisk,
-  context: GuardContext,
-  safety: SafetyState,
-): Promise<Verdict> {
-  const { deps, history } = safety;
-  const {
-    verdict,
-    seen,
-    warnings = [],
-  } = await deps.guard.judge(risk, { ...context, known: now => history.known(risk.access, now) });
+/** Records the members that the guard saw, or the fact that it could not read them. */
+function recordReading(access: ClusterAccess, { verdict, seen, warnings = [] }: Judgement, safety: SafetyState): void {
   for (const warning of warnings) safety.dryRun.guardWarnings.add(warning);
-  if (seen) reportMembers(safety, risk.access, { before: history.known(risk.access, seen)?.view, view: seen });
-  else if (verdict.kind === 'refused' && !verdict.before) reportView(safety, risk.access, undefined);
-  return verdict;
+  if (seen) reportMembers(safety, access, { before: safety.history.known(access, seen)?.view, view: seen });
+  else if (verdict.kind === 'refused' && !verdict.before) reportView(safety, access, undefined);
 }
 
 /**

@@ -59,7 +59,7 @@ export function isRisky(risks: readonly Risk[], attempt: GuardedAttempt): boolea
   return needsGuard(risks) || touchesIn(risks, attempt).length > 0;
 }
 
-const touchesIn = (risks: readonly Risk[], attempt: GuardedAttempt): readonly Touch[] =>
+export const touchesIn = (risks: readonly Risk[], attempt: GuardedAttempt): readonly Touch[] =>
   touchesOf(risks, endangeredCluster(risks, attempt), attempt);
 
 /** Holds a change back until the members that were touched before it are proven. Throws `Refused` if they are not. */
@@ -70,7 +70,7 @@ async function awaitEarlierMembers(risks: readonly Risk[], attempt: GuardedAttem
     await awaitStops(cluster, hosts, attempt.safety);
     await awaitStarts(cluster, hosts, attempt.safety);
   }
-  if (endangered) await guardCommand(risks, endangered, attempt);
+  await guardCommand(risks, attempt);
   for (const touch of touchesIn(risks, attempt)) {
     if (!isGuarded && !endangered) await attempt.safety.commandWatch.recentView(touch.cluster);
     await proveEarlierMembers(touch, isGuarded, attempt);
@@ -78,10 +78,11 @@ async function awaitEarlierMembers(risks: readonly Risk[], attempt: GuardedAttem
 }
 
 /** Checks a change with the guards, and records the members that it is about to touch. Throws like `checkGuards`. */
-export async function permitChange(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
+export async function permitChange(risks: readonly Risk[], attempt: GuardedAttempt): Promise<readonly Verdict[]> {
   for (const risk of risks) if (risk.kind === 'membership') await proveBeforeMembershipChange(risk, attempt);
-  await checkGuards(risks, attempt);
+  const verdicts = await checkGuards(risks, attempt);
   for (const touch of touchesIn(risks, attempt)) await recordTouch(touch, attempt);
+  return verdicts;
 }
 
 /**
@@ -111,8 +112,10 @@ export function unjudgedEffects(risks: readonly Risk[], attempt: GuardedAttempt)
  * Throws Failure `guard-refused` if a command of unknown effect would run on a member that the cluster cannot afford to
  * lose.
  */
-async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attempt: GuardedAttempt): Promise<void> {
+export async function guardCommand(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
   const { safety, task, where } = attempt;
+  const cluster = endangeredCluster(risks, attempt);
+  if (!cluster) return;
   const stopped = await waitForStopped(cluster, attempt);
   if (stopped) return await guardNextStop(stopped, cluster, attempt);
   // After the last member has stopped, the latest view is still the one in which it served.

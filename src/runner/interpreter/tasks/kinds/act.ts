@@ -18,7 +18,8 @@ import { changesInDiff } from '../ansible-diff.ts';
 import { type AttemptContext, describeResult, type Retry } from '../attempt-context.ts';
 import { addFacts } from '../facts.ts';
 import { noteManualSteps, withTaskUser } from '../manual-steps.ts';
-import { applyWatched, guardChange, routeOfChange } from './change.ts';
+import { guardChange, routeOfChange } from './change.ts';
+import { makeChange } from './make-change.ts';
 import { warnOfResult } from './result-warning.ts';
 
 /** Runs an action whose effect is not visible as a state, unless the module can tell that it was already done. */
@@ -57,9 +58,19 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
 
 async function runAction(module: ActModule, change: GuardedChange, attempt: AttemptContext): Promise<Done> {
   const { pass, where, params } = attempt;
-  const { changes, job } = await beginAction(module, change, attempt);
+  const changes = describeAction(module, change.risks, attempt);
+  // Risky commands get no job record: their exit status cannot show whether a member was harmed, so the user must check
+  // the cluster.
+  const hasJob = mustRunOnce(module, change.risks, attempt) && module.isOneJob && !change.isRisky;
+  const job = hasJob ? await reserveJob(attempt) : undefined;
   const connectionOptions = { ...attempt.connectionOptions, ...withoutUndefined({ jobId: job?.id }) };
-  const returnValue = await applyWatched(change, { ...attempt, connectionOptions }, host => module.apply(host, params));
+  const needed = {
+    guarded: change,
+    changes,
+    judgeAndRecord: () => beginAction(module, change, { changes, job }, attempt),
+    apply: (host: Host) => module.apply(host, params),
+  };
+  const returnValue = await makeChange(needed, { ...attempt, connectionOptions });
   await change.conclude();
 
   if (module.proves) pass.evidence.push(...module.proves(returnValue, pass.deps.clock.now()));
@@ -194,19 +205,16 @@ function retryOf({ freeForm, isOfAnsible }: ActModule, risks: readonly Risk[]): 
   return isCommand && risks.every(({ kind }) => kind !== 'membership') ? 'unless-lost' : 'never';
 }
 
-/** Has the action permitted, and records that it starts. Returns its changes, and its job if a resume can look that up. */
+/** Has the action permitted, and records that it starts. It has a job if a resume can look that up. */
 async function beginAction(
   module: ActModule,
-  { risks, isRisky, permit }: GuardedChange,
+  { risks, permit }: GuardedChange,
+  { changes, job }: { readonly changes: readonly Change[]; readonly job: JobRecord | undefined },
   attempt: AttemptContext,
-): Promise<{ readonly changes: readonly Change[]; readonly job: JobRecord | undefined }> {
+): Promise<void> {
   const { pass, where, params } = attempt;
   const details = await permit(context => module.byHand?.(params, context));
-  const changes = describeAction(module, risks, attempt);
   const isOnce = mustRunOnce(module, risks, attempt);
-  // Risky commands get no job record: their exit status cannot show whether a member was harmed, so the user must check
-  // the cluster.
-  const job = isOnce && module.isOneJob && !isRisky ? await reserveJob(attempt) : undefined;
   const onlyReads = module.changes?.(params) === 'no';
   const intent = { type: 'changing', where, changes, ...details, ...withoutUndefined({ job }) } as const;
   // If a power failure loses the record of a read, the resume just reads again.
@@ -214,7 +222,6 @@ async function beginAction(
   else await recordChange(intent, pass);
   if (isOnce) attempt.onceOnly(retryOf(module, risks));
   if (!onlyReads) pass.progress.beginChange(where);
-  return { changes, job };
 }
 
 /**

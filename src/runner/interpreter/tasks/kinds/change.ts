@@ -2,6 +2,7 @@
 
 import type { Risk } from '../../../../core/guard.ts';
 import type { Host } from '../../../../core/host.ts';
+import { expectReboot } from '../../../../host/stalls.ts';
 import { type ConnectionOptions, hostOf, withoutGateways } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
 import type { AttemptContext } from '../attempt-context.ts';
@@ -27,6 +28,7 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
       const outdates = onlyReads(attempt) ? [] : pass.hiddenTasks.takeReadsOutdatedBy(attempt, change.risks);
       return outdates.length === 0 ? details : { ...details, outdates };
     },
+    isStillPermitted: hasBegun => untimed(() => change.isStillPermitted(hasBegun)),
     conclude: () => untimed(change.conclude),
     async watch() {
       const { beforeWrite, end } = await untimed(change.watch);
@@ -53,15 +55,21 @@ export async function applyWatched<T>(
   change: GuardedChange,
   { task, params, where, pass, connectionOptions }: AttemptContext,
   apply: (host: Host) => Promise<T>,
+  beforeSending: (isAfterStall: boolean) => Promise<void>,
 ): Promise<T> {
   const { beforeWrite, end } = await change.watch();
-  const options = isReadOnly(task, params) ? connectionOptions : { ...connectionOptions, beforeChange: beforeWrite };
+  const options = isReadOnly(task, params)
+    ? connectionOptions
+    : { ...connectionOptions, beforeChange: beforeWrite, beforeSending };
   const reach = task.module.checksSetup?.(params) ? 'host' : 'site';
   const beginPatience = (): void => {
     if (options.beforeChange) pass.connections.beginPatience(pass.deps.abort);
   };
   // A first snapshot leaves the cluster as it is, so it is better to fail soon and say what hangs.
   if (change.risks.length > 0) beginPatience();
+  for (const risk of change.risks)
+    if (risk.kind === 'service' && (risk.reboots || risk.wipesDisks))
+      expectReboot(pass.connections.clusterCache, risk.hosts);
   try {
     const result = await apply(hostOf(where.on, routeOfChange(change.risks, { ...options, reach })));
     beginPatience();

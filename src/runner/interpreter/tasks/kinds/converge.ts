@@ -6,14 +6,14 @@ import type { ConvergeModule, Differs, Same } from '../../../../core/module.ts';
 import { Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { wait } from '../../../../host/wait.ts';
-import type { GuardedChange } from '../../parts.ts';
 import { type Done, type ModuleOutcome, unknownRegister } from '../../result.ts';
 import { recordChange } from '../../state/report.ts';
 import { jsonOf, resultMap } from '../../variables/values.ts';
 import { type AttemptContext, describeResult, probeForObservation } from '../attempt-context.ts';
 import { noteManualSteps } from '../manual-steps.ts';
-import { applyWatched, guardChange } from './change.ts';
+import { guardChange } from './change.ts';
 import { isSureFailure, pathsIn } from './dry-failure.ts';
+import { makeChange, type NeededChange } from './make-change.ts';
 import { warnOfResult } from './result-warning.ts';
 
 const SETTLE_POLL_MS = 1000;
@@ -25,49 +25,67 @@ const SETTLE_POLL_MS = 1000;
 export async function applyConverge(module: ConvergeModule, attempt: AttemptContext): Promise<ModuleOutcome> {
   if (attempt.mode !== 'real') return await predictConverge(module, attempt);
 
-  const guard = ({ state }: Differs<unknown>) => guardChange(module.risks(attempt.params, state), attempt);
   const first = await observeState(module, attempt);
   if (first.kind === 'same') return unchangedOutcome(first, attempt);
-  const change = await guard(first);
-  return await change.inTurn(async hasWaited => {
-    if (!hasWaited) return await makeChange(module, change, first, attempt);
+  let needed = await neededChange(module, first, attempt);
+  const observeAgain = async (): Promise<NeededChange<Applied> | { readonly result: Applied }> => {
     const now = await observeState(module, attempt);
-    if (now.kind === 'same') return unchangedOutcome(now, attempt);
-    return await makeChange(module, await guard(now), now, attempt);
+    if (now.kind === 'same') return { result: { reached: now } };
+    needed = await neededChange(module, now, attempt);
+    return needed;
+  };
+  return await needed.guarded.inTurn(async hasWaited => {
+    if (hasWaited) {
+      const now = await observeState(module, attempt);
+      if (now.kind === 'same') return unchangedOutcome(now, attempt);
+      needed = await neededChange(module, now, attempt);
+    }
+    const { reached, returnValue, lostAnswer } = await makeChange(needed, attempt, observeAgain);
+    const { result } = reached ?? (await settle(module, attempt, needed.observation, lostAnswer));
+    await needed.guarded.conclude();
+
+    const returned = { ...resultMap(result), ...resultMap(returnValue) };
+    const changed = resultMap(returnValue).changed !== false;
+    warnOfResult(module, returned, attempt);
+    return { kind: 'done', changed, changes: changed ? needed.changes : [], result: returned };
   });
 }
 
-async function makeChange(
+interface Applied {
+  readonly returnValue?: unknown;
+  readonly lostAnswer?: AnswerLost;
+  /** Set if the state was found after a pause. As after a resume, the recorded change then counts as made. */
+  readonly reached?: Same<unknown, unknown>;
+}
+
+async function neededChange(
   module: ConvergeModule,
-  change: GuardedChange,
   observation: Differs<unknown>,
   attempt: AttemptContext,
-): Promise<Done> {
+): Promise<NeededChange<Applied> & { readonly observation: Differs<unknown> }> {
   const { pass, where, params } = attempt;
   const { state, changes } = observation;
-  const details = await change.permit(context => module.byHand?.(params, context, state));
-  const remembered = module.remembersState?.(params) ? { state: jsonOf(resultMap(state)) } : {};
-  await recordChange({ type: 'changing', where, changes, ...details, ...remembered }, pass);
-  pass.progress.beginChange(where);
-
-  let lostAnswer: AnswerLost | undefined;
-  const returnValue = await applyWatched(change, attempt, async host => {
-    try {
-      return await module.apply(host, params, state);
-    } catch (error) {
-      // The next observation shows whether the change was made.
-      if (!(error instanceof AnswerLost)) throw error;
-      lostAnswer = error;
-      return undefined;
-    }
-  });
-  const { result } = await settle(module, attempt, observation, lostAnswer);
-  await change.conclude();
-
-  const returned = { ...resultMap(result), ...resultMap(returnValue) };
-  const changed = resultMap(returnValue).changed !== false;
-  warnOfResult(module, returned, attempt);
-  return { kind: 'done', changed, changes: changed ? changes : [], result: returned };
+  const guarded = await guardChange(module.risks(params, state), attempt);
+  return {
+    observation,
+    guarded,
+    changes,
+    async judgeAndRecord() {
+      const details = await guarded.permit(context => module.byHand?.(params, context, state));
+      const remembered = module.remembersState?.(params) ? { state: jsonOf(resultMap(state)) } : {};
+      await recordChange({ type: 'changing', where, changes, ...details, ...remembered }, pass);
+      pass.progress.beginChange(where);
+    },
+    async apply(host) {
+      try {
+        return { returnValue: await module.apply(host, params, state) };
+      } catch (error) {
+        // The next observation shows whether the change was made.
+        if (error instanceof AnswerLost) return { lostAnswer: error };
+        throw error;
+      }
+    },
+  };
 }
 
 /** Runs a converge module in check mode. */

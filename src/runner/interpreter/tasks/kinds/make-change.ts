@@ -1,0 +1,136 @@
+// The loop in which every change is observed, judged, recorded and sent. A pause outdates the observation and the
+// verdict, whether the journal's storage or a stalled host has caused it.
+
+import { isDeepStrictEqual } from 'node:util';
+import { ChangeNotMade, Failure } from '../../../../core/failure.ts';
+import type { Host } from '../../../../core/host.ts';
+import type { Change } from '../../../../core/module.ts';
+import { pause, WHILE_NOT_MADE } from '../../../../host/retry.ts';
+import { forgetSharedReads } from '../../../../host/shared-reads.ts';
+import { countStalls } from '../../../../host/stalls.ts';
+import type { GuardedChange } from '../../parts.ts';
+import type { AttemptContext } from '../attempt-context.ts';
+import { applyWatched } from './change.ts';
+
+/** A state that moves by itself, such as a revision, differs after each slow write of the journal. */
+const MAX_OBSERVATIONS = 3;
+const MAX_VERDICTS = 10;
+
+/** A change that an observation has shown to be needed. */
+export interface NeededChange<T> {
+  readonly guarded: GuardedChange;
+  readonly changes: readonly Change[];
+  /** Has the change permitted, and writes it to the journal. */
+  judgeAndRecord(): Promise<void>;
+  apply(host: Host): Promise<T>;
+}
+
+/** Observes the state once more. It returns a result instead of a change if there is nothing left to do. */
+type ObserveAgain<T> = () => Promise<NeededChange<T> | { readonly result: T }>;
+
+/** Makes a change. An action has no `observeAgain`, so its `apply` is called only once. */
+export async function makeChange<T>(
+  first: NeededChange<T>,
+  attempt: AttemptContext,
+  observeAgain?: ObserveAgain<T>,
+): Promise<T> {
+  let needed = first;
+  let permission = new Permission(needed, attempt);
+  let retries = 0;
+  for (let round = 1; ; round += 1) {
+    const mayObserve = observeAgain !== undefined && round < MAX_OBSERVATIONS;
+    try {
+      const hasPaused = await permission.obtain();
+      const sent = hasPaused && mayObserve ? undefined : await send(needed, permission, attempt, mayObserve);
+      if (sent) return sent.result;
+    } catch (error) {
+      if (!(error instanceof ChangeNotMade) || !observeAgain || retries === WHILE_NOT_MADE.retries) throw error;
+      retries += 1;
+      permission.outdate();
+      await pause(attempt.probe, WHILE_NOT_MADE.delayMs);
+    }
+    forgetSharedReads(attempt.probe.clusterCache);
+    const next = (await observeAgain?.()) ?? needed;
+    if ('result' in next) return next.result;
+    const isSame = isDeepStrictEqual([next.changes, next.guarded.risks], [needed.changes, needed.guarded.risks]);
+    if (!isSame) permission = new Permission(next, attempt);
+    needed = next;
+  }
+}
+
+/**
+ * Applies a change, and renews its permission before each command. With `mayGiveUp`, it returns undefined if the first
+ * command meets a stall. A later command is only judged again, so that none that has succeeded is repeated.
+ */
+async function send<T>(
+  { guarded, apply }: NeededChange<T>,
+  permission: Permission,
+  attempt: AttemptContext,
+  mayGiveUp: boolean,
+): Promise<{ readonly result: T } | undefined> {
+  let commands = 0;
+  let hasGivenUp = false;
+  const beforeSending = async (isAfterStall: boolean): Promise<void> => {
+    if (!isAfterStall) commands += 1;
+    hasGivenUp ||= isAfterStall && commands === 1 && mayGiveUp;
+    if (hasGivenUp) throw new Failure('unknown-state', 'the state must be read again after a stall');
+    await permission.renew(commands > 1);
+  };
+  await permission.renew(false);
+  // The flag decides, because a module may catch the failure.
+  try {
+    const result = await applyWatched(guarded, attempt, apply, beforeSending);
+    return hasGivenUp ? undefined : { result };
+  } catch (error) {
+    if (hasGivenUp) return undefined;
+    throw error;
+  }
+}
+
+/** The verdict on one change, together with its record in the journal. */
+class Permission {
+  readonly #change: NeededChange<unknown>;
+  readonly #countPauses: () => number;
+  /** The number of pauses when the verdict was last known to hold. */
+  #pauses: number | undefined;
+  #isRecorded = false;
+  /** Commands that a module sends at the same time share one renewal, and a refusal is final for all of them. */
+  #renewal: Promise<void> = Promise.resolve();
+
+  constructor(change: NeededChange<unknown>, { pass, probe }: AttemptContext) {
+    this.#change = change;
+    this.#countPauses = () => (pass.deps.countPauses?.() ?? 0) + countStalls(probe.clusterCache);
+    this.#pauses = this.#countPauses();
+  }
+
+  /** Judges and records the change, unless that is done. Returns true if the run was held up meanwhile. */
+  async obtain(): Promise<boolean> {
+    if (this.#isRecorded) return false;
+    await this.#change.judgeAndRecord();
+    this.#isRecorded = true;
+    return this.#pauses !== this.#countPauses();
+  }
+
+  outdate(): void {
+    this.#pauses = undefined;
+  }
+
+  /** Makes sure that the verdict is newer than the last pause. Throws if the change is no longer permitted. */
+  renew(hasBegun: boolean): Promise<void> {
+    this.#renewal = this.#renewal.then(() => this.#judgeUntilStable(hasBegun));
+    return this.#renewal;
+  }
+
+  /** An unchanged verdict needs no new record, so this ends even if each write of the journal is a pause. */
+  async #judgeUntilStable(hasBegun: boolean): Promise<void> {
+    if (this.#pauses === this.#countPauses()) return;
+    for (let verdicts = 1; !(await this.#change.guarded.isStillPermitted(hasBegun)); verdicts += 1) {
+      if (verdicts === MAX_VERDICTS)
+        throw new Failure('unknown-state', 'the state of the cluster has changed after each check of this step', {
+          hint: 'find out which member is unstable: quorate status',
+        });
+      await this.#change.judgeAndRecord();
+    }
+    this.#pauses = this.#countPauses();
+  }
+}
