@@ -62,7 +62,7 @@ export class ValueLost extends Failure {
   readonly lost: Lost;
   constructor(lost: Lost) {
     super('outcome-unknown', `${lost.dependsOn} is hidden, and was lost when the run was interrupted`, {
-      hint: `to run that task again, resume with --repeat ${lost.origin.task}`,
+      hint: `a resume with --repeat ${lost.origin.task} runs that task again. Like a new run, it gets the present value, which may not be the earlier one`,
     });
     this.lost = lost;
   }
