@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { AnswerLost, Unreachable } from '../../../src/core/failure.ts';
+import { AnswerLost, ChangeNotMade, Unreachable } from '../../../src/core/failure.ts';
 import type { Risk } from '../../../src/core/guard.ts';
 import type { Host } from '../../../src/core/host.ts';
 import { addLearner } from '../../../src/etcd/client/change.ts';
@@ -312,10 +312,12 @@ describe('a change whose answer was lost', () => {
     expect(runs).toHaveLength(1);
   });
 
-  test('is settled by the list: it was not made', async () => {
+  test('is handed back to the runner for a new verdict if the list shows that it was not made', async () => {
     const { host, runs } = losing({ members: [NODE1] }, { members: [NODE1] });
-    await expect(addLearner(host, access, member)).rejects.toMatchObject({ code: 'task-failed' });
-    expect(runs.length).toBeGreaterThan(1);
+    const addition = addLearner(host, access, member);
+    await expect(addition).rejects.toMatchObject({ code: 'task-failed' });
+    await expect(addition).rejects.toBeInstanceOf(ChangeNotMade);
+    expect(runs).toHaveLength(1);
   });
 
   test('a promotion', async () => {

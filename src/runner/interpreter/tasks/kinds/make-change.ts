@@ -3,14 +3,17 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { ChangeNotMade, Failure } from '../../../../core/failure.ts';
+import type { Risk } from '../../../../core/guard.ts';
 import type { Host } from '../../../../core/host.ts';
 import type { Change } from '../../../../core/module.ts';
 import { pause, WHILE_NOT_MADE } from '../../../../host/retry.ts';
 import { forgetSharedReads } from '../../../../host/shared-reads.ts';
-import { countStalls } from '../../../../host/stalls.ts';
+import { countStalls, expectReboot } from '../../../../host/stalls.ts';
+import { type ConnectionOptions, hostOf } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
 import type { AttemptContext } from '../attempt-context.ts';
-import { applyWatched } from './change.ts';
+import { isReadOnly } from '../mode.ts';
+import { routeOfChange } from './change.ts';
 
 /** A state that moves by itself, such as a revision, differs after each slow write of the journal. */
 const MAX_OBSERVATIONS = 3;
@@ -77,14 +80,38 @@ async function send<T>(
     await permission.renew(commands > 1);
   };
   await permission.renew(false);
-  // The flag decides, because a module may catch the failure.
+  const { beforeWrite, end } = await guarded.watch();
+  // A first snapshot leaves the cluster as it is, so it is better to fail soon and say what hangs.
+  if (guarded.risks.length > 0) beginPatience(attempt);
+  expectReboot(attempt.probe.clusterCache, guarded.risks.flatMap(rebootedHosts));
   try {
-    const result = await applyWatched(guarded, attempt, apply, beforeSending);
+    const result = await apply(writingHost(guarded.risks, attempt, { beforeChange: beforeWrite, beforeSending }));
+    beginPatience(attempt);
+    // A module may have caught the failure.
     return hasGivenUp ? undefined : { result };
   } catch (error) {
     if (hasGivenUp) return undefined;
     throw error;
+  } finally {
+    await end();
   }
+}
+
+function beginPatience({ task, params, pass }: AttemptContext): void {
+  if (!isReadOnly(task, params)) pass.connections.beginPatience(pass.deps.abort);
+}
+
+const rebootedHosts = (risk: Risk): readonly string[] =>
+  risk.kind === 'service' && (risk.reboots || risk.wipesDisks) ? risk.hosts : [];
+
+function writingHost(
+  risks: readonly Risk[],
+  { task, params, where, connectionOptions }: AttemptContext,
+  hooks: Pick<ConnectionOptions, 'beforeChange' | 'beforeSending'>,
+): Host {
+  const options = isReadOnly(task, params) ? connectionOptions : { ...connectionOptions, ...hooks };
+  const reach = task.module.checksSetup?.(params) ? 'host' : 'site';
+  return hostOf(where.on, routeOfChange(risks, { ...options, reach }));
 }
 
 /** The verdict on one change, together with its record in the journal. */
