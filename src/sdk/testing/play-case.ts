@@ -8,6 +8,7 @@ import { convertParameters, ignoredParameters } from '../../core/parameters/conv
 import type { Validate } from '../../core/validate.ts';
 import type { Json } from '../../core/value.ts';
 import { withAbsolutePaths } from '../../host/host-path.ts';
+import { retry, WHILE_NOT_MADE } from '../../host/retry.ts';
 import { withoutScriptNames } from '../../host/scripts/named-script.ts';
 import { compileParams } from '../custom/params.ts';
 import type { ModuleCase } from './module-case.ts';
@@ -113,7 +114,7 @@ async function converge(
   if (wanted.risks) same(risks, wanted.risks, 'risks');
   if (wanted.byHand)
     same(module.byHand?.(params, placeIn(scene, host), first.state), wanted.byHand, 'commands by hand');
-  const added = (await module.apply(host, params, first.state)) ?? {};
+  const added = (await retry(host, WHILE_NOT_MADE, () => module.apply(host, params, first.state))) ?? {};
   const limitMs = recording.sleptMs + module.settleMs(params);
   for (;;) {
     const now = await module.observe(host, params, first.state);
