@@ -1,13 +1,15 @@
-# Adds one node as a member. A node that is already a voter is left as it is, and one that an earlier run left as a learner is completed.
-# An even number of voters tolerates no more failures than the odd number below it, so it needs `-e even=true`.
+# Adds one node as a member. A node that is already a voter is left as it is, and one that an earlier run left as a
+# learner is completed. An even number of voters tolerates no more failures than the odd number below it, so it needs
+# `-e even=true`.
 #
 #   quorate run add-member -e node=node003
 #
-# The new member gets the voters' quota, request limits, timeouts and `--enable-v2`. Under systemd and kubeadm, the voters must agree in
-# these first, and the run prints the `set-options` command for one that differs. Under BCM, it also moves any voter that was left in the
-# learners' overlay to the voters' overlay.
+# The new member gets the voters' quota, request limits, timeouts and `--enable-v2`. Under systemd and kubeadm, the
+# voters must agree in these first, and the run prints the `set-options` command for one that differs. Under BCM, it
+# also moves any voter that was left in the learners' overlay to the voters' overlay.
 #
-# From etcd 3.5.28 on, quorate cannot promote a learner that has `--listen-client-http-urls` if the cluster has a password.
+# From etcd 3.5.28 on, quorate cannot promote a learner that has `--listen-client-http-urls` if the cluster has a
+# password.
 - name: Add a member to an etcd cluster
   hosts: headnode
   expect_hosts: 1
@@ -22,7 +24,12 @@
         - import_tasks: steps/read-site.yml
         # Section 1 of the vendor's article.
         - name: Check that all voters are healthy, with a version of etcd that is safe to change
-          etcd_health: { min_version: 3.4.4, may_be_unstarted: ["{{ node }}"], stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ stable_for + 10 }}" }
+          etcd_health:
+            min_version: 3.4.4
+            may_be_unstarted: ["{{ node }}"]
+            stable_for: "{{ stable_for }}"
+            count_proven: true
+            timeout: "{{ stable_for + 10 }}"
         - name: Check that {{ node }} can be added
           etcd_preconditions: { of: add-member, node: "{{ node }}", even: "{{ even }}", site: "{{ site }}" }
           register: plan
@@ -38,7 +45,8 @@
       loop_control: { loop_var: node }
       vars: { steps: "{{ plan.node_steps[node] }}" }
 
-    # Moves old data aside (6.1), adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
+    # Moves old data aside (6.1), adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and
+    # promotes it (6.4).
     - include_tasks: steps/add-member.yml
       loop: "{{ plan.to_finish }}"
       loop_control: { loop_var: node }
@@ -50,6 +58,11 @@
     - name: Verify
       block:
         - name: Wait until all voters are healthy and hold the same data
-          etcd_health: { learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
+          etcd_health:
+            learners: 0
+            equal_hashes: true
+            stable_for: "{{ stable_for }}"
+            count_proven: true
+            timeout: "{{ settle_timeout }}"
         - name: Check that the members are as requested
           etcd_postconditions: { voters: ["{{ node }}"], gone: "{{ plan.gone }}", site: "{{ site }}" }

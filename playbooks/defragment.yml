@@ -1,6 +1,7 @@
-# Frees space in the databases of an etcd cluster: takes a snapshot, compacts the history of the keys, defragments one member after the other,
-# the leader last, and clears the NOSPACE alarm, during which etcd accepts no writes. Changes nothing if there is neither history nor
-# unused space. With min_gain, it changes nothing unless a file has that much unused space or is too full.
+# Frees space in the databases of an etcd cluster: takes a snapshot, compacts the history of the keys, defragments one
+# member after the other, the leader last, and clears the NOSPACE alarm, during which etcd accepts no writes. Changes
+# nothing if there is neither history nor unused space. With min_gain, it changes nothing unless a file has that much
+# unused space or is too full.
 #
 #   quorate run defragment
 - name: Free space in the databases of an etcd cluster
@@ -14,7 +15,9 @@
       maximum: 100
       default: 80
     min_gain:
-      description: Leave out members with less than this percentage of unused space in their file, unless a database is too full. The history does not count as unused
+      description: >-
+        Leave out members with less than this percentage of unused space in their file, unless a database is too full.
+        The history does not count as unused
       type: integer
       minimum: 0
       maximum: 100
@@ -22,7 +25,8 @@
   common_params: [etcd_cluster, backup_dir, keep, stable_for, settle_timeout]
   vars:
     is_full: "{{ before.nospace or before.percent >= full_at }}"
-    worthwhile: "{{ before.members if is_full else before.members | selectattr('unused_percent', '>=', min_gain) | list }}"
+    worthwhile: >-
+      {{ before.members if is_full else before.members | selectattr('unused_percent', '>=', min_gain) | list }}
     # etcd does not report how much space the history takes, so only deleting it shows the gain.
     frees_history: "{{ before.history and (min_gain == 0 or is_full) }}"
     needs_defragmenting: "{{ worthwhile != [] and (before.nospace or before.fragmented or compacted is changed) }}"
@@ -78,18 +82,24 @@
             next: { playbook: raise-quota }
         - name: Check that every member has freed its unused space
           etcd_postconditions:
-            defragmented: "{{ worthwhile | items2dict(key_name='name', value_name='size') if needs_defragmenting else {} }}"
+            defragmented: >-
+              {{ worthwhile | items2dict(key_name='name', value_name='size') if needs_defragmenting else {} }}
             cleared_alarm: NOSPACE
         - name: Report that there is nothing to free
-          debug: { msg: "a defragmentation would free less than {{ [min_gain, 10] | max }} % of any database, so there is nothing to do" }
+          debug:
+            msg: >-
+              a defragmentation would free less than {{ [min_gain, 10] | max }} % of any database, so there is nothing
+              to do
           when: not needs_defragmenting and not before.history
         - name: Report that min_gain leaves out all members
           debug:
             msg: >-
-              less than {{ [min_gain, 10] | max }} % of each file is unused, so min_gain leaves out all members. Old values of keys do not
-              count as unused; to delete them
+              less than {{ [min_gain, 10] | max }} % of each file is unused, so min_gain leaves out all members. Old
+              values of keys do not count as unused; to delete them
             next: { playbook: compact }
           when: not needs_defragmenting and before.history
         - name: Warn if the quota is too small for the data
-          debug: { msg: "the data alone takes {{ after.percent }} % of the quota: {{ more_room }}", next: { playbook: raise-quota } }
+          debug:
+            msg: "the data alone takes {{ after.percent }} % of the quota: {{ more_room }}"
+            next: { playbook: raise-quota }
           when: after.percent >= full_at

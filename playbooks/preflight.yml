@@ -1,5 +1,5 @@
-# Checks whether this cluster can be changed safely. Looks at etcd, its nodes and its platform, and changes nothing. Each failed check says
-# what to do. Run it again until all checks pass.
+# Checks whether this cluster can be changed safely. Looks at etcd, its nodes and its platform, and changes nothing.
+# Each failed check says what to do. Run it again until all checks pass.
 #
 #   quorate run preflight
 - name: Check whether an etcd cluster can be changed safely
@@ -11,7 +11,11 @@
       type: integer
       minimum: 0
       default: 512
-    max_skew: { type: integer, minimum: 1, default: 5, description: Seconds by which the clocks of the members may differ }
+    max_skew:
+      type: integer
+      minimum: 1
+      default: 5
+      description: Seconds by which the clocks of the members may differ
   common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, api_hosts]
   tasks:
     - name: Check the cluster
@@ -23,10 +27,14 @@
         - name: Show how many failures the cluster tolerates
           debug:
             msg: >-
-              {{ seen.voters }} voters, quorum {{ seen.quorum }}, fault tolerance {{ seen.fault_tolerance }}; {{ seen.learners }} learners;
-              etcd {{ seen.versions | join(', ') }}; leader {{ seen.leader }}
+              {{ seen.voters }} voters, quorum {{ seen.quorum }}, fault tolerance {{ seen.fault_tolerance }};
+              {{ seen.learners }} learners; etcd {{ seen.versions | join(', ') }}; leader {{ seen.leader }}
         - name: Warn about an even number of voters
-          debug: { msg: "{{ seen.voters }} voters tolerate no more failures than {{ seen.voters - 1 }}. To see which member to add or remove", next: status }
+          debug:
+            msg: >-
+              {{ seen.voters }} voters tolerate no more failures than {{ seen.voters - 1 }}. To see which member to add
+              or remove
+            next: status
           when: seen.voters is even
         - name: Warn about known defects of this etcd
           debug: { msg: "{{ item }}" }

@@ -1,13 +1,22 @@
-# Raises the database quota of an etcd cluster (--quota-backend-bytes) when the data itself fills it, and clears the NOSPACE alarm. The
-# members restart as in set-options. If old history fills the database, run defragment instead.
+# Raises the database quota of an etcd cluster (--quota-backend-bytes) when the data itself fills it, and clears the
+# NOSPACE alarm. The members restart as in set-options. If old history fills the database, run defragment instead.
 #
 #   quorate run raise-quota
 - name: Raise the quota of an etcd cluster
   hosts: headnode
   expect_hosts: 1
   params:
-    gib: { type: integer, minimum: 2, maximum: 8, default: 8, description: The new quota in GiB; etcd supports at most 8 }
-    settle_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for the members to be healthy again }
+    gib:
+      type: integer
+      minimum: 2
+      maximum: 8
+      default: 8
+      description: The new quota in GiB; etcd supports at most 8
+    settle_timeout:
+      type: number
+      minimum: 1
+      default: 120
+      description: Timeout in seconds for the members to be healthy again
   common_params: [etcd_cluster, overlay, backup_dir, keep, stable_for, start_timeout]
   vars:
     quota: "{{ gib * 1024 * 1024 * 1024 }}"
@@ -31,7 +40,8 @@
       vars:
         options: { quota-backend-bytes: "{{ quota }}" }
         # A platform that manages the members' settings also updates a member that is down.
-        nodes: "{{ plan.leader_last | reject('in', plan.unhealthy_nodes if site.traits.writes_settings else []) | list }}"
+        nodes: >-
+          {{ plan.leader_last | reject('in', plan.unhealthy_nodes if site.traits.writes_settings else []) | list }}
         may_restart_all: true
 
     - meta: clear_undo

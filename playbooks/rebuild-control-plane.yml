@@ -1,16 +1,18 @@
-# Brings a cluster of kubeadm back after all of its control-plane nodes are lost, from an off-site copy that has the files of Kubernetes.
-# The fresh `node` becomes the only control-plane node, with the old objects and the old authorities, so the old kubeconfigs and the
-# workers keep working. Everything written after the copy is lost. The run lists the files that it would install, and asks first.
+# Brings a cluster of kubeadm back after all of its control-plane nodes are lost, from an off-site copy that has the
+# files of Kubernetes. The fresh `node` becomes the only control-plane node, with the old objects and the old
+# authorities, so the old kubeconfigs and the workers keep working. Everything written after the copy is lost. The run
+# lists the files that it would install, and asks first.
 #
 #   quorate run rebuild-control-plane -e node=cp1 -e snapshot=offsite:etcd -e offsite_key=etcd-offsite.key
 #
 # If the run is interrupted, run it again.
 #
-# The node may have a new name and address. It gets new certificates, and the labels and taints of the old node. Certificates keep their
-# directory, such as kubespray's /etc/kubernetes/ssl, and `pki` then becomes a link to it. No existing file is replaced.
+# The node may have a new name and address. It gets new certificates, and the labels and taints of the old node.
+# Certificates keep their directory, such as kubespray's /etc/kubernetes/ssl, and `pki` then becomes a link to it. No
+# existing file is replaced.
 #
-# The run refuses if another host of the inventory still has etcd or its data. It also refuses if the node can reach the old control plane,
-# so a drill needs a network of its own. That check needs openssl on the node.
+# The run refuses if another host of the inventory still has etcd or its data. It also refuses if the node can reach the
+# old control plane, so a drill needs a network of its own. That check needs openssl on the node.
 - name: Rebuild a lost control plane
   hosts: headnode
   expect_hosts: 1
@@ -27,14 +29,20 @@
     - name: Plan the rebuild
       block:
         - name: Check the copy and the nodes
-          kubeadm_rebuild_plan: { snapshot: "{{ snapshot }}", offsite_key: "{{ offsite_key }}", scratch_dir: "{{ scratch_dir }}", lost: "{{ lost }}" }
+          kubeadm_rebuild_plan:
+            snapshot: "{{ snapshot }}"
+            offsite_key: "{{ offsite_key }}"
+            scratch_dir: "{{ scratch_dir }}"
+            lost: "{{ lost }}"
           delegate_to: "{{ node }}"
           check_mode: false
           register: planned
         - name: List the files
           debug: { msg: "{{ planned.summary }}" }
         - name: Ask before they are installed
-          pause: { prompt: "Trust this copy, and install its {{ planned.files | length }} files on {{ node }}?", confirm: true }
+          pause:
+            prompt: "Trust this copy, and install its {{ planned.files | length }} files on {{ node }}?"
+            confirm: true
 
     - name: Rebuild the control plane
       block:
@@ -57,7 +65,13 @@
         - name: Take a first snapshot of the new cluster
           etcd_snapshot: { directory: "{{ backup_dir }}", via: ["{{ node }}"] }
         - name: Report the nodes that are gone
-          debug: { msg: "remove the lost nodes from Kubernetes: kubectl delete node {{ rebuilt.other_nodes | map('quote') | join(' ') }}" }
+          debug:
+            msg: >-
+              remove the lost nodes from Kubernetes: kubectl delete node
+              {{ rebuilt.other_nodes | map('quote') | join(' ') }}
           when: rebuilt.other_nodes != []
         - name: Report what is left to do
-          debug: { msg: "add further control-plane nodes with extend-to-three, and set up the snapshots and their copies again with schedule-snapshots" }
+          debug:
+            msg: >-
+              add further control-plane nodes with extend-to-three, and set up the snapshots and their copies again with
+              schedule-snapshots

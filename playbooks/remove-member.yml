@@ -13,13 +13,20 @@
       type: string
       pattern: "^[0-9A-Fa-f]{0,16}$"
       default: ""
-  common_params: [overlay, learners_overlay, etcd_cluster, spool, api_manifests, backup_dir, keep, start_timeout, stop_timeout, settle_timeout]
+  common_params:
+    [overlay, learners_overlay, etcd_cluster, spool, api_manifests, backup_dir, keep, start_timeout, stop_timeout,
+     settle_timeout]
   tasks:
     - name: Check the cluster
       block:
         - import_tasks: steps/read-site.yml
         - name: Check that the member can be removed
-          etcd_preconditions: { of: remove-member, node: "{{ node }}", id: "{{ id }}", site: "{{ site }}", repeated: "{{ repeated_run }}" }
+          etcd_preconditions:
+            of: remove-member
+            node: "{{ node }}"
+            id: "{{ id }}"
+            site: "{{ site }}"
+            repeated: "{{ repeated_run }}"
           register: plan
         - import_tasks: steps/check-nodes.yml
 

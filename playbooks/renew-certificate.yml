@@ -1,9 +1,11 @@
-# Gets new certificates for the members whose certificate is wrong, has expired or expires soon. The old files are kept next to the new ones,
-# and are put back if the member does not serve with the new ones. Where the key of the authority is at hand, it also renews the certificates
-# of etcdctl and of the API servers. Under kubeadm, it names the certificates of Kubernetes that are due, and renews them with `control_plane`.
+# Gets new certificates for the members whose certificate is wrong, has expired or expires soon. The old files are kept
+# next to the new ones, and are put back if the member does not serve with the new ones. Where the key of the authority
+# is at hand, it also renews the certificates of etcdctl and of the API servers. Under kubeadm, it names the
+# certificates of Kubernetes that are due, and renews them with `control_plane`.
 #
-# One member after the other, the leader last; each must be healthy before the next is stopped. Without quorum, all are renewed at the same
-# time, because none can join the others before these have valid certificates too. docs/reference/platforms.md has the exact rules.
+# One member after the other, the leader last; each must be healthy before the next is stopped. Without quorum, all are
+# renewed at the same time, because none can join the others before these have valid certificates too.
+# docs/reference/platforms.md has the exact rules.
 #
 #   quorate run renew-certificate
 #   quorate run renew-certificate -e node=node002
@@ -13,11 +15,15 @@
   params:
     node: { type: nodes, default: [], description: "The node of the member, or several; all members by default" }
     days:
-      description: Days that the certificate must still be valid; proportionally fewer if its whole lifetime is less than 90 days
+      description: >-
+        Days that the certificate must still be valid; proportionally fewer if its whole lifetime is less than 90 days
       type: integer
       minimum: 0
       default: 30
-    control_plane: { type: boolean, default: false, description: "Under kubeadm: renew those of Kubernetes too, and restart what uses them" }
+    control_plane:
+      type: boolean
+      default: false
+      description: "Under kubeadm: renew those of Kubernetes too, and restart what uses them"
     start_timeout:
       description: Timeout in seconds for the certificate to be issued, and again for the member to be healthy
       type: number
@@ -33,7 +39,9 @@
           etcd_preconditions: { of: renew-certificate, nodes: "{{ node }}" }
           register: plan
         - name: Check that the control plane is on these nodes
-          assert: { that: plan.local_api_servers, fail_msg: "only a control plane of kubeadm can be renewed; leave out -e control_plane=true" }
+          assert:
+            that: plan.local_api_servers
+            fail_msg: "only a control plane of kubeadm can be renewed; leave out -e control_plane=true"
           when: control_plane
         - name: Check the certificate of {{ item }}
           etcd_certificate: { address: "{{ hostvars[item].address }}", days: "{{ days }}" }
@@ -43,11 +51,17 @@
           register: found
         - name: Show the state of the certificate
           debug:
-            msg: the certificate of {{ item.item }} {{ 'is valid until ' ~ item.expires ~ ' and is kept' if item.good else item.problem }}
+            msg: >-
+              the certificate of {{ item.item }}
+              {{ 'is valid until ' ~ item.expires ~ ' and is kept' if item.good else item.problem }}
           loop: "{{ found.results }}"
           loop_control: { label: "{{ item.item }}" }
         - name: Warn that writes may pause
-          debug: { msg: "etcd 3.4 has no pre-vote, so a member that comes back can force elections: writes may pause for up to 10 s each time", in_plan: true }
+          debug:
+            msg: >-
+              etcd 3.4 has no pre-vote, so a member that comes back can force elections: writes may pause for up to 10 s
+              each time
+            in_plan: true
           when: renews and plan.voters > 1 and plan.versions | select('version', '3.5', '<') | list != []
 
     - name: Renew the certificates of clients
@@ -60,14 +74,18 @@
         - name: Check the certificates of etcdctl and of the API servers
           etcd_client_certificates:
             days: "{{ days }}"
-            # The administrator's certificate lies beside the authority, and tends to end together with those of the members.
+            # The administrator's certificate lies beside the authority, and tends to end together with those of the
+            # members.
             hosts: "{{ node + [inventory_hostname, 'localhost'] if node != [] else [] }}"
             api_hosts: "{{ site.api_hosts | default([]) }}"
           check_mode: true
           changed_when: false
           register: clients
         - name: Warn of certificates that cannot be renewed
-          debug: { msg: "{{ item }}, is not renewed, because quorate lacks its key or that of the authority, or cannot copy it. Have a new one issued" }
+          debug:
+            msg: >-
+              {{ item }}, is not renewed, because quorate lacks its key or that of the authority, or cannot copy it.
+              Have a new one issued
           loop: "{{ clients.left }}"
         - include_tasks: steps/renew-client-certificates.yml
           loop: "{{ clients.due }}"
@@ -93,7 +111,9 @@
         - name: Check that no client is left with an expiring certificate
           assert:
             that: clients.left_in_use == []
-            fail_msg: "the members' certificates are valid, but these are not renewed: {{ clients.left_in_use | join('; ') }}. Have new ones issued"
+            fail_msg: >-
+              the members' certificates are valid, but these are not renewed: {{ clients.left_in_use | join('; ') }}.
+              Have new ones issued
           when: not check_mode
 
     - include_tasks: platforms/{{ plan.steps }}/renew-control-plane.yml

@@ -1,13 +1,14 @@
-# Replaces a failed member. The dead member is removed first, because etcd refuses to add another while it counts. Then the replacement is
-# added. By default that is the same node, with new hardware or an empty disk.
+# Replaces a failed member. The dead member is removed first, because etcd refuses to add another while it counts. Then
+# the replacement is added. By default that is the same node, with new hardware or an empty disk.
 #
-# The replacement must answer before anything is changed. If it will not be available soon, run remove-member now: the cluster is then
-# healthy with one voter fewer, until you add the replacement.
+# The replacement must answer before anything is changed. If it will not be available soon, run remove-member now: the
+# cluster is then healthy with one voter fewer, until you add the replacement.
 #
 #   quorate run replace-failed-member -e node=node003
 
-# The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and returns the steps that
-# it still needs as `plan.node_steps`. The included files carry out those steps by their names.
+# The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and
+# returns the steps that it still needs as `plan.node_steps`. The included files carry out those steps by their names.
+# docs/article has the article's procedures as short playbooks that call the same modules directly.
 - name: Replace a failed member of an etcd cluster
   hosts: headnode
   expect_hosts: 1
@@ -43,7 +44,8 @@
           register: plan
         - import_tasks: steps/check-nodes.yml
 
-    # Takes the failed node out of the overlay (5.1), removes its member (5.2), and moves its data aside.
+    # cmsh_overlay takes the failed node out of the overlay (5.1), and etcdctl_member removes its member (5.2). Its data
+    # are moved aside.
     - include_tasks: steps/remove-member.yml
       loop: "{{ plan.to_free }}"
       loop_control: { loop_var: node }
@@ -54,18 +56,26 @@
       block:
         - name: Wait until the remaining voters are healthy
           etcd_health: { stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
-        # Moves old data aside (6.1), adds a learner (6.2), starts it (6.3), moves it to the voters' overlay (6.5), and promotes it (6.4).
+        # Moves old data aside (6.1). etcdctl_member adds a learner (6.2). cmsh_overlay starts it (6.3) and moves it to
+        # the voters' overlay (6.5), and each time systemd_check and wait_for_learner wait for it. Then etcdctl_member
+        # promotes it (6.4).
         - include_tasks: steps/add-member.yml
           loop: "{{ plan.to_finish }}"
           loop_control: { loop_var: node }
           vars: { steps: "{{ plan.node_steps[node] }}" }
 
+    # api_server_members gives the API servers of Kubernetes the new list of members.
     - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
       vars: { new_voters: ["{{ replacement }}"] }
 
     - name: Verify
       block:
         - name: Wait until all voters are healthy and hold the same data
-          etcd_health: { learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
+          etcd_health:
+            learners: 0
+            equal_hashes: true
+            stable_for: "{{ stable_for }}"
+            count_proven: true
+            timeout: "{{ settle_timeout }}"
         - name: Check that the members are as requested
           etcd_postconditions: { voters: ["{{ replacement }}"], gone: "{{ plan.gone }}", site: "{{ site }}" }

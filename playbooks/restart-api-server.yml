@@ -1,12 +1,17 @@
-# Restarts the API servers of Kubernetes that are not ready, for example because they still wait for an etcd member that is gone. Does nothing
-# if all are ready. The Kubernetes API may be unavailable for some seconds; running workloads continue.
+# Restarts the API servers of Kubernetes that are not ready, for example because they still wait for an etcd member that
+# is gone. Does nothing if all are ready. The Kubernetes API may be unavailable for some seconds; running workloads
+# continue.
 #
 #   quorate run restart-api-server
 - name: Restart API servers that wait for etcd
   hosts: headnode
   expect_hosts: 1
   params:
-    start_timeout: { type: integer, minimum: 1, default: 120, description: Timeout in seconds for an API server to be ready }
+    start_timeout:
+      type: integer
+      minimum: 1
+      default: 120
+      description: Timeout in seconds for an API server to be ready
   common_params: [overlay, learners_overlay, etcd_cluster, spool, api_hosts]
   tasks:
     - name: Check the cluster
@@ -27,7 +32,9 @@
       block:
         # Pass the current voters, because the API server's own list may contain only removed members.
         - name: Restart the API server on {{ item }}
-          api_server: { state: restarted, etcd_servers: "{{ plan.voter_nodes | map('extract', site.client_urls) | list }}" }
+          api_server:
+            state: restarted
+            etcd_servers: "{{ plan.voter_nodes | map('extract', site.client_urls) | list }}"
           delegate_to: "{{ item }}"
           loop: "{{ restartable }}"
         - name: Wait until the API servers are ready
@@ -37,18 +44,22 @@
           assert:
             that: back.not_ready == []
             fail_msg: >-
-              the API server on {{ back.not_ready | join(', ') }} is still not ready. To see why, on that host: journalctl -u kube-apiserver -n 50
-              (a unit), or crictl ps -a --name kube-apiserver (static pods)
+              the API server on {{ back.not_ready | join(', ') }} is still not ready. To see why, on that host:
+              journalctl -u kube-apiserver -n 50 (a unit), or crictl ps -a --name kube-apiserver (static pods)
           when: not check_mode
         - name: Check that no API server lacks its member
           assert:
             that: stranded == []
-            fail_msg: the API server on {{ stranded | join(', ') }} cannot be ready while the member on its node is down. To see why
+            fail_msg: >-
+              the API server on {{ stranded | join(', ') }} cannot be ready while the member on its node is down. To see
+              why
             next: status
           when: not check_mode
         - name: Check that every host with an API server has answered
           assert:
             that: api.unreachable == []
-            fail_msg: no answer from {{ api.unreachable | join(', ') }}, so an API server there may still not be ready. To see why
+            fail_msg: >-
+              no answer from {{ api.unreachable | join(', ') }}, so an API server there may still not be ready. To see
+              why
             next: status
           when: not check_mode

@@ -1,30 +1,34 @@
-# Creates a new etcd cluster from a snapshot, after a majority of the voters is lost for good. Everything written after the snapshot is
-# lost. First recover the members that can be recovered: quorate status.
+# Creates a new etcd cluster from a snapshot, after a majority of the voters is lost for good. Everything written after
+# the snapshot is lost. First recover the members that can be recovered: quorate status.
 #
-# Every member of `nodes` is restored from the same file, with a new cluster token. etcd derives its IDs from URLs and token, so members with
-# data of the old cluster cannot join the new one. The old members are fenced: they are no longer set up to run etcd, etcd is confirmed to be
-# stopped on every node that answers, and old data is moved aside. BCM may delete it there at the next boot, so data that the snapshot lacks
-# are also saved in `backup_dir`/replaced. Members that do not answer must be named in `lost`: if they were only cut off, they could still
-# have a quorum and serve clients.
+# Every member of `nodes` is restored from the same file, with a new cluster token. etcd derives its IDs from URLs and
+# token, so members with data of the old cluster cannot join the new one. The old members are fenced: they are no longer
+# set up to run etcd, etcd is confirmed to be stopped on every node that answers, and old data is moved aside. BCM may
+# delete it there at the next boot, so data that the snapshot lacks are also saved in `backup_dir`/replaced. Members
+# that do not answer must be named in `lost`: if they were only cut off, they could still have a quorum and serve
+# clients.
 #
-# All API servers of Kubernetes are stopped meanwhile, because they remember revisions that the new cluster does not have. Where the
-# installed etcd can, the revision is bumped and marked compacted, so that all other watchers list their keys again.
+# All API servers of Kubernetes are stopped meanwhile, because they remember revisions that the new cluster does not
+# have. Where the installed etcd can, the revision is bumped and marked compacted, so that all other watchers list their
+# keys again.
 #
-# If the old cluster has a quorum, the new data are built while it still serves. If it has accepted writes by the time it is stopped, and
-# `--allow newer-data` is not given, it is started again.
+# If the old cluster has a quorum, the new data are built while it still serves. If it has accepted writes by the time
+# it is stopped, and `--allow newer-data` is not given, it is started again.
 #
-# If the run is interrupted, run it again. While there is no quorum, it starts over with another token. Once the cluster restored from this
-# snapshot has a quorum, it completes the remaining steps. Otherwise it refuses to replace a cluster that has a quorum, unless `despite_quorum`
-# is set. To give up an interrupted restore before any data was replaced: quorate run start-cluster.
+# If the run is interrupted, run it again. While there is no quorum, it starts over with another token. Once the cluster
+# restored from this snapshot has a quorum, it completes the remaining steps. Otherwise it refuses to replace a cluster
+# that has a quorum, unless `despite_quorum` is set. To give up an interrupted restore before any data was replaced:
+# quorate run start-cluster.
 #
 # Stopping what is left of the old cluster needs `--allow`; the plan names the risk to allow.
 #
-#   quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/cm/shared/backup/etcd/etcd-node001-20260401083000
+#   quorate run restore-cluster -e nodes=node001..node003 -e snapshot=/cm/shared/backup/etcd/etcd-node001-20260401083000
 #
-# The snapshot must be unpacked, and is copied to the nodes that lack it. That of an off-site copy is kept in the folder `offsite` of
-# `backup_dir`. Building the data ahead needs free space for twice the snapshot, the database and 256 MB; with less, etcd is stopped first.
-# Under systemd, one host with a member's settings must answer. Under kubeadm, restore onto nodes that are left, and add others later. Under
-# BCM, a category or the head nodes are put back into the overlay only if all of their former members are in `nodes`.
+# The snapshot must be unpacked, and is copied to the nodes that lack it. That of an off-site copy is kept in the folder
+# `offsite` of `backup_dir`. Building the data ahead needs free space for twice the snapshot, the database and 256 MB;
+# with less, etcd is stopped first. Under systemd, one host with a member's settings must answer. Under kubeadm, restore
+# onto nodes that are left, and add others later. Under BCM, a category or the head nodes are put back into the overlay
+# only if all of their former members are in `nodes`.
 - name: Restore an etcd cluster from a snapshot
   hosts: headnode
   expect_hosts: 1
@@ -32,7 +36,9 @@
   params:
     nodes: { type: nodes, minItems: 1, description: The nodes of the restored cluster; an odd number }
     snapshot:
-      description: The snapshot, on a node of the cluster or the head node, or an off-site copy; if omitted, the newest snapshots are listed
+      description: >-
+        The snapshot, on a node of the cluster or the head node, or an off-site copy; if omitted, the newest snapshots
+        are listed
       type: string
       pattern: "^(/[^\\n]*|[A-Za-z0-9_.-]+:[^\\n]*)?$"
       default: ""
@@ -49,8 +55,9 @@
       description: Accept a bare copy of member/snap/db as the snapshot, although it has no checksum
       type: boolean
       default: false
-  common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, backup_dir, stable_for, start_timeout, stop_timeout,
-    api_hosts, api_manifests, offsite_key, scratch_dir]
+  common_params:
+    [overlay, learners_overlay, etcd_cluster, spool, config_dir, backup_dir, stable_for, start_timeout, stop_timeout,
+     api_hosts, api_manifests, offsite_key, scratch_dir]
   vars:
     record: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json"
     # Without a head node there may be no shared storage, so each node gets the record.

@@ -1,14 +1,15 @@
-# Puts the data of a member back from the copy that backup-member made, and starts the member. A stale copy is refused, because it would
-# undo acknowledged writes. In that case add the member again: quorate run replace-failed-member.
+# Puts the data of a member back from the copy that backup-member made, and starts the member. A stale copy is refused,
+# because it would undo acknowledged writes. In that case add the member again: quorate run replace-failed-member.
 #
-# BCM restarts all other voters at once when the node comes back into the overlay, while this member is still down. Nothing can be written
-# during that time, and a voter that does not come back costs the quorum. Therefore it needs --allow voters-down:
+# BCM restarts all other voters at once when the node comes back into the overlay, while this member is still down.
+# Nothing can be written during that time, and a voter that does not come back costs the quorum. Therefore it needs
+# --allow voters-down:
 #
 #   quorate run restore-member -e node=node003 --allow voters-down
 #
-# A copy is stale if the member has run or the leader has changed since it was made. A copy that you made by hand lacks the marker that
-# shows this, and is refused too. If there is no quorum and the cluster has at most two members, `quorate status` prints the commands that
-# put such a copy back from /cm/shared/etcd-backups.
+# A copy is stale if the member has run or the leader has changed since it was made. A copy that you made by hand lacks
+# the marker that shows this, and is refused too. If there is no quorum and the cluster has at most two members,
+# `quorate status` prints the commands that put such a copy back from /cm/shared/etcd-backups.
 - name: Restore a member with rsync
   hosts: headnode
   expect_hosts: 1
@@ -23,7 +24,8 @@
           etcd_preconditions: { of: restore-member, node: "{{ node }}", site: "{{ site }}" }
           register: plan
         - name: Report that {{ node }} keeps its data
-          debug: { msg: "etcd is already set up to run on {{ node }}, so the copy is not put back; the member is only verified" }
+          debug:
+            msg: "etcd is already set up to run on {{ node }}, so the copy is not put back; the member is only verified"
           when: node in site.configured_nodes
 
     - include_tasks: steps/restore-member.yml

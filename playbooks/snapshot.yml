@@ -1,10 +1,11 @@
-# Takes and verifies a snapshot of each healthy voter, all at the same time, on storage that is not tied to a node. Reports the voters that are
-# left out because they are not healthy. Fails without quorum, because a snapshot may then miss the last writes.
+# Takes and verifies a snapshot of each healthy voter, all at the same time, on storage that is not tied to a node.
+# Reports the voters that are left out because they are not healthy. Fails without quorum, because a snapshot may then
+# miss the last writes.
 #
 #   quorate run snapshot -e keep=7
 #
-# A snapshot must not fill the disk that etcd needs. On a member's disk and on any network file system, it fails unless the size of the
-# database and 128 MiB stay free. The run warns if the shared storage is not mounted on a node.
+# A snapshot must not fill the disk that etcd needs. On a member's disk and on any network file system, it fails unless
+# the size of the database and 128 MiB stay free. The run warns if the shared storage is not mounted on a node.
 #
 # docs/backups.md says which snapshots `keep` deletes.
 - name: Take a snapshot of each healthy voter

@@ -1,5 +1,5 @@
-# Starts the API servers of Kubernetes that are stopped, for example by a restore that was interrupted and is no longer needed. Those that run
-# are left alone.
+# Starts the API servers of Kubernetes that are stopped, for example by a restore that was interrupted and is no longer
+# needed. Those that run are left alone.
 #
 #   quorate run start-api-servers
 - name: Start the API servers of Kubernetes
@@ -27,7 +27,7 @@
           assert:
             that: api.unreachable == []
             fail_msg: >-
-              no answer from {{ api.unreachable | join(', ') }}, so an API server there may still be stopped. Run this again when those hosts are back,
-              or name only the hosts that answer
+              no answer from {{ api.unreachable | join(', ') }}, so an API server there may still be stopped. Run this
+              again when those hosts are back, or name only the hosts that answer
             next: { playbook: start-api-servers, inputs: { api_hosts: "{{ api.hosts }}" } }
           when: not check_mode

@@ -1,7 +1,8 @@
-# Undoes a restore that was interrupted before it replaced any data: starts the members with the data that they have, and then the API
-# servers of Kubernetes. Refuses nodes without data, and nodes with data of different clusters.
+# Undoes a restore that was interrupted before it replaced any data: starts the members with the data that they have,
+# and then the API servers of Kubernetes. Refuses nodes without data, and nodes with data of different clusters.
 #
-# If some members still run, BCM restarts them when the others come back into the overlay, which needs --allow voters-down.
+# If some members still run, BCM restarts them when the others come back into the overlay, which needs --allow
+# voters-down.
 #
 #   quorate run start-cluster -e nodes=node001,node002,node003
 - name: Start an etcd cluster with its existing data

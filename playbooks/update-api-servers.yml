@@ -1,5 +1,6 @@
-# Updates the list of etcd members in the Kubernetes API servers, one after the other. Only BCM 10 and 11 need this. Playbooks that change the
-# members do it themselves: run this after a change by other means, or if a host with an API server was off during a change.
+# Updates the list of etcd members in the Kubernetes API servers, one after the other. Only BCM 10 and 11 need this.
+# Playbooks that change the members do it themselves: run this after a change by other means, or if a host with an API
+# server was off during a change.
 #
 #   quorate run update-api-servers
 - name: Update the list of etcd members in the Kubernetes API servers
@@ -28,7 +29,8 @@
           api_server_status:
             hosts: "{{ site.api_hosts }}"
             other_urls: "{{ site.taken_urls }}"
-            members: "{{ site.client_urls | dict2items | selectattr('key', 'in', now.voter_nodes) | list | items2dict }}"
+            members: >-
+              {{ site.client_urls | dict2items | selectattr('key', 'in', now.voter_nodes) | list | items2dict }}
             readiness: false
           register: updated
         - name: Check that every API server knows every voter
@@ -39,4 +41,6 @@
         - name: Check that every host with an API server has answered
           assert:
             that: told.unreachable == []
-            fail_msg: "no answer from {{ told.unreachable | join(', ') }}, so an API server there was not updated. Run this again when those hosts are back"
+            fail_msg: >-
+              no answer from {{ told.unreachable | join(', ') }}, so an API server there was not updated. Run this again
+              when those hosts are back

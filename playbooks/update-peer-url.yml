@@ -1,5 +1,6 @@
-# Corrects the peer URL that etcd lists for a member, if it was changed to one at which the member does not listen. Other members reach it only
-# at that URL: after its next restart it could get no snapshot from them, and no member can be added meanwhile. Restarts nothing.
+# Corrects the peer URL that etcd lists for a member, if it was changed to one at which the member does not listen.
+# Other members reach it only at that URL: after its next restart it could get no snapshot from them, and no member can
+# be added meanwhile. Restarts nothing.
 #
 #   quorate run update-peer-url -e node=node003
 - name: Correct the peer URL of an etcd member

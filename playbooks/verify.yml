@@ -10,7 +10,11 @@
       block:
         - import_tasks: steps/read-site.yml
         - name: Check that all members are healthy voters and hold the same data
-          etcd_health: { learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", timeout: "{{ stable_for + 10 }}" }
+          etcd_health:
+            learners: 0
+            equal_hashes: true
+            stable_for: "{{ stable_for }}"
+            timeout: "{{ stable_for + 10 }}"
           register: seen
         - name: Check that etcd is set up on exactly the members
           etcd_postconditions: { settled: true, site: "{{ site }}" }

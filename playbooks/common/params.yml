@@ -8,7 +8,8 @@ overlay:
   type: string
   default: ""
 learners_overlay:
-  description: The configuration overlay that starts a node as a learner; by default, the name of `overlay` with -learners appended
+  description: >-
+    The configuration overlay that starts a node as a learner; by default, the name of `overlay` with -learners appended
   type: string
   default: ""
 spool:
@@ -25,12 +26,16 @@ api_hosts:
   unlisted: true
   default: []
 api_manifests:
-  description: How static pods of API servers get a new list of members; `regenerate` runs BCM's script, `edit` changes only that list
+  description: >-
+    How static pods of API servers get a new list of members; `regenerate` runs BCM's script, `edit` changes only that
+    list
   type: string
   enum: [regenerate, edit]
   default: regenerate
 backup_dir:
-  description: The directory for snapshots, on storage that is not tied to a node. Without BCM, the default is the inventory's `etcd_backup_dir`, or else /var/backups/etcd
+  description: >-
+    The directory for snapshots, on storage that is not tied to a node. Without BCM, the default is the inventory's
+    `etcd_backup_dir`, or else /var/backups/etcd
   type: string
   default: /cm/shared/backup/etcd
 copies_dir:
@@ -38,7 +43,9 @@ copies_dir:
   type: string
   default: /cm/shared/etcd-backups
 keep:
-  description: How many of the newest snapshots of each member, and of the data directories moved aside on each node, to keep; 0 keeps all. The last copy of any data is never deleted
+  description: >-
+    How many of the newest snapshots of each member, and of the data directories moved aside on each node, to keep; 0
+    keeps all. The last copy of any data is never deleted
   type: integer
   minimum: 0
   default: 0
@@ -48,7 +55,9 @@ stable_for:
   minimum: 0
   default: 6
 start_timeout:
-  description: Timeout in seconds for a member to get its certificates and start. The defaults of the other timeouts do not run out meanwhile
+  description: >-
+    Timeout in seconds for a member to get its certificates and start. The defaults of the other timeouts do not run out
+    meanwhile
   type: number
   default: 300
 stall_timeout:
@@ -66,12 +75,14 @@ settle_timeout:
   minimum: 1
   default: 60
 join_config:
-  description: Under kubeadm, the absolute path of a file on this machine with the site's own JoinConfiguration for new nodes
+  description: >-
+    Under kubeadm, the absolute path of a file on this machine with the site's own JoinConfiguration for new nodes
   type: string
   pattern: "^(/.*)?$"
   default: ""
 offsite_key:
-  description: The file with the private key of age that decrypts off-site copies, on the head node or else on this machine
+  description: >-
+    The file with the private key of age that decrypts off-site copies, on the head node or else on this machine
   type: string
   default: ""
 scratch_dir:

@@ -1,5 +1,6 @@
-# Makes `node` a voter as in section 6 of the vendor's article, with the `steps` that it still needs. All restarts of its etcd come before the
-# promotion, because restarting a learner is harmless, but restarting one of two voters stops all writes.
+# Makes `node` a voter as in section 6 of the vendor's article, with the `steps` that it still needs. All restarts of
+# its etcd come before the promotion, because restarting a learner is harmless, but restarting one of two voters stops
+# all writes.
 - name: "{{ 'Add ' ~ node if 'promote' in steps else 'Give ' ~ node ~ ' the role of the members' }}"
   vars:
     peer_url: "{{ site.peer_urls[node] }}"
@@ -27,7 +28,12 @@
     - when: "'promote' in steps"
       block:
         - name: Wait until {{ node }} is in sync
-          wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0, polls: "{{ polls }}" }
+          wait_for_learner:
+            peer_url: "{{ peer_url }}"
+            data_dir: "{{ site.data_dirs[node] }}"
+            stall: "{{ stall_timeout }}"
+            timeout: 0
+            polls: "{{ polls }}"
           # If the platform has restarted the new learner, join.yml has just watched it stay in sync.
           vars: { polls: "{{ 1 if site.traits.restarts_learners and 'join' in steps else 3 }}" }
         - name: Promote {{ node }}
@@ -36,9 +42,16 @@
         - name: Wait until all voters are healthy
           etcd_health: { stable_for: 0, timeout: "{{ settle_timeout }}" }
         - name: Wait until the restarted API servers are ready
-          api_server_status: { hosts: "{{ api_before.units | default([]) }}", restarted: true, timeout: "{{ start_timeout }}" }
+          api_server_status:
+            hosts: "{{ api_before.units | default([]) }}"
+            restarted: true
+            timeout: "{{ start_timeout }}"
           when: api_before.units | default([]) != [] and plan.alarms == [] and not check_mode
           register: api_after
         - name: Report the API servers that cannot be checked
-          debug: { msg: "no answer from {{ api_after.unreachable | join(', ') }}, so the API server there was not checked. Check it when the host is back", next: status }
+          debug:
+            msg: >-
+              no answer from {{ api_after.unreachable | join(', ') }}, so the API server there was not checked. Check it
+              when the host is back
+            next: status
           when: api_after is not skipped and api_after.unreachable != []

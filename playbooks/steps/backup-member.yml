@@ -1,5 +1,5 @@
-# Stops the voter `node`, unless an earlier run has, and copies its data. A complete copy is not made again. Certificates and their private
-# keys are not copied: root on any node can read shared storage.
+# Stops the voter `node`, unless an earlier run has, and copies its data. A complete copy is not made again.
+# Certificates and their private keys are not copied: root on any node can read shared storage.
 - name: Stop {{ node }}
   when: node in site.configured_nodes
   block:
@@ -11,8 +11,12 @@
       rescue:
         - name: Report that the data cannot be copied there
           fail:
-            msg: "{{ node }} is not stopped, because its data cannot be copied to {{ copies_dir }}: {{ ansible_failed_result.msg }}"
-            hint: root must be able to write and own files there, which root_squash prevents. Name other storage with -e copies_dir=DIRECTORY
+            msg: >-
+              {{ node }} is not stopped, because its data cannot be copied to {{ copies_dir }}:
+              {{ ansible_failed_result.msg }}
+            hint: >-
+              root must be able to write and own files there, which root_squash prevents. Name other storage with -e
+              copies_dir=DIRECTORY
     # The copy can be used only as long as the leader does not change: see rsync_dir.
     - name: Move leadership away from {{ node }}
       etcd_move_leader: { away_from: "{{ node }}" }
@@ -27,7 +31,11 @@
       wait_for_etcd: { state: inactive, timeout: "{{ stop_timeout }}" }
       delegate_to: "{{ node }}"
     - name: Copy the data of {{ node }}
-      rsync_dir: { src: "{{ site.data_dirs[node] }}", dest: "{{ copies_dir }}/{{ node }}/etcd", wal_dir: "{{ site.wal_dirs[node] }}", marker: write }
+      rsync_dir:
+        src: "{{ site.data_dirs[node] }}"
+        dest: "{{ copies_dir }}/{{ node }}/etcd"
+        wal_dir: "{{ site.wal_dirs[node] }}"
+        marker: write
       delegate_to: "{{ node }}"
       register: backed_up
     - name: Check that the other voters have a quorum

@@ -1,4 +1,5 @@
-# Builds the data of the new members beside the old data, on all nodes at once. etcd_restore later only puts them in place.
+# Builds the data of the new members beside the old data, on all nodes at once. etcd_restore later only puts them in
+# place.
 - name: Build the new data on {{ item }}
   etcd_prepare_restore:
     snapshot: "{{ file.path }}"

@@ -24,4 +24,5 @@
           else 'BCM writes its list: check the overlays, then restart it with: systemctl restart kube-apiserver' }}
         next: "{{ {'playbook': 'update-api-servers'} if is_updatable else omit }}"
       vars:
-        is_updatable: "{{ site.traits.updates_api_servers and 'static pod' in checked_api.servers | map(attribute='runs_as') }}"
+        is_updatable: >-
+          {{ site.traits.updates_api_servers and 'static pod' in checked_api.servers | map(attribute='runs_as') }}

@@ -3,8 +3,8 @@
   assert:
     that: "'other-cluster' in allowed_risks"
     fail_msg: >-
-      etcd on {{ plan.with_other_keys | join(', ') }} runs as another cluster, which has keys of its own. Check the name of the node. If it is
-      right, that etcd is stopped and its data are kept, but its keys do not get into this cluster
+      etcd on {{ plan.with_other_keys | join(', ') }} runs as another cluster, which has keys of its own. Check the name
+      of the node. If it is right, that etcd is stopped and its data are kept, but its keys do not get into this cluster
     again_with: --allow other-cluster
   when: plan.with_other_keys != []
 
@@ -23,7 +23,9 @@
     data_dir: "{{ site.data_dirs[item] }}"
     peer_url: "{{ site.peer_urls[item] }}"
     db_size: "{{ plan.db_size }}"
-    peers: "{{ plan.healthy_voter_nodes | intersect(site.nodes) | difference([item]) | map('extract', site.peer_urls) | list }}"
+    peers: >-
+      {{ plan.healthy_voter_nodes | intersect(site.nodes) | difference([item]) | map('extract', site.peer_urls)
+      | list }}
   delegate_to: "{{ item }}"
   loop: "{{ plan.to_fill }}"
   loop_control: { parallel: true }
@@ -32,11 +34,17 @@
 # This is only a warning, because the platform or a step of the site may yet open the port.
 - name: Warn of closed peer ports
   debug:
-    msg: "{{ item.item }} cannot connect to the peer port at {{ item.closed | join(', ') }}. Unless that is opened, its member cannot join"
+    msg: >-
+      {{ item.item }} cannot connect to the peer port at {{ item.closed | join(', ') }}. Unless that is opened, its
+      member cannot join
     in_plan: true
   loop: "{{ node_checks.results | selectattr('closed') | list }}"
   loop_control: { label: "{{ item.item }}" }
 
 - name: Check that the API servers can be updated
-  api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", updatable: true, readiness: false }
+  api_server_status:
+    hosts: "{{ site.api_hosts }}"
+    other_urls: "{{ site.taken_urls }}"
+    updatable: true
+    readiness: false
   when: site.traits.updates_api_servers and api_manifests == 'regenerate'

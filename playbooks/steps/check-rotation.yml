@@ -8,8 +8,8 @@
     - name: Warn that other clients will be locked out
       debug:
         msg: >-
-          the new certificates lock out every other client that does not have the new file of authorities, {{ rotation.trust_file }}.
-          To stop before that, and prepare them
+          the new certificates lock out every other client that does not have the new file of authorities,
+          {{ rotation.trust_file }}. To stop before that, and prepare them
         in_plan: true
         next: { playbook: rotate-authority, inputs: { trust_only: true, authority: "{{ same_authority }}" } }
       when: rotation.locks_out and not trust_only

@@ -1,4 +1,5 @@
-# `member` does not respond while it is defragmented, so it must not be the leader, and the next member must wait until it is healthy again.
+# `member` does not respond while it is defragmented, so it must not be the leader, and the next member must wait until
+# it is healthy again.
 - name: Defragment {{ member }}
   block:
     - name: Move leadership away from {{ member }}

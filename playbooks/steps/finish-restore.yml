@@ -3,7 +3,13 @@
   block:
     - import_tasks: read-site.yml
     - name: Wait until all voters are healthy and hold the same data
-      etcd_health: { via: "{{ restore.voters }}", learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ start_timeout }}" }
+      etcd_health:
+        via: "{{ restore.voters }}"
+        learners: 0
+        equal_hashes: true
+        stable_for: "{{ stable_for }}"
+        count_proven: true
+        timeout: "{{ start_timeout }}"
       register: seen
     - name: Check that this is the restored cluster
       assert:
@@ -13,7 +19,11 @@
           {{ restore.voters | sort | join(', ') }}. To see the current members
         next: status
     - name: Check that exactly these nodes are voters
-      etcd_postconditions: { voters: "{{ restore.voters }}", settled: true, via: "{{ restore.voters }}", site: "{{ site }}" }
+      etcd_postconditions:
+        voters: "{{ restore.voters }}"
+        settled: true
+        via: "{{ restore.voters }}"
+        site: "{{ site }}"
 
 # Old members must never run with their old data again. For nodes that do not answer now, run this playbook again later.
 - name: Move old data aside
@@ -49,14 +59,19 @@
       debug:
         msg: >-
           no API server was found on {{ lacking | join(', ') }}. If a reboot has deleted its manifest, write it again:
-          /cm/local/apps/cmd/scripts/cm-kubeadm-manage --kube-cluster {{ site.etcd_cluster | replace('kube-', '') }} update_apiserver NODE
-      when: site.traits.has_head_node and site.taken_nodes == [] and 'static pod' in api.servers | map(attribute='runs_as') and lacking != []
+          /cm/local/apps/cmd/scripts/cm-kubeadm-manage --kube-cluster {{ site.etcd_cluster | replace('kube-', '') }}
+          update_apiserver NODE
+      when: >-
+        site.traits.has_head_node and site.taken_nodes == [] and 'static pod' in api.servers | map(attribute='runs_as')
+        and lacking != []
     # The snapshot may hold an older list of members.
     - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
     - name: Record that the restore is finished
       copy:
         dest: "{{ record }}"
-        content: "{{ restore.record | combine({'finished': true, 'revision': seen.members | map(attribute='revision') | max}) | to_json }}\n"
+        content: >
+          {{ restore.record | combine({'finished': true, 'revision': seen.members | map(attribute='revision') | max})
+          | to_json }}
       delegate_to: "{{ item }}"
       loop: "{{ record_hosts }}"
       when: not restore.record.finished

@@ -10,7 +10,10 @@
 - name: Write the configuration of rclone
   copy:
     dest: "{{ script }}.rclone.conf"
-    content: "{{ lookup('file', rclone_config | default('')) ~ '\n' if present_config is skipped else present_config.content | b64decode }}"
+    content: >-
+      {{ lookup('file', rclone_config | default('')) ~ '
+
+      ' if present_config is skipped else present_config.content | b64decode }}
     mode: "0600"
   no_log: true
   when: rclone_config | default('') != '' or schedule.rclone_config_on != ''

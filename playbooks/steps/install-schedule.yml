@@ -1,5 +1,6 @@
-# Writes the files of a schedule of snapshots, and starts its timer. `schedule` has the inputs of schedule-snapshots. A head node gets the
-# `member_addresses`; on the host of a member, that list is empty. Registers `command_set`, `options_set` and `service_written`.
+# Writes the files of a schedule of snapshots, and starts its timer. `schedule` has the inputs of schedule-snapshots. A
+# head node gets the `member_addresses`; on the host of a member, that list is empty. Registers `command_set`,
+# `options_set` and `service_written`.
 - vars:
     unit: etcd-snapshot-{{ schedule.etcd_cluster }}
     units: /etc/systemd/system
@@ -30,6 +31,8 @@
       loop: [offsite, rclone.conf]
       when: schedule.options.remote == '' and options_set is changed
     - name: Write the service that starts the script
+      vars:
+        arguments: "{{ [schedule.etcd_cluster, schedule.backup_dir, schedule.keep] + member_addresses }}"
       copy:
         dest: "{{ units }}/{{ unit }}.service"
         content: |
@@ -41,7 +44,7 @@
 
           [Service]
           Type=oneshot
-          ExecStart={{ script }} {{ ([schedule.etcd_cluster, schedule.backup_dir, schedule.keep] + member_addresses) | join(' ') }}
+          ExecStart={{ script }} {{ arguments | join(' ') }}
       register: service_written
     - name: Write the timer
       copy:

@@ -1,4 +1,5 @@
-# Starts the second voter on `node`, which has no data of its own and is needed for a quorum. `steps` lists the steps that it needs.
+# Starts the second voter on `node`, which has no data of its own and is needed for a quorum. `steps` lists the steps
+# that it needs.
 - name: Let {{ node }} join
   block:
     - import_tasks: read-site.yml

@@ -1,5 +1,5 @@
-# Restarts etcd and the API server on `holder`, because they read the trusted authorities only when they start. `restarts` is `to_trust` or
-# `to_drop` of etcd_authority_plan.
+# Restarts etcd and the API server on `holder`, because they read the trusted authorities only when they start.
+# `restarts` is `to_trust` or `to_drop` of etcd_authority_plan.
 - include_tasks: restart-member.yml
   vars: { node: "{{ holder }}" }
   when: holder in restarts.members and holder in members

@@ -14,13 +14,16 @@
           assert:
             that: tasks_end != 'end_play'
             fail_msg: >-
-              {{ tasks }} has ended the play on {{ node }}, so neither it nor the nodes after it were restarted. To leave out only one node,
-              write `meta: end_host`
+              {{ tasks }} has ended the play on {{ node }}, so neither it nor the nodes after it were restarted. To
+              leave out only one node, write `meta: end_host`
         - name: Note that {{ node }} is left alone
           set_fact: { nodes_left_alone: "{{ nodes_left_alone | default([]) + [node] }}" }
           when: tasks_end == 'end_host'
         - name: Report that {{ node }} is left alone
-          debug: { msg: "{{ node }} is not {{ 'rebooted' if reboot else 'restarted' }}, because its tasks have ended with `meta: end_host`" }
+          debug:
+            msg: >-
+              {{ node }} is not {{ 'rebooted' if reboot else 'restarted' }}, because its tasks have ended with `meta:
+              end_host`
           when: tasks_end == 'end_host'
         # They may have installed another etcd, or changed its settings.
         - name: Check that {{ node }} would still come back
@@ -32,7 +35,9 @@
         - include_tasks: platforms/{{ restart_plan.steps }}/restart-etcd.yml
           when: not reboot
         - name: Say how to go on
-          debug: { msg: "quorate runs on {{ node }} and ends with this reboot. When {{ node }} is back, finish with: quorate resume" }
+          debug:
+            msg: >-
+              quorate runs on {{ node }} and ends with this reboot. When {{ node }} is back, finish with: quorate resume
           when: node in this_machine
         - name: Reboot {{ node }}
           reboot:

@@ -6,5 +6,7 @@
     data_dir: "{{ spool | default('') }}"
     certificate_dir: "{{ config_dir | default('') }}"
     api_hosts: "{{ api_hosts | default([]) }}"
-    urls_of: "{{ [node | default(''), nodes | default([]), to | default(''), replacement | default(''), from | default('')] | flatten | select | list }}"
+    urls_of: >-
+      {{ [node | default(''), nodes | default([]), to | default(''), replacement | default(''), from | default('')]
+      | flatten | select | list }}
   register: site

@@ -1,6 +1,6 @@
-# Has the platform run etcd again on the nodes `outside`, which are among `node`. BCM restarts the other voters when the overlay gains a
-# node. So with a quorum, a member whose unit is up to date starts first, and gets its role later. Sets `outdated`, the nodes that must
-# wait for BCM to write their unit.
+# Has the platform run etcd again on the nodes `outside`, which are among `node`. BCM restarts the other voters when the
+# overlay gains a node. So with a quorum, a member whose unit is up to date starts first, and gets its role later. Sets
+# `outdated`, the nodes that must wait for BCM to write their unit.
 - import_tasks: read-site.yml
 
 - name: Compare the unit on {{ item }} with the role of the members

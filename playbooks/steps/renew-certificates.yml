@@ -1,12 +1,16 @@
-# Renews the faulty certificates on `nodes`, all at once, and starts those members. `found` holds the results of etcd_certificate.
-- name: "{{ 'Renew' if replaced != [] else 'Keep' }} the certificate of {{ (replaced | map(attribute='item') | list if replaced != [] else nodes) | join(', ') }}"
+# Renews the faulty certificates on `nodes`, all at once, and starts those members. `found` holds the results of
+# etcd_certificate.
+- name: >-
+    {{ 'Renew' if replaced != [] else 'Keep' }} the certificate of
+    {{ (replaced | map(attribute='item') | list if replaced != [] else nodes) | join(', ') }}
   vars:
     replaced: "{{ found.results | rejectattr('good') | selectattr('item', 'in', nodes) | list }}"
   block:
     # A leader cannot be asked to hand over leadership if clients reject its certificate.
     - name: Move leadership away from {{ nodes | first }}
       etcd_move_leader: { away_from: "{{ nodes | first }}" }
-      when: replaced != [] and plan.has_quorum and plan.quorum_status.healthy > 1 and nodes[0] in plan.healthy_voter_nodes
+      when: >-
+        replaced != [] and plan.has_quorum and plan.quorum_status.healthy > 1 and nodes[0] in plan.healthy_voter_nodes
     - include_tasks: platforms/{{ plan.steps }}/replace-certificates.yml
       when: replaced != []
     - include_tasks: platforms/{{ plan.steps }}/start-etcd.yml
@@ -42,7 +46,9 @@
       when: replaced != [] and replaced | rejectattr('accepted') | list == []
     - name: Say which certificates are not put back
       debug:
-        msg: "the old certificate of {{ item.item }} is not put back, because it {{ item.problem }}. If the member does not serve"
+        msg: >-
+          the old certificate of {{ item.item }} is not put back, because it {{ item.problem }}. If the member does not
+          serve
         next: { playbook: renew-certificate, inputs: { node: "{{ item.item }}" } }
       loop: "{{ replaced | rejectattr('accepted') | list }}"
       loop_control: { label: "{{ item.item }}" }

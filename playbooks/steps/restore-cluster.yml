@@ -15,7 +15,8 @@
 
 - name: Stop the old cluster
   block:
-    # Afterwards only this record says which old members must not come back. A later run recognizes the new cluster by it.
+    # Afterwards only this record says which old members must not come back. A later run recognizes the new cluster by
+    # it.
     - name: Record which cluster is restored
       copy: { dest: "{{ record }}", content: "{{ restore.record | to_json }}\n" }
       delegate_to: "{{ item }}"
@@ -48,7 +49,8 @@
     - import_tasks: save-old-data.yml
       vars: { holders: "{{ plan.answering }}" }
       when: not check_mode
-    # `--allow newer-data` covers the writes up to this stop, so a resumed run must not take them for a change by somebody else.
+    # `--allow newer-data` covers the writes up to this stop, so a resumed run must not take them for a change by
+    # somebody else.
     - name: Note the last revision on {{ item }}
       etcd_data_check: { data_dir: "{{ site.data_dirs[item] }}" }
       delegate_to: "{{ item }}"
@@ -58,15 +60,17 @@
     - name: Report old members that may come back with old data
       debug:
         msg: >-
-          {{ plan.silent | join(', ') }}: no longer set up to run etcd. Move {{ site.data_dir }} aside on a node before it becomes a member
-          again; add-member does that
+          {{ plan.silent | join(', ') }}: no longer set up to run etcd. Move {{ site.data_dir }} aside on a node before
+          it becomes a member again; add-member does that
       when: plan.silent != [] and site.traits.fences_absent_nodes
 
 - name: Restore the snapshot
   block:
     - import_tasks: build-restored-data.yml
       when: not restore.builds_ahead
-    - name: "{{ ['Restore the snapshot', restore.order_note, '' if restore.record.bumped else restore.revision_note] | select | join('; ') }}"
+    - name: >-
+        {{ ['Restore the snapshot', restore.order_note, '' if restore.record.bumped else restore.revision_note] | select
+        | join('; ') }}
       etcd_restore:
         snapshot: "{{ file.path }}"
         sha256: "{{ file.sha256 }}"

@@ -1,4 +1,5 @@
-# The stages of rotate-authority on a cluster that serves. `rotation` is the result of etcd_authority_plan, and `members` are the nodes.
+# The stages of rotate-authority on a cluster that serves. `rotation` is the result of etcd_authority_plan, and
+# `members` are the nodes.
 - import_tasks: check-rotation.yml
 
 - name: Trust the new authority
@@ -10,11 +11,21 @@
       block:
         - name: Create the new authority
           etcd_authority:
-            { state: created, days: "{{ days }}", members: "{{ members }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
+            state: created
+            days: "{{ days }}"
+            members: "{{ members }}"
+            api_hosts: "{{ site.api_hosts }}"
+            authority: "{{ authority }}"
+            extend: "{{ extend }}"
       undo:
         - name: Remove the new authority
           etcd_authority:
-            { state: created, take_back: true, members: "{{ members }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
+            state: created
+            take_back: true
+            members: "{{ members }}"
+            api_hosts: "{{ site.api_hosts }}"
+            authority: "{{ authority }}"
+            extend: "{{ extend }}"
           when: not rotation.begun
     - include_tasks: trust-authority.yml
       loop: "{{ plan.leader_last + (rotation.hosts | reject('in', members) | list) }}"
@@ -22,13 +33,17 @@
       when: holder in rotation.lacking + rotation.to_trust.members + rotation.to_trust.api_servers
     - name: Check that all members trust the new authority
       etcd_authority_check:
-        { state: trusted, members: "{{ members }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
+        state: trusted
+        members: "{{ members }}"
+        api_hosts: "{{ site.api_hosts }}"
+        authority: "{{ authority }}"
+        extend: "{{ extend }}"
       when: not drop_old
     - name: Ask whether to issue the certificates now
       pause:
         prompt: >-
-          All members trust both authorities. Any other client needs the file {{ rotation.trust_file }} before the new certificates are
-          issued. Type "issue" to go on, or press Enter to stop here
+          All members trust both authorities. Any other client needs the file {{ rotation.trust_file }} before the new
+          certificates are issued. Type "issue" to go on, or press Enter to stop here
         unattended: "--yes"
       register: asked
       when: rotation.locks_out and not (trust_only or drop_old)
@@ -43,7 +58,11 @@
   when: issues and not extend
   block:
     - name: Look for clients that have connected meanwhile
-      etcd_authority_plan: { members: "{{ members }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
+      etcd_authority_plan:
+        members: "{{ members }}"
+        api_hosts: "{{ site.api_hosts }}"
+        authority: "{{ authority }}"
+        extend: "{{ extend }}"
       register: present
       when: rotation.locks_out
     - import_tasks: check-unknown-clients.yml
@@ -55,7 +74,11 @@
       when: rotation.to_issue[holder] != []
     - name: Check that all members present new certificates
       etcd_authority_check:
-        { state: issued, members: "{{ members }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
+        state: issued
+        members: "{{ members }}"
+        api_hosts: "{{ site.api_hosts }}"
+        authority: "{{ authority }}"
+        extend: "{{ extend }}"
       when: not drop_old
 
 - name: Drop the old authority
@@ -69,6 +92,10 @@
       loop_control: { loop_var: holder }
     - name: Check that no member trusts the old authority
       etcd_authority_check:
-        { state: dropped, members: "{{ members }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
+        state: dropped
+        members: "{{ members }}"
+        api_hosts: "{{ site.api_hosts }}"
+        authority: "{{ authority }}"
+        extend: "{{ extend }}"
 
 - import_tasks: finish-rotation.yml

@@ -1,5 +1,6 @@
-# BCM may delete old data at the next boot, whether they are moved aside or their node has left the overlay. So data that exist only on
-# `holders` are saved to shared storage first. Data that the `snapshot` of the restore has need no copy.
+# BCM may delete old data at the next boot, whether they are moved aside or their node has left the overlay. So data
+# that exist only on `holders` are saved to shared storage first. Data that the `snapshot` of the restore has need no
+# copy.
 - name: Save data that exist only on {{ holders | join(', ') }}
   etcd_save_data:
     hosts: "{{ holders }}"

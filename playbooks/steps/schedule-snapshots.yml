@@ -11,7 +11,10 @@
         - name: Check that the command can be run
           assert:
             that: program.stat.exists and program.stat.isreg and program.stat.executable
-            fail_msg: "{{ command }} is not an executable file on {{ host }}. Put it on every {{ 'head node' if plan.has_head_node else 'host of a member' }}, and allow it to run: chmod +x {{ command | quote }}"
+            fail_msg: >-
+              {{ command }} is not an executable file on {{ host }}. Put it on every
+              {{ 'head node' if plan.has_head_node else 'host of a member' }}, and allow it to run: chmod +x
+              {{ command | quote }}
           when: command is match('/')
         - import_tasks: install-schedule.yml
           vars:
@@ -33,7 +36,9 @@
         # The service takes it, because a login has other variables, such as a proxy, and would prove nothing.
         - name: Take a snapshot
           systemd_service: { name: "{{ unit }}.service", state: started }
-          when: recent.stdout == '' or failure.stat.exists or command_set is changed or options_set is changed or rclone_config != '' or service_written is changed
+          when: >-
+            recent.stdout == '' or failure.stat.exists or command_set is changed or options_set is changed
+            or rclone_config != '' or service_written is changed
           register: first
           ignore_errors: true
         # The other hosts still get their schedule.

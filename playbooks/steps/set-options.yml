@@ -1,5 +1,5 @@
-# Applies `options` to the members on `nodes`, in order. On failure, all members keep their old options. `may_restart_all` lets a platform
-# restart them all at once if it has no other way.
+# Applies `options` to the members on `nodes`, in order. On failure, all members keep their old options.
+# `may_restart_all` lets a platform restart them all at once if it has no other way.
 - name: Check the options
   block:
     - name: Try the options on {{ item }}
@@ -11,7 +11,9 @@
       loop: "{{ nodes }}"
       register: checked
     - name: Warn that the options were not tried
-      debug: { msg: "etcd cannot be run by itself on {{ item.item }}, so only its restart will show whether it accepts the options" }
+      debug:
+        msg: >-
+          etcd cannot be run by itself on {{ item.item }}, so only its restart will show whether it accepts the options
       loop: "{{ checked.results | rejectattr('tried') | list }}"
       loop_control: { label: "{{ item.item }}" }
     - include_tasks: platforms/{{ site.steps }}/check-options.yml

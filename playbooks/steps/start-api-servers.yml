@@ -1,7 +1,8 @@
 # Starts the API servers of Kubernetes in `api`, the result of api_server_status, with the members on `serving_nodes`.
 - vars:
     # An API server that uses only its own member cannot serve on a node that is left without one.
-    hosts_to_start: "{{ api.hosts | intersect(serving_nodes) if site.traits.local_api_servers and serving_nodes != [] else api.hosts }}"
+    hosts_to_start: >-
+      {{ api.hosts | intersect(serving_nodes) if site.traits.local_api_servers and serving_nodes != [] else api.hosts }}
   block:
     - name: Start the API server on {{ item }}
       api_server:

@@ -4,7 +4,10 @@
     - include_tasks: platforms/{{ site.steps }}/start-members.yml
       vars: { refill: "{{ restore.refill }}", members: "{{ restore.members }}" }
     - name: Report that {{ site.overlay }} now lists its nodes by name
-      debug: { msg: "{{ site.overlay }} no longer applies to categories or head nodes, because that would start old members that are left out" }
+      debug:
+        msg: >-
+          {{ site.overlay }} no longer applies to categories or head nodes, because that would start old members that
+          are left out
       when: restore.record.bound_nodes != [] and restore.refill.categories is not defined
     - name: Wait until etcd runs on {{ item }}
       wait_for_etcd: { timeout: "{{ start_timeout }}" }

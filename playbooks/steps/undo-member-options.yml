@@ -17,7 +17,8 @@
   loop: "{{ present.unexpected | default([]) }}"
 
 - vars:
-    former: "{{ change.previous | dict2items | rejectattr('key', 'in', present.unexpected | default([])) | list | items2dict }}"
+    former: >-
+      {{ change.previous | dict2items | rejectattr('key', 'in', present.unexpected | default([])) | list | items2dict }}
     # etcd takes a quota of 0 for its default of 2 GiB, and a negative one for no limit.
     old_quota: "{{ former.get('quota-backend-bytes', -1) | int or 2 * 1024 ** 3 }}"
     db_size: "{{ ([plan.db_size] + sized.members | default([]) | map(attribute='db_size') | list) | max }}"
@@ -43,7 +44,11 @@
         - include_tasks: platforms/{{ site.steps }}/set-options.yml
           vars: { options: "{{ former }}", undoes: true }
         - name: Wait until {{ node }} is healthy
-          wait_for_member: { name: "{{ node }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}", tolerate_for: 60 }
+          wait_for_member:
+            name: "{{ node }}"
+            stable_for: "{{ stable_for }}"
+            timeout: "{{ settle_timeout }}"
+            tolerate_for: 60
           when: node not in plan.unhealthy_nodes and started | default({}) is reachable
         # An API server that stays down must not keep the other members from getting their old options.
         - name: Wait until the API server on {{ node }} is ready
@@ -54,6 +59,6 @@
         - name: Warn that the new options stay
           debug:
             msg: >-
-              the new options stay, because the database exceeds the old quota, with which etcd would refuse all writes. Repair the cause
-              of the failure and resume the run, or run set-options with other values
+              the new options stay, because the database exceeds the old quota, with which etcd would refuse all writes.
+              Repair the cause of the failure and resume the run, or run set-options with other values
         - meta: clear_undo

@@ -7,5 +7,7 @@
       register: now
     - name: Check that {{ node }} runs {{ versions[0] }}
       assert:
-        that: check_mode or now.members | selectattr('node', 'equalto', node) | map(attribute='version') | first == versions[0]
+        that: >-
+          check_mode
+          or now.members | selectattr('node', 'equalto', node) | map(attribute='version') | first == versions[0]
         fail_msg: "{{ node }} was restarted, but does not run {{ versions[0] }}: ssh {{ node }} systemctl cat etcd"

@@ -18,5 +18,7 @@
     - name: Check that no member was left out
       assert:
         that: members is subset(answering)
-        fail_msg: "the schedule was changed on all hosts but {{ members | difference(answering) | join(', ') }}, from which there is no answer. Run the playbook again later"
+        fail_msg: >-
+          the schedule was changed on all hosts but {{ members | difference(answering) | join(', ') }}, from which there
+          is no answer. Run the playbook again later
         again_with: ""

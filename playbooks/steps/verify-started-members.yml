@@ -25,15 +25,17 @@
       vars: { silent: "{{ answers.results | select('unreachable') | map(attribute='item') | list }}" }
       assert:
         that: silent == []
-        fail_msg: etcd runs on {{ node | join(', ') }}, but waits for a quorum, and there is no answer from {{ silent | join(', ') }}. To see what to do
+        fail_msg: >-
+          etcd runs on {{ node | join(', ') }}, but waits for a quorum, and there is no answer from
+          {{ silent | join(', ') }}. To see what to do
         next: status
       when: answers is not skipped
     - name: Check that there is a quorum
       assert:
         that: waited.results[0].healthy
         fail_msg: >-
-          etcd runs on {{ node | join(', ') }}, but waits for a quorum, because it is stopped on {{ waited.results[0].stopped | join(', ') }}.
-          To start it there
+          etcd runs on {{ node | join(', ') }}, but waits for a quorum, because it is stopped on
+          {{ waited.results[0].stopped | join(', ') }}. To start it there
         next: { playbook: start-member, inputs: { node: "{{ waited.results[0].stopped }}" } }
       when: not check_mode
     # A member that founds a cluster of its own is healthy too, and can keep the ID of the old one. A learner cannot
@@ -55,5 +57,8 @@
       loop: "{{ after.results | reject('skipped') | list }}"
       loop_control: { label: "{{ item.item }}" }
     - name: Check that the members are healthy and have the cluster's data
-      etcd_postconditions: { healthy: "{{ node }}", same_data: "{{ node }}", via: "{{ groups.etcd | default([]) | union(node) }}" }
+      etcd_postconditions:
+        healthy: "{{ node }}"
+        same_data: "{{ node }}"
+        via: "{{ groups.etcd | default([]) | union(node) }}"
       when: not check_mode

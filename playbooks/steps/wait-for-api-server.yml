@@ -1,4 +1,5 @@
-# The API server on `node` has restarted, and must serve again before the next one stops. It cannot start while etcd has an alarm.
+# The API server on `node` has restarted, and must serve again before the next one stops. It cannot start while etcd has
+# an alarm.
 - name: Wait until the API server on {{ node }} is ready
   api_server_status: { hosts: ["{{ node }}"], timeout: "{{ settle_timeout }}" }
   register: restarted_api_server

@@ -14,4 +14,7 @@
       retries: "{{ settle_timeout | int }}"
       delay: 1
     - name: Wait until all voters are healthy again
-      etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
+      etcd_health:
+        known_alarms: "{{ plan.alarms }}"
+        stable_for: "{{ stable_for }}"
+        timeout: "{{ settle_timeout }}"

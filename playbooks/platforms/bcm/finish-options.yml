@@ -1,5 +1,6 @@
-# All members run with `role_options`. These go into the role of the usual overlays, and the members leave the trial overlay in turn.
-# The old options could then come back only by a restart of all members at once, so a failure is resumed instead.
+# All members run with `role_options`. These go into the role of the usual overlays, and the members leave the trial
+# overlay in turn. The old options could then come back only by a restart of all members at once, so a failure is
+# resumed instead.
 - meta: clear_undo
 
 - name: Keep the options in the role
@@ -22,5 +23,7 @@
       etcd_status:
       register: now
     - include_tasks: return-member.yml
-      loop: "{{ now.members | sort(attribute='node') | sort(attribute='leader') | map(attribute='node') | select('in', trial_now.overlays[0].nodes) | list }}"
+      loop: >-
+        {{ now.members | sort(attribute='node') | sort(attribute='leader') | map(attribute='node')
+        | select('in', trial_now.overlays[0].nodes) | list }}
       loop_control: { loop_var: node }

@@ -1,4 +1,5 @@
-# Starts the added voter on `node` while there is no quorum. BCM also restarts the other voter, which needs --allow voters-down.
+# Starts the added voter on `node` while there is no quorum. BCM also restarts the other voter, which needs --allow
+# voters-down.
 - import_tasks: prepare-node.yml
 
 - name: Start {{ node }} with the state `existing`

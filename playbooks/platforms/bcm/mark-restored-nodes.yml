@@ -1,4 +1,5 @@
-# Marks the nodes as prepare-node.yml does for a new member. A restore does it after the start, to keep the outage short.
+# Marks the nodes as prepare-node.yml does for a new member. A restore does it after the start, to keep the outage
+# short.
 - name: Mark the data nodes
   block:
     - name: Mark {{ item }} as a data node

@@ -17,5 +17,5 @@
     - name: Report that BCM has issued no certificate
       fail:
         msg: >-
-          {{ replaced | map(attribute='item') | join(', ') }}: BCM issued no new certificate within {{ start_timeout }} s.
-          For the cause, see BCM's events: cmsh -c 'events 50'
+          {{ replaced | map(attribute='item') | join(', ') }}: BCM issued no new certificate within {{ start_timeout }}
+          s. For the cause, see BCM's events: cmsh -c 'events 50'

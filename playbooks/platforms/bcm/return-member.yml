@@ -1,4 +1,5 @@
-# `node` leaves the trial overlay for one with the same options. BCM may restart its etcd all the same, some seconds after the commit.
+# `node` leaves the trial overlay for one with the same options. BCM may restart its etcd all the same, some seconds
+# after the commit.
 - name: Move leadership away from {{ node }}
   etcd_move_leader: { away_from: "{{ node }}" }
 

@@ -1,4 +1,5 @@
-# Sets `shared_options`, which BCM keeps for the whole cluster in cmsh's mode etcd. They cannot reach the members one at a time.
+# Sets `shared_options`, which BCM keeps for the whole cluster in cmsh's mode etcd. They cannot reach the members one at
+# a time.
 - name: Try the options on {{ item }}
   etcd_options_check: { options: "{{ options }}", db_size: "{{ plan.db_size }}" }
   delegate_to: "{{ item }}"
@@ -13,8 +14,8 @@
   assert:
     that: compared is not changed or plan.voters == 1 or 'restart-all' in allowed_risks
     fail_msg: >-
-      BCM keeps {{ shared_options.keys() | join(' and ') }} for the whole cluster, so it would restart all members at once, and etcd would be
-      down for some seconds. Accept that, or leave these options out
+      BCM keeps {{ shared_options.keys() | join(' and ') }} for the whole cluster, so it would restart all members at
+      once, and etcd would be down for some seconds. Accept that, or leave these options out
     again_with: --allow restart-all
 
 - name: Take a snapshot before BCM restarts the members
@@ -39,4 +40,5 @@
           etcd_snapshot: { directory: "{{ backup_dir }}", reuse: true }
           ignore_errors: true
         - import_tasks: commit-cluster-options.yml
-          vars: { wanted: "{{ site.cluster_options | dict2items | selectattr('key', 'in', as_set) | list | items2dict }}" }
+          vars:
+            wanted: "{{ site.cluster_options | dict2items | selectattr('key', 'in', as_set) | list | items2dict }}"

@@ -1,5 +1,6 @@
-# Applies the options of `change`, a result of etcd_options_check, to etcd on `node`; `undoes` restores the former options. BCM restarts all
-# nodes of an overlay at once if its role changes, so the members get the options one at a time from a trial overlay with a higher priority.
+# Applies the options of `change`, a result of etcd_options_check, to etcd on `node`; `undoes` restores the former
+# options. BCM restarts all nodes of an overlay at once if its role changes, so the members get the options one at a
+# time from a trial overlay with a higher priority.
 - name: Read the priority of the overlay
   cmsh_overlay: { overlays: [{ name: "{{ site.overlay }}" }, { name: "{{ site.overlay }}-new-options" }] }
   register: usual
@@ -43,7 +44,9 @@
         in_role: "{{ usual.overlays[0].roles[0].options }}"
         kept: "{{ in_role | reject('in', change.role_options | difference(site.options)) | list }}"
         kept_flags: "^({{ kept | map('regex_replace', '[= ].*', '') | map('regex_escape') | join('|') }})([= ]|$)"
-        former_words: "{{ site.options if in_role == change.role_options else kept + site.options | difference(change.role_options) | reject('match', kept_flags) | list }}"
+        former_words: >-
+          {{ site.options if in_role == change.role_options
+          else kept + site.options | difference(change.role_options) | reject('match', kept_flags) | list }}
       cmsh_overlay:
         overlays:
           - name: "{{ site.overlay }}"
@@ -51,6 +54,10 @@
       when: not in_turn
       register: committed
     - name: Wait until BCM has restarted etcd on {{ node }}
-      systemd_check: { unit: etcd, other_than_pid: "{{ started.main_pid }}", tolerate_for: 30, timeout: "{{ settle_timeout }}" }
+      systemd_check:
+        unit: etcd
+        other_than_pid: "{{ started.main_pid }}"
+        tolerate_for: 30
+        timeout: "{{ settle_timeout }}"
       delegate_to: "{{ node }}"
       when: started is reachable and (tried is changed or left is changed or committed is changed)

@@ -1,5 +1,5 @@
-# BCM stops only what it has started, so an etcd that was started by hand on a node without the role would keep running. It is stopped
-# first, because the guard can no longer read the cluster once the others have stopped.
+# BCM stops only what it has started, so an etcd that was started by hand on a node without the role would keep running.
+# It is stopped first, because the guard can no longer read the cluster once the others have stopped.
 - name: Stop etcd where BCM does not run it
   vars: { without_role: "{{ old_nodes | difference(site.configured_nodes) | difference(site.joining_nodes) }}" }
   etcd_stop_units: { nodes: "{{ without_role }}" }

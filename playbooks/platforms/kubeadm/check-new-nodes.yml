@@ -1,5 +1,5 @@
-# A node that is not a control plane yet joins with kubeadm. That needs a cluster that works, so it cannot be one of the `new_members` of
-# a restore.
+# A node that is not a control plane yet joins with kubeadm. That needs a cluster that works, so it cannot be one of the
+# `new_members` of a restore.
 - name: Check that {{ item }} is a control-plane node
   etcd_pod: { state: started, members: "{{ new_members | default([]) }}", api_server: false }
   delegate_to: "{{ item }}"

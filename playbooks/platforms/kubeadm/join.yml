@@ -10,7 +10,10 @@
       etcd_pod: { state: started, joins: true, api_server: false, timeout: "{{ start_timeout }}" }
       delegate_to: "{{ node }}"
     - name: Wait until etcd runs on {{ node }}
-      wait_for_etcd: { timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}", db_size: "{{ plan.db_size }}" }
+      wait_for_etcd:
+        timeout: "{{ start_timeout }}"
+        data_dir: "{{ site.data_dirs[node] }}"
+        db_size: "{{ plan.db_size }}"
       delegate_to: "{{ node }}"
 
 - name: Check that the kubelet keeps etcd running on {{ node }}

@@ -1,4 +1,5 @@
-# kubeadm issues the certificates of Kubernetes on the same day as those of etcd. A node serves again before the next has its turn.
+# kubeadm issues the certificates of Kubernetes on the same day as those of etcd. A node serves again before the next
+# has its turn.
 - name: "{{ 'Renew' if control_plane else 'Check' }} the certificates of Kubernetes on {{ item }}"
   control_plane_certificates: { days: "{{ days }}", renew: "{{ control_plane }}", timeout: "{{ start_timeout }}" }
   delegate_to: "{{ item }}"
@@ -15,5 +16,6 @@
   loop_control: { label: "{{ item.item }}" }
 
 - name: Report what is left to do
-  debug: { msg: "copies of /etc/kubernetes/admin.conf, such as ~/.kube/config, still have the old certificate. Copy it again" }
+  debug:
+    msg: "copies of /etc/kubernetes/admin.conf, such as ~/.kube/config, still have the old certificate. Copy it again"
   when: kubernetes is changed

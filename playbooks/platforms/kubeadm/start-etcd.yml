@@ -1,4 +1,5 @@
-# Starts etcd and the API server on `nodes`. On those of the nodes that are in `hanging`, an etcd that already runs is restarted.
+# Starts etcd and the API server on `nodes`. On those of the nodes that are in `hanging`, an etcd that already runs is
+# restarted.
 - name: Start etcd on {{ item }}
   etcd_pod: { state: started }
   delegate_to: "{{ item }}"

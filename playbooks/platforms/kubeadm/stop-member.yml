@@ -15,6 +15,7 @@
 - name: Report what is left to do for {{ node }}
   debug:
     msg: >-
-      {{ node }} leaves etcd, and its API server cannot serve without it. Unless the node is to get a member again, take it out of the load
-      balancer, delete its Node object with `kubectl delete node`, and run `kubeadm reset` there before it is used for anything else
+      {{ node }} leaves etcd, and its API server cannot serve without it. Unless the node is to get a member again, take
+      it out of the load balancer, delete its Node object with `kubectl delete node`, and run `kubeadm reset` there
+      before it is used for anything else
   when: site.traits.local_api_servers and node not in plan.to_add | default([])

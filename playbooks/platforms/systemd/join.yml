@@ -5,7 +5,12 @@
       etcd_unit: { joins: true, started: true }
       delegate_to: "{{ node }}"
     - name: Wait until etcd runs on {{ node }}
-      systemd_check: { unit: etcd, tolerate_for: 0, timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}", db_size: "{{ plan.db_size }}" }
+      systemd_check:
+        unit: etcd
+        tolerate_for: 0
+        timeout: "{{ start_timeout }}"
+        data_dir: "{{ site.data_dirs[node] }}"
+        db_size: "{{ plan.db_size }}"
       delegate_to: "{{ node }}"
 
 - name: Enable etcd on {{ node }} at boot

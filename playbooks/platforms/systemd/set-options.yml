@@ -1,4 +1,5 @@
-# Configures etcd on `node` to run with `options`, now and after every later start. `undoes` is set if they are the former options.
+# Configures etcd on `node` to run with `options`, now and after every later start. `undoes` is set if they are the
+# former options.
 - name: Read the process ID of etcd on {{ node }}
   systemd_service: { name: etcd }
   delegate_to: "{{ node }}"

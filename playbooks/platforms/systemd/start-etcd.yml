@@ -1,5 +1,6 @@
-# Starts etcd on `nodes`, which are set up to run it, without waiting for it. With `repairs`, a masked unit is unmasked, and a disabled
-# one is enabled unless the platform `starts_at_boot` itself. On those of the nodes that are in `hanging`, an etcd that already runs is restarted.
+# Starts etcd on `nodes`, which are set up to run it, without waiting for it. With `repairs`, a masked unit is unmasked,
+# and a disabled one is enabled unless the platform `starts_at_boot` itself. On those of the nodes that are in
+# `hanging`, an etcd that already runs is restarted.
 - name: Start etcd
   systemd_service:
     name: etcd

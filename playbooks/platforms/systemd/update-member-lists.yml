@@ -1,9 +1,11 @@
-# Brings up to date whatever depends on who the members are. After an addition, `new_voters` has the nodes that were to be added.
+# Brings up to date whatever depends on who the members are. After an addition, `new_voters` has the nodes that were to
+# be added.
 - name: Update the settings of the voters
   when: new_voters is defined
   block:
-    # The member that founded the cluster may still name only itself in --initial-cluster, and would found another cluster if it ever started
-    # without its data. The new settings count from the next start on. A dry run leaves out new members, whose files it has not written.
+    # The member that founded the cluster may still name only itself in --initial-cluster, and would found another
+    # cluster if it ever started without its data. The new settings count from the next start on. A dry run leaves out
+    # new members, whose files it has not written.
     - name: Read the voters
       etcd_status:
       register: listed
