@@ -1,5 +1,6 @@
 import { isChange, needsAttention } from '../detail.ts';
 import { Board, type BoardOptions } from './board.ts';
+import type { HostTask } from './host-task.ts';
 import type { Task } from './renderer.ts';
 import type { Frame, Place } from './screen.ts';
 import { endedLines, liveLines, type TaskStyle, textLines } from './task-lines.ts';
@@ -41,8 +42,7 @@ export class PhaseBoard extends Board {
     super.end(host, on, ended.status === 'rescued' ? ended : { ...ended, error: undefined });
   }
 
-  protected onEnded(subtask: Task, ended: Ended): void {
-    const row = this.rowOf(subtask);
+  protected onEnded({ row }: HostTask, ended: Ended): void {
     const { host, items } = row;
     this.#hasRun ||= !ended.earlier;
     this.#spentMs.set(host, (this.#spentMs.get(host) ?? 0) + ended.durationMs);
@@ -68,16 +68,16 @@ export class PhaseBoard extends Board {
     return lines;
   }
 
-  liveLines(tasks: readonly Task[], { nowMs, look }: Frame): readonly string[] {
-    // A step that has ended stays until the next one begins, so that the lines below it don't jump.
-    const rows = tasks.map(task => ({ ...this.rowOf(task), isRunning: true }));
+  liveLines({ nowMs, look }: Frame, tasks: readonly Task[]): readonly string[] {
+    // A host's task runs for the whole phase, so a step that has ended stays until the next, and the lines don't jump.
+    const rows = this.liveRows(tasks);
     const steps = rows.filter(row => row.step !== this.title);
     const own = steps.length === 0 ? rows[0] : undefined;
     const phase = this.#phase({ ...(own ?? this.#row), startedMs: this.#startedMs });
     return [phase, ...steps.map(row => this.#step(row))].flatMap(task => liveLines(task, nowMs, look));
   }
 
-  endedLines(_tasks: readonly Task[], look: TaskStyle): readonly string[] {
+  endedLines(look: TaskStyle): readonly string[] {
     if (this.#status === 'skipped') return [];
     const ended: Ended = {
       status: this.#status,
@@ -97,7 +97,7 @@ export class PhaseBoard extends Board {
   }
 
   get #row(): RowState {
-    return { ...newRow('', this.#startedMs), step: this.title, output: undefined, isRunning: true };
+    return newRow('', this.title, this.#startedMs);
   }
 
   #phase(row: RowState): TaskState {

@@ -1,39 +1,41 @@
-import { ListrTaskState } from 'listr2';
 import type { PlanStep, StepState } from '../../../core/events/plan-tracker.ts';
 import { countOf } from '../../../core/units/count-of.ts';
 import { titleAmong } from '../planned-changes.ts';
 import { cut } from '../text/columns.ts';
-import type { Task } from './renderer.ts';
 import type { Frame, Place, Screen } from './screen.ts';
 import { spinner, type TaskStyle } from './task-lines.ts';
-import { TaskList } from './task-list.ts';
+import { type TaskDefinition, TaskList } from './task-list.ts';
 
-const STATES: Readonly<Record<StepState, ListrTaskState>> = {
-  running: ListrTaskState.STARTED,
-  retrying: ListrTaskState.RETRY,
-  skipped: ListrTaskState.SKIPPED,
-  failed: ListrTaskState.FAILED,
-  interrupted: ListrTaskState.CANCELLED,
-  done: ListrTaskState.COMPLETED,
-};
+interface Row {
+  readonly title: string;
+  state: StepState | 'waiting';
+}
+
+const isRunning = (row: Row | undefined): boolean => row?.state === 'running' || row?.state === 'retrying';
 
 /** The fewest lines that a folded list needs: one step, and the counts of those before and after it. */
 const FEWEST_LINES = 3;
 /** The lines of the list that stay on the screen if the run has stopped halfway. */
 const LINES_AT_END = 8;
 
-/** The confirmed plan as the progress of the run: the steps that are done, the one that runs, and those to come. */
+/**
+ * The confirmed plan as the progress of the run: the steps that are done, the one that runs, and those to come. It is a
+ * single task of listr2. Its steps cannot be subtasks, because a run may insert unplanned steps between them, and listr2
+ * has no way to insert a task into a list that is running.
+ */
 export class PlanList extends TaskList {
   readonly #planned: readonly PlanStep[];
   readonly #hasSeveralHosts: boolean;
-  readonly #tasks = new Map<PlanStep, Task>();
+  readonly #rows: Row[] = [];
+  readonly #byStep = new Map<PlanStep, Row>();
+  readonly #finished = Promise.withResolvers<void>();
   #isKept = false;
 
   constructor(screen: Screen, planned: readonly PlanStep[]) {
     super(screen, 'Planned changes');
     this.#planned = planned;
     this.#hasSeveralHosts = planned.some(({ host }) => host !== planned[0]?.host);
-    for (const step of planned) this.#addStep(step, this.tasks.length);
+    for (const step of planned) this.#addStep(step, this.#rows.length);
   }
 
   get place(): Place {
@@ -41,79 +43,87 @@ export class PlanList extends TaskList {
   }
 
   set(step: PlanStep, state: StepState): void {
-    const task = this.#tasks.get(step) ?? this.#addStep(step, lastBegun(this.tasks) + 1);
-    task.state$ = STATES[state];
+    const row = this.#byStep.get(step) ?? this.#addStep(step, lastBegun(this.#rows) + 1);
+    row.state = state;
   }
 
   /** Closes the list. It stays on the screen only if it shows how far an incomplete run has come. */
   finish(isComplete: boolean): void {
-    for (const task of this.tasks) if (task.isPending()) task.state$ = ListrTaskState.CANCELLED;
-    this.#isKept = !isComplete && lastBegun(this.tasks) >= 0;
+    for (const row of this.#rows) if (isRunning(row)) row.state = 'interrupted';
+    this.#isKept = !isComplete && lastBegun(this.#rows) >= 0;
     this.close();
   }
 
-  liveLines(tasks: readonly Task[], { nowMs, look, room }: Frame): readonly string[] {
+  liveLines({ nowMs, look, room }: Frame): readonly string[] {
     const heading = ['', `  ${look.paint('bold', this.#heading())}`];
     const rest = this.#isFinishing
       ? [`  ${spinner(nowMs, look)} Finish the remaining tasks, and check the result`]
       : [];
-    const lines = folded(tasks, Math.max(FEWEST_LINES, room - heading.length - rest.length)).map(entry =>
+    const lines = folded(this.#rows, Math.max(FEWEST_LINES, room - heading.length - rest.length)).map(entry =>
       typeof entry === 'string' ? `    ${look.paint('dim', entry)}` : stepLine(entry, nowMs, look),
     );
     return [...heading, ...lines, ...rest];
   }
 
-  endedLines(tasks: readonly Task[], look: TaskStyle): readonly string[] {
-    return this.#isKept ? this.liveLines(tasks, { nowMs: 0, look, room: LINES_AT_END + 2 }) : [];
+  endedLines(look: TaskStyle): readonly string[] {
+    return this.#isKept ? this.liveLines({ nowMs: 0, look, room: LINES_AT_END + 2 }) : [];
+  }
+
+  protected defineTasks(): TaskDefinition[] {
+    return [{ title: this.title, task: () => this.#finished.promise }];
+  }
+
+  protected finishTasks(): void {
+    this.#finished.resolve();
   }
 
   /** True after the last step. Starts and checks are no steps, and they can take half of a run. */
   get #isFinishing(): boolean {
-    return this.isOpen && !this.tasks.some(task => task.isPending() || task.state === ListrTaskState.WAITING);
+    return this.isOpen && !this.#rows.some(row => isRunning(row) || row.state === 'waiting');
   }
 
   #heading(): string {
     const all = this.#planned.length;
-    const running = this.#planned.find(step => this.#tasks.get(step)?.isPending());
+    const running = this.#planned.find(step => isRunning(this.#byStep.get(step)));
     if (running) return `Step ${running.number} of ${all}`;
     if (this.#isFinishing) return `After step ${all} of ${all}`;
-    const done = this.#planned.filter(step => this.#tasks.get(step)?.isCompleted());
+    const done = this.#planned.filter(step => this.#byStep.get(step)?.state === 'done');
     return `${done.length} of ${countOf(all, 'step')} done`;
   }
 
-  #addStep(step: PlanStep, index: number): Task {
+  #addStep(step: PlanStep, index: number): Row {
     const name = titleAmong(this.#planned, step) + (this.#hasSeveralHosts ? `, ${step.host}` : '');
     const number = String(step.number).padStart(String(this.#planned.length).length);
     const title = step.number === undefined ? `not in the plan: ${name}` : `${number}. ${name}`;
-    const task = this.add(title, index);
-    this.#tasks.set(step, task);
-    return task;
+    const row: Row = { title, state: 'waiting' };
+    this.#rows.splice(index, 0, row);
+    this.#byStep.set(step, row);
+    return row;
   }
 }
 
-const lastBegun = (tasks: readonly Task[]): number =>
-  tasks.findLastIndex(task => task.state !== ListrTaskState.WAITING);
+const lastBegun = (rows: readonly Row[]): number => rows.findLastIndex(row => row.state !== 'waiting');
 
 /** Returns at most `room` entries: the steps around the current one, and a count in the place of the others. */
-function folded(tasks: readonly Task[], room: number): readonly (Task | string)[] {
-  if (tasks.length <= room) return tasks;
-  const running = tasks.findIndex(task => task.isPending());
-  const current = running < 0 ? lastBegun(tasks) : running;
-  const start = Math.max(0, Math.min(current - Math.floor(room / 3), tasks.length - room));
-  const later = tasks.length - start - room;
-  const entries: (Task | string)[] = tasks.slice(start, start + room);
+function folded(rows: readonly Row[], room: number): readonly (Row | string)[] {
+  if (rows.length <= room) return rows;
+  const running = rows.findIndex(isRunning);
+  const current = running < 0 ? lastBegun(rows) : running;
+  const start = Math.max(0, Math.min(current - Math.floor(room / 3), rows.length - room));
+  const later = rows.length - start - room;
+  const entries: (Row | string)[] = rows.slice(start, start + room);
   if (start > 0) entries[0] = `${start + 1} earlier steps`;
   if (later > 0) entries[room - 1] = `${later + 1} more steps`;
   return entries;
 }
 
-function stepLine(task: Task, nowMs: number, look: TaskStyle): string {
+function stepLine(row: Row, nowMs: number, look: TaskStyle): string {
   const { paint, marks, columns } = look;
-  const title = (note = ''): string => cut(task.title ?? '', columns - 5 - note.length) + note;
-  if (task.isPending()) return `  ${spinner(nowMs, look)} ${title(task.isRetrying() ? ' (retrying)' : '')}`;
-  if (task.isCompleted()) return `  ${paint('green', marks.status.ok)} ${title()}`;
-  if (task.hasFailed()) return `  ${paint('red', marks.status.failed)} ${title(' (failed)')}`;
-  if (task.isCancelled()) return `  ${paint('yellow', marks.status.stopped)} ${title(' (interrupted)')}`;
-  if (task.isSkipped()) return paint('dim', `  ${marks.status.skipped} ${title(' (not needed)')}`);
+  const title = (note = ''): string => cut(row.title, columns - 5 - note.length) + note;
+  if (isRunning(row)) return `  ${spinner(nowMs, look)} ${title(row.state === 'retrying' ? ' (retrying)' : '')}`;
+  if (row.state === 'done') return `  ${paint('green', marks.status.ok)} ${title()}`;
+  if (row.state === 'failed') return `  ${paint('red', marks.status.failed)} ${title(' (failed)')}`;
+  if (row.state === 'interrupted') return `  ${paint('yellow', marks.status.stopped)} ${title(' (interrupted)')}`;
+  if (row.state === 'skipped') return paint('dim', `  ${marks.status.skipped} ${title(' (not needed)')}`);
   return paint('dim', `    ${title()}`);
 }

@@ -7,8 +7,8 @@ export type Task = ListrTaskObject<undefined, ListrRendererFactory, ListrRendere
 /** Turns the tasks of a list into lines. */
 export interface ListLayout {
   readonly place: Place;
-  liveLines(tasks: readonly Task[], frame: Frame): readonly string[];
-  endedLines(tasks: readonly Task[], look: TaskStyle): readonly string[];
+  liveLines(frame: Frame, tasks: readonly Task[]): readonly string[];
+  endedLines(look: TaskStyle): readonly string[];
 }
 
 interface Options {
@@ -17,7 +17,7 @@ interface Options {
 }
 
 /**
- * The renderer for listr2, which draws the subtasks of a list at each frame of the screen. The built-in renderer redraws
+ * The renderer for listr2, which draws the tasks of a list at each frame of the screen. The built-in renderer redraws
  * all tasks at every event, which takes 8 s of CPU time for a hundred tasks and never finishes for a thousand.
  */
 export class ScreenRenderer implements ListrRenderer, Drawing {
@@ -46,10 +46,10 @@ export class ScreenRenderer implements ListrRenderer, Drawing {
   }
 
   liveLines(frame: Frame): readonly string[] {
-    return this.#tasks.flatMap(({ subtasks }) => this.#options.layout.liveLines(subtasks, frame));
+    return this.#options.layout.liveLines(frame, this.#tasks);
   }
 
   endedLines(look: TaskStyle): readonly string[] {
-    return this.#tasks.flatMap(({ subtasks }) => this.#options.layout.endedLines(subtasks, look));
+    return this.#options.layout.endedLines(look);
   }
 }

@@ -104,15 +104,15 @@ export class RunTree {
   #boardOf(where: Where): Board {
     const phase = foldedInto(where, this.#detail);
     const board = phase === undefined ? this.#tasks.get(keyOf(where)) : this.#phase;
-    const subtask = board?.subtask(where.host);
-    const isBegun = phase === undefined || (board?.title === oneLine(phase) && subtask?.isPending());
-    return board && subtask && isBegun ? board : this.beginTask(where, [where.host], this.#clock.now());
+    const row = board?.rowOf(where.host);
+    const isBegun = phase === undefined || (board?.title === oneLine(phase) && row?.isRunning);
+    return board && row && isBegun ? board : this.beginTask(where, [where.host], this.#clock.now());
   }
 
   #phaseBoard(phase: string, hosts: readonly string[], nowMs: number): PhaseBoard {
     const title = oneLine(phase);
     const current = this.#phase;
-    if (current?.title === title && hosts.every(host => current.subtask(host))) return current;
+    if (current?.title === title && hosts.every(host => current.rowOf(host))) return current;
     this.closePhase();
     const options = { alone: this.#hosts.length === 1, listsChanges: this.check || this.#detail.patch !== undefined };
     this.#phase = this.#start(new PhaseBoard({ screen: this.#screen, title, hosts, nowMs }, options));

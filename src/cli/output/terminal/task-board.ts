@@ -1,8 +1,9 @@
 import { Board, type BoardOptions } from './board.ts';
+import type { HostTask } from './host-task.ts';
 import type { Task } from './renderer.ts';
 import type { Frame } from './screen.ts';
 import { endedLines, liveLines, type TaskStyle } from './task-lines.ts';
-import { stoppedEnd, type TaskState } from './task-state.ts';
+import { type RowState, stoppedEnd, type TaskState } from './task-state.ts';
 
 type Position = Pick<TaskState, 'depth' | 'alone'>;
 
@@ -17,25 +18,26 @@ export class TaskBoard extends Board {
     if (options.hosts.length === 0) this.close();
   }
 
-  protected onEnded(): void {
+  protected onEnded(hostTask: HostTask): void {
+    hostTask.finish();
     // Hosts mostly end in their order, so a search from the end is short.
-    if (!this.tasks.findLast(task => task.isPending())) this.close();
+    if (!this.hostTasks.findLast(({ row }) => row.isRunning)) this.close();
   }
 
   /** Ends the task on the hosts where no event has ended it by the end of the run. */
   stop(nowMs: number): void {
-    for (const row of this.tasks.map(this.rowOf)) if (row.isRunning) this.end(row.host, row.on, stoppedEnd(row, nowMs));
+    for (const { row } of this.hostTasks) if (row.isRunning) this.end(row.host, row.on, stoppedEnd(row, nowMs));
   }
 
-  liveLines(tasks: readonly Task[], { nowMs, look }: Frame): readonly string[] {
-    return liveLines(this.#stateOf(tasks), nowMs, look);
+  liveLines({ nowMs, look }: Frame, tasks: readonly Task[]): readonly string[] {
+    return liveLines(this.#stateOf(this.liveRows(tasks)), nowMs, look);
   }
 
-  endedLines(tasks: readonly Task[], look: TaskStyle): readonly string[] {
-    return endedLines(this.#stateOf(tasks), look);
+  endedLines(look: TaskStyle): readonly string[] {
+    return endedLines(this.#stateOf(this.hostTasks.map(({ row }) => row)), look);
   }
 
-  #stateOf(tasks: readonly Task[]): TaskState {
-    return { ...this.#position, title: this.title, rows: tasks.map(this.rowOf) };
+  #stateOf(rows: readonly RowState[]): TaskState {
+    return { ...this.#position, title: this.title, rows };
   }
 }

@@ -14,28 +14,25 @@ export interface TaskState {
 }
 
 /** A step on one host. */
-export interface RowState extends Readonly<RowDetails> {
+export interface RowState {
+  readonly host: string;
+  /** The host on which the step has run, which differs from `host` after `delegate_to`. */
+  readonly on: string;
   readonly step: string;
   /** A description of what the step is waiting for. */
   readonly output: string | undefined;
   readonly isRunning: boolean;
   /** The number of the current or next attempt, once one has failed. */
   readonly attempt?: number | undefined;
-}
-
-/** Row data for which a listr2 task has no field. */
-export interface RowDetails {
-  readonly host: string;
-  on: string;
-  startedMs: number;
-  /** The progress and timing of the current wait. listr2 keeps the wait's description as the task's output. */
-  wait: Wait | undefined;
   /** The number of attempts that the step may make, once one has failed. */
-  attempts?: number;
+  readonly attempts?: number | undefined;
+  readonly startedMs: number;
+  /** The progress and timing of the current wait. */
+  readonly wait: Wait | undefined;
   /** Completed items of the task's loop. */
   readonly items: Ended[];
   readonly verdicts: ShownVerdict[];
-  ended: Ended | undefined;
+  readonly ended: Ended | undefined;
 }
 
 export interface Wait {
@@ -62,8 +59,20 @@ export interface Ended {
   readonly condition?: FalseCondition | undefined;
 }
 
-export function newRow(host: string, startedMs: number): RowDetails {
-  return { host, on: host, startedMs, wait: undefined, items: [], verdicts: [], ended: undefined };
+export function newRow(host: string, step: string, startedMs: number): RowState {
+  return {
+    host,
+    on: host,
+    step,
+    output: undefined,
+    isRunning: true,
+    attempt: undefined,
+    startedMs,
+    wait: undefined,
+    items: [],
+    verdicts: [],
+    ended: undefined,
+  };
 }
 
 export function stoppedEnd({ startedMs }: RowState, nowMs: number): Ended {
