@@ -16,8 +16,9 @@ const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
   [/(?<=remaining\(|"ttl":)(?:1000|9\d\d)/g, 'SECONDS'],
   [/(?<="(?:raft_term|raft[A-Z]\w+|dbSize\w*|hash|totalKey|totalSize)":)\d+/g, 'NUMBER'],
   [/\b[\d.]+ kB/g, 'SIZE'],
+  [/\b\d+%/g, 'PERCENTAGE'],
   [/(?<=(?:true|false)(?:,| \|)) \d+(,| \|) \d+\1 \d+/g, ' POSITIONS'],
-  [/(?<=\{CLIENT\d\}(?:,| \|) )\d+(?=$| \|$)/gm, 'HASH'],
+  [/(?<=\{CLIENT\d\}(?:,| \|) )\d+(?=(?:(?:,| \|) \d+)?(?: \|)?$)/gm, 'HASH'],
   [/^(\| )?[\da-f]{1,8}((?:,| \|) \d+(?:,| \|)) \d+/gm, 'HASH$2 KEYS'],
 ];
 

@@ -145,7 +145,10 @@ const endpointRequests: Readonly<Record<string, (server: Server, url: string, fl
       dbSizeInUse: bytesInUse(database),
       isLearner: !isVoter(server),
     };
-    return { Endpoint, Status };
+    if (!isAtLeast(server.settings.version, '3.6')) return { Endpoint, Status };
+    const { version, quotaBytes: dbSizeQuota } = server.settings;
+    const storageVersion = `${version.split('.', 2).join('.')}.0`;
+    return { Endpoint, Status: { ...Status, storageVersion, dbSizeQuota, downgradeInfo: {} } };
   },
   health: (server, endpoint) =>
     server.leader && isVoter(server) ? { endpoint, health: true, took: '2ms' } : undefined,
@@ -159,9 +162,11 @@ const endpointRequests: Readonly<Record<string, (server: Server, url: string, fl
       .update(upTo.map(([key, { revision }]) => `${key} ${revision}`).join())
       .update(flaw)
       .digest();
+    const HashKV = { header: headerOf(server), hash: hash.readUInt32BE(), compact_revision: compactedAt || -1 };
+    if (!isAtLeast(server.settings.version, '3.6')) return { Endpoint, HashKV };
     return {
       Endpoint,
-      HashKV: { header: headerOf(server), hash: hash.readUInt32BE(), compact_revision: compactedAt || -1 },
+      HashKV: { ...HashKV, hash_revision: Number(flags.get('rev')) || server.data.database.revision },
     };
   },
 };

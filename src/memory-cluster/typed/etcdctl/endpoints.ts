@@ -9,6 +9,9 @@ interface Status {
   readonly header: Header;
   readonly version: string;
   readonly dbSize: number;
+  readonly dbSizeInUse: number;
+  readonly dbSizeQuota?: number;
+  readonly storageVersion?: string;
   readonly leader?: string;
   readonly raftIndex: number;
   readonly raftTerm: number;
@@ -24,7 +27,7 @@ interface EndpointStatus {
 
 interface EndpointHash {
   readonly Endpoint: string;
-  readonly HashKV: { readonly hash: number };
+  readonly HashKV: { readonly hash: number; readonly hash_revision?: number };
 }
 
 interface Health {
@@ -71,32 +74,44 @@ async function askEach<Answer>(call: Call, endpoints: readonly string[], verb: '
   return { answers, failure };
 }
 
-const STATUS_TITLES =
-  'ENDPOINT,ID,VERSION,DB SIZE,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS'.split(',');
-
 const isLeader = ({ Status: { header, leader } }: EndpointStatus): boolean => leader === header.member_id;
 
-function statusRow(answer: EndpointStatus): Row {
-  const {
-    header,
-    version,
-    dbSize,
-    isLearner = false,
-    raftTerm,
-    raftIndex,
-    raftAppliedIndex,
-    errors = [],
-  } = answer.Status;
-  const about = [answer.Endpoint, header.member_id, version, sizeText(dbSize), isLeader(answer), isLearner];
-  return [...about, raftTerm, raftIndex, raftAppliedIndex, errors.join(', ')];
-}
+/** A column of a listing, with the version of etcdctl that has added it. */
+type Column<Answer> = readonly [title: string, cell: (answer: Answer) => Row[number], since?: string];
 
-function listing<Answer>(verb: 'status' | 'hashkv', titles: readonly string[], rowOf: (answer: Answer) => Row) {
-  return async (call: Call, endpoints: readonly string[]): Promise<Exit | undefined> => {
-    // Since 3.6 there are further columns, which the model lacks.
-    if (call.isAtLeast('3.6') && call.format !== 'json') return undefined;
+const STATUS_COLUMNS: readonly Column<EndpointStatus>[] = [
+  ['ENDPOINT', ({ Endpoint }) => Endpoint],
+  ['ID', ({ Status }) => Status.header.member_id],
+  ['VERSION', ({ Status }) => Status.version],
+  ['STORAGE VERSION', ({ Status }) => Status.storageVersion ?? '', '3.6'],
+  ['DB SIZE', ({ Status }) => sizeText(Status.dbSize)],
+  ['IN USE', ({ Status }) => sizeText(Status.dbSizeInUse), '3.6'],
+  ['PERCENTAGE NOT IN USE', ({ Status }) => `${100 - Math.floor((100 * Status.dbSizeInUse) / Status.dbSize)}%`, '3.6'],
+  ['QUOTA', ({ Status }) => sizeText(Status.dbSizeQuota ?? 0), '3.6'],
+  ['IS LEADER', isLeader],
+  ['IS LEARNER', ({ Status }) => Status.isLearner ?? false],
+  ['RAFT TERM', ({ Status }) => Status.raftTerm],
+  ['RAFT INDEX', ({ Status }) => Status.raftIndex],
+  ['RAFT APPLIED INDEX', ({ Status }) => Status.raftAppliedIndex],
+  ['ERRORS', ({ Status }) => Status.errors?.join(', ') ?? ''],
+  // The model has no downgrades.
+  ['DOWNGRADE TARGET VERSION', () => '', '3.6'],
+  ['DOWNGRADE ENABLED', () => false, '3.6'],
+];
+
+const HASH_COLUMNS: readonly Column<EndpointHash>[] = [
+  ['ENDPOINT', ({ Endpoint }) => Endpoint],
+  ['HASH', ({ HashKV }) => HashKV.hash],
+  ['HASH REVISION', ({ HashKV }) => HashKV.hash_revision ?? 0, '3.6'],
+];
+
+function listing<Answer>(verb: 'status' | 'hashkv', allColumns: readonly Column<Answer>[]) {
+  return async (call: Call, endpoints: readonly string[]): Promise<Exit> => {
     const { answers, failure } = await askEach<Answer>(call, endpoints, verb);
-    return { ...failure, stdout: call.format === 'json' ? asJson(answers) : asRows(call, titles, answers.map(rowOf)) };
+    const columns = allColumns.filter(([, , since]) => since === undefined || call.isAtLeast(since));
+    const titles = columns.map(([title]) => title);
+    const rows = answers.map(answer => columns.map(([, cell]) => cell(answer)));
+    return { ...failure, stdout: call.format === 'json' ? asJson(answers) : asRows(call, titles, rows) };
   };
 }
 
@@ -152,11 +167,8 @@ async function moveLeader(call: Call, id: string): Promise<Exit> {
 }
 
 export const endpointCommands: Readonly<Record<string, Command>> = {
-  'endpoint status': forEndpoints(listing('status', STATUS_TITLES, statusRow)),
-  'endpoint hashkv': forEndpoints(
-    listing<EndpointHash>('hashkv', ['ENDPOINT', 'HASH'], ({ Endpoint, HashKV }) => [Endpoint, HashKV.hash]),
-    'rev',
-  ),
+  'endpoint status': forEndpoints(listing('status', STATUS_COLUMNS)),
+  'endpoint hashkv': forEndpoints(listing('hashkv', HASH_COLUMNS), 'rev'),
   'endpoint health': forEndpoints(health),
   defrag: forEndpoints(defragment),
   'move-leader': {
