@@ -5,17 +5,16 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command } from '@commander-js/extra-typings';
-import { execa } from 'execa';
 import { makeDeb } from './release/deb.ts';
 import { makeInstaller } from './release/installer.ts';
 import { addCompat } from './release/libraries.ts';
 import { addNode, checkNodeArchives } from './release/node.ts';
 import { makeNpmPackage } from './release/npm.ts';
 import { checkFolder, publish } from './release/publish.ts';
-import { type Release, targets } from './release/release.ts';
+import { type Release, sourceEpoch, type Target, targets } from './release/release.ts';
 import { makeRpm } from './release/rpm.ts';
 import { billOfMaterials } from './release/sbom.ts';
-import { step } from './release/step.ts';
+import { forEachTarget, step } from './release/step.ts';
 import { makeTree, sealTree } from './release/tree.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -23,32 +22,31 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** npm changes to the top of the checkout before it runs a script. */
 const asTyped = (path: string): string => resolve(process.env.INIT_CWD ?? '.', path);
 
-async function makeFiles(release: Release, chosen: typeof targets): Promise<void> {
+/** Puts the program together with the parts that are downloaded for one kind of machine. Returns the folder. */
+async function completeTree(release: Release, target: Target): Promise<string> {
+  const tree = await makeTree(release, target);
+  await step(`${target.arch}: Node`, [], () => addNode(release, target, tree));
+  await step(`${target.arch}: the C library for systems with a glibc before 2.28`, ['apt-get', 'dpkg-deb'], () =>
+    addCompat(release, target, tree),
+  );
+  return tree;
+}
+
+async function makeFiles(release: Release, trees: ReadonlyMap<Target, string>): Promise<void> {
   await step('the npm package', [], () => makeNpmPackage(release));
-  for (const target of chosen) {
+  for (const [target, tree] of trees) {
     const { arch } = target;
-    const tree = await makeTree(release, target);
-    await step(`${arch}: Node`, [], () => addNode(release, target, tree));
-    await step(`${arch}: the C library for systems with a glibc before 2.28`, ['apt-get', 'dpkg-deb'], () =>
-      addCompat(release, target, tree),
-    );
     await sealTree(release, tree);
     await step(`${arch}: the .run file`, [], () => makeInstaller(release, target, tree));
     await step(`${arch}: the Debian package`, ['dpkg-deb'], () => makeDeb(release, target, tree));
     await step(`${arch}: the RPM package`, ['rpmbuild'], () => makeRpm(release, target, tree));
   }
   await step('the bill of materials', [], async () =>
-    writeFile(join(release.out, `quorate-${release.version}.cdx.json`), await billOfMaterials(release, chosen)),
+    writeFile(
+      join(release.out, `quorate-${release.version}.cdx.json`),
+      await billOfMaterials(release, [...trees.keys()]),
+    ),
   );
-}
-
-async function epochOfCommit(): Promise<string> {
-  const { failed, stdout } = await execa('git', ['log', '-1', '--format=%ct'], { cwd: root, reject: false });
-  if (failed)
-    throw new Error(
-      'git does not know the time of this commit\n  → set SOURCE_DATE_EPOCH to it, in seconds since 1970',
-    );
-  return stdout;
 }
 
 const command = new Command('npm run release --')
@@ -65,14 +63,17 @@ try {
     work,
     out: join(work, 'out'),
     version: JSON.parse(await readFile(join(root, 'package.json'), 'utf8')).version,
-    epoch: process.env.SOURCE_DATE_EPOCH ?? (await epochOfCommit()),
+    epoch: process.env.SOURCE_DATE_EPOCH ?? (await sourceEpoch(root)),
     nodeArchives: command.opts().node,
   };
   await checkNodeArchives(release, chosen);
   await checkFolder(folder);
   await mkdir(release.out);
-  await makeFiles(release, chosen);
+  const trees = await forEachTarget(chosen, [process.arch, ...wanted], target => completeTree(release, target));
+  await makeFiles(release, trees);
   console.log((await publish(release.out, folder)).join('\n'));
+  for (const { arch } of chosen.filter(target => !trees.has(target)))
+    console.error(`release: no files were made for ${arch}; the reason is above`);
 } catch (error) {
   console.error(`release: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;

@@ -40,9 +40,14 @@ async function systemLibraries(release: Release, target: Target): Promise<Readon
       .map(([key, value]) => `${key} "${value}";\n`)
       .join(''),
   );
-  const apt = { cwd: folder, env: { APT_CONFIG: configuration } };
-  await execa('apt-get', ['--quiet', 'update'], apt);
-  await execa('apt-get', ['--quiet', 'download', ...LIBRARY_PACKAGES], apt);
+  const apt = { cwd: folder, env: { APT_CONFIG: configuration }, reject: false };
+  // One source may fail while another has the packages, so only the download decides.
+  const update = await execa('apt-get', ['--quiet', 'update'], apt);
+  const download = await execa('apt-get', ['--quiet', 'download', ...LIBRARY_PACKAGES], apt);
+  if (download.failed) {
+    const { stderr } = update.failed ? update : download;
+    throw new Error(`apt cannot fetch the C library for ${target.debian} from this machine's mirrors:\n${stderr}`);
+  }
   const packages = (await readdir(folder)).filter(name => name.endsWith('.deb'));
   for (const name of packages) await execa('dpkg-deb', ['--extract', join(folder, name), join(folder, 'root')]);
   const entries = await readdir(join(folder, 'root'), { recursive: true, withFileTypes: true });

@@ -1,4 +1,5 @@
 // The Node of a release: the npm package that package-lock.json pins, or the Node project's own archive of the same version.
+import { hash } from 'node:crypto';
 import { cp, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -59,8 +60,10 @@ export async function addNode(release: Release, target: Target, tree: string): P
 }
 
 async function download({ name, version, integrity }: Pinned, folder: string): Promise<string> {
-  const { stdout } = await execa('npm', ['pack', `${name}@${version}`, '--json', '--pack-destination', folder]);
-  const [packed] = JSON.parse(stdout);
-  if (packed.integrity !== integrity) throw new Error(`${name}@${version} is not what package-lock.json pins`);
-  return join(folder, packed.filename);
+  // The output of `npm pack --json` differs between versions of npm, so the file itself is checked.
+  await execa('npm', ['pack', `${name}@${version}`, '--pack-destination', folder]);
+  const archive = join(folder, `${name}-${version}.tgz`);
+  if (`sha512-${hash('sha512', await readFile(archive), 'base64')}` !== integrity)
+    throw new Error(`${name}@${version} is not what package-lock.json pins`);
+  return archive;
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 
@@ -29,6 +30,17 @@ export const targets: readonly Target[] = [
   { arch: 'x64', machine: 'x86_64', debian: 'amd64' },
   { arch: 'arm64', machine: 'aarch64', debian: 'arm64' },
 ];
+
+/** Returns the time of the commit. A source archive has no history, but git has given its files that time. */
+export async function sourceEpoch(root: string): Promise<string> {
+  if (existsSync(join(root, '.git'))) {
+    const { failed, stdout } = await execa('git', ['log', '-1', '--format=%ct'], { cwd: root, reject: false });
+    if (!failed) return stdout;
+  }
+  console.error('release: git knows no commit here, so the files get the time of package.json');
+  const { mtimeMs } = await stat(join(root, 'package.json'));
+  return `${Math.floor(mtimeMs / 1000)}`;
+}
 
 /** Gives all files below a folder the time of the release. */
 export async function setTimes({ epoch }: Release, folder: string): Promise<void> {

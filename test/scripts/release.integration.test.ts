@@ -1,13 +1,13 @@
 // The parts of `npm run release` that need no download. test/e2e/full/install/release.test.ts makes a whole one.
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { addNode } from '../../scripts/release/node.ts';
 import { checkFolder, publish } from '../../scripts/release/publish.ts';
-import { checksumList } from '../../scripts/release/release.ts';
-import { step } from '../../scripts/release/step.ts';
+import { checksumList, sourceEpoch, type Target, targets } from '../../scripts/release/release.ts';
+import { forEachTarget, step } from '../../scripts/release/step.ts';
 
 let folder = '';
 beforeEach(async () => {
@@ -56,6 +56,28 @@ test('what needs a tool that is not installed is left out, in one line', async (
     'release: the file',
   ]);
   said.mockRestore();
+});
+
+async function withoutArm({ arch }: Target): Promise<string> {
+  if (arch === 'arm64') throw new Error('the mirror lacks it');
+  return arch;
+}
+
+test('an architecture that fails is named and left out if nobody has asked for it', async () => {
+  using errors = vi.spyOn(console, 'error').mockReturnValue();
+  const made = await forEachTarget(targets, ['x64'], withoutArm);
+  expect([...made.values()]).toEqual(['x64']);
+  expect(errors.mock.calls).toEqual([['release: arm64 is left out: the mirror lacks it']]);
+});
+
+test('the release fails if a required architecture fails', async () => {
+  await expect(forEachTarget(targets, ['x64', 'arm64'], withoutArm)).rejects.toThrow('the mirror lacks it');
+});
+
+test('a release from a source archive gets the time of package.json', async () => {
+  await write({ 'package.json': '{}' });
+  await utimes(join(folder, 'package.json'), 0, 1_700_000_000);
+  expect(await sourceEpoch(folder)).toBe('1700000000');
 });
 
 test("Node comes from the Node project's archive, if that has its checksum", async () => {
