@@ -1,6 +1,6 @@
 // `npm run mutations [ID…]` shows that the in-memory tests notice a weakened condition. It fails if a mutation survives
-// that is not marked as harmless, and records in sample.json which test has caught each of the others. With `--nearby`,
-// it tries only the tests of each mutation's own area.
+// that is not marked as harmless. With `--nearby`, it tries only the tests of each mutation's own area. With `--update`,
+// it records in sample.json which test has caught each mutation, so that later runs try that test first.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import type { StepReport } from '../../scripts/run-step.ts';
 import { AREAS } from './areas.ts';
@@ -12,7 +12,8 @@ const UNRELATED = /^test\/(host\/|lab\/|language\/|linear-time)/;
 
 const sample = readSample();
 const staysNearby = process.argv.includes('--nearby');
-const named = process.argv.slice(2).filter(word => word !== '--nearby');
+const updatesSample = process.argv.includes('--update');
+const named = process.argv.slice(2).filter(word => word !== '--nearby' && word !== '--update');
 const unknown = named.find(name => !sample.some(({ id }) => id === name));
 if (unknown !== undefined) {
   console.error(`${SAMPLE} has no mutation ${unknown}`);
@@ -31,7 +32,8 @@ async function catches(id: string, test: TestName): Promise<boolean> {
   if (!failure?.suspects.includes(id)) return false;
   const caughtBy = { file: failure.file, test: failure.test };
   catchers.set(id, caughtBy);
-  writeSample(sample.map(mutation => ({ ...mutation, caughtBy: catchers.get(mutation.id) ?? mutation.caughtBy })));
+  if (updatesSample)
+    writeSample(sample.map(mutation => ({ ...mutation, caughtBy: catchers.get(mutation.id) ?? mutation.caughtBy })));
   console.log(`✓ ${id} is caught by ${caughtBy.file}: ${caughtBy.test}`);
   return true;
 }
