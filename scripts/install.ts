@@ -9,38 +9,48 @@ import { installMissing, labRequirements, type Missing } from '../src/lab/requir
 import { installFromConda } from './conda.ts';
 import { isInstalled } from './find-program.ts';
 import { installKubernetes } from './kubernetes.ts';
-import { NEEDS, type Step } from './programs.ts';
-import { PROMTOOL, SSHD, unpack } from './unpacked.ts';
+import { NEEDS, type Need, PRACTICE_CLUSTER, type Step } from './programs.ts';
+import { PROMTOOL, SSHD, sshdLibraries, unpack } from './unpacked.ts';
 
-const machine = thisMachine({
+export const machine = thisMachine({
   packageRoot: fileURLToPath(new URL('..', import.meta.url)),
   environment: process.env,
   signal: new AbortController().signal,
   say: line => console.log(`setup: ${line}`),
 });
 
+const missingForLab = (): Promise<Missing[]> => labRequirements({ ...thisProcess, path: process.env.PATH ?? '' });
+
 export async function installPrograms(steps: readonly Step[]): Promise<void> {
   const mayInstall = thisProcess.uid === 0 && existsSync('/usr/bin/apt-get');
-  const lacking = lackingPackages(steps);
+  const obstacles = (await missingForLab()).filter(({ debianPackage }) => debianPackage === undefined);
+  const canRunLab = obstacles.length === 0;
+  const needs = steps.flatMap(step => NEEDS[step]);
+  const usable = needs.filter(need => canRunLab || !PRACTICE_CLUSTER.includes(need));
+  const lacking = lackingPackages(usable);
   const missing = mayInstall ? await installMissing(machine, lacking) : lacking;
-  if (mayInstall) missing.push(...(await installFromOtherSources(steps)));
-  for (const { what, remedy } of missing) console.log(`setup: ${what} is missing: ${remedy}`);
+  if (mayInstall) missing.push(...(await installFromOtherSources(steps, canRunLab)));
+  if (usable.length < needs.length) missing.push(...obstacles);
+  for (const { what, remedy } of missing) console.log(`setup: the tests lack ${what}: ${remedy}`);
   if (missing.length > 0) console.log('setup: without it the tests that need it are skipped; under CI=true they fail');
 }
 
-function lackingPackages(steps: readonly Step[]): Missing[] {
-  const lacking = steps.flatMap(step => NEEDS[step]).filter(need => !isInstalled(need));
+function lackingPackages(needs: readonly Need[]): Missing[] {
+  const lacking = needs.filter(need => !isInstalled(need));
   const names = new Set(lacking.flatMap(({ debianPackage }) => debianPackage ?? []));
   return [...names].map(name => ({ what: name, remedy: `apt-get install ${name}`, debianPackage: name }));
 }
 
 /** Fetches the programs that are not installed as Debian packages, and so are on no PATH here. */
-async function installFromOtherSources(steps: readonly Step[]): Promise<readonly Missing[]> {
-  if (steps.some(step => step !== 'main-job')) await unpack(machine, 'openssh-server', SSHD);
+async function installFromOtherSources(steps: readonly Step[], canRunLab: boolean): Promise<readonly Missing[]> {
+  if (steps.some(step => step !== 'main-job')) {
+    await unpack(machine, 'openssh-server', SSHD);
+    await installMissing(machine, lackingPackages(sshdLibraries()));
+  }
   if (steps.includes('full')) {
     await unpack(machine, 'prometheus', PROMTOOL);
     return [
-      ...(await installKubernetes(machine, STACK_NAMES)),
+      ...(canRunLab ? await installKubernetes(machine, STACK_NAMES) : []),
       ...(await installFromConda(machine, [
         'seaweedfs',
         'check-jsonschema',
@@ -53,7 +63,7 @@ async function installFromOtherSources(steps: readonly Step[]): Promise<readonly
     ];
   }
   const validator = steps.includes('integration') ? await installFromConda(machine, ['check-jsonschema']) : [];
-  const kubernetes = steps.includes('e2e') ? await installKubernetes(machine, [USUAL_STACK]) : [];
+  const kubernetes = canRunLab && steps.includes('e2e') ? await installKubernetes(machine, [USUAL_STACK]) : [];
   return [...validator, ...kubernetes];
 }
 
@@ -64,7 +74,7 @@ async function installFromOtherSources(steps: readonly Step[]): Promise<readonly
 export async function prepareImages(steps: readonly Step[]): Promise<void> {
   const withImage = steps.filter(step => step !== 'smoke');
   if (withImage.length === 0) return;
-  if ((await labRequirements({ ...thisProcess, path: process.env.PATH ?? '' })).length > 0) return;
+  if ((await missingForLab()).length > 0) return;
   try {
     const image = await ensureImage(machine, 'images');
     if (withImage.some(step => step !== 'main-job')) await withEtcd(machine, 'images', image, '3.5');

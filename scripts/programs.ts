@@ -24,7 +24,7 @@ const pythonModule = (debianPackage: string, folder: string): Need => ({
   path: `${PYTHON_MODULES}/${folder}`,
 });
 
-const library = (debianPackage: string, file: string): Need => ({
+export const library = (debianPackage: string, file: string): Need => ({
   debianPackage,
   programs: [],
   path: `/usr/lib/${machine()}-linux-gnu/${file}`,
@@ -37,7 +37,7 @@ const ssh = [
   library('libnss-wrapper', 'libnss_wrapper.so'),
 ];
 
-const practiceCluster = [
+export const PRACTICE_CLUSTER: readonly Need[] = [
   ...tools.map(({ debianPackage, command }) => from(debianPackage, command)),
   from('mount', 'mount', 'umount'),
   from('apt', 'apt-config', 'apt-get'),
@@ -66,7 +66,7 @@ const ansible = [
 const integration = [
   ...ssh,
   // Tests that need a real etcd take it from the image of the practice cluster.
-  ...practiceCluster,
+  ...PRACTICE_CLUSTER,
   ...checkout,
   ...offsiteCopies,
   ...ansible,
@@ -88,7 +88,7 @@ const integration = [
 
 const e2e: readonly Need[] = [
   ...ssh,
-  ...practiceCluster,
+  ...PRACTICE_CLUSTER,
   ...checkout,
   // It fetches Kubernetes from conda-forge.
   { programs: ['micromamba'] },
@@ -96,7 +96,7 @@ const e2e: readonly Need[] = [
 
 export const NEEDS: Readonly<Record<Step, readonly Need[]>> = {
   smoke: ssh,
-  'main-job': practiceCluster,
+  'main-job': PRACTICE_CLUSTER,
   integration,
   e2e,
   full: [

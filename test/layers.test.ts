@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { dirname, join, normalize } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES } from '../src/core/cluster.ts';
 import { platformOf } from '../src/platforms/registry.ts';
@@ -124,7 +125,7 @@ const entryPoints = [
 /** Layers in which the clock, randomness and the environment arrive as arguments. The others are where these come from. */
 const inside = new Set(Object.keys(layers).filter(layer => !['lab', 'host/transports', 'entry'].includes(layer)));
 
-const root = new URL('../src/', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../src/', import.meta.url));
 const files = (await readdir(root, { recursive: true })).filter(f => /\.ts$/.test(f) && !f.startsWith('generated/'));
 /** The most specific layer whose folder holds the file. */
 const layerOf = (file: string): string =>

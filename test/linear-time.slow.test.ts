@@ -1,13 +1,15 @@
 // Hosts, members and files under lint choose the texts: no regular expression of ours takes time in proportion to more than their length, and
 // those of playbooks are ended.
+
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { matchWithTimeout } from '../src/language/runtime/pattern.ts';
 import { compileExpression } from '../src/language/templates/template.ts';
 import { locateIn, scopeOf } from './support/expression.ts';
 
-const root = new URL('../src/', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../src/', import.meta.url));
 const files = (await readdir(root, { recursive: true })).filter(f => /\.ts$/.test(f) && !/^(generated|lab)\//.test(f));
 
 /** A literal stands where an expression may begin. */

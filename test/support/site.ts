@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { SSHD } from '../../scripts/unpacked.ts';
+import { SSHD, sshdHelperSettings } from '../../scripts/unpacked.ts';
 import { usersWithSshd } from './sshd.ts';
 
 /** True where no site can be started. */
@@ -71,7 +71,13 @@ async function writeConfiguration({ folder, nodes, gateways }: Pick<Site, 'folde
     '.ssh/known_hosts': [`* ${publicKey}`],
     passwd: [users.replace(/^root:.*/m, `root:*:0:0:root:${folder}:/bin/bash`).trimEnd()],
     hosts: ['127.0.0.1 localhost head', ...hosts.map(name => `${addressOf(name)} ${name}`)],
-    sshd_config: [`HostKey ${key}`, 'StrictModes no', 'UsePAM no', 'Subsystem sftp internal-sftp'],
+    sshd_config: [
+      `HostKey ${key}`,
+      'StrictModes no',
+      'UsePAM no',
+      'Subsystem sftp internal-sftp',
+      ...sshdHelperSettings(),
+    ],
     // With addresses, as the inventory from BCM has them.
     inventory: nodes.map(name => `${name} ansible_host=${addressOf(name)}`),
     'topology.conf': ['[routes]', `head: ${gateways.join()}`, `${gateways.join()}: ${nodes.join()}`],

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { type AddressInfo, createServer } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { SSHD } from '../../scripts/unpacked.ts';
+import { SSHD, sshdHelperSettings } from '../../scripts/unpacked.ts';
 import type { InventoryHost } from '../../src/core/inventory.ts';
 
 const GREETING = 'echo Welcome; printf "\\033[1mto node001"; printf warning >&2';
@@ -86,6 +86,7 @@ export async function startSshd(): Promise<Sshd> {
     'PasswordAuthentication no',
     'KbdInteractiveAuthentication no',
     'MaxStartups 100',
+    ...sshdHelperSettings(),
     // A login has only the programs that the test has.
     `SetEnv "PATH=${process.env.PATH}"`,
   ];
