@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { sourcesMovedTo } from '../../src/lab/image/etcd.ts';
+import { isUbuntu, sourcesMovedTo } from '../../src/lab/image/etcd.ts';
 import { imageChanges } from '../../src/lab/image/files.ts';
 import { containedArgv, mmdebstrapArgv, reachOptions, recipeHash, sourcesOfSuite } from '../../src/lab/image/recipe.ts';
 
@@ -96,4 +96,19 @@ test('another etcd comes from the same mirror with the same keys, by stanzas or 
   expect(sourcesMovedTo([{ path: '/x.list', text: 'deb https://three.example sid main' }], 'bookworm', 'trixie')).toBe(
     '',
   );
+});
+
+test.each([
+  ['ID=ubuntu\nID_LIKE=debian\n', true],
+  ['ID=linuxmint\nID_LIKE="ubuntu debian"\n', true],
+  ['ID=debian\n', false],
+  ['ID=raspbian\nID_LIKE=debian\n', false],
+])("a system with the os-release %j has Ubuntu's mirrors: %s", (osRelease, expected) => {
+  expect(isUbuntu(osRelease)).toBe(expected);
+});
+
+test("an image with etcd 3.5 has etcdutl beside etcd's other programs, and one with 3.4 does not look for it", () => {
+  const moved = (version: string) => imageChanges(version).flatMap(change => ('move' in change ? change.move : []));
+  expect(moved('3.5.16')).toContain('/usr/bin/etcdutl');
+  expect(moved('3.4.23')).toEqual(['/usr/bin/etcd', '/usr/bin/etcdctl']);
 });

@@ -108,7 +108,10 @@ export function labProgram(io: Io, stop: AbortSignal) {
     )
     .addOption(new Option('--realtime', "use the delays of CMDaemon in the vendor's article").conflicts('scale'))
     .option('--scale <x>', "multiply the delays in the vendor's article by this factor", positiveNumber, quickScale)
-    .addOption(new Option('--etcd <version>', `version of etcd ${ETCD_CHOICES}; 3.5 with kubeadm`).default('3.4'))
+    .option(
+      '--etcd <version>',
+      `version of etcd ${ETCD_CHOICES}; by default that of this machine's distribution, and 3.5 with kubeadm`,
+    )
     .addOption(
       new Option('--bcm <release>', 'release of BCM; from 10 on, the API servers of Kubernetes are static pods')
         .choices(['9', '10', '11'] as const)
@@ -138,7 +141,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     .option('--install', 'install the Debian packages that are missing')
     .action(async ({ headNodes, kubeApiserver, ...options }, command) => {
       const isKubeadm = options.platform === 'kubeadm';
-      const etcd = isKubeadm && command.getOptionValueSource('etcd') === 'default' ? '3.5' : options.etcd;
+      const etcd = options.etcd ?? (isKubeadm ? '3.5' : undefined);
       refuseOptionsOfOtherPlatform(options.platform, command);
       const missing = await requirements();
       const left = options.install ? await installMissing(machine, missing) : missing;
@@ -156,7 +159,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
             ? { settings: options.settings ?? 'environment', tls: options.tls }
             : undefined,
         site: options.site === undefined ? [] : readSite(options.site, releases[options.bcm]),
-        etcd: etcd === '3.4' ? undefined : otherEtcd(io, etcd),
+        etcd: etcd === undefined ? undefined : etcdChoice(io, etcd),
         apiServerProgram: kubeApiserver === undefined ? undefined : await programAt(kubeApiserver, options.bcm),
       });
     });
@@ -226,7 +229,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     .argument('<version>', `version of etcd ${ETCD_CHOICES}`)
     .argument('[node...]', 'default: all nodes')
     .action(async (version, nodes, { name }) => {
-      const choice = version === '3.4' ? version : otherEtcd(io, version);
+      const choice = etcdChoice(io, version);
       machine.say(
         await withLabLock(machine, name, async () => installEtcd(await openLab(machine, name), choice, nodes)),
       );
@@ -292,8 +295,8 @@ function refuseOptionsOfOtherPlatform(platform: string, command: CommandUnknownO
 const ETCD_CHOICES =
   '(choices: "3.4", "3.5", "3.5-newest" from Debian unstable, or a folder with etcd, etcdctl and etcdutl)';
 
-const otherEtcd = ({ cwd }: Io, given: string): EtcdChoice =>
-  given === '3.5' || given === '3.5-newest' ? given : { folder: resolve(cwd, given) };
+const etcdChoice = ({ cwd }: Io, given: string): EtcdChoice =>
+  given === '3.4' || given === '3.5' || given === '3.5-newest' ? given : { folder: resolve(cwd, given) };
 
 /** Returns the absolute path of a kube-apiserver that the lab can run. */
 async function programAt(path: string, release: ReleaseName): Promise<string> {

@@ -4,16 +4,21 @@ import { digest } from '../../core/digest.ts';
 import { withFileLock } from '../lock.ts';
 import { type Machine, must } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
+import { etcdHome } from './files.ts';
 import { aptSources, debianSuite, type Image, imageLock, partialMark } from './image.ts';
 import { containedArgv, extractArgv, reachOptions } from './recipe.ts';
 
-/** Versions of etcd that a lab can have besides the image's own, and the suite of Debian that has them. */
-const suites = { '3.5': 'trixie', '3.5-newest': 'sid' } as const;
+/** The versions of etcd that a lab can have, and the suite of Debian that provides each if the image has another. */
+const suites = { '3.4': 'bookworm', '3.5': 'trixie', '3.5-newest': 'sid' } as const;
 
 /** A version from `suites`, or a folder with etcd's programs. */
 export type EtcdChoice = keyof typeof suites | { readonly folder: string };
 
 const PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'];
+
+const NAME_A_FOLDER =
+  'unpack a release from https://github.com/etcd-io/etcd/releases, and name its folder in place of the version; ' +
+  "for quorate's own tests, set QUORATE_ETCD to that folder";
 
 /** The etcd binaries to bind-mount into the hosts. */
 interface EtcdPrograms {
@@ -27,13 +32,15 @@ interface EtcdPrograms {
  */
 export async function withEtcd(machine: Machine, lab: string, image: Image, choice: EtcdChoice): Promise<Image> {
   if (typeof choice !== 'string') return imageWith(image, await copyPrograms(machine, lab, choice.folder));
+  if (image.etcdVersion.startsWith(`${choice}.`)) return image;
   const suite = suites[choice];
   const directory = join(machine.cacheDir, `etcd-${suite}`);
   const programs =
     (await readPrograms(directory)) ??
     (await withFileLock(imageLock, machine.signal, async () => {
+      const stanzas = await debianSources(suite, `etcd ${choice}`, NAME_A_FOLDER);
       machine.say(`fetching etcd ${choice} from Debian ${suite} (once, about 10 s)`);
-      return (await readPrograms(directory)) ?? extract(machine, lab, suite, directory);
+      return (await readPrograms(directory)) ?? extract(machine, lab, suite, stanzas, directory);
     }));
   return imageWith(image, programs);
 }
@@ -44,12 +51,17 @@ const imageWith = ({ root }: Image, { version, directory }: EtcdPrograms): Image
   etcdPrograms: directory,
 });
 
-/**
- * Copies etcd's programs from a folder, so that the lab does not depend on that folder. etcdutl exists only from 3.5
- * on.
- */
+/** Returns the directory of this machine whose bin/ has the etcd that the hosts of an image run. */
+export const etcdDirectoryOf = ({ root, etcdVersion, etcdPrograms }: Image): string =>
+  etcdPrograms ?? join(root, etcdHome, etcdVersion);
+
+/** Lists etcd's programs in a folder. etcdutl exists only from 3.5 on. */
+const programsIn = async (folder: string): Promise<readonly string[]> =>
+  (await readdir(folder).catch(() => [])).filter(name => PROGRAMS.includes(name));
+
+/** Copies etcd's programs from a folder, so that the lab does not depend on that folder. */
 async function copyPrograms(machine: Machine, lab: string, folder: string): Promise<EtcdPrograms> {
-  const names = (await readdir(folder).catch(() => [])).filter(name => PROGRAMS.includes(name));
+  const names = await programsIn(folder);
   const missing = ['etcd', 'etcdctl'].filter(name => !names.includes(name));
   if (missing.length > 0)
     throw new LabProblem(
@@ -75,13 +87,17 @@ async function versionIn(machine: Machine, lab: string, folder: string): Promise
   return version;
 }
 
-async function extract(machine: Machine, lab: string, suite: string, directory: string): Promise<EtcdPrograms> {
+async function extract(
+  machine: Machine,
+  lab: string,
+  suite: string,
+  stanzas: string,
+  directory: string,
+): Promise<EtcdPrograms> {
   const partial = `${directory}${partialMark}`;
   await rm(partial, { recursive: true, force: true });
   await mkdir(join(partial, 'bin'), { recursive: true });
   try {
-    const stanzas = sourcesMovedTo(await aptSources(), await debianSuite(), suite);
-    if (stanzas === '') throw new LabProblem('missing', 'no apt source of this machine names its own suite of Debian');
     const sources = join(partial, 'suite.sources');
     await writeFile(sources, stanzas);
     const dump = await must(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab });
@@ -89,9 +105,8 @@ async function extract(machine: Machine, lab: string, suite: string, directory: 
     const argv = containedArgv(extractArgv({ suite, target: root, sources, aptOptions: reachOptions(dump) }));
     await must(machine, argv, { lab, cancellable: true });
     const bin = join(partial, 'bin');
-    for (const program of PROGRAMS) {
-      await copyFile(join(root, 'usr/bin', program), join(bin, program));
-    }
+    for (const name of await programsIn(join(root, 'usr/bin')))
+      await copyFile(join(root, 'usr/bin', name), join(bin, name));
     await rm(root, { recursive: true, force: true });
     const version = await versionIn(machine, lab, bin);
     await writeFile(join(partial, 'etcd.json'), `${JSON.stringify({ version })}\n`);
@@ -109,6 +124,20 @@ async function readPrograms(directory: string): Promise<EtcdPrograms | undefined
   const { version }: { version: string } = JSON.parse(text);
   return { directory, version };
 }
+
+/** Returns apt sources for a suite of Debian. If this machine has no mirror of Debian, the error names `wanted`. */
+export async function debianSources(suite: string, wanted: string, hint: string): Promise<string> {
+  const stanzas = sourcesMovedTo(await aptSources(), await debianSuite(), suite);
+  if (stanzas !== '' && !isUbuntu(await readFile('/etc/os-release', 'utf8'))) return stanzas;
+  throw new LabProblem(
+    'missing',
+    `${wanted} comes from Debian ${suite}, and this machine's apt has no mirror of Debian`,
+    hint,
+  );
+}
+
+/** True for Ubuntu and the systems that are made from it, whose mirrors have none of Debian's suites. */
+export const isUbuntu = (osRelease: string): boolean => /^ID(_LIKE)?=.*\bubuntu\b/m.test(osRelease);
 
 /**
  * Rewrites the machine's apt sources for another Debian suite, with the same mirrors and keys, in apt's stanza format.

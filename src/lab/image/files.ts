@@ -84,11 +84,11 @@ export const etcdConfigDirectory = `${etcdHome}/var/etc`;
 
 export function imageChanges(etcdVersion: string): ImageChange[] {
   const bin = etcdBinDirectory(etcdVersion);
+  const programs = /^3\.[5-9]\./.test(etcdVersion) ? ['etcd', 'etcdctl', 'etcdutl'] : ['etcd', 'etcdctl'];
   return [
     { directory: bin },
     { directory: etcdConfigDirectory },
-    { move: '/usr/bin/etcd', to: `${bin}/etcd` },
-    { move: '/usr/bin/etcdctl', to: `${bin}/etcdctl` },
+    ...programs.map(name => ({ move: `/usr/bin/${name}`, to: `${bin}/${name}` })),
     { remove: '/etc/default/etcd' },
     { remove: '/var/lib/etcd' },
     { remove: '/etc/systemd/system/multi-user.target.wants/etcd.service' },

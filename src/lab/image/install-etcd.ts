@@ -4,7 +4,7 @@ import { must } from '../machine.ts';
 import { isHeadNode } from '../names.ts';
 import { LabProblem } from '../problem.ts';
 import { nodeOf } from '../record.ts';
-import { type EtcdChoice, withEtcd } from './etcd.ts';
+import { type EtcdChoice, etcdDirectoryOf, withEtcd } from './etcd.ts';
 import { CURRENT_ETCD, etcdBinDirectory, etcdHome, INSTALLED_FILES } from './files.ts';
 import { ensureImage } from './image.ts';
 
@@ -17,7 +17,7 @@ ln -sfn "$1" ${CURRENT_ETCD}`;
  * Installs another etcd version next to the current one on running nodes, to be used from the next start. BCM's package
  * cm-etcd does the same when a node gets a new software image. Returns a line for the user.
  */
-export async function installEtcd(lab: Lab, choice: EtcdChoice | '3.4', names: readonly string[]): Promise<string> {
+export async function installEtcd(lab: Lab, choice: EtcdChoice, names: readonly string[]): Promise<string> {
   const { machine, record } = lab;
   if (record.kubeadm)
     throw new LabProblem(
@@ -25,10 +25,10 @@ export async function installEtcd(lab: Lab, choice: EtcdChoice | '3.4', names: r
       `practice cluster "${record.name}" runs etcd from a container image, which kubeadm updates`,
     );
   const own = await ensureImage(machine, record.name);
-  const image = choice === '3.4' ? own : await withEtcd(machine, record.name, own, choice);
+  const image = await withEtcd(machine, record.name, own, choice);
   const version = image.etcdVersion;
   const bin = etcdBinDirectory(version);
-  const programs = image.etcdPrograms === undefined ? join(image.root, bin) : join(image.etcdPrograms, 'bin');
+  const programs = join(etcdDirectoryOf(image), 'bin');
   const hosts =
     names.length > 0 ? names.map(name => nodeOf(record, name)) : record.hosts.filter(host => !isHeadNode(host));
   for (const host of hosts) {

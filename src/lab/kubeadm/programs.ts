@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { sourcesMovedTo } from '../image/etcd.ts';
-import { aptSources, debianSuite, type Image, imageLock, partialMark } from '../image/image.ts';
+import { debianSources, etcdDirectoryOf } from '../image/etcd.ts';
+import { type Image, imageLock, partialMark } from '../image/image.ts';
 import { withFileLock } from '../lock.ts';
 import { type Machine, must } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
@@ -25,8 +25,9 @@ export async function ensureInstallation(
   stack?: StackName,
 ): Promise<KubeadmInstallation> {
   const { version, pauseImage } = stackOf(stack);
-  const { etcdPrograms, etcdVersion } = image;
-  if (etcdPrograms === undefined || etcdVersion.startsWith('3.4.'))
+  const { etcdVersion } = image;
+  const etcdPrograms = etcdDirectoryOf(image);
+  if (etcdVersion.startsWith('3.4.'))
     throw new LabProblem('usage', `kubeadm ${version} needs etcd 3.5 or later, not ${etcdVersion}`);
   const programs = await ensurePrograms(machine, stackOf(stack));
   const images = `${programs}-archives-${basename(etcdPrograms)}`;
@@ -104,7 +105,7 @@ async function unpackFromDebian(machine: Machine, directory: string, name: strin
   if (suite !== undefined) {
     const apt = join(directory, suite);
     await mkdir(join(apt, 'lists/partial'), { recursive: true });
-    await writeFile(join(apt, 'suite.sources'), sourcesMovedTo(await aptSources(), await debianSuite(), suite));
+    await writeFile(join(apt, 'suite.sources'), await debianSources(suite, name, 'leave out --kubernetes'));
     const places = [
       'Etc::sourcelist=/dev/null',
       `Etc::sourceparts=${apt}`,
