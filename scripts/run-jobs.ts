@@ -1,10 +1,11 @@
 // `npm run e2e:full` and `npm run sweeps`: runs the jobs that have no result for their inputs, and gives one verdict.
-import { mkdir } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import prettyMs from 'pretty-ms';
-import { installPrograms, prepareImages } from './install.ts';
+import { installPrograms, machine, prepareImages } from './install.ts';
 import { type KeyedJob, keyOf } from './jobs/inputs.ts';
+import { LAB_LIST, removeLabs } from './jobs/labs.ts';
 import { type Job, jobsOf, PARTS, sweepJobs } from './jobs/parts.ts';
 import { dueJobs, resultOf, runQueue, stateOf, verdictLine } from './jobs/queue.ts';
 import {
@@ -58,7 +59,15 @@ async function run(job: KeyedJob): Promise<void> {
   const { name, key, vitestArgs } = job;
   const stem = stemOf(job);
   await mkdir(dirname(stem), { recursive: true });
-  const report = await runVitest(name, ['--reporter=verbose', ...vitestArgs], { stem, signal: stopping.signal });
+  const labList = resolve(`${stem}.labs`);
+  await writeFile(labList, '');
+  const report = await runVitest(name, ['--reporter=verbose', ...vitestArgs], {
+    stem,
+    signal: stopping.signal,
+    env: { [LAB_LIST]: labList },
+  });
+  // An interrupted vitest does not run the hooks that remove them.
+  if (stopping.signal.aborted) return await removeLabs(machine, labList);
   if (keyOf(job, await listTree(await workingTree()), process.env) !== key)
     stopping.abort(`an input of ${name} has changed`);
   if (stopping.signal.aborted) return;

@@ -1,6 +1,7 @@
 // Runs one step of `npm test`. It prints a line for the step, and keeps the whole output in test-results.
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { execa } from 'execa';
 import prettyMs from 'pretty-ms';
 import {
@@ -18,6 +19,7 @@ import {
 export const KEPT = 'test-results';
 
 const PROGRESS_EVERY_MS = 30_000;
+const CLEAN_UP_LIMIT_MS = 60_000;
 
 export interface StepReport extends SuiteReport {
   /** The practice clusters that needed a second start. */
@@ -62,23 +64,27 @@ export async function runSuite(name: string, title: string): Promise<StepReport>
 interface VitestOptions {
   /** The output goes to `STEM.log`, and the report to `STEM.json`. */
   readonly stem: string;
+  /** Ends vitest, with its workers and the commands that they have started. */
   readonly signal?: AbortSignal;
+  readonly env?: Readonly<Record<string, string>>;
   readonly onProgress?: (line: string) => void;
 }
 
 export async function runVitest(name: string, words: readonly string[], options: VitestOptions): Promise<StepReport> {
-  const { stem, signal = new AbortController().signal, onProgress } = options;
+  const { stem, signal = new AbortController().signal, env, onProgress } = options;
   const [json, log] = [`${stem}.json`, `${stem}.log`];
   await rm(json, { force: true });
   const reporters = ['--reporter=json', `--outputFile.json=${json}`, '--reporter=./scripts/progress-reporter.ts'];
   const vitest = execa('vitest', ['run', ...reporters, ...words], {
-    env: { NO_COLOR: '1' },
+    env: { ...env, NO_COLOR: '1' },
     stdio: ['ignore', { file: log }, { file: log }, 'pipe'],
     cancelSignal: signal,
+    killDescendants: options.signal !== undefined,
     reject: false,
   });
   for await (const line of vitest.iterable({ from: 'fd3' })) onProgress?.(line);
   const { failed, durationMs } = await vitest;
+  if (signal.aborted && vitest.pid !== undefined) await waitForGroup(vitest.pid);
 
   const text = await readFile(json, 'utf8').catch(() => undefined);
   const report = text === undefined ? { tests: [], files: [] } : readReport(JSON.parse(text), process.cwd());
@@ -87,6 +93,17 @@ export async function runVitest(name: string, words: readonly string[], options:
   // vitest also fails for an error outside of any test, and if it finds no test.
   if (failed && failuresIn(report).length === 0) tests.push({ file: name, test: '', status: 'failed', text: output });
   return { tests, files: report.files, restarted: retriedStarts(output), durationMs };
+}
+
+/** Waits while the processes of a group clean up, as an interrupted `lab up` does, and kills those that take too long. */
+async function waitForGroup(leader: number): Promise<void> {
+  const deadlineMs = performance.now() + CLEAN_UP_LIMIT_MS;
+  try {
+    while (process.kill(-leader, 0) && performance.now() < deadlineMs) await setTimeout(100);
+    process.kill(-leader, 'SIGKILL');
+  } catch {
+    // The group has no process left.
+  }
 }
 
 /** Prints what needs attention: second starts of practice clusters, skipped tests and failures. */

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe } from 'vitest';
-import { withEtcd } from '../../src/lab/image/etcd.ts';
-import { etcdBinDirectory } from '../../src/lab/image/files.ts';
+import { registerLab } from '../../scripts/jobs/labs.ts';
+import { type EtcdChoice, etcdDirectoryOf, withEtcd } from '../../src/lab/image/etcd.ts';
 import { ensureImage } from '../../src/lab/image/image.ts';
 import type { KubeadmInstallation } from '../../src/lab/kubeadm/layout.ts';
 import { ensureInstallation } from '../../src/lab/kubeadm/programs.ts';
@@ -52,26 +52,26 @@ export function quickly([playbook = '', ...words]: readonly string[]): readonly 
 }
 
 export function labNamed(name: string): TestLab {
+  registerLab(name);
   return { ...labDriver(machine, name, words => quorate(['lab', ...words])), runWords: quickly };
 }
 
-const imageWithEtcd35 = async () => await withEtcd(machine, 'tests', await ensureImage(machine, 'tests'), NEWER_ETCD);
+const imageWith = async (etcd: EtcdChoice) =>
+  await withEtcd(machine, 'tests', await ensureImage(machine, 'tests'), etcd);
 
 /** The programs and the container images of a control plane. */
 export async function kubeadmInstallation(): Promise<KubeadmInstallation> {
-  return await ensureInstallation(machine, 'tests', await imageWithEtcd35());
+  return await ensureInstallation(machine, 'tests', await imageWith(NEWER_ETCD));
 }
 
-/** The folder with the programs of etcd 3.4, in the image of the practice cluster. */
+/** The folder with the programs of etcd 3.4, which are fetched unless the image of the practice cluster has them. */
 export async function programsOfEtcd34(): Promise<string> {
-  const { root, etcdVersion } = await ensureImage(machine, 'tests');
-  return `${root}${etcdBinDirectory(etcdVersion)}`;
+  return `${etcdDirectoryOf(await imageWith('3.4'))}/bin`;
 }
 
 /** The folder with the programs of etcd 3.5, which are fetched unless a lab has needed them before. */
 export async function programsOfEtcd35(): Promise<string> {
-  const { etcdPrograms } = await imageWithEtcd35();
-  return `${etcdPrograms}/bin`;
+  return `${etcdDirectoryOf(await imageWith(NEWER_ETCD))}/bin`;
 }
 
 const missing = await labRequirements({

@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
+import { registerLab } from '../../../../scripts/jobs/labs.ts';
 import { homeWithCheckout, optionsIn, scripts } from '../../../support/checkout.ts';
 import { describeOnLab, projectRoot, quorate, withLab } from '../../../support/lab.ts';
 import { FakeTerminal } from '../../../support/screen.ts';
@@ -41,6 +42,7 @@ describeOnLab('the main job in a terminal of 80 × 24', () => {
 
 describeOnLab('the demo', () => {
   test('prints fewer than 80 lines without a terminal', async () => {
+    registerLab('demo');
     try {
       const { all } = await execa('npm', ['start'], { cwd: projectRoot, all: true, stdin: 'ignore' });
       expect(all).toContain('3 voters, 0 learners');
