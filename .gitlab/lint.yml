@@ -2,8 +2,17 @@
 quorate-lint:
   stage: test
   script:
-    # The default is not a variable of this job, because that would override the project's own.
-    - quorate lint --format gitlab --output quorate-code-quality.json ${QUORATE_PATHS:-.}
+    # Everybody may write to GitLab's checkout, so quorate would ignore its settings. The job lints a private copy.
+    # The default of QUORATE_PATHS is not a variable of this job, because that would override the project's own.
+    - |
+      (
+        report=$PWD/quorate-code-quality.json copy=$(mktemp -d)
+        trap 'rm -rf "$copy"' EXIT
+        umask 022
+        cp -R . "$copy"
+        cd "$copy"
+        quorate lint --format gitlab --output "$report" ${QUORATE_PATHS:-.}
+      )
   artifacts:
     when: always
     reports:

@@ -21,7 +21,7 @@ beforeAll(async () => {
   await commitCheckout(clone);
   await mkdir(place);
   await writeFile(join(place, 'package.json'), '{ "type": "module" }');
-  await inFolder(place)`npm install git+file://${clone}`;
+  await inFolder(place)`npm install --allow-git=all git+file://${clone}`;
   await rm(clone, { recursive: true });
 }, 600_000);
 afterAll(() => rm(folder, { recursive: true, force: true }));
@@ -44,19 +44,24 @@ test('it lints and runs a playbook with a custom module', async () => {
   expect(await readFile(join(place, 'said'), 'utf8')).toBe('hello\n');
 });
 
-test('the CI job of the manual runs without root, on what `new playbook` writes', async () => {
+test('the CI job of the manual runs without root, in a checkout that everybody may write to', async () => {
   const page = await readFile(join(projectRoot, 'docs/lint.md'), 'utf8');
   const { script, artifacts } = parse(/<!-- job -->\n```yaml\n(.*?)```/s.exec(page)?.[1] ?? '').playbooks;
   const home = await mkdtemp(join(folder, 'home-'));
+  const checkout = await mkdtemp(join(home, 'checkout-'));
   const isRoot = process.getuid?.() === 0;
   for (const path of [folder, place]) await chmod(path, 0o755);
-  if (isRoot) await execa('chown', [`${NOBODY}`, home]);
+  if (isRoot) await execa('chown', [`${NOBODY}`, home, checkout]);
   const asUser = execa(isRoot ? { uid: NOBODY, gid: NOBODY } : {});
-  const { stdout } = await asUser('/bin/sh', ['-ec', ['quorate new playbook restart', ...script].join('\n')], {
-    cwd: home,
-    extendEnv: false,
-    env: { PATH: `${dirname(program)}:${SYSTEM_PATH}`, HOME: home },
-  });
+  const { stdout } = await asUser(
+    '/bin/sh',
+    ['-ec', ['quorate new playbook restart', 'umask 0000', 'chmod -R a+w .', ...script].join('\n')],
+    {
+      cwd: checkout,
+      extendEnv: false,
+      env: { PATH: `${dirname(program)}:${SYSTEM_PATH}`, HOME: home, TMPDIR: home, CI_PROJECT_DIR: checkout },
+    },
+  );
   expect(stdout).toMatch(/3 files checked: 0 errors, 0 warnings[\s\S]*3 tests: 3 passed/);
-  expect(await readFile(join(home, artifacts.reports.junit), 'utf8')).toContain('tests="3" failures="0"');
+  expect(await readFile(join(checkout, artifacts.reports.junit), 'utf8')).toContain('tests="3" failures="0"');
 });

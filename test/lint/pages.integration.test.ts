@@ -226,6 +226,17 @@ test('the GitLab job lints the paths that the project names, and by default ever
   expect(report).toMatchObject([{ check_name: 'unknown-module', location: { path: 'broken.yml' } }]);
 });
 
+test('the GitLab job reads quorate.yml in a checkout that everybody may write to', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
+  folders.push(folder);
+  await writeFile(join(folder, 'sound.yml'), '- hosts: all\n  tasks:\n    - ping:\n');
+  await writeFile(join(folder, 'quorate.yml'), 'no_such_setting: true\n');
+  await execa('chmod', ['-R', 'a+w', folder]);
+  const { printed } = await gitlab('', folder);
+  expect(printed).toContain('no_such_setting');
+  expect(printed).not.toContain('untrusted-file');
+});
+
 test('the pre-commit hook lints the paths in its args', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
   folders.push(folder);

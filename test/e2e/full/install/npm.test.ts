@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { registerLab } from '../../../../scripts/jobs/labs.ts';
 import { commitCheckout, inFolder } from '../../../support/checkout.ts';
 import { filesOfPage } from '../../../support/files-of-page.ts';
 import { describeOnLab, projectRoot } from '../../../support/lab.ts';
@@ -16,7 +17,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 test('a global installation from git, which npm cannot do, fails with a command that works', async () => {
   const place = await mkdtemp(join(folder, 'refused-'));
   const inPlace = inFolder(place)({ env: { npm_config_prefix: place } });
-  const { failed, all } = await inPlace({ reject: false })`npm install --global git+file://${clone}`;
+  const { failed, all } = await inPlace({ reject: false })`npm install --global --allow-git=all git+file://${clone}`;
   expect(failed).toBe(true);
   const [, advised = 'false'] = /→ pack it first: (.*)/.exec(all) ?? [];
   await inPlace`sh -c ${advised}`;
@@ -37,7 +38,9 @@ test("the manual's CI jobs and its hook work as they are written", async () => {
   const [install, ...onGitHub] = steps.flatMap((step: { run?: string }) => step.run ?? []);
   const onGitLab = yamlOf('.gitlab-ci.yml').playbooks;
   expect(onGitLab.before_script).toEqual([install]);
-  const inProject = inFolder(join(home, 'playbooks'))({ env: { npm_config_prefix: home } });
+  const inProject = inFolder(join(home, 'playbooks'))({
+    env: { npm_config_prefix: home, CI_PROJECT_DIR: join(home, 'playbooks'), TMPDIR: home },
+  });
   const type = (...lines: string[]) => inProject`sh -ec ${[`PATH=${home}/bin:$PATH`, ...lines].join('\n')}`;
   await type(install, 'quorate new playbook restart');
   for (const lines of [onGitHub, onGitLab.script])
@@ -55,6 +58,7 @@ describeOnLab("the README's installation", () => {
 
     const lab = (verb: string, ...words: string[]) =>
       inFolder(place)`${join(place, 'bin/quorate')} lab ${verb} --name e2e-install ${words}`;
+    registerLab('e2e-install');
     onTestFinished(async () => void (await lab('down')));
     await lab('down');
     await lab('up', '--nodes', '1', '--members', '1');
