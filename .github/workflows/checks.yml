@@ -1,4 +1,4 @@
-# The steps of .ci/run that need no root.
+# The checks that run as an ordinary user. CONTRIBUTING.md says what only .ci/run covers.
 name: checks
 on: [push, pull_request]
 permissions:
@@ -21,3 +21,17 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm test ${{ matrix.steps }}
+  real-programs:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+          cache: npm
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends openssh-server
+      - run: npm test smoke
+      # Without root, this turns one member into three with etcd as local processes.
+      - run: npm start
+      - run: bin/quorate demo --down
