@@ -112,7 +112,7 @@ describe('with any platform', () => {
     const run = await runOn(cluster, tunePlaybook('harmless'));
     expect([run.outcome, warningsOf(run)]).toEqual([
       'done',
-      [expect.stringContaining('cannot be tested (curl: not found)')],
+      [expect.stringContaining('cannot be tested (curl is not installed)')],
     ]);
     expect((await runOn(cluster, tunePlaybook('tiny-quota'))).outcome).toBe('refused');
   });

@@ -124,6 +124,7 @@ export async function closedPeerUrls(host: Probe, urls: readonly string[]): Prom
 /** Parses one line of the output of `FOLLOW_PATHS`. */
 export function parseAttempt(line: string, url: string): Omit<Path, keyof Route | 'from'> {
   const [, status, ...words] = line.split(' ');
+  if (status === '127') return { end: 'unknown', message: 'curl is not installed' };
   const [error = ''] = words.join(' ').split(/ More details here| ?http=/);
   const refusal = /route=RTNETLINK answers: (.*)/.exec(line)?.[1];
   const message = error.replace(/^curl: \(\d+\) /, '').replace(/ after \d+ m\w+/, '') || NO_RESULT;
