@@ -12,6 +12,12 @@ export interface BoardOptions {
   readonly nowMs: number;
 }
 
+/**
+ * More hosts than this share one task. listr2 needs quadratic time to start the tasks of a list, over half a second for
+ * 5,000, during which the engine could not run.
+ */
+const MAX_HOST_TASKS = 100;
+
 /** A task or phase of the run, with a listr2 task for each host. */
 export abstract class Board extends TaskList {
   protected readonly hostTasks: readonly HostTask[];
@@ -60,20 +66,26 @@ export abstract class Board extends TaskList {
     this.onEnded(hostTask, ended);
   }
 
-  protected defineTasks(): TaskDefinition[] {
+  protected override defineTasks(): TaskDefinition[] {
+    if (this.#sharesOneTask) return super.defineTasks();
     return this.hostTasks.map(hostTask => ({ title: this.title, task: (_, task) => hostTask.run(task) }));
   }
 
-  protected finishTasks(): void {
+  override close(): void {
+    super.close();
     for (const hostTask of this.hostTasks) hostTask.finish();
   }
 
   /** Returns the rows with the title, the output and the state that listr2 reports for their tasks. */
   protected liveRows(tasks: readonly Task[]): readonly RowState[] {
     return this.hostTasks.map(({ row }, index) => {
-      const task = tasks[index];
+      const task = this.#sharesOneTask ? undefined : tasks[index];
       return task ? { ...row, step: task.title ?? '', output: task.output, isRunning: !task.hasFinalized() } : row;
     });
+  }
+
+  get #sharesOneTask(): boolean {
+    return this.hostTasks.length > MAX_HOST_TASKS;
   }
 
   #update(host: string, change: Partial<RowState>): void {

@@ -69,8 +69,8 @@ export class PhaseBoard extends Board {
   }
 
   liveLines({ nowMs, look }: Frame, tasks: readonly Task[]): readonly string[] {
-    // A host's task runs for the whole phase, so a step that has ended stays until the next, and the lines don't jump.
-    const rows = this.liveRows(tasks);
+    // A step that has ended stays until the next one begins, so that the lines below it don't jump.
+    const rows = this.liveRows(tasks).map(row => ({ ...row, isRunning: true }));
     const steps = rows.filter(row => row.step !== this.title);
     const own = steps.length === 0 ? rows[0] : undefined;
     const phase = this.#phase({ ...(own ?? this.#row), startedMs: this.#startedMs });

@@ -4,7 +4,7 @@ import { titleAmong } from '../planned-changes.ts';
 import { cut } from '../text/columns.ts';
 import type { Frame, Place, Screen } from './screen.ts';
 import { spinner, type TaskStyle } from './task-lines.ts';
-import { type TaskDefinition, TaskList } from './task-list.ts';
+import { TaskList } from './task-list.ts';
 
 interface Row {
   readonly title: string;
@@ -28,7 +28,6 @@ export class PlanList extends TaskList {
   readonly #hasSeveralHosts: boolean;
   readonly #rows: Row[] = [];
   readonly #byStep = new Map<PlanStep, Row>();
-  readonly #finished = Promise.withResolvers<void>();
   #isKept = false;
 
   constructor(screen: Screen, planned: readonly PlanStep[]) {
@@ -67,14 +66,6 @@ export class PlanList extends TaskList {
 
   endedLines(look: TaskStyle): readonly string[] {
     return this.#isKept ? this.liveLines({ nowMs: 0, look, room: LINES_AT_END + 2 }) : [];
-  }
-
-  protected defineTasks(): TaskDefinition[] {
-    return [{ title: this.title, task: () => this.#finished.promise }];
-  }
-
-  protected finishTasks(): void {
-    this.#finished.resolve();
   }
 
   /** True after the last step. Starts and checks are no steps, and they can take half of a run. */

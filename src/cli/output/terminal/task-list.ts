@@ -14,6 +14,7 @@ export abstract class TaskList implements ListLayout {
   /** Resolves when listr2, and with it the renderer, has finished. */
   run: Promise<unknown> = Promise.resolve();
   readonly #screen: Screen;
+  readonly #closed = Promise.withResolvers<void>();
   #isOpen = true;
 
   constructor(screen: Screen, title: string) {
@@ -24,8 +25,11 @@ export abstract class TaskList implements ListLayout {
   abstract readonly place: Place;
   abstract liveLines(frame: Frame, tasks: readonly Task[]): readonly string[];
   abstract endedLines(look: TaskStyle): readonly string[];
-  protected abstract defineTasks(): TaskDefinition[];
-  protected abstract finishTasks(): void;
+
+  /** By default, a list is one task that runs until the list is closed. */
+  protected defineTasks(): TaskDefinition[] {
+    return [{ title: this.title, task: () => this.#closed.promise }];
+  }
 
   /** Puts the list on the screen. */
   start(): this {
@@ -42,7 +46,7 @@ export abstract class TaskList implements ListLayout {
   /** Ends the remaining tasks, so that the list becomes permanent lines. */
   close(): void {
     this.#isOpen = false;
-    this.finishTasks();
+    this.#closed.resolve();
   }
 
   get isOpen(): boolean {

@@ -107,15 +107,15 @@ describe('a frame on the way', () => {
     await expect(terminal.text).toMatchFileSnapshot('expected/terminal-several.txt');
   });
 
-  test('does not grow with many hosts, nor beyond the width', async () => {
-    const hosts = Array.from({ length: 50 }, (_, i) => `host-with-a-rather-long-name-${i}`);
+  test.each([50, 500])('does not grow with %i hosts, nor beyond the width', async count => {
+    const hosts = Array.from({ length: count }, (_, i) => `host-with-a-rather-long-name-${i}`);
     const { terminal, clock, send } = start({ columns: 40 });
     await send(begun('a task with a name that does not fit into the width', ...hosts));
     await clock.advance(80);
     const lines = terminal.text.split('\n');
     expect(lines.length).toBeLessThan(21);
     expect(lines.slice(0, -2).every(line => [...line].length < 40)).toBe(true);
-    expect(terminal.text).toContain('and 45 more hosts');
+    expect(terminal.text).toContain(`and ${count - 5} more hosts`);
   });
 });
 
