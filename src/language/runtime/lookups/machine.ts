@@ -8,7 +8,7 @@ import { flatTerms, type LookupSpec, option, textTerms } from './lookup.ts';
 import { besidePlaybook } from './lookup-paths.ts';
 import { password } from './password.ts';
 
-const linesOf = (text: string): readonly string[] => text.replace(/\n$/, '').split('\n');
+const linesOf = (text: string): readonly string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
 
 /** The Ansible settings that are meaningful in quorate. */
 const settings: Readonly<Record<string, Value>> = {
