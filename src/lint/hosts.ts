@@ -3,8 +3,8 @@ import type { Inventory } from '../core/inventory.ts';
 import type { Json } from '../core/value.ts';
 import type { CheckedPlay } from '../language/analysis/checked-play.ts';
 import { hasHole, noStaticNames, staticValue } from '../language/analysis/occurrences/static-values.ts';
-import { selectHosts } from '../language/inventory/host-patterns.ts';
 import { withMembers } from '../language/plan/members.ts';
+import { selectHosts } from '../language/runtime/hosts/host-patterns.ts';
 
 const GROUPS_OF_SEVERAL_HOSTS: readonly string[] = ['all', 'etcd', MEMBERS_GROUP];
 

@@ -1,8 +1,8 @@
 import type { Span } from '../../core/source.ts';
 import { LONGEST_RANGE } from '../../core/units/node-ranges.ts';
+import { expandRange, isTooLargeRange } from '../runtime/hosts/ranges.ts';
 import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
-import { expandRange, isTooLargeRange } from './ranges.ts';
 
 const NAME = /^[\p{L}\p{N}_.:%-]+$/u;
 

@@ -2,7 +2,7 @@
 // command's output.
 import type { Inventory } from '../../core/inventory.ts';
 import { surelyMeant } from '../hints/did-you-mean.ts';
-import { expandRange } from './ranges.ts';
+import { expandRange } from '../runtime/hosts/ranges.ts';
 
 /**
  * Splits a string into node names and expands ranges. A word that is not a range is kept unchanged, whatever it

@@ -22,7 +22,7 @@ import { textOf } from '../analysis/context.ts';
 import { type Inputs, inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../analysis/inputs.ts';
 import { ansibleValues, type PlayFacts } from '../analysis/names/ansible-names.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
-import { type Selected, selectHosts } from '../inventory/host-patterns.ts';
+import { type Selected, selectHosts } from '../runtime/hosts/host-patterns.ts';
 import { hostOrders } from '../syntax/keywords.ts';
 import { batchSizes, serialWanted } from '../syntax/serial.ts';
 import { inOrderOf, needsMembers, withMembers } from './members.ts';

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Io } from '../../io/io.ts';
-import { splitPattern } from '../../language/inventory/host-patterns.ts';
+import { splitPattern } from '../../language/runtime/hosts/host-patterns.ts';
 
 /**
  * Returns the patterns of `--limit`. `@FILE` stands for the patterns in the file, one or more per line, with comments

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { selectHosts } from '../../../src/language/inventory/host-patterns.ts';
 import { readInventory } from '../../../src/language/inventory/inventory.ts';
+import { selectHosts } from '../../../src/language/runtime/hosts/host-patterns.ts';
 import { validators } from '../../support/playbook-world.ts';
 
 // What ansible-core selects was written down by scripts/record-inventories.ts. Ours are in the inventory's order in any case, so

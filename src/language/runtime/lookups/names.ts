@@ -1,6 +1,7 @@
-import { isMap, type Value } from '../../../core/value.ts';
+import { isList, isMap, type Value } from '../../../core/value.ts';
 import { undefinedMessage } from '../access.ts';
 import type { Call } from '../call.ts';
+import { selectHosts } from '../hosts/host-patterns.ts';
 import { Missing } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { matchWithTimeout, readPattern } from '../pattern.ts';
@@ -9,29 +10,15 @@ import { flatTerms, type LookupSpec, textTerms } from './lookup.ts';
 
 /** Returns the hosts that match a pattern such as `web:!node003`. */
 function hostsOf(call: Call): readonly Value[] {
-  const groups = call.context.scope.get('groups') ?? null;
-  if (!isMap(groups)) return [];
-  const named = (name: string): readonly Value[] => {
-    if (Object.hasOwn(groups, name)) return Array.isArray(groups[name]) ? groups[name] : [];
-    const all = Array.isArray(groups.all) ? groups.all : [];
-    const pattern = new RegExp(
-      `^${name
-        .replace(/[\\^$.+()[\]{}|]/g, '\\$&')
-        .replaceAll('*', '.*')
-        .replaceAll('?', '.')}$`,
-    );
-    return all.filter(host => pattern.test(pythonText(host)));
-  };
-  const found = new Set<Value>();
-  for (const part of textTerms(call)
-    .flatMap(term => term.split(/[:,]/))
-    .map(part => part.trim())) {
-    const hosts = new Set(named(part.replace(/^[!&]/, '')));
-    if (part.startsWith('!')) for (const host of hosts) found.delete(host);
-    else if (part.startsWith('&')) for (const host of [...found]) if (!hosts.has(host)) found.delete(host);
-    if (!/^[!&]/.test(part)) for (const host of hosts) found.add(host);
-  }
-  return [...found];
+  const { scope } = call.context;
+  const variable = scope.get('groups') ?? null;
+  const entries = isMap(variable) ? Object.entries(variable) : [];
+  const groups = new Map(
+    entries.map(([name, hosts]) => [name, isList(hosts) ? hosts.map(host => pythonText(host)) : []]),
+  );
+  const inventory = { groups, hosts: new Map([...groups.values()].flat().map(name => [name, { name }])) };
+  // With either semantics, the result has the order of the pattern's parts.
+  return selectHosts(textTerms(call), inventory, scope.machine?.semantics, 'pattern').hosts;
 }
 
 const notAName = (term: Value): OperandError =>

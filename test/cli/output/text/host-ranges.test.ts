@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { hostRanges } from '../../../../src/core/units/node-ranges.ts';
-import { expandRange } from '../../../../src/language/inventory/ranges.ts';
+import { expandRange } from '../../../../src/language/runtime/hosts/ranges.ts';
 
 test.each([
   [[], ''],

@@ -1,4 +1,4 @@
-import { expandDots, LONGEST_RANGE, numbersBetween } from '../../core/units/node-ranges.ts';
+import { expandDots, LONGEST_RANGE, numbersBetween } from '../../../core/units/node-ranges.ts';
 
 /** The maximum length of a host name or range expression. Anything longer is treated as a typing error. */
 const LONGEST_NAME = 1000;

@@ -1,9 +1,14 @@
-import type { Semantics } from '../../core/ansible/semantics.ts';
-import type { Inventory } from '../../core/inventory.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
-import { OperandError } from '../runtime/operand-error.ts';
-import { backtrackingRisk, readPattern } from '../runtime/pattern.ts';
+import type { Semantics } from '../../../core/ansible/semantics.ts';
+import type { Inventory, InventoryHost } from '../../../core/inventory.ts';
+import { didYouMean } from '../../hints/did-you-mean.ts';
+import { OperandError } from '../operand-error.ts';
+import { backtrackingRisk, readPattern } from '../pattern.ts';
 import { expandRange } from './ranges.ts';
+
+/** The part of an inventory that patterns refer to. */
+interface Selectable extends Pick<Inventory, 'groups' | 'clusters'> {
+  readonly hosts: ReadonlyMap<string, Pick<InventoryHost, 'name' | 'isImplicit'>>;
+}
 
 /** The hosts that a pattern selects, and its unmatched parts with hints. */
 export interface Selected {
@@ -27,8 +32,9 @@ interface Unmatched {
  */
 export function selectHosts(
   patterns: readonly string[],
-  inventory: Inventory,
+  inventory: Selectable,
   semantics: Semantics = 'quorate',
+  order: 'pattern' | 'inventory' = semantics === 'ansible' ? 'pattern' : 'inventory',
 ): Selected {
   const parts = patterns.flatMap(text => (inventory.hosts.has(text.trim()) ? [text.trim()] : splitPattern(text)));
   const unmatched: Unmatched[] = [];
@@ -59,7 +65,7 @@ export function selectHosts(
   const isKept = (host: string) =>
     inventory.hosts.has(host) && kept.every(s => s.has(host)) && !away.some(s => s.has(host));
   const found = new Set(sets.flatMap(set => [...set]).filter(isKept));
-  const ordered = semantics === 'ansible' ? found : inventory.hosts.keys();
+  const ordered = order === 'pattern' ? found : inventory.hosts.keys();
   return { hosts: [...ordered].filter(host => found.has(host)), unmatched };
 }
 
@@ -92,10 +98,10 @@ export function splitPattern(pattern: string): readonly string[] {
 }
 
 /** True if a cluster has no head node. Only such a cluster is accessed through the settings of a host group. */
-const lacksHeadNode = ({ clusters = [] }: Inventory): boolean =>
+const lacksHeadNode = ({ clusters = [] }: Selectable): boolean =>
   clusters.some(({ access }) => access.group !== undefined);
 
-function matchOne(part: string, inventory: Inventory, semantics: Semantics): readonly string[] {
+function matchOne(part: string, inventory: Selectable, semantics: Semantics): readonly string[] {
   const { hosts, groups } = inventory;
   if (part === 'all' || part === '*') return groups.get('all') ?? [...hosts.keys()];
   const group = groups.get(part);
@@ -116,7 +122,7 @@ function matchOne(part: string, inventory: Inventory, semantics: Semantics): rea
 /** Returns the hosts whose names match, and the hosts of all groups whose names match. */
 function matchedBy(
   matches: (name: string) => boolean,
-  { hosts, groups }: Inventory,
+  { hosts, groups }: Selectable,
   semantics: Semantics,
 ): readonly string[] {
   const some = [...groups].filter(([name]) => (name !== 'all' || semantics === 'ansible') && matches(name));
