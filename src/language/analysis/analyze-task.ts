@@ -3,6 +3,7 @@ import { ownSettings, type Task } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
+import { at, keysOf } from '../schemas/schema-walk.ts';
 import type { Entry } from '../syntax/document.ts';
 import { checkIdentifier, isMagicName } from '../syntax/identifiers.ts';
 import {
@@ -257,6 +258,8 @@ function checkCheckMode(analysis: Analysis, module: Module, checkMode: TypedTemp
   }
 }
 
+const hasParameter = ({ params }: Module, key: string): boolean => keysOf(at(params, [])).includes(key);
+
 /** Finds the one key of a task that names a module. All other keys must be keywords. */
 function findModule(context: Context, { map, values }: TaskSyntax, keywords: Keywords): ModuleCall | undefined {
   const { analysis } = context;
@@ -277,14 +280,19 @@ function findModule(context: Context, { map, values }: TaskSyntax, keywords: Key
   const [first, second] = calls;
   for (const entry of unknown) {
     const { key, keySpan } = entry;
-    if (first || Object.hasOwn(withoutEffect, key) || (isKeyword(key) && !analysis.problemOf(key))) {
+    if (first && hasParameter(first.module, key)) {
+      const hint = `it is a parameter of ${first.module.name}: indent it further than \`${first.entry.key}\``;
+      analysis.error('unknown-keyword', keySpan, `\`${key}\` is not a keyword of a task`, { hint });
+    } else if (first || Object.hasOwn(withoutEffect, key) || (isKeyword(key) && !analysis.problemOf(key))) {
       reportUnknownKeyword(analysis, key, keySpan, keywords, 'a task');
     } else reportUnknownModule(analysis, entry);
   }
   if (first && second) {
     const message = `a task has one module; this one has ${calls.map(({ module }) => module.name).join(' and ')}`;
     analysis.error('several-modules', second.entry.keySpan, message, {
-      hint: 'make it two tasks',
+      hint: hasParameter(first.module, second.entry.key)
+        ? `if \`${second.entry.key}\` is meant as a parameter, indent it further than \`${first.entry.key}\`; otherwise make it two tasks`
+        : 'make it two tasks',
       related: [{ span: first.entry.keySpan, message: 'the first one' }],
     });
   }

@@ -26,8 +26,8 @@ import { literalText, strict, type View, type Walk } from './walk.ts';
 /** Returns the type of a name and records the use. */
 export function nameType(walk: Walk, name: string, at: Place, view: View): Type {
   walk.report.use(name, at, view.tolerant || view.defined.has(name));
-  // The expression may read any variable of another host.
-  if (name === 'hostvars') walk.report.use(EVERY_NAME, at, true);
+  // The expression may read any variable of this host or another one.
+  if (name === 'hostvars' || name === 'vars') walk.report.use(EVERY_NAME, at, true);
   return definedType(walk, name, at, view);
 }
 

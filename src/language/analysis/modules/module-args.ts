@@ -6,6 +6,7 @@ import { isMap, Unknown } from '../../../core/value.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
 import { describe, holdsExpression, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
 import { parseFreeForm, parsePairs } from '../../syntax/free-form.ts';
+import { taskKeywords } from '../../syntax/keywords.ts';
 import { parseMap, parseScalar, parseTemplate } from '../../syntax/parse-values.ts';
 import { listTemplate, mapTemplate, type TypedTemplate } from '../../templates/template.ts';
 import { createTemplate, invalidTemplate } from '../../templates/typed-template.ts';
@@ -274,7 +275,14 @@ const CODES = { unknown: 'unknown-parameter', missing: 'missing-parameter', inva
 /** Reports the mistakes in literal parameters. Whether they are proven depends on how the task is reached. */
 function reportLiterals(analysis: Analysis, { module, violations, ownFindings }: CompiledArgs): void {
   for (const violation of violations) {
-    const { kind, span, message, hint, fix } = violation;
+    const { kind, span, message, key = '' } = violation;
+    // `name` is more often a wrong guess at a parameter than a misplaced keyword.
+    const isKeyword =
+      kind === 'unknown' && key !== 'name' && (Object.hasOwn(taskKeywords, key) || /^with_/.test(`${key}`));
+    const hint = isKeyword
+      ? `\`${key}\` is a keyword of the task: indent it only as far as \`${module.name}\``
+      : violation.hint;
+    const fix = isKeyword ? undefined : violation.fix;
     const doubt = doubtOfParameter(analysis, module, violation);
     const isMinor = mayBeNewerChoice(module, violation);
     analysis.error(CODES[kind], span, message, { hint, fix, module: module.name, doubt, isMinor });

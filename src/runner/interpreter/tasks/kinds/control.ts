@@ -177,7 +177,7 @@ async function ask(text: string, attempt: AttemptContext): Promise<string> {
   const { prompts } = pass.deps;
   if (!prompts.prompt) {
     throw new Failure('task-failed', `a prompt needs a terminal, and there is none: ${text}`, {
-      hint: 'run it at a terminal, or set `seconds` or `minutes` of `pause`',
+      hint: 'set `unattended` of `pause` to the answer for tests and scripts, or run it at a terminal',
     });
   }
   const key = promptKey(attempt);
