@@ -32,10 +32,9 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
   // argument.
   bash: argv => argv[1] === '-lc' && argv[2] === MODULE_ENVIRONMENT && argv.length <= 6,
   sh: ([, flag, script = '', , ...args], options) => flag === '-c' && isReadingScript(script, args, options),
-  cmsh: (argv, options) =>
-    argv.includes(INPUT_FILE) &&
-    options.input !== undefined &&
-    readCommandLine(['cmsh'], { input: options.input }).looks,
+  cmsh: ([, ...words], { input }) =>
+    readCommandLine(words.includes(INPUT_FILE) && !words.includes('-c') ? ['cmsh'] : ['cmsh', ...words], { input })
+      .looks,
   curl: argv => isPlainGet(argv.slice(1)),
   etcd: ([, first = '', ...flags]) =>
     ['--version', '--help'].includes(first) && flags.every(word => /^--(?!version=)[\w-]+=/.test(word)),

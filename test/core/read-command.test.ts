@@ -52,6 +52,7 @@ describe('only looks', () => {
   test('cmsh with commands that only look', () => {
     const input = 'configurationoverlay; use kube-default-etcd; get nodes\ndevice status\n';
     expect(readCommand(['cmsh', '-f', INPUT_FILE], { input }).input).toBe(input);
+    expect(readCommand(['cmsh', '-c', input]).argv).toContain(input);
   });
 });
 
@@ -110,7 +111,9 @@ describe('does not only look', () => {
     '!reboot',
     'get `reboot`',
     'getset a',
+    'device; status node002; commit',
   ])('cmsh <<< %s', input => {
+    expect(() => readCommand(['cmsh', '-c', input])).toThrow('cannot be used to read');
     expect(() => readCommand(['cmsh', '-f', INPUT_FILE], { input })).toThrow('cannot be used to read');
   });
 
