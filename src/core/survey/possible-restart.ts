@@ -13,3 +13,6 @@ export interface PossibleRestart {
 
 /** The restarts that may still come or be under way, by the `clusterKey` of their cluster. */
 export const possibleRestarts: Store<Map<string, PossibleRestart>> = () => new Map();
+
+/** When the run last asked the platform to start etcd on each host, by giving it the role. */
+export const requestedStarts: Store<Map<string, number>> = () => new Map();

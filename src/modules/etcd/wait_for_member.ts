@@ -2,8 +2,12 @@ import { commandFor, nameToRepeat } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { observe } from '../../core/module.ts';
+import { lastServed } from '../../core/platform/starting.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { storeIn } from '../../core/survey/cluster-cache.ts';
+import { requestedStarts } from '../../core/survey/possible-restart.ts';
 import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf, clusterAt } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
@@ -36,7 +40,8 @@ const params = Type.Object(
     tolerate_for: Type.Number({
       default: 10,
       minimum: 0,
-      description: 'Seconds to keep waiting while etcd does not run, because BCM starts it again.',
+      description:
+        'Seconds to keep waiting while etcd does not run, because BCM starts it again. After `cmsh_overlay` has given the node the role, the default does not run out while BCM has yet to start etcd.',
     }),
     data_dir: Type.Optional(
       Type.String({
@@ -63,6 +68,8 @@ const returns = Type.Object({
 type Params = Static<typeof params>;
 
 const POLL_MS = 1000;
+/** BCM's first attempts to start a member fail, because it has not written all of its files yet. */
+const FIRST_ATTEMPTS_MS = 90_000;
 
 export const waitForMember = observe<typeof params, typeof returns>({
   name: 'wait_for_member',
@@ -88,6 +95,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
     const limit = { ms: p.timeout * 1000, parameter: 'timeout' };
     const arrival = new Arrival();
     let runsAtMs = probe.clock.now();
+    let timeoutFromMs = runsAtMs;
     const { reading, expired, explain } = await wait(probe, {
       everyMs: POLL_MS,
       limit,
@@ -97,7 +105,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
         const runs = seen.member?.health === 'healthy' || (await etcdRuns(probe, p.name));
         return { ...seen, runs, stopped: runs && !seen.member ? await nodesMissingForQuorum(probe, p) : [] };
       },
-      async whyWait({ member, members = [], dbSize = 0, runs, stopped }, { starts, heldMs }) {
+      async whyWait({ member, members = [], dbSize = 0, runs, stopped }, { starts, heldMs, waitedMs }) {
         if (runs) runsAtMs = probe.clock.now();
         if (stopped.length > 0) return undefined;
         if (member?.health === 'healthy') {
@@ -109,7 +117,19 @@ export const waitForMember = observe<typeof params, typeof returns>({
         }
         const host = otherHost(probe, p.name);
         const arriving = p.data_dir && runs && (await arrival.follow(host, p.data_dir, dbSize));
-        const limits: Limit[] = [{ ...limit, sinceMs: arrival.movedMs }];
+        const awaitsPlatform =
+          !runs && probe.isChosenByUser?.('tolerate_for') === false && (await isStartPending(host));
+        if (awaitsPlatform) {
+          runsAtMs = probe.clock.now();
+          if (!probe.isChosenByUser?.('timeout') && waitedMs < LIMITS.effect.ms) timeoutFromMs = runsAtMs;
+        }
+        const limits: Limit[] = [{ ...limit, sinceMs: Math.max(arrival.movedMs ?? 0, timeoutFromMs) }];
+        if (awaitsPlatform)
+          return {
+            progress: { text: `BCM has yet to start etcd on ${p.name}` },
+            suspect: { host, awaitsPlatform },
+            limits,
+          };
         if (!runs) limits.push({ ms: p.tolerate_for * 1000, sinceMs: runsAtMs, isFixed: true });
         if (arriving) return { progress: arriving, limits };
         const text = runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}`;
@@ -150,6 +170,15 @@ async function readMember(
     if (error instanceof Failure && ['no-quorum', 'unreachable'].includes(error.code)) return {};
     throw error;
   }
+}
+
+/** True if the run has given the host the role, and BCM has not yet made a start that could succeed. */
+async function isStartPending(host: Probe): Promise<boolean> {
+  const { clusterCache, clock, name, platform } = host;
+  const requestedMs = storeIn(clusterCache, requestedStarts).get(name);
+  if (requestedMs === undefined || (storeIn(clusterCache, lastServed).get(name) ?? 0) > requestedMs) return false;
+  if (clock.now() - requestedMs < FIRST_ATTEMPTS_MS) return true;
+  return (await orNothing(() => platform.etcd.readState(host))) === 'inactive';
 }
 
 /** True if etcd is running on the host, including while it starts and waits for a quorum, or stops for a restart. */

@@ -3,7 +3,7 @@
 import type { Probe } from '../../core/host.ts';
 import { hostOfMember } from '../../core/survey/placement.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
-import type { Member } from '../../etcd/model/cluster.ts';
+import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import { mayBeNamedLater } from '../common/missing-learner.ts';
 import type { WantedMember } from './membership-change.ts';
 
@@ -19,7 +19,12 @@ export function memberMeant(probe: Probe, members: readonly Member[], task: Want
 
   // The node may have no member, or one that has never started and so has no name yet.
   const nameOnNode = members.find(member => nodeOf(probe, member) === name)?.name;
-  if (!nameOnNode) return asGiven;
+  if (!nameOnNode) {
+    // Check mode has skipped the start that gives a learner its name.
+    const isAboutToStart = probe.check && state === 'voter' && asGiven.mayBeNamedLater;
+    const [url] = members.find(member => member.role === 'learner' && !isStarted(member))?.peerUrls ?? [];
+    return isAboutToStart && url !== undefined ? { ...asGiven, peer_url: url } : asGiven;
+  }
 
   // A learner that was started with another host's name may be removed, but is neither accepted nor promoted.
   if (state !== 'absent' && isLearnerNamedAfterHost(probe, members, nameOnNode)) return asGiven;

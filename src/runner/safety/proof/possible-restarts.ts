@@ -6,7 +6,7 @@ import { EffectFailed, type Failure } from '../../../core/failure.ts';
 import type { ClusterAccess, ServiceRisk } from '../../../core/guard.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
-import { type PossibleRestart, possibleRestarts } from '../../../core/survey/possible-restart.ts';
+import { type PossibleRestart, possibleRestarts, requestedStarts } from '../../../core/survey/possible-restart.ts';
 import { pause } from '../../../host/retry.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
 import type { ClusterContext } from '../cluster-context.ts';
@@ -40,6 +40,7 @@ export class PossibleRestarts {
       const { risk } = event.verdict;
       if (risk.kind === 'service' && risk.mayRestart) this.#stops.set(executionKey(event.where), risk);
     }
+    if (event.type === 'changing') this.#noteStarts(event.starts ?? [], event.where, atMs);
     // The commit lies between these two events. A process that is killed there records only the first.
     if (event.type === 'changing' || event.type === 'settling') this.#noteCommit(event.where, atMs);
   }
@@ -74,6 +75,14 @@ export class PossibleRestarts {
   warnIfPending(): void {
     for (const restart of this.#dueAfter(this.#safety.deps.clock.now()))
       this.#safety.emit({ type: 'warning', message: this.#describe(restart) });
+  }
+
+  #noteStarts(hosts: readonly string[], { module }: Where, atMs: number): void {
+    const { connections } = this.#safety;
+    for (const host of hosts) {
+      if (connections.platform.provisioner?.serviceLog?.modules.includes(module))
+        storeIn(connections.clusterCache, requestedStarts).set(host, atMs);
+    }
   }
 
   #noteCommit(where: Where, committedAtMs: number): void {
