@@ -45,6 +45,14 @@ export function executionKey({ task, host, within, item }: Where): string {
   return JSON.stringify([task, host, within, item ?? null]);
 }
 
+/** True if a position, such as `p0.t3.b1`, is that of this step or play, or lies inside it. */
+export const isPartOf = (position: string, step: string): boolean => `${position}.`.startsWith(`${step}.`);
+
+/** True if a task was executed as a part of this execution of a step. */
+export function isInside(where: Where, { step, host, within }: Omit<UndoableBlock, 'name'>): boolean {
+  return where.host === host && isPartOf(where.task, step) && within.every((item, i) => where.within[i] === item);
+}
+
 /** Identifies an execution of a block. */
 export function blockKey({ step, host, within }: UndoableBlock): string {
   return JSON.stringify([step, host, within]);

@@ -22,8 +22,10 @@ export interface RecordedResult {
   readonly facts: { readonly [name: string]: Value };
   /** True if the journal lacks the result or parts of it, because they are secret. */
   readonly withheld: boolean;
-  /** True for a hidden read that would give another result now, because the run has changed its subject since. */
-  readonly isOutdated?: true;
+  /** For a hidden read: the first later task that may have changed its subject. */
+  readonly outdatedBy?: Where;
+  /** True if the task has cleaned up after an unfinished block, or if its repetition was cut short. */
+  readonly mustRunAgain?: true;
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
   readonly error?: ErrorReport | undefined;
@@ -44,6 +46,15 @@ export interface InterruptedChange {
   readonly state?: Json;
   /** If the change is a command, this locates its job record on the host. */
   readonly job?: JobRecord | undefined;
+  /** True in the `always` section of an unfinished block, which runs again however this change has ended. */
+  readonly isCleanup?: boolean;
+}
+
+/** A completed change of a user's task. */
+export interface CompletedChange {
+  readonly where: Where;
+  /** Set if the change is in doubt: the task in the `always` section of an unfinished block that may have reversed it. */
+  readonly cleanup?: Where;
 }
 
 /**
@@ -56,6 +67,9 @@ export interface RecordedRun {
   /** The finished executions, in the order in which they ended. Failed ones are included to preserve that order. */
   readonly ended: readonly RecordedResult[];
   readonly interrupted: readonly InterruptedChange[];
+  readonly changes?: readonly CompletedChange[];
+  /** The lengths of the hidden loops, by execution. One that ran several times, as a handler can, has several. */
+  readonly loopLengths?: ReadonlyMap<string, readonly number[]>;
   /**
    * The events from which `ClusterHistory` reconstructs the cluster states that the run has observed and the changes
    * that it has made.

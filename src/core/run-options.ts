@@ -332,15 +332,15 @@ export const resumeOptions = {
   },
   assumeDone: {
     flags: '--assume-done <task>',
-    help: 'treat this interrupted task as completed',
+    help: 'treat this task as completed: an interrupted one, or one that `always` may have reversed',
     type: 'texts',
     recorded: false,
-    // This option and the next each apply to only one interrupted task.
+    // This option and the next answer the questions of only one resume.
     suggested: 'never',
   },
   repeat: {
     flags: '--repeat <task>',
-    help: 'run this task again: an interrupted one, or one whose hidden result is lost',
+    help: 'run this task again: an interrupted one, one that `always` may have reversed, or one whose hidden result is lost',
     type: 'texts',
     recorded: false,
     suggested: 'never',

@@ -16,10 +16,14 @@ export class Lost extends Unknown {
   readonly origin: { readonly task: string; readonly name: string; readonly host: string };
   /** True if the task may run again without the user's permission. */
   readonly isRepeatable: boolean;
+  /** For a read: the name of the later task that may have changed its subject. */
+  readonly outdatedBy: string | undefined;
 
-  constructor(origin: Lost['origin'], isRepeatable = false) {
-    super(`the result of “${origin.name}” on ${origin.host}`);
+  constructor(origin: Lost['origin'], isRepeatable = false, outdatedBy?: string) {
+    const cause = outdatedBy === undefined ? '' : ` (“${outdatedBy}” may have changed it since)`;
+    super(`the result of “${origin.name}” on ${origin.host}${cause}`);
     this.origin = origin;
+    this.outdatedBy = outdatedBy;
     this.isRepeatable = isRepeatable;
   }
 }

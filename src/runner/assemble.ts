@@ -10,6 +10,7 @@ import { Halting } from './interpreter/state/halting.ts';
 import { HiddenTasks } from './interpreter/state/no-log.ts';
 import { newPass } from './interpreter/state/pass.ts';
 import { RunInventory } from './interpreter/variables/run-inventory.ts';
+import { maskWhere } from './journal/masking/mask-event.ts';
 import type { Assembly, PassOptions } from './recovery/assembly.ts';
 import { Resumption } from './recovery/resume/resumption.ts';
 import { undoOf } from './recovery/undo/undo.ts';
@@ -64,6 +65,7 @@ export function assemble(deps: RunDeps, options: PassOptions): Assembly {
   function emit(event: RunEvent): void {
     if (undo.isReplaying) return;
     if (!check) {
+      resumption.changeLog.add('where' in event ? { ...event, where: maskWhere(event.where, deps.mask) } : event);
       safety.history.add(event);
       safety.possibleRestarts.add(event, deps.clock.now());
     }

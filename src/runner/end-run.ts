@@ -1,10 +1,19 @@
-import type { ErrorReport, ManualTask, RunResult } from '../core/event.ts';
+import type { ManualTask, RunResult } from '../core/event.ts';
 import { describeHalfDone, findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
+import type { TaskFault } from './interpreter/fault.ts';
 import { canBeCausedByMachine, type RunSummary, withTrouble } from './interpreter/summarize-result.ts';
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
 import type { Assembly } from './recovery/assembly.ts';
 import { nextCommands } from './recovery/next-commands.ts';
+import {
+  answersOf,
+  ChangesInDoubt,
+  type Choices,
+  choicesFor,
+  describeDoubts,
+  openDoubts,
+} from './recovery/resume/doubted-changes.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
 import type { RunOutcome } from './run-deps.ts';
 import type { SafetyState } from './safety/safety-state.ts';
@@ -27,8 +36,10 @@ export async function endRun(
   const undo = summarizeUndo(summary.outcome, own);
   const { outcome, fault, error: cause } = await addLikelyCause(summary, own.safety);
   const halfDone = fault && !undo ? halfDoneBy(own.safety) : [];
-  const { next, back } = fault ? nextCommands(fault, pass, { undo, halfDone }) : { next: [], back: [] };
-  const error = cause && back.length > 0 && !undo ? withHalfDone(cause, halfDone) : cause;
+  const { next: onward, back } = fault ? nextCommands(fault, pass, { undo, halfDone }) : { next: [], back: [] };
+  const { next, choices, hint } = withChoices(onward, fault, own);
+  const hints = [cause?.hint, back.length > 0 && !undo && describeHalfDone(halfDone), hint].filter(Boolean);
+  const error = cause && hints.length > 0 ? { ...cause, hint: hints.join('; ') } : cause;
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
   const { left: waiting } = pass.notifiedHandlers;
@@ -41,6 +52,7 @@ export async function endRun(
     ...withoutUndefined({ details: deps.resume === undefined ? undefined : deps.suggestions.details, error, undo }),
     ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, decisive)),
     ...withoutUndefined({
+      choices,
       back: back.length === 0 ? undefined : back,
       left: leftFiles.length === 0 ? undefined : leftFiles,
       waiting: waiting.length === 0 || pass.check ? undefined : waiting,
@@ -58,8 +70,27 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
   return views.map(view => findWayBack(history.changes, view, connections)).find(steps => steps.length > 0) ?? [];
 }
 
-function withHalfDone(error: ErrorReport, steps: readonly HalfDone[]): ErrorReport {
-  return { ...error, hint: [error.hint, describeHalfDone(steps)].filter(Boolean).join('; ') };
+/** Replaces a resume that would stop at changes in doubt with the commands that decide on them. */
+function withChoices(
+  next: readonly string[],
+  fault: TaskFault | undefined,
+  { pass: { deps }, resumption: { changeLog } }: Assembly,
+): { readonly next: readonly string[]; readonly choices?: Choices; readonly hint?: string } {
+  const { resume } = deps;
+  if (!fault || resume === undefined) return { next };
+  if (fault.failure instanceof ChangesInDoubt) {
+    const answers = answersOf(deps);
+    return { next, choices: choicesFor(openDoubts(changeLog.changes, answers), resume, answers) };
+  }
+  const doubts = openDoubts(changeLog.changes);
+  const command = next.find(line => line.includes(resume));
+  // The command that repeats a hidden task has the answers already.
+  if (doubts.length === 0 || command === undefined || fault.failure.code === 'outcome-unknown') return { next };
+  return {
+    next: next.filter(line => line !== command),
+    choices: choicesFor(doubts, command, {}),
+    hint: describeDoubts(doubts),
+  };
 }
 
 async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyState): Promise<RunSummary> {

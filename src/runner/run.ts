@@ -18,6 +18,7 @@ import { summarizeResult } from './interpreter/summarize-result.ts';
 import { secretsOfPlan } from './interpreter/variables/role-secrets.ts';
 import { planChanges } from './plan-changes.ts';
 import type { Assembly } from './recovery/assembly.ts';
+import { recordAnswers, refuseOpenDoubts } from './recovery/resume/doubted-changes.ts';
 import { settleLostValues } from './recovery/resume/lost-values.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './recovery/resume/resume.ts';
@@ -76,11 +77,13 @@ async function runPhases(plan: Plan, own: Assembly): Promise<Assembly> {
   const { pass, safety } = own;
   safety.writeWatch.follow(plan);
   await settleInterruptedChanges(pass);
+  refuseOpenDoubts(pass.deps);
   await settleLostValues(plan, own, assemble);
   const wasSeen = safety.history.clusters.length > 0;
   const before = await showMembership(plan, safety, 'before');
   const differences = await findDifferences(plan, safety, wasSeen);
   const unchanged = await planChanges(plan, own, { before, differences });
+  if (!pass.halted(false)) recordAnswers(pass);
   if (!unchanged) {
     await runPlays(plan, pass);
     await finishJobs(pass);

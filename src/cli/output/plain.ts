@@ -164,6 +164,8 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
       case 'watching':
       case 'examined':
       case 'service-log':
+      case 'block-unfinished':
+      case 'hidden-loop':
       case 'api-servers':
         return '';
       case 'undo':

@@ -118,6 +118,8 @@ export function planView(): View & { report(): PlanReport } {
         case 'examined':
         case 'service-log':
         case 'waiting':
+        case 'block-unfinished':
+        case 'hidden-loop':
         case 'api-servers':
         case 'undo':
         case 'settling':

@@ -95,6 +95,8 @@ export class RunProgress {
       case 'examined':
       case 'service-log':
       case 'waiting':
+      case 'block-unfinished':
+      case 'hidden-loop':
       case 'api-servers':
       case 'undo':
       case 'settling':

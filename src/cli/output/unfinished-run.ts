@@ -23,7 +23,7 @@ export function renderUnfinished(
   end: RunEnded,
   { paint, columns, isBrief }: Layout,
 ): readonly (readonly string[])[] {
-  if (end.outcome === 'interrupted' && changedNothing(story) && story.failures.size === 0) {
+  if (end.outcome === 'interrupted' && changedNothing(story) && story.failures.size === 0 && !end.choices) {
     return [
       [`${paint('yellow', `${stopWord(story)}.`)} Nothing${story.resumed ? ' more' : ''} was changed.`],
       next(end, paint),
@@ -117,7 +117,8 @@ export function undoLines({ undo, error }: RunEnded, paint: Paint): string[] {
 function next(end: RunEnded, paint: Paint): string[] {
   const section = (heading: string, commands: readonly string[] = []): string[] =>
     commands.length === 0 ? [] : [heading, ...commands.map(command => `  ${paint('bold', oneLine(command))}`)];
-  return [...section('next:', end.next), ...section('or, to go back:', end.back)];
+  const choices = (end.choices ?? []).flatMap(({ condition, command }) => section(`${oneLine(condition)}:`, [command]));
+  return [...section('next:', end.next), ...choices, ...section('or, to go back:', end.back)];
 }
 
 function changes({ changed, interrupted }: RunProgress): Row[] {

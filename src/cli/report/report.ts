@@ -130,7 +130,7 @@ function decisionIn(event: StampedEvent): readonly Decision[] {
   if (event.type !== 'decided' || event.how === 'record') return [];
   const decided = event.decision === 'done' ? 'declared done' : 'run again';
   const how = event.how === 'typed' ? 'at the prompt' : `with ${event.how}`;
-  return [{ atMs, kind: 'override', text: `the interrupted task “${stepTitle(event.where)}” was ${decided} ${how}` }];
+  return [{ atMs, kind: 'override', text: `the task “${stepTitle(event.where)}” was ${decided} ${how}` }];
 }
 
 function snapshotIn(event: StampedEvent): readonly Snapshot[] {

@@ -108,9 +108,15 @@ export const events = {
     within,
     hosts,
     handler: mark('The task is a handler.'),
+    once: mark('The task runs on one of the hosts for all of them.'),
+    callers: optional(texts('Inside `play_on`: the hosts that have included the play.')),
     phase,
   },
   'include-entered': { step: own(), name: text(), within, hosts, phase },
+  /** These hosts leave a block unfinished, and its `always` section begins. */
+  'block-unfinished': { step: own(), hosts },
+  /** A loop with hidden items begins. A resume can identify them only by their positions. */
+  'hidden-loop': { where, length: integer('The number of items.') },
   progress: {
     where,
     progress: objectFor<Progress>({
@@ -137,7 +143,7 @@ export const events = {
       anything('The state before the change, if the module needs it to detect whether the change was made.'),
     ),
     starts: optional(texts('The hosts on which the change may start etcd.')),
-    outdates: optional(list(where, 'The hidden reads that would give another result after this change.')),
+    outdates: optional(list(where, 'The hidden reads that may give another result after this change.')),
     mayStop: mark('The effect of the change is unknown, so it may stop the member on its host.'),
     job: optional(
       objectFor<JobRecord>(
@@ -206,6 +212,9 @@ export const events = {
     condition: optional(falseCondition),
     cutInJournal: mark('No task registers its long output, so the journal keeps only both ends of that.'),
     halfWay: mark('The task failed after it had started to change something, so its effect is unknown.'),
+    madeChange: optional(
+      Type.Boolean({ description: 'Whether the task may have changed its host, if the status suggests otherwise.' }),
+    ),
     notified: optional(texts('The handlers that the task notified.')),
     connected: optional(
       list(
@@ -220,11 +229,9 @@ export const events = {
     status,
     changes,
     endedAtMs: moment('The end of the task'),
-    again: mark(
-      'The recorded result is secret or too old, so the state is read again, and the task ends a second time.',
-    ),
+    again: mark('The recorded result is secret, too old or in doubt, so the task runs again and ends a second time.'),
   },
-  /** A task that must run only once was interrupted, and it is now known whether it was completed. */
+  /** Settles whether a task runs again: one that was interrupted, or one that an `always` section may have reversed. */
   decided: { where, decision: words(['done', 'again']), how: words(['typed', '--assume-done', '--repeat', 'record']) },
   /** The run waits for something outside of any task. */
   waiting: { message: text() },
@@ -242,6 +249,9 @@ export const events = {
     totals: byName(hostTotals),
     error: optional(errorReport),
     next: texts('The commands to type next.'),
+    choices: optional(
+      list(object({ condition: text(), command: text() }), 'The ways to resume, if the user has to choose one.'),
+    ),
     back: optional(texts('The commands that lead back to the cluster before the run instead, in order.')),
     undo: optional(undoSummary),
     details: optional(text('The command that shows all details. Absent in check mode, which has no journal.')),

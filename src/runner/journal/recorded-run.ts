@@ -1,5 +1,12 @@
 import { mapWithForm } from '../../core/ansible/forms.ts';
-import { executionKey, type StampedEvent, type UndoableBlock, type Where } from '../../core/event.ts';
+import {
+  executionKey,
+  isInside,
+  isShippedStep,
+  type StampedEvent,
+  type UndoableBlock,
+  type Where,
+} from '../../core/event.ts';
 import {
   gathersFacts,
   type InterruptedChange,
@@ -9,6 +16,7 @@ import {
   stillValid,
 } from '../../core/recorded-run.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
+import { ChangeLog } from './change-log.ts';
 import { undoableBlocks } from './undo-state.ts';
 
 /** After these errors, it is unknown whether the change was made. */
@@ -39,6 +47,8 @@ export function recordedRunOf(
     begunAtMs: begun?.atMs ?? 0,
     ended: results.ended,
     interrupted: results.interrupted,
+    changes: results.changeLog.changes,
+    loopLengths: results.loopLengths,
     history: events.filter(({ type }) => type !== 'ended' && type !== 'progress'),
     allowed: events.some(({ type }) => type === 'cluster-changed') ? [] : allow,
     undoable: undoableBlocks(onActive),
@@ -54,6 +64,8 @@ export function recordedRunOf(
 function onActiveHead(event: StampedEvent, { active, others }: HeadNodes): StampedEvent {
   if (event.type === 'undo' && others.includes(event.block.host))
     return { ...event, block: { ...event.block, host: active } };
+  if (event.type === 'block-unfinished')
+    return { ...event, hosts: event.hosts.map(host => (others.includes(host) ? active : host)) };
   if (!('where' in event) || !others.includes(event.where.host)) return event;
   return { ...event, where: { ...event.where, host: active } };
 }
@@ -64,6 +76,10 @@ function onActiveHead(event: StampedEvent, { active, others }: HeadNodes): Stamp
  * example, an `always` section runs again. Items of one loop are independent of each other.
  */
 class RecordedResults {
+  changeLog = new ChangeLog();
+  readonly loopLengths = new Map<string, number[]>();
+  /** How often the current process has begun each hidden loop. */
+  readonly #loopCounts = new Map<string, number>();
   /** Results of earlier processes that the current one has not restored yet. */
   #earlier: RecordedResult[] = [];
   #current: RecordedResult[] = [];
@@ -89,6 +105,11 @@ class RecordedResults {
   }
 
   add(event: StampedEvent): void {
+    this.#addResult(event);
+    this.changeLog.add(event);
+  }
+
+  #addResult(event: StampedEvent): void {
     if (event.type === 'undo' || event.type === 'resumed')
       this.#isInUndo = 'stage' in event && event.stage === 'started';
     if (event.type === 'undo' && event.stage === 'started' && this.#purpose === 'resume') this.#forgetFrom(event.block);
@@ -99,21 +120,34 @@ class RecordedResults {
         this.#current = [];
         this.#repeated.clear();
         this.#started.clear();
+        this.#loopCounts.clear();
+        this.changeLog = new ChangeLog(this.changeLog.changes);
         break;
+      case 'hidden-loop': {
+        const key = executionKey(event.where);
+        const count = this.#loopCounts.get(key) ?? 0;
+        this.#loopCounts.set(key, count + 1);
+        this.loopLengths.set(key, (this.loopLengths.get(key) ?? []).toSpliced(count, 1, event.length));
+        break;
+      }
       case 'recalled': {
         const key = executionKey(event.where);
         const at = this.#earlier.findIndex(({ where }) => executionKey(where) === key);
-        this.#current.push(...this.#earlier.splice(at, at < 0 ? 0 : 1));
+        for (const record of this.#earlier.splice(at, at < 0 ? 0 : 1)) {
+          const isCheck = !record.withheld && !isShippedStep(record.where) && !this.changeLog.has(record.where);
+          this.#current.push(event.again && isCheck ? { ...record, mustRunAgain: true } : record);
+        }
         if (event.again) this.#repeated.add(key);
         break;
       }
       case 'changing': {
         const { where, changes, state, job, atMs } = event;
         this.#runsLive(where);
-        for (const read of event.outdates ?? []) this.#outdate(executionKey(read));
+        if (event.outdates) this.#outdate(new Set(event.outdates.map(executionKey)), where);
+        const cleanup = this.changeLog.isCleanup(where) ? { isCleanup: true } : {};
         const before = state === undefined ? {} : { state };
         this.#started.add(executionKey(where));
-        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, job });
+        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, ...cleanup, job });
         break;
       }
       case 'decided':
@@ -132,6 +166,8 @@ class RecordedResults {
     const { where, status, changes, result, withheld, notMade, error, atMs } = ended;
     const facts = mapWithForm(ended.facts ?? {}, ended.factsForm);
     const key = executionKey(where);
+    // A resume that stops for want of a decision has run nothing.
+    if (error?.code === 'outcome-unknown') return;
     this.#runsLive(where);
     // If the task failed before it retried the change, the outcome of the earlier process's attempt is still unknown.
     const isConclusive = isFinal(status) || (this.#started.has(key) && !(error && inconclusive.has(error.code)));
@@ -139,28 +175,28 @@ class RecordedResults {
     else if (this.#started.has(key) && error?.code !== 'answer-lost') this.#distrustRecord(key);
     if (this.#repeated.delete(key)) {
       const at = this.#current.findLastIndex(it => executionKey(it.where) === key);
-      // A task that was repeated only for its hidden values stays completed if the repetition fails.
-      if (this.#current[at]?.withheld && !isFinal(status)) return;
+      // The task stays completed if its repetition fails, and so do the tasks after it.
+      if ((this.#current[at]?.withheld || !isShippedStep(where)) && !isFinal(status) && status !== 'unknown') return;
       if (at >= 0) this.#current.splice(at, 1);
     }
-    const why = withoutUndefined({ error, notMade });
+    const why = withoutUndefined({ error, notMade, mustRunAgain: this.changeLog.isCleanup(where) || undefined });
     this.#current.push({ where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why });
   }
 
-  #outdate(key: string): void {
-    this.#current = this.#current.map(it => (executionKey(it.where) === key ? { ...it, isOutdated: true } : it));
+  #outdate(keys: ReadonlySet<string>, outdatedBy: Where): void {
+    this.#current = this.#current.map(it =>
+      it.withheld && keys.has(executionKey(it.where)) ? { outdatedBy, ...it } : it,
+    );
   }
 
   /** Discards the results of a block that is taken back, and all later ones of its host, so that a resume repeats them. */
-  #forgetFrom({ step, host, within }: UndoableBlock): void {
-    const isInside = (where: Where): boolean =>
-      where.host === host && where.task.startsWith(`${step}.`) && within.every((item, i) => where.within[i] === item);
+  #forgetFrom(block: UndoableBlock): void {
     const all = this.ended;
-    const first = all.findIndex(({ where }) => isInside(where));
-    const gone = new Set(first < 0 ? [] : all.slice(first).filter(({ where }) => where.host === host));
+    const first = all.findIndex(({ where }) => isInside(where, block));
+    const gone = new Set(first < 0 ? [] : all.slice(first).filter(({ where }) => where.host === block.host));
     this.#current = this.#current.filter(result => !gone.has(result));
     this.#earlier = this.#earlier.filter(result => !gone.has(result));
-    for (const [key, { where }] of this.#interrupted) if (isInside(where)) this.#interrupted.delete(key);
+    for (const [key, { where }] of this.#interrupted) if (isInside(where, block)) this.#interrupted.delete(key);
   }
 
   /** Discards the job record of a command that quorate stopped, since it may be half done whatever its exit status. */
@@ -174,7 +210,7 @@ class RecordedResults {
   /** Discards the results of this host that are no longer valid. */
   #runsLive(where: Where): void {
     const key = executionKey(where);
-    if (this.#repeated.has(key)) return;
+    if (this.#repeated.has(key) || this.changeLog.isCleanup(where)) return;
     if (gathersFacts(where) && !this.#earlier.some(it => executionKey(it.where) === key)) return;
     this.#earlier = stillValid(this.#earlier, where);
   }

@@ -53,7 +53,7 @@ test('what was written is read back, in order', async () => {
   journal.event(event(2));
   // Before it is closed: each line is in the file when `event` returns.
   expect(await readJournal(state, 'r1')).toEqual({
-    header: { journal: 10, run: 'r1', about },
+    header: { journal: 11, run: 'r1', about },
     events: [event(1), event(2)],
     torn: false,
   });
@@ -196,7 +196,7 @@ test('none, not one, of another format: each says so', async () => {
   await expect(readJournal(state, 'r9')).rejects.toMatchObject({ code: 'file-not-found' });
   await openJournal(state, 'r1', about).close?.();
   const whole = await readFile(pathOf('r1'), 'utf8');
-  await writeFile(pathOf('r1'), whole.replace('"journal":10', '"journal":11'));
+  await writeFile(pathOf('r1'), whole.replace('"journal":11', '"journal":12'));
   await expect(readJournal(state, 'r1')).rejects.toThrow('has format 11');
   await writeFile(pathOf('r1'), '{"a":1}\n');
   await expect(readJournal(state, 'r1')).rejects.toThrow('is not a journal');

@@ -1,7 +1,10 @@
 // Compares each variant of a drawn playbook with its plain run.
 import { isDeepStrictEqual } from 'node:util';
 import { type DrawnPlaybook, HIDDEN, Project, SECRET } from './drawn-playbooks.ts';
-import { planOf, type State, type Trial, trial } from './trial.ts';
+import { stopAndResume } from './stopped-runs.ts';
+import { isUndecided, planOf, type State, type Trial, tasksToRepeat, trial } from './trial.ts';
+
+const CAUSES = ['failure', 'interruption'] as const;
 
 const VARIANTS = {
   plain: { dryRun: false, noLog: false },
@@ -37,21 +40,16 @@ function findLeak({ journal }: State, isAllHidden: boolean): string | undefined 
   return hidden.map(event => JSON.stringify(event)).find(line => line.includes(SECRET));
 }
 
-/** Returns the tasks that the advice of a stopped resume repeats. */
-export const tasksToRepeat = ({ end }: Trial): readonly string[] =>
-  [...end.next.join().matchAll(/--repeat ([\w.]+)/g)].map(([, task]) => task);
-
 export interface Findings {
   /** One example for each way in which the playbook differs. */
   readonly differences: Map<string, unknown>;
-  resumes: number;
-  /** The number of resumes that have stopped before any change, because a hidden value was lost. */
-  stops: number;
+  /** How each resume has ended. One that `stops` does so before any change, and leaves a decision to the user. */
+  readonly resumes: Map<string, 'goes on' | 'stops'>;
 }
 
-/** Each variant is killed at one place, which `pick` chooses, and its resume is killed once more. */
+/** Each variant is killed at one place, which `pick` chooses, and its resume is killed once more. Two of them also fail, and are interrupted. */
 export async function compareVariants(playbook: DrawnPlaybook, pick: number): Promise<Findings> {
-  const findings: Findings = { differences: new Map(), resumes: 0, stops: 0 };
+  const findings: Findings = { differences: new Map(), resumes: new Map() };
   let plain: Trial;
   for (const [name, variant] of Object.entries(VARIANTS)) {
     const { files } = new Project(playbook, variant);
@@ -73,18 +71,26 @@ export async function compareVariants(playbook: DrawnPlaybook, pick: number): Pr
     let run = await trial(plan);
     plain ??= run;
     compare(name, run);
-    for (const turn of [pick, pick >> 4]) {
+    for (const cause of variant.dryRun === (pick % 3 === 0) ? CAUSES : []) {
+      const resumed = await stopAndResume(plan, run, cause, pick);
+      if (resumed) findings.resumes.set(`${name}, ${cause}`, resumed.hasStopped ? 'stops' : 'goes on');
+      if (resumed?.difference) note(`${name}, ${cause}`, resumed.difference);
+    }
+    for (const [index, turn] of [pick, pick >> 4].entries()) {
       const from = run.kills[turn % run.kills.length];
       if (!from) break;
       run = await trial(plan, from);
-      findings.resumes += 1;
-      if (variant.noLog && run.end.error?.message.includes('is lost') && run.changes.length === from.changes.length) {
-        findings.stops += 1;
-        const { outcome, error } = (await trial(plan, run, tasksToRepeat(run))).end;
-        if (outcome !== 'done' && outcome !== 'failed') note('advice', { advice: run.end.next, error });
+      const way = `${name}, kill ${index + 1}`;
+      const hasStopped = variant.noLog && isUndecided(run) && run.changes.length === from.changes.length;
+      findings.resumes.set(way, hasStopped ? 'stops' : 'goes on');
+      if (hasStopped) {
+        const repeat = tasksToRepeat(run);
+        const { outcome, error } = (await trial(plan, run, { repeat })).end;
+        if (outcome !== 'done' && outcome !== 'failed' && !error.message.includes('hidden loop'))
+          note('advice', { repeat, error });
         break;
       }
-      compare(`${name}, resume`, run, from);
+      compare(way, run, from);
     }
   }
   return findings;

@@ -23,12 +23,14 @@ interface Parts {
 interface GroupParts extends Parts {
   /** Returns the next list of inner steps. */
   steps(): Yaml[];
-  /** Writes the next list of inner steps to a file, and returns its name. */
-  file(): string;
+  /** Writes these steps, or else the next list of inner ones, to a file, and returns its name. */
+  file(content?: Yaml[]): string;
   role(): string;
 }
 
 const path = ({ oneOf }: Parts): string => `/srv/{{ inventory_hostname }}/${oneOf('a', 'b')}`;
+
+const take = (id: string, item: string): Yaml => ({ command: `/opt/take ${id} {{ inventory_hostname }} ${item}` });
 
 const TASKS = {
   change: ({ text }) => ({ command: `/opt/change ${text}` }),
@@ -37,6 +39,8 @@ const TASKS = {
   readingCommand: parts => ({ command: `cat ${path(parts)}`, changed_when: false }),
   write: parts => ({ write: { path: path(parts), text: parts.text } }),
   read: parts => ({ read: { path: path(parts) } }),
+  list: () => ({ command: '/opt/list', changed_when: false }),
+  take: ({ id, oneOf }) => take(id, SECRET + oneOf('x', 'y')),
   question: ({ id, oneOf }) => ({ pause: { prompt: id, ...oneOf({}, {}, { confirm: true }, { unattended: 'no' }) } }),
   wait: () => ({ pause: { seconds: 1 } }),
   fact: ({ text }) => ({ set_fact: { fact: text } }),
@@ -58,6 +62,26 @@ const GROUPS = {
     rescue: [{ command: `/opt/change ${id}-rescue {{ ansible_failed_result.rc | default(0) }}` }, ...steps()],
   }),
   always: ({ steps }) => ({ block: steps(), always: steps() }),
+  drain: ({ id, steps, oneOf }) => {
+    const [drain, patch, undrain] = ['drain', 'patch', 'undrain'].map(verb => ({
+      name: verb,
+      command: `/opt/${verb} ${id} {{ inventory_hostname }}`,
+    }));
+    const [body, always] = [[...steps(), patch], [undrain]];
+    return oneOf<Yaml>({ block: [drain, ...body], always }, { block: [drain, { block: body, always }] });
+  },
+  rotation: ({ id, steps }) => ({
+    block: [
+      { command: '/opt/list', changed_when: false, register: id },
+      take(id, `${SECRET}z`),
+      ...steps(),
+      { command: `/opt/change ${id}-after {{ inventory_hostname }} {{ ${id}.stdout_lines | default([]) | length }}` },
+    ],
+  }),
+  shrinkingList: ({ id, file, oneOf }) => {
+    const [loop, task] = ["{{ query('lines', inventory_hostname) }}", take(id, '{{ item }}')];
+    return { block: [oneOf(true, false) ? { ...task, loop } : { include_tasks: file([task]), loop }] };
+  },
   undo: ({ id, steps }) => ({ block: steps(), undo: [{ command: `/opt/change ${id}-undo` }] }),
   includeTasks: ({ file, oneOf }) => ({
     include_tasks: {
@@ -215,8 +239,8 @@ export class Project {
     }
     const lists = [...step.lists];
     const steps = (): Yaml[] => this.#steps(lists.shift(), isCovered);
-    const file = (): string => {
-      this.files[`${id}.yml`] = steps();
+    const file = (content = steps()): string => {
+      this.files[`${id}.yml`] = content;
       return `${id}.yml`;
     };
     const role = (): string => this.#role(id, [...steps(), { meta: 'end_role', when: condition }, ...steps()]);

@@ -3,8 +3,7 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { tasksToRepeat } from './differences.ts';
-import { planOf, type State, trial } from './trial.ts';
+import { planOf, type State, tasksToRepeat, trial } from './trial.ts';
 
 const hidden = (task: object): object => ({ name: 'First', ...task, register: 'first', no_log: true });
 const use = (expression: string): object => ({ command: `/opt/change use {{ ${expression} }}` });
@@ -13,6 +12,7 @@ const GATE = { name: 'Gate', command: '/opt/change gate' };
 const CHANGE = hidden({ command: '/opt/change make' });
 const WRITE = { write: { path: '/srv/key', text: 'new' } };
 const READ = hidden({ read: { path: '/srv/key' } });
+const CAT = hidden({ command: 'cat /srv/key' });
 const PASSWORD = fact("lookup('password', '/dev/null length=12 chars=digits')");
 const linesOf = ({ changes }: State): readonly string[] => changes.map(change => change.slice(2).join(' '));
 
@@ -29,8 +29,10 @@ test.each([
   ['the statuses in a loop', [{ ...CHANGE, loop: [1, 2] }], "first.results | selectattr('changed') | list | length"],
   ['the exit status of a command that has succeeded', [CHANGE], 'first.rc'],
   ['the status and the state of a file', [hidden(WRITE)], 'first.changed ~ first.stdout'],
-  ['a read', [WRITE, READ, GATE], 'first.stdout'],
-  ['a command that reads', [WRITE, hidden({ command: 'cat /srv/key' })], 'first.stdout'],
+  ['a read', [WRITE, READ], 'first.stdout'],
+  ['a read before a change on another host', [WRITE, READ, { ...GATE, delegate_to: 'two' }], 'first.stdout'],
+  ['a read before a change of another file', [WRITE, CAT, { write: { path: '/srv/keys', text: 'a' } }], 'first.stdout'],
+  ['a command that reads', [WRITE, CAT], 'first.stdout'],
   ['a fact from a read', [WRITE, READ, fact('first.stdout | upper')], 'fact'],
   ['a fact beside a password', [PASSWORD], 'user'],
 ])('a resume still has %s', async (_, before, expression) => {
@@ -50,14 +52,46 @@ test.each([
     { block: [GATE], rescue: [use('ansible_failed_result.rc }} {{ fact')] },
   ],
   ['the time', [fact('now().timestamp()')], use('fact')],
-  ['a read of a file that has been written since', [READ, WRITE], use('first.stdout')],
 ])('a resume names %s as lost before any change, and its command leads on', async (_, before, after) => {
   const { plan, killed, resumed } = await resumeBetween(before, after);
   expect(resumed.end).toMatchObject({ outcome: 'refused', next: ['quorate resume r1 --repeat p0.t0'] });
   expect(resumed.end.error.message).toContain('the result of “First” on one');
   expect(resumed.changes).toEqual(killed.changes);
   expect((await trial(plan, resumed)).changes).toEqual(killed.changes);
-  expect((await trial(plan, resumed, tasksToRepeat(resumed))).end.outcome).toBe('done');
+  expect((await trial(plan, resumed, { repeat: tasksToRepeat(resumed) })).end.outcome).toBe('done');
+});
+
+test.each([
+  ['a write of its file', CAT, WRITE],
+  ['a write of its folder', CAT, { write: { path: '/srv/', text: 'new' } }],
+  ['a write of a relative path', CAT, { write: { path: 'key', text: 'new' } }],
+  ['a command that names no file', CAT, GATE],
+  ['any write, if its own path is unknown', READ, { write: { path: '/etc/motd', text: 'new' } }],
+  ['a change, although it is repeatable', hidden({ command: { cmd: 'cat /srv/key', repeatable: true } }), GATE],
+])('a hidden read is lost after %s, and no command is advised', async (_, read, change) => {
+  const { plan, killed, resumed } = await resumeBetween([read, { ...change, name: 'Rotate' }], use('first.stdout'));
+  expect(resumed.end).toMatchObject({ outcome: 'refused', next: [] });
+  expect(resumed.end.error.message).toContain('“First” on one (“Rotate” may have changed it since)');
+  expect(resumed.end.error.hint).toContain('both --repeat and a new run would see the present value');
+  expect(resumed.changes).toEqual(killed.changes);
+  expect((await trial(plan, resumed, { repeat: tasksToRepeat(resumed) })).end.outcome).toBe('done');
+});
+
+const TAKE = { command: '/opt/take item one {{ item }}', no_log: true };
+
+test.each([
+  ['a task', TAKE],
+  ['an include', { include_tasks: 'take.yml' }],
+])('the hidden loop of %s is resumed only with a list of the same length', async (_, step) => {
+  const tasks = [{ ...step, loop: "{{ lookup('pipe', 'one').split() }}" }];
+  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks }], 'take.yml': [TAKE] });
+  const failed = await trial(plan, undefined, { fails: line => !line.endsWith('x') });
+  const refused = await trial(plan, failed);
+  expect(refused.end).toMatchObject({ outcome: 'refused', next: [] });
+  expect(refused.end.error.message).toContain('had 3 items and now has 2');
+  expect(refused.changes).toEqual(failed.changes);
+  expect(JSON.stringify(refused.journal)).not.toContain('value-');
+  expect(linesOf(await trial(plan, { ...refused, changes: [] }))).toEqual(['item one value-y', 'item one value-z']);
 });
 
 test('the output of a command that changes nothing is lost if it differs each time', async () => {
@@ -123,3 +157,29 @@ test.each(['bcm', 'systemd', 'kubeadm'])(
     expect((await killed.resume()).error.message).toContain('is lost: the result of “First”');
   },
 );
+
+const SLURP = hidden({ slurp: { src: '/etc/key' } });
+const SETUP = { name: 'First', setup: {}, no_log: true };
+const copyTo = (dest: string): object => ({ copy: { dest, content: 'new' } });
+
+test.each([
+  ['a file after a copy to it', [SLURP, copyTo('/etc/key')], [], 'first.content', 'refused'],
+  ['a file after a copy to another', [SLURP, copyTo('/etc/other')], [], 'first.content', 'done'],
+  ['facts after a change', [SETUP, copyTo('/etc/other')], [], "ansible_hostname | default('')", 'refused'],
+  ['facts that nothing has changed', [SETUP], [], 'ansible_facts.hostname', 'done'],
+  ['facts that it gathers anew', [SETUP, copyTo('/etc/other')], [{ setup: {} }], 'ansible_hostname', 'done'],
+])('with the built-in modules, a resume that needs %s ends as expected', async (_, before, after, value, outcome) => {
+  const gate = { name: 'Gate', debug: { msg: 'here' } };
+  const tasks = [
+    { copy: { dest: '/etc/key', content: 'old' } },
+    ...before,
+    gate,
+    ...after,
+    { debug: { msg: `{{ ${value} }}` } },
+  ];
+  const playbook = `${JSON.stringify([{ hosts: 'headnode', gather_facts: false, tasks }])}\n`;
+  const at = ({ event }) => (event?.type === 'task-started' && event.name === 'Gate' ? 'kill' : undefined);
+  const killed = await runOn(await memoryCluster({ voters: 1 }), playbook, {}, { at });
+  expect(killed.error).toBeUndefined();
+  expect((await killed.resume()).outcome).toBe(outcome);
+});

@@ -36,10 +36,10 @@ test('each keyword and control module is drawn, or listed with a reason', () => 
 test('no variant of a drawn playbook differs from its plain run', { timeout: 3_600_000 }, async () => {
   const totals = { resumes: 0, stops: 0 };
   const holds = fc.asyncProperty(playbooks, fc.noBias(fc.nat(9999)), async (playbook, pick) => {
-    const { differences, resumes, stops } = await compareVariants(playbook, pick);
+    const { differences, resumes } = await compareVariants(playbook, pick);
     expect(JSON.stringify([...differences])).toBe('[]');
-    totals.resumes += resumes;
-    totals.stops += stops;
+    totals.resumes += resumes.size;
+    totals.stops += [...resumes.values()].filter(end => end === 'stops').length;
   });
   await fc.assert(holds, { numRuns: sweepSize({ ci: 80, wide: 500, exhaustive: 2000 }) });
   // A resume that always stopped would never differ.

@@ -47,6 +47,7 @@ const write = converge({
     return { kind: 'differs', state: null, changes: [{ what: path, before: stdout, after: text }] };
   },
   risks: () => [],
+  writes: ({ path }) => [path],
   apply: async (host, { path, text }) => void (await host.run(['/opt/write', text, path])),
   settleMs: () => 0,
 });
@@ -60,6 +61,15 @@ const ioWith = (semantics: Semantics) => ({
   random,
   conventions: { semantics, settings: {} },
 });
+
+/** A plan keeps the machine with which it was read, so that machine has to follow the trials. */
+let currentState: State;
+/** The command of a lookup is the name of a host, and prints its list. */
+const machineWith = (semantics: Semantics) => ({
+  ...machineOf(ioWith(semantics)),
+  run: (host: string) => listOn(host, currentState.changes),
+});
+
 const builtIn = readOptions(ioWith('quorate'));
 const modules = new Map([...builtIn.modules, ['read', read], ['write', write]]);
 const own = validatorsOf([read, write]);
@@ -79,7 +89,14 @@ function validate(module: Module, params: Json): Json {
 export async function planOf(files: Record<string, unknown>, semantics: Semantics = 'quorate'): Promise<Plan> {
   const { inventory } = world({ hosts }).deps;
   const readFile = (name: string): string | undefined => JSON.stringify(files[posix.normalize(name)]);
-  const options = { ...readOptions(ioWith(semantics)), modules, validators, readFile, inventory };
+  const options = {
+    ...readOptions(ioWith(semantics)),
+    modules,
+    validators,
+    readFile,
+    inventory,
+    machine: machineWith(semantics),
+  };
   const found = await analyzePlaybook('site.yml', options);
   const inputs = { source: { name: '-e', text: '' }, values: {} };
   const selection = { tags: [], skip: [] };
@@ -108,10 +125,20 @@ const copyOf = ({ changes, questions, journal }: State): State => ({
   journal: [...journal],
 });
 
+/** Each host has a list, from which `/opt/take TASK HOST ITEM` removes an item. */
+function listOn(host: string, changes: State['changes']): string {
+  const taken = changes.filter(([on, program]) => on === host && program === '/opt/take').map(change => change[4]);
+  return ['x', 'y', 'z']
+    .map(item => SECRET + item)
+    .filter(item => !taken.includes(item))
+    .join('\n');
+}
+
 function execute(host: string, argv: readonly string[], { changes }: State): Pick<Out, 'code' | 'stdout'> {
   const [program, first] = argv;
   if (program === 'cat')
     return { code: 0, stdout: changes.findLast(change => change[0] === host && change[3] === first)?.[2] ?? '' };
+  if (program === '/opt/list') return { code: 0, stdout: listOn(host, changes) };
   if (!program.startsWith('/opt/')) throw new Error(`unknown command: ${argv.join(' ')}`);
   const change = [host, ...argv];
   const repeats = changes.filter(other => other.join() === change.join()).length;
@@ -120,17 +147,33 @@ function execute(host: string, argv: readonly string[], { changes }: State): Pic
   return { code: fails ? 3 : 0, stdout: `${SECRET}${first}-${repeats}` };
 }
 
+export interface TrialOptions {
+  readonly repeat?: readonly string[];
+  readonly assumeDone?: readonly string[];
+  /** True if this command is to fail without an effect. */
+  readonly fails?: (line: string, state: State) => boolean;
+  /** True if Ctrl-C is pressed at this event. */
+  readonly interrupts?: (event: StampedEvent) => boolean;
+}
+
 /** Runs a plan, or resumes it from a state. */
-export async function trial(plan: Plan, from?: State, repeat: readonly string[] = []): Promise<Trial> {
+export async function trial(
+  plan: Plan,
+  from?: State,
+  { fails, interrupts, ...options }: TrialOptions = {},
+): Promise<Trial> {
   const state = copyOf(from ?? { changes: [], questions: [], journal: [] });
   const kills: State[] = [];
   let hasFailed = false;
-  const { deps, clock } = world({
+  const { deps, clock, stop } = world({
     hosts,
-    options: { repeat },
+    options,
     recordedRun: from && recordedRunOf(JSON.parse(JSON.stringify(from.journal))),
     validate,
-    execute: async (host, { argv }) => ({ ...execute(host, argv, state), stderr: '', durationMs: 1 }),
+    async execute(host, { argv }) {
+      const out = fails?.([host, ...argv].join(' '), state) ? { code: 9, stdout: '' } : execute(host, argv, state);
+      return { ...out, stderr: '', durationMs: 1 };
+    },
     answer: () => true,
     prompt: question => {
       state.questions.push(question);
@@ -142,9 +185,17 @@ export async function trial(plan: Plan, from?: State, repeat: readonly string[] 
       (next.type === 'ended' && next.status === 'failed') || (next.type === 'undo' && next.stage === 'started');
     if (next.type === 'task-started' && !hasFailed) kills.push(copyOf(state));
     state.journal.push(next);
+    if (interrupts?.(next)) stop.abort();
   };
   const { emit, hide, mask } = createEventSink(clock, { event }, [], state.journal.length);
-  const machine = machineOf(ioWith(plan.plays[0]?.semantics));
+  currentState = state;
+  const machine = machineWith(plan.plays[0]?.semantics);
   await run(plan, { ...deps, emit, hide, mask, machine, resume: 'quorate resume r1' });
   return { ...state, kills, end: state.journal.findLast(last => last.type === 'run-ended') };
 }
+
+export const isUndecided = ({ end }: Trial): boolean => end.error?.code === 'outcome-unknown';
+
+/** Returns the tasks that the advice of a stopped resume repeats. */
+export const tasksToRepeat = ({ end }: Trial): readonly string[] =>
+  [...end.error.hint.matchAll(/--repeat (p\d[\w.]+)/g)].map(([, task]) => task);

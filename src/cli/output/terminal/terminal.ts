@@ -134,6 +134,8 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
       case 'watching':
       case 'examined':
       case 'service-log':
+      case 'block-unfinished':
+      case 'hidden-loop':
       case 'api-servers':
         break;
       case 'undo':

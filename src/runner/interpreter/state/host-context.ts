@@ -38,6 +38,8 @@ export interface StepContext {
   readonly endedRole?: Set<string>;
   /** The name of the outermost enclosing named block that belongs to a shipped procedure. */
   readonly phase?: string;
+  /** Inside `play_on`: the hosts that have included the play, outermost first. */
+  readonly callers?: readonly string[];
   /** The list of steps that is being run. */
   readonly siblings?: readonly Step[];
   readonly play: Play;

@@ -4,6 +4,7 @@ import type { Risk } from '../../../core/guard.ts';
 import { type Include, tasksOf } from '../../../core/plan.ts';
 import type { NameUse } from '../../../core/template.ts';
 import { isMap, type Json } from '../../../core/value.ts';
+import { normalizePath, overlapsDirectory } from '../../../host/shell-analysis/data-directory.ts';
 import type { TaskFault } from '../fault.ts';
 import type { Attempt } from '../parts.ts';
 
@@ -18,20 +19,20 @@ export class HiddenTasks {
   /** The tasks with `diff: false`. */
   readonly noDiff = new Set<string>();
   /** The hidden reads whose results a resume could still obtain again, by the host that was read, or `MEMBERS`. */
-  readonly #reads = new Map<string, Set<Pick<Attempt, 'where' | 'params'>>>();
+  readonly #reads = new Map<string, Set<{ readonly where: Where; readonly paths: Paths }>>();
 
-  noteRead({ task, where, params }: Attempt): void {
-    if (!task.noLog || task.register === undefined || isShippedStep(where)) return;
+  noteRead(attempt: Attempt): void {
+    const { task, where } = attempt;
+    if ((task.register === undefined && !task.module.setsFacts) || isShippedStep(where)) return;
     const subject = task.module.kind === 'observe' && task.module.members ? MEMBERS : where.on;
-    this.#reads.set(subject, (this.#reads.get(subject) ?? new Set()).add({ where, params }));
+    this.#reads.set(subject, (this.#reads.get(subject) ?? new Set()).add({ where, paths: knownPaths(attempt) }));
   }
 
-  /** Returns the hidden reads of the files, units and members that a change affects, and forgets them. */
-  takeReadsOutdatedBy({ where, params }: Attempt, risks: readonly Risk[]): readonly Where[] {
-    const reads = this.#reads.get(where.on) ?? new Set();
-    const outdated = [...reads].filter(
-      read => namesTargetOf(read.params, params) || namesTargetOf(params, read.params),
-    );
+  /** Returns the hidden reads that a change is not known to leave alone, and forgets them. */
+  takeReadsOutdatedBy(attempt: Attempt, risks: readonly Risk[]): readonly Where[] {
+    const reads = this.#reads.get(attempt.where.on) ?? new Set();
+    const written = reads.size > 0 ? knownPaths(attempt) : undefined;
+    const outdated = [...reads].filter(({ paths }) => mayOverlap(paths, written));
     for (const read of outdated) reads.delete(read);
     if (risks.some(({ kind }) => kind === 'membership' || kind === 'service')) {
       outdated.push(...(this.#reads.get(MEMBERS) ?? []));
@@ -48,16 +49,35 @@ export class HiddenTasks {
   }
 }
 
-/** True if the parameters of one task, such as its command line, name the file or unit on which another task works. */
-function namesTargetOf(
-  { path, dest, src, creates, removes, name }: Attempt['params'],
-  other: Attempt['params'],
-): boolean {
-  const target = path ?? dest ?? src ?? creates ?? removes ?? name;
-  const { src: source, content: _, ...rest } = other;
-  const words = JSON.stringify([rest, other.dest ?? source]).split(/[\s"'\\=<>;]/);
-  return typeof target === 'string' && words.includes(target);
+/** Undefined if a task may read or change anything on its host. */
+type Paths = readonly string[] | undefined;
+
+/** The modules that work on nothing but the path in this parameter. */
+const PATH_PARAMETERS: ReadonlyMap<string, string> = new Map([
+  ['copy', 'dest'],
+  ['template', 'dest'],
+  ['file', 'path'],
+  ['stat', 'path'],
+  ['read_file', 'path'],
+  ['slurp', 'src'],
+]);
+
+/** Matches an absolute path that nothing expands, outside the kernel's file systems. */
+const PLAIN_PATH = /^\/(?!(?:proc|sys|dev)\/)[^$*?[`]*$/;
+
+function knownPaths({ task: { module }, params }: Attempt): Paths {
+  const parameter = module.file === undefined ? PATH_PARAMETERS.get(module.name) : undefined;
+  let paths = module.kind === 'converge' ? module.writes?.(params) : undefined;
+  if (parameter !== undefined) paths = [String(params[parameter])];
+  if (module.kind === 'act' && module.changes?.(params) === 'no') {
+    const [[program, ...operands] = [], ...others] = module.commands?.(params) ?? [];
+    if (program === 'cat' && operands.length > 0 && others.length === 0) paths = operands;
+  }
+  return paths?.every(path => PLAIN_PATH.test(path)) ? paths.map(normalizePath) : undefined;
 }
+
+const mayOverlap = (read: Paths, written: Paths): boolean =>
+  !read || !written || read.some(path => written.some(other => overlapsDirectory(path, other)));
 
 /** Reduces an event of a task with `no_log` to whether it ran, where, and with which status. */
 function withoutDetails(event: RunEvent): RunEvent | undefined {

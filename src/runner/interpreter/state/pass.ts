@@ -12,6 +12,7 @@ import type { HiddenTasks } from './no-log.ts';
 import { NotifiedHandlers } from './notified-handlers.ts';
 import { Progress } from './progress.ts';
 import { ReadAhead } from './read-ahead-state.ts';
+import { RecordedLoops } from './recorded-loops.ts';
 import { RoleRuns } from './role-runs.ts';
 
 const DEFAULT_FORKS = 50;
@@ -45,6 +46,7 @@ export interface Pass extends PassSurroundings {
   readonly variables: Variables;
   readonly progress: Progress;
   readonly notifiedHandlers: NotifiedHandlers;
+  readonly loops: RecordedLoops;
   readonly jobs: DetachedJobs;
   readonly readAhead: ReadAhead;
   readonly shared: Shared;
@@ -58,6 +60,7 @@ export function newPass(surroundings: PassSurroundings, hosts: Iterable<string>)
     variables: new Variables(),
     progress: new Progress(hosts),
     notifiedHandlers: new NotifiedHandlers(),
+    loops: new RecordedLoops(surroundings),
     jobs: new DetachedJobs(),
     readAhead: new ReadAhead(),
     shared: {

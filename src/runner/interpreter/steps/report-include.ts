@@ -74,7 +74,7 @@ export function reportFailure(
   return { fault, isIgnored };
 }
 
-function whereOf(include: Include, context: HostContext, stepContext: StepContext, label?: string): Where {
+export function whereOf(include: Include, context: HostContext, stepContext: StepContext, label?: string): Where {
   const name = includeName(include, context.names);
   return {
     task: include.id,

@@ -16,7 +16,7 @@ import { enterRole } from '../variables/role-secrets.ts';
 import { type Names, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { includeName } from '../variables/step-name.ts';
 import { allHold, jsonOf, numberIfKnown } from '../variables/values.ts';
-import { reportFailure, reportSkipped } from './report-include.ts';
+import { reportFailure, reportSkipped, whereOf } from './report-include.ts';
 import { runNestedPlay } from './run-nested-play.ts';
 import { namesInProcedure, runApart } from './run-procedure.ts';
 
@@ -82,11 +82,14 @@ export async function runInclude(
   };
   for (const context of contexts) {
     try {
+      const where = whereOf(include, context, stepContext);
+      stepContext.pass.loops.rethrowIfRescued(where);
       const iterations = include.loop
         ? iterationsOfInclude(include, include.loop, context, stepContext)
         : [{ names: context.names }];
       if (iterations instanceof Unknown) reportSkipped(include, context, stepContext, iterations);
       else {
+        if (include.loop) stepContext.pass.loops.checkLength(where, iterations, hidesItems(include));
         iterationsByHost.set(context.host, iterations);
         registers.set(context.host, []);
       }

@@ -47,7 +47,7 @@ async function runFor(
   const play = playOn(host, nested, outer.play, caller.names);
   const batch = new Batch(play, [host], true);
   const { endedRole: _, ...inherited } = outer;
-  const inside = { ...inherited, play, batch, conditions: [] };
+  const inside = { ...inherited, play, batch, conditions: [], callers: [...(outer.callers ?? []), caller.host] };
   const contexts = hostContexts(inside, [host]);
   const fault = (await runSteps(play.tasks, contexts, inside)).get(host);
   noteEnd(endOf(batch, host));

@@ -171,6 +171,9 @@ async function runSections(block: Block, inner: readonly HostContext[], inside: 
     for (const context of rescued) faults.delete(context.host);
     for (const [host, fault] of await runSteps(block.rescue, rescued, inside)) faults.set(host, fault);
   }
+  const stopped = [...faults].filter(([, fault]) => !(inside.rescued && isCatchable(fault))).map(([host]) => host);
+  if (stopped.length > 0 && block.always.length > 0)
+    inside.pass.emit({ type: 'block-unfinished', step: block.id, hosts: [...stopped, ...(inside.callers ?? [])] });
   const alwaysFaults = await runSteps(block.always, inner, { ...inside, cleaning: true });
   for (const [host, fault] of alwaysFaults) if (!faults.has(host)) faults.set(host, fault);
   return faults;

@@ -1,6 +1,7 @@
 // Builds the result of an execution that is skipped or fails, and reports the end of every execution.
 
 import { formOf } from '../../../core/ansible/forms.ts';
+import { isShippedStep } from '../../../core/event.ts';
 import { saysNoChange } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, Unknown, type ValueMap } from '../../../core/value.ts';
@@ -26,6 +27,8 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
   recordLeftFiles(execution, result);
   const { on = where.on, as, status, fault, changes, register, facts, answer, text, notMade, condition } = result;
   const isPartial = failedPartway(execution, result);
+  const madeChange = mayHaveChanged(execution, result);
+  const isImplied = pass.check || isShippedStep(where) || madeChange === (status === 'changed' && !notMade);
   // A change whose outcome is unknown remains in progress.
   if (fault?.kind !== 'interrupted' && fault?.failure.code !== 'answer-lost') pass.progress.endChange(where);
   if (!fault) pass.resume.settled(where);
@@ -42,11 +45,18 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     notMade,
     condition,
     halfWay: isPartial ? true : undefined,
+    madeChange: isImplied ? undefined : madeChange,
     error: fault && reportOf(fault.failure, task.span),
     ...(status === 'changed' ? notifiedNames(execution, result) : {}),
   });
   const isCut = task.register === undefined && hasLongOutput(endedDetails.result);
   reportTaskEnd(isCut ? { ...endedDetails, cutInJournal: true } : endedDetails, pass, register);
+}
+
+/** Unlike the status, this is false for a command that only reads, and for a loop, whose items make its changes. */
+function mayHaveChanged({ task, pass, where }: Execution, { status, fault }: ExecutionResult): boolean {
+  if (pass.progress.isChanging(where)) return fault ? !saysNoChange(task) : status === 'changed' || saysNoChange(task);
+  return status === 'changed' && (task.poll !== undefined || pass.resume.interruptedChange(where) !== undefined);
 }
 
 function recordedFacts(facts: ValueMap) {

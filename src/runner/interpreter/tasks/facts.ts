@@ -67,5 +67,8 @@ export function addFacts(
   const all: ValueMap = { ...earlier, ...Object.fromEntries([...named, ...local]) };
   const variables = { ansible_facts: all, ...(module.setsFacts === 'as-named' ? gathered : {}) };
   for (const [name, value] of Object.entries(variables)) pass.variables.setFact(host, name, value);
-  return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, jsonOf(value)]));
+  const kept = Object.fromEntries(Object.entries(all).filter(([, value]) => !(value instanceof Lost)));
+  return Object.fromEntries(
+    Object.entries({ ...variables, ansible_facts: kept }).map(([name, value]) => [name, jsonOf(value)]),
+  );
 }

@@ -95,7 +95,8 @@ async function evaluateAgain(module: ControlModule, attempt: AttemptContext): Pr
 async function valuesOnHost(record: RecordedResult, attempt: AttemptContext): Promise<Values | Lost> {
   const { task, pass } = attempt;
   const { module } = task;
-  const canRead = !record.isOutdated && !task.poll && !pass.undo.isReplaying;
+  if (record.outdatedBy) return await outdatedValues(record, attempt);
+  const canRead = !task.poll && !pass.undo.isReplaying;
   const result = canRead ? await pass.resume.readOnce(record, () => readAgain(record, attempt)) : undefined;
   // Only `failed_when` can have excused a failure of the module.
   if (!result || (result.failed === true && isCompleted(record) && !task.failedWhen))
@@ -104,6 +105,18 @@ async function valuesOnHost(record: RecordedResult, attempt: AttemptContext): Pr
   if (onlyReads(attempt)) pass.hiddenTasks.noteRead(attempt);
   const facts = addFacts(module, result, attempt);
   return { result: { message: '', ...(facts ? withAnsibleNames(result) : result) }, facts };
+}
+
+/** Marks the values of an outdated read as lost. Facts are gathered once more, but only for their names. */
+async function outdatedValues(record: RecordedResult, attempt: AttemptContext): Promise<Values | Lost> {
+  const { task, pass } = attempt;
+  const lost = new Lost(record.where, false, record.outdatedBy?.name);
+  if (!task.module.setsFacts || pass.undo.isReplaying) return lost;
+  const { ansible_facts: present = null } =
+    (await pass.resume.readOnce(record, () => readAgain(record, attempt))) ?? {};
+  const names = isMap(present) ? Object.keys(present) : [];
+  addFacts(task.module, { ansible_facts: Object.fromEntries(names.map(name => [name, lost])) }, attempt);
+  return lost;
 }
 
 /** True if the playbook, or a module that is not built in, says that the task may run twice. Shipped steps may too. */

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { formOf } from '../../../core/ansible/forms.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Template } from '../../../core/template.ts';
@@ -16,7 +17,7 @@ import {
 import { type AttemptContext, attemptContext, describeResult, type Retry, validParams } from './attempt-context.ts';
 import { environmentOf } from './environment.ts';
 import type { Execution } from './execution.ts';
-import { assumeFacts } from './facts.ts';
+import { assumeFacts, factsHost } from './facts.ts';
 import { acceptedFailure } from './failures/failed-attempt.ts';
 import { startTaskTimeout } from './failures/time-limit.ts';
 import { applyModule } from './kinds/apply-module.ts';
@@ -52,12 +53,16 @@ export async function runAttempt(
   const params = validParams(execution, args);
   // This throws for a mistyped `delegate_to`, which a blind pass must find too.
   if (pass.dryRun.isBlind && task.module.kind !== 'control') pass.connections.inventoryHost(execution.where.on);
+  // The run will gather these facts anew, so it does not matter if they are lost.
+  if (pass.resume.lookAhead && task.module.kind === 'observe' && task.module.setsFacts)
+    pass.variables.clearFacts(factsHost(task, execution.where));
   if (isOutOfSight(execution, params)) return unseenOutcome(execution);
   const mode = modeOf(execution, params);
   if (pass.check && !isSameInCheckMode(execution, params)) pass.dryRun.noteDifference();
   const timeout = startTaskTimeout(execution);
   let outcome: ModuleOutcome;
   let isAccepted = false;
+  let read: AttemptContext | undefined;
   try {
     const context = await attemptContext(
       execution,
@@ -66,7 +71,8 @@ export async function runAttempt(
       once.begin,
     );
     const attempt = { ...context, timeout };
-    if (onlyReads(attempt)) pass.hiddenTasks.noteRead(attempt);
+    read = onlyReads(attempt) ? attempt : undefined;
+    if (read && task.noLog) pass.hiddenTasks.noteRead(read);
     outcome = await applyModule(attempt).catch(error => repeatIfDisturbed(error, attempt, once));
   } catch (error) {
     outcome = acceptedFailure(execution, timeout.explain(error), attemptCount);
@@ -78,7 +84,17 @@ export async function runAttempt(
   // A module that can make changes may return other fields in check mode.
   if (pass.dryRun.isBlind && ['act', 'converge'].includes(task.module.kind)) return unseenOutcome(execution);
   const done = { ...outcome, result: { ...outcome.result, ...attemptCount } };
+  for (const secret of secretsOf(task.module, done.result)) pass.deps.hide(jsonOf(secret));
+  if (read) endRead(read, done);
   return evaluateConditions(execution, done, once, isAccepted);
+}
+
+function endRead(attempt: AttemptContext, { result }: Done): void {
+  const { task, where, pass } = attempt;
+  pass.progress.endChange(where);
+  if (pass.check || task.noLog || task.register === undefined) return;
+  // The journal also lacks a result that contains a secret.
+  if (!isDeepStrictEqual(result, pass.deps.mask(result))) pass.hiddenTasks.noteRead(attempt);
 }
 
 /** Runs the module once more if that is safe, and if its failure had a cause that has passed. Rethrows otherwise. */
@@ -94,8 +110,7 @@ async function repeatIfDisturbed(error: unknown, attempt: AttemptContext, once: 
  * module's failure. Throws Failure `condition-not-met`.
  */
 function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly, isAccepted: boolean): Done {
-  const { task, pass } = execution;
-  for (const secret of secretsOf(task.module, outcome.result)) pass.deps.hide(jsonOf(secret));
+  const { task } = execution;
   const changes = task.changedWhen && evaluateFor('changed_when_result', task.changedWhen, execution, outcome);
   const done = { ...outcome, changed: valueIfKnown(changes ?? outcome.changed) ?? outcome.changed };
   const hasFailed =

@@ -1,6 +1,7 @@
 import { isShippedStep } from '../../../core/event.ts';
 import type { Task } from '../../../core/plan.ts';
 import { isMap } from '../../../core/value.ts';
+import { withoutUndefined } from '../../../core/without-undefined.ts';
 import type { Faults, TaskFault } from '../fault.ts';
 import { loginNamesOfKeywords } from '../hosts/login.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
@@ -30,8 +31,9 @@ export async function runTask(
   if (!isInstant(task)) pass.readAhead.discard();
   const { atOnce, oneByOne } = await orderOfHosts(task, unordered, stepContext);
   const contexts = [...atOnce, ...oneByOne];
-  announceTask(task, contexts, stepContext);
-  if (isRunOnce(task, contexts, stepContext)) return await runOnce(task, contexts, stepContext);
+  const once = isRunOnce(task, contexts, stepContext);
+  announceTask(task, contexts, stepContext, once);
+  if (once) return await runOnce(task, contexts, stepContext);
 
   const turns = turnsOf(task, contexts, stepContext);
   const ends = await Promise.allSettled(atOnce.map(context => runOnHost(task, context, stepContext, turns)));
@@ -47,8 +49,8 @@ export async function runTask(
   return faults;
 }
 
-function announceTask(task: Task, contexts: readonly HostContext[], stepContext: StepContext): void {
-  const { pass, within, play } = stepContext;
+function announceTask(task: Task, contexts: readonly HostContext[], stepContext: StepContext, once: boolean): void {
+  const { pass, within, play, callers } = stepContext;
   const namesOf = ({ names }: HostContext) => names.with(...varsLayer('task', task.vars));
   const names = contexts[0] && namesOf(contexts[0]);
   const name = taskName(task, names);
@@ -64,6 +66,7 @@ function announceTask(task: Task, contexts: readonly HostContext[], stepContext:
     module: task.module.name,
     within,
     hosts: contexts.map(context => context.host),
+    ...withoutUndefined({ once: once || undefined, callers }),
     ...(play.handlers.some(({ id }) => id === task.id) ? { handler: true as const } : {}),
   });
 }

@@ -4,6 +4,7 @@ import type { InterruptedChange } from '../../../core/recorded-run.ts';
 import { Semaphore } from '../../interpreter/parallel.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 import type { RunDeps } from '../../run-deps.ts';
+import { isNamedIn, withAnswers } from './doubted-changes.ts';
 
 /** The user's answer about an interrupted task that must run only once. */
 interface Decision {
@@ -44,9 +45,8 @@ async function askForDecision(
   { options, prompts, resume, mask }: RunDeps,
   promptTurns: Semaphore,
 ): Promise<Decision> {
-  const isNamed = (names: readonly string[] = []) => names.includes(where.task) || names.includes(where.name);
-  if (isNamed(options.assumeDone)) return { decision: 'done', how: '--assume-done' };
-  if (isNamed(options.repeat)) return { decision: 'again', how: '--repeat' };
+  if (isNamedIn(options.assumeDone, where)) return { decision: 'done', how: '--assume-done' };
+  if (isNamedIn(options.repeat, where)) return { decision: 'again', how: '--repeat' };
   const at = new Date(begunAtMs).toISOString().replace(/\.\d+Z$/, 'Z');
   const items = [...where.within, ...(where.item === undefined ? [] : [where.item])];
   const name = items.length === 0 ? where.name : `${where.name} (${items.join(', ')})`;
@@ -54,7 +54,7 @@ async function askForDecision(
   const turn = await promptTurns.acquire();
   const answer = await Promise.resolve(prompts.decide?.(mask(message), where)).finally(turn.release);
   if (answer === 'done' || answer === 'again') return { decision: answer, how: 'typed' };
-  const command = resume ?? 'quorate resume';
+  const command = withAnswers(resume ?? 'quorate resume', options).trimEnd();
   throw new Failure('outcome-unknown', message, {
     hint: `check whether it was completed; then run ${command} --assume-done ${where.task} if it was, or ${command} --repeat ${where.task} if not`,
   });

@@ -2,27 +2,31 @@
 // pass restores the recorded results, and then evaluates the expressions of each step that may still run.
 
 import { Failure, ValueLost } from '../../../core/failure.ts';
-import { shellCommand } from '../../../core/manual-steps.ts';
 import { hostsOf, inheritedSettings, ownSettings, type Plan, type Step, sectionsOf } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { type Lost, OTHER_FIELDS, Unknown, type Value } from '../../../core/value.ts';
 import { faultOf } from '../../interpreter/fault.ts';
+import { LoopChanged } from '../../interpreter/state/recorded-loops.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { type Names, varsLayer } from '../../interpreter/variables/scope.ts';
 import { throwIfLost, withRegister } from '../../interpreter/variables/values.ts';
 import type { Assemble, Assembly } from '../assembly.ts';
+import { isNamedIn, openDoubts, withAnswers } from './doubted-changes.ts';
 
 /** Has the tasks repeated whose lost values are needed. Throws Failure `outcome-unknown` if the user must allow that. */
 export async function settleLostValues(plan: Plan, own: Assembly, assemble: Assemble): Promise<void> {
   const { recordedRun, options, resume = 'quorate resume' } = own.pass.deps;
   const { repeatedTasks } = own.resumption;
-  if (!recordedRun?.ended.some(({ withheld, status }) => withheld && status !== 'skipped')) return;
-  const { repeat = [], assumeDone = [] } = options;
-  const isNamed = ({ task, name }: Lost['origin']): boolean => repeat.includes(task) || repeat.includes(name);
-  // For an interrupted task, `--repeat` means only the interrupted executions, unless the values of others are needed.
-  const interrupted = new Set(recordedRun.interrupted.map(({ where }) => where.task));
+  if (!recordedRun) return;
+  const hasHiddenResults = recordedRun.ended.some(({ withheld, status }) => withheld && status !== 'skipped');
+  if (!hasHiddenResults && !recordedRun.loopLengths?.size) return;
+  const isNamed = (origin: Lost['origin']): boolean => isNamedIn(options.repeat, origin);
+  // If executions of a task were interrupted or are in doubt, `--repeat` means only those, unless others' values are needed.
+  const unsettled = new Set(
+    [...recordedRun.interrupted, ...openDoubts(recordedRun.changes)].map(({ where }) => where.task),
+  );
   for (const { where } of recordedRun.ended)
-    if (isNamed(where) && !interrupted.has(where.task)) repeatedTasks.add(where.task);
+    if (isNamed(where) && !unsettled.has(where.task)) repeatedTasks.add(where.task);
 
   const needed: Lost[] = [];
   let lost = await findNeededValue(plan, own, assemble);
@@ -32,20 +36,18 @@ export async function settleLostValues(plan: Plan, own: Assembly, assemble: Asse
     lost = await findNeededValue(plan, own, assemble);
   }
   if (needed.length === 0) return;
-  const answers = [
-    ...assumeDone.flatMap(task => ['--assume-done', task]),
-    ...[...repeat, ...needed.map(({ origin }) => origin.task)].flatMap(task => ['--repeat', task]),
-  ];
-  const command = `${resume} ${shellCommand(answers)}`;
-  const values = needed.map(({ dependsOn }) => dependsOn).join(' and ');
-  throw new Failure(
-    'outcome-unknown',
-    `the remaining tasks need a hidden value that is lost: ${values}. Nothing was changed`,
-    {
-      hint: `the journal keeps no secrets. Run the playbook again if the completed tasks must get the same value as the remaining ones. Otherwise: ${command}`,
-      next: [command],
-    },
-  );
+  const command = withAnswers(resume, options, { repeat: needed.map(({ origin }) => origin.task) });
+  const values = needed.map(({ dependsOn }) => dependsOn);
+  const message = `the remaining tasks need a hidden value that is lost: ${values.join(' and ')}. Nothing was changed`;
+  if (needed.some(({ outdatedBy }) => outdatedBy !== undefined))
+    throw new Failure('outcome-unknown', message, {
+      hint: `the journal keeps no secrets, and both --repeat and a new run would see the present value. If the remaining tasks need the earlier one, finish their work by hand. Only if the present one is right for them: ${command}`,
+      next: [],
+    });
+  throw new Failure('outcome-unknown', message, {
+    hint: `the journal keeps no secrets. Run the playbook again if the completed tasks must get the same value as the remaining ones. Otherwise: ${command}`,
+    next: [command],
+  });
 }
 
 async function findNeededValue(plan: Plan, own: Assembly, assemble: Assemble): Promise<Lost | undefined> {
@@ -56,6 +58,7 @@ async function findNeededValue(plan: Plan, own: Assembly, assemble: Assemble): P
   resumption.lookAhead = lookAhead;
   const thrown = await runPlays(plan, pass).then(() => undefined, faultOf);
   const failures = [thrown, pass.halted(false), ...pass.failedHosts.values()].map(fault => fault?.failure);
+  for (const failure of failures) if (failure instanceof LoopChanged) throw failure;
   return failures.find(failure => failure instanceof ValueLost)?.lost;
 }
 

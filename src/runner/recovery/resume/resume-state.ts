@@ -25,7 +25,8 @@ export class ResumeState {
     this.#maskSecrets = maskSecrets;
     this.#empty = recordedRun === undefined;
     this.#ended = Map.groupBy(recordedRun?.ended ?? [], ({ where }) => executionKey(where));
-    this.#underWay = new Map(recordedRun?.interrupted.map(record => [executionKey(record.where), record]));
+    const interrupted = recordedRun?.interrupted.filter(({ isCleanup }) => !isCleanup);
+    this.#underWay = new Map(interrupted?.map(record => [executionKey(record.where), record]));
     for (const record of recordedRun?.ended ?? []) this.#last.set(record.where.module, record);
   }
 

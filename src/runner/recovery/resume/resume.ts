@@ -17,7 +17,7 @@ export function resumedEvent(
     type: 'resumed',
     ...about,
     begunAtMs,
-    done: tasks.filter(({ status }) => isFinal(status)).length,
+    done: tasks.filter(({ status, mustRunAgain }) => isFinal(status) && !mustRunAgain).length,
     underWay: underWay.map(({ where }) => where),
     failed: failed.map(({ where }) => where),
   };

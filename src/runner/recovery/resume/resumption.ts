@@ -1,15 +1,17 @@
-import { executionKey, type Where } from '../../../core/event.ts';
+import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import type { Task } from '../../../core/plan.ts';
+import { saysNoChange, type Task } from '../../../core/plan.ts';
 import { type InterruptedChange, isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import { isMap, type ValueMap } from '../../../core/value.ts';
 import type { Attempt, Recollection, Resume } from '../../interpreter/parts.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
+import { ChangeLog } from '../../journal/change-log.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { UndoLog } from '../undo/undo-log.ts';
 import { findCompletedAction } from './completed-action.ts';
+import { isNamedIn, openDoubts } from './doubted-changes.ts';
 import { Decisions } from './interrupted-task.ts';
 import { isOpenStart } from './open-start.ts';
 import { recoverJob } from './recorded-job.ts';
@@ -25,15 +27,24 @@ const hiddenResults = () => ({
 export class Resumption implements Resume {
   readonly results: ResumeState;
   readonly decisions: Decisions;
+  readonly changeLog: ChangeLog;
   lookAhead: Resume['lookAhead'];
   readonly #run: RunContext;
   readonly #undo: Pick<UndoLog, 'isReplaying'>;
   readonly #completed: ReadonlyMap<string, RecordedResult> | undefined;
+  /** The executions that were in doubt, and that the user wants repeated. */
+  readonly #repeatedChanges: ReadonlySet<string>;
+  /** The hosts whose latest change is such a repetition. */
+  readonly #repeatingHosts = new Set<string>();
 
   /** `completed` is given only for the pass in which a resumed run repeats its checks. */
   constructor(run: RunContext, undo: Pick<UndoLog, 'isReplaying'>, completed?: readonly RecordedResult[]) {
     this.results = new ResumeState(run.deps.recordedRun, where => maskWhere(where, run.deps.mask));
     this.decisions = new Decisions(run);
+    const { recordedRun, options } = run.deps;
+    this.changeLog = new ChangeLog(recordedRun?.changes);
+    const repeated = openDoubts(recordedRun?.changes).filter(({ where }) => isNamedIn(options.repeat, where));
+    this.#repeatedChanges = new Set(repeated.map(({ where }) => executionKey(where)));
     this.#run = run;
     this.#undo = undo;
     this.#completed = completed && new Map(completed.map(record => [executionKey(record.where), record]));
@@ -65,16 +76,20 @@ export class Resumption implements Resume {
     // An undo needs the values of that time, so a result that lacks some cannot be read again.
     if (this.#undo.isReplaying)
       return record.withheld && task.register !== undefined ? undefined : { record, runsAgain: false };
-    const runsAgain = this.#isInsufficient(record, task) || isOpenStart(record, task, this.#run.deps.recordedRun);
+    const runsAgain =
+      this.#isRepeated(record, task) ||
+      record.mustRunAgain === true ||
+      this.#isInsufficient(record, task) ||
+      isOpenStart(record, task, this.#run.deps.recordedRun);
     return { record, runsAgain };
   }
 
   hasOpenLabel(include: string, within: readonly string[]): boolean {
     const { recordedRun, mask } = this.#run.deps;
     const labels = mask(within);
-    const isInside = ({ where }: { readonly where: Where }): boolean =>
-      `${where.task}.`.startsWith(`${include}.`) && labels.every((label, depth) => where.within[depth] === label);
-    return recordedRun !== undefined && (recordedRun.ended.some(isInside) || recordedRun.interrupted.some(isInside));
+    const hasLabel = ({ where }: { readonly where: Where }): boolean =>
+      isPartOf(where.task, include) && labels.every((label, depth) => where.within[depth] === label);
+    return recordedRun !== undefined && (recordedRun.ended.some(hasLabel) || recordedRun.interrupted.some(hasLabel));
   }
 
   hostOf(task: string, within: readonly string[]): string | undefined {
@@ -103,6 +118,18 @@ export class Resumption implements Resume {
     this.results.settled(where);
   }
 
+  /** True for a change that the user wants repeated, and for the waits and checks between it and the next change. */
+  #isRepeated(record: RecordedResult, task: Task): boolean {
+    const { where } = record;
+    if (this.#repeatedChanges.size === 0) return false;
+    if (this.#repeatedChanges.has(executionKey(where))) {
+      this.#repeatingHosts.add(where.host);
+      return true;
+    }
+    if (this.changeLog.has(where) || isShippedStep(where)) this.#repeatingHosts.delete(where.host);
+    return this.#repeatingHosts.has(where.host) && isCompleted(record) && isWaitOrCheck(task, record);
+  }
+
   /**
    * True if the task must run again: `check_mode` has kept it from running, its evidence or its effect on the run is
    * hidden, its evidence is too old, or it was done on a head node that is no longer the active one.
@@ -120,4 +147,12 @@ export class Resumption implements Resume {
     if (record.withheld && (proves || setsUpRun || isSimulatedRead)) return true;
     return proves && this.results.isLatest(record) && clock.now() - record.endedAtMs > LIMITS.snapshotReuse.ms;
   }
+}
+
+/** For a task that has changed nothing. Other registered results are kept, because completed tasks may rest on them. */
+function isWaitOrCheck(task: Task, { status }: RecordedResult): boolean {
+  const { module, register, until } = task;
+  if (module.setsFacts || task.poll || (register !== undefined && until.length === 0)) return false;
+  if (module.kind === 'act') return saysNoChange(task) || status === 'changed';
+  return module.kind === 'observe' || module.awaitsOthers === true;
 }

@@ -23,7 +23,9 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   const startMs = pass.deps.clock.now();
   let result: ExecutionResult;
   try {
+    pass.loops.rethrowIfRescued(where);
     const iterations = iterationsOf(loop, names, execution.task.noLog);
+    if (!(iterations instanceof Unknown)) pass.loops.checkLength(where, iterations, execution.task.noLog);
     result =
       iterations instanceof Unknown
         ? (skippedByCondition(execution) ?? unknownResult(execution, iterations))

@@ -1,0 +1,77 @@
+// A resume evaluates the lists of loops and the files of includes again, so they may no longer fit the recorded results.
+
+import { executionKey, isInside, isShippedStep, type Where } from '../../../core/event.ts';
+import { Failure } from '../../../core/failure.ts';
+import { isFinal, type RecordedResult } from '../../../core/recorded-run.ts';
+import { countOf } from '../../../core/units/count-of.ts';
+import { maskWhere } from '../../journal/masking/mask-event.ts';
+import type { LaterParts } from '../parts.ts';
+import type { RunContext } from '../run-context.ts';
+import type { Iteration } from '../variables/loop.ts';
+
+/** The journal has hidden items only by their positions, which mean nothing in a list of another length. */
+export class LoopChanged extends Failure {}
+
+export class RecordedLoops {
+  readonly #run: RunContext & Pick<LaterParts, 'resume'>;
+  readonly #rescued: ReadonlyMap<string, RecordedResult>;
+  /** How often each loop has begun in this pass. */
+  readonly #counts = new Map<string, number>();
+
+  constructor(run: RunContext & Pick<LaterParts, 'resume'>) {
+    this.#run = run;
+    const rescued = run.deps.recordedRun?.ended.filter(({ status }) => status === 'rescued');
+    this.#rescued = new Map(rescued?.map(record => [executionKey(record.where), record]));
+  }
+
+  /**
+   * Throws the recorded failure of a loop or an include that was rescued before anything in it ran. If its cause is
+   * gone, the block would otherwise go on, although the `rescue` section may have rolled it back.
+   */
+  rethrowIfRescued(where: Where): void {
+    if (this.#run.resume.isLive(where.host)) return;
+    const { error } = this.#rescued.get(this.#keyOf(where)) ?? {};
+    if (error && !this.#hasResultsIn(where)) throw new Failure(error.code, error.message, { hint: error.hint });
+  }
+
+  /** Records the length of a loop with hidden or secret items. Throws `LoopChanged` if it had another one before. */
+  checkLength(where: Where, iterations: readonly Iteration[], isHidden: boolean): void {
+    if (isShippedStep(where)) return;
+    const { deps, emit } = this.#run;
+    const { length } = iterations;
+    const recorded = this.#takeLength(where) ?? length;
+    if (recorded !== length && (recorded === 0 || this.#hasResultsIn(where))) {
+      const message = `the hidden loop of “${where.name}” on ${where.host} had ${countOf(recorded, 'item')} and now has ${length}, so the resume cannot tell which are done`;
+      throw new LoopChanged('outcome-unknown', message, {
+        hint: 'make the list what it was, and resume. A new run would use the present list, and also repeat the other tasks',
+        next: [],
+      });
+    }
+    if (isHidden || iterations.some(({ label }) => deps.mask(label) !== label))
+      emit({ type: 'hidden-loop', where, length });
+  }
+
+  #takeLength(where: Where): number | undefined {
+    const { deps, resume } = this.#run;
+    if (resume.isLive(where.host) || deps.recordedRun?.undoes) return undefined;
+    const key = this.#keyOf(where);
+    const count = this.#counts.get(key) ?? 0;
+    this.#counts.set(key, count + 1);
+    return deps.recordedRun?.loopLengths?.get(key)?.[count];
+  }
+
+  #hasResultsIn(loop: Where): boolean {
+    const { recordedRun, mask } = this.#run.deps;
+    const kept = recordedRun?.ended.filter(({ status, mustRunAgain }) => isFinal(status) && !mustRunAgain) ?? [];
+    const step = { ...maskWhere(loop, mask), step: loop.task };
+    return [...kept, ...(recordedRun?.interrupted ?? [])].some(({ where }) => {
+      // The tasks of an include can run on other hosts.
+      if (where.task !== loop.task) return isInside(where, { ...step, host: where.host });
+      return isInside(where, step) && executionKey(where) !== executionKey(step);
+    });
+  }
+
+  #keyOf(where: Where): string {
+    return executionKey(maskWhere(where, this.#run.deps.mask));
+  }
+}

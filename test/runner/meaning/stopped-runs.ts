@@ -1,0 +1,113 @@
+// Lets a drawn playbook fail or interrupts it, and judges its resume. Unlike a kill, both run `always` sections.
+import { isDeepStrictEqual } from 'node:util';
+import type { Plan } from '../../../src/core/plan.ts';
+import { isUndecided, type State, type Trial, type TrialOptions, trial } from './trial.ts';
+
+interface Resumed {
+  readonly hasStopped: boolean;
+  readonly difference?: object;
+}
+
+/** Returns undefined if the run cannot be stopped in a way after which it should end like the undisturbed one. */
+export async function stopAndResume(
+  plan: Plan,
+  whole: Trial,
+  cause: 'failure' | 'interruption',
+  pick: number,
+): Promise<Resumed | undefined> {
+  if (whole.end.outcome !== 'done' || whole.journal.some(({ status }) => status === 'failed')) return undefined;
+  const stopped = await trial(
+    plan,
+    undefined,
+    cause === 'failure' ? failureIn(whole, pick) : interruptionIn(whole, pick),
+  );
+  if (stopped.end.outcome !== (cause === 'failure' ? 'failed' : 'interrupted')) return undefined;
+  // A resume repeats what was taken back.
+  if (stopped.end.undo?.done.length > 0) return undefined;
+
+  let resumed = await trial(plan, stopped);
+  const hasStopped = isUndecided(resumed);
+  const differs = (why: string): Resumed => ({
+    hasStopped,
+    difference: {
+      why,
+      expected: linesOf(whole),
+      before: linesOf(stopped),
+      actual: linesOf(resumed),
+      error: resumed.end.error,
+    },
+  });
+  if (!isDeepStrictEqual(stopped.end.choices, resumed.end.choices))
+    return differs('the run and its resume give different advice');
+  if (resumed.end.choices) {
+    if (resumed.changes.length > stopped.changes.length) return differs('it stops after a change');
+    resumed = await trial(plan, resumed, { repeat: openDrains(stopped), assumeDone: ['p0', 'p1'] });
+  }
+  if (isUndecided(resumed))
+    return resumed.changes.length === stopped.changes.length ? { hasStopped } : differs('it stops after a change');
+  if (patchesInService(resumed) && !patchesInService(whole)) return differs('it patches a node in service');
+  if (!isComparable(stopped, whole)) return { hasStopped };
+  const isSame = resumed.end.outcome === 'done' && isDeepStrictEqual(workOf(resumed), workOf(whole));
+  return isSame ? { hasStopped } : differs('it does other work');
+}
+
+/** One command fails without an effect. */
+function failureIn({ changes }: State, pick: number): TrialOptions {
+  let count = 0;
+  return { fails: line => /^\w+ \/opt\/(?!list)/.test(line) && count++ === pick % changes.length };
+}
+
+function interruptionIn({ journal }: State, pick: number): TrialOptions {
+  const ends = journal.filter(({ type }) => type === 'ended');
+  return { interrupts: ({ sequence }) => sequence === ends[pick % ends.length]?.sequence };
+}
+
+const linesOf = ({ changes }: State): readonly string[] =>
+  changes.map(change => change.join(' ').replaceAll(/\d{12}!/g, 'password'));
+
+const workOf = (state: State): readonly string[] =>
+  linesOf(state)
+    .filter(line => !line.includes('drain '))
+    .toSorted();
+
+/** Returns the drains that a user would repeat: those of the blocks that were left before their patch. */
+function openDrains({ journal }: State): readonly string[] {
+  const blocks = journal.filter(({ type }) => type === 'block-unfinished').map(({ step }) => step);
+  const drains = journal
+    .filter(({ type, where }) => type === 'changing' && where.name === 'drain')
+    .map(({ where }) => where.task);
+  return drains.filter(task => blocks.some(block => [`${block}.b0`, block.replace(/1$/, '0')].includes(task)));
+}
+
+function patchesInService({ changes }: State): boolean {
+  const drained = new Set<string>();
+  return changes.some(([, program, ...node]) => {
+    if (program === '/opt/drain') drained.add(node.join());
+    if (program === '/opt/undrain') drained.delete(node.join());
+    return program === '/opt/patch' && !drained.has(node.join());
+  });
+}
+
+/**
+ * False if the disturbed run has done work that the other did not do at that point, apart from an undrain: in `always`, in
+ * a forced handler, or on a host that went on alone and shares results with the failed one.
+ */
+function isComparable(stopped: State, whole: State): boolean {
+  const endsOf = ({ journal }: State, host: string): readonly string[] =>
+    journal
+      .filter(
+        ({ type, where, status }) =>
+          type === 'ended' &&
+          where.host === host &&
+          where.name !== 'undrain' &&
+          status !== 'failed' &&
+          status !== 'stopped',
+      )
+      .map(({ where, status }) => JSON.stringify([where.task, where.within, where.item, status]));
+  const [done, all] = [workOf(stopped), workOf(whole)];
+  const followsWhole = (host: string): boolean => {
+    const expected = endsOf(whole, host);
+    return endsOf(stopped, host).every((end, index) => end === expected[index]);
+  };
+  return done.every(line => all.includes(line)) && ['one', 'two', 'three'].every(followsWhole);
+}
