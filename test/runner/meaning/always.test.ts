@@ -136,3 +136,12 @@ test.each([
   expect(resumed.end.error.message).toContain('rolled back');
   expect(since(failed, resumed)).toBe('');
 });
+
+test('a forced handler that has failed is left to the resume, and so succeeds only once', async () => {
+  const play = { force_handlers: true, handlers: [PATCH], post_tasks: [UNDRAIN] };
+  const plan = await playOf([change('drain', { notify: 'patch' })], play);
+  let attempts = 0;
+  const failed = await trial(plan, undefined, { fails: line => line.includes('patch') && attempts++ === 0 });
+  expect(attempts).toBe(1);
+  expect(since(failed, await trial(plan, failed))).toBe('patch undrain');
+});

@@ -158,28 +158,30 @@ test.each(['bcm', 'systemd', 'kubeadm'])(
   },
 );
 
-const SLURP = hidden({ slurp: { src: '/etc/key' } });
 const SETUP = { name: 'First', setup: {}, no_log: true };
-const copyTo = (dest: string): object => ({ copy: { dest, content: 'new' } });
 
 test.each([
-  ['a file after a copy to it', [SLURP, copyTo('/etc/key')], [], 'first.content', 'refused'],
-  ['a file after a copy to another', [SLURP, copyTo('/etc/other')], [], 'first.content', 'done'],
-  ['facts after a change', [SETUP, copyTo('/etc/other')], [], "ansible_hostname | default('')", 'refused'],
-  ['facts that nothing has changed', [SETUP], [], 'ansible_facts.hostname', 'done'],
-  ['facts that it gathers anew', [SETUP, copyTo('/etc/other')], [{ setup: {} }], 'ansible_hostname', 'done'],
-])('with the built-in modules, a resume that needs %s ends as expected', async (_, before, after, value, outcome) => {
-  const gate = { name: 'Gate', debug: { msg: 'here' } };
+  ['are lost after a change', [SETUP, GATE], use("ansible_hostname | default('')"), 'refused'],
+  ['are read again if nothing has changed', [SETUP], use('ansible_facts.hostname'), 'done'],
+  ['are not missed if they are gathered anew', [SETUP, GATE], { block: [SETUP, use('ansible_hostname')] }, 'done'],
+])('hidden facts %s', async (_, before, after, outcome) => {
+  const { whole, killed, resumed } = await resumeBetween(before, after);
+  expect(resumed.end.outcome).toBe(outcome);
+  expect(linesOf(resumed)).toEqual(linesOf(outcome === 'done' ? whole : killed));
+});
+
+test.each([
+  ['/etc/key', 'refused'],
+  ['/etc/other', 'done'],
+])('after a hidden `slurp` of /etc/key and a `copy` to %s, a resume is %s', async (dest, outcome) => {
   const tasks = [
     { copy: { dest: '/etc/key', content: 'old' } },
-    ...before,
-    gate,
-    ...after,
-    { debug: { msg: `{{ ${value} }}` } },
+    hidden({ slurp: { src: '/etc/key' } }),
+    { copy: { dest, content: 'new' } },
+    { name: 'Gate', debug: { var: 'first.content' } },
   ];
   const playbook = `${JSON.stringify([{ hosts: 'headnode', gather_facts: false, tasks }])}\n`;
   const at = ({ event }) => (event?.type === 'task-started' && event.name === 'Gate' ? 'kill' : undefined);
   const killed = await runOn(await memoryCluster({ voters: 1 }), playbook, {}, { at });
-  expect(killed.error).toBeUndefined();
   expect((await killed.resume()).outcome).toBe(outcome);
 });

@@ -139,6 +139,7 @@ function execute(host: string, argv: readonly string[], { changes }: State): Pic
   if (program === 'cat')
     return { code: 0, stdout: changes.findLast(change => change[0] === host && change[3] === first)?.[2] ?? '' };
   if (program === '/opt/list') return { code: 0, stdout: listOn(host, changes) };
+  if (argv[2]?.startsWith('# quorate: gather-facts')) return { code: 0, stdout: `\n== uname\nLinux\n${host}\n` };
   if (!program.startsWith('/opt/')) throw new Error(`unknown command: ${argv.join(' ')}`);
   const change = [host, ...argv];
   const repeats = changes.filter(other => other.join() === change.join()).length;

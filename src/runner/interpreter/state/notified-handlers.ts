@@ -15,12 +15,14 @@ export class NotifiedHandlers {
   readonly #names = new Map<Handler, string>();
   /** Hosts where the notification came from this process, not from an earlier one. */
   readonly #anew = new Map<Handler, Set<string>>();
+  readonly #failed = new Map<Handler, Set<string>>();
 
   /**
    * Marks a handler as notified on a host. `name` is its rendered name, and `live` is true if the notifying task ran in
    * this process.
    */
   notify(handler: Handler, host: string, name: string, live: boolean): void {
+    this.#failed.get(handler)?.delete(host);
     if (live) this.#anew.set(handler, (this.#anew.get(handler) ?? new Set()).add(host));
     const earlier = this.runsOf(handler, host);
     const include = this.includes.of(handler, host);
@@ -35,8 +37,13 @@ export class NotifiedHandlers {
     return this.#hosts.get(handler)?.get(host) ?? [];
   }
 
+  /** Keeps a handler that has failed from running again in this process, unless a task notifies it anew. */
+  leaveToResume(handler: Handler, host: string): void {
+    this.#failed.set(handler, (this.#failed.get(handler) ?? new Set()).add(host));
+  }
+
   has(handler: Handler, host: string): boolean {
-    return this.#hosts.get(handler)?.has(host) === true;
+    return this.#hosts.get(handler)?.has(host) === true && !this.#failed.get(handler)?.has(host);
   }
 
   /** True if the notification is from an earlier process, which may also have run the handler. */

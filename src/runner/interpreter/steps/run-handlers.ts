@@ -65,6 +65,7 @@ export async function runHandlers(hosts: readonly string[], stepContext: StepCon
       for (const { host, names } of handlerHosts) {
         if (!faults.has(host) || stepContext.rescued) continue;
         pass.notifiedHandlers.notify(handler, host, handlerName(handler, names), !done.has(host));
+        pass.notifiedHandlers.leaveToResume(handler, host);
       }
     }
   }
