@@ -8,7 +8,7 @@ test('runs as views are shown them are as the schema says', () => {
 });
 
 test('each type of event is known; a field too many, one too few and a wrong one are faults', () => {
-  expect(knownTypes).toHaveLength(29);
+  expect(knownTypes).toHaveLength(31);
   const [good] = stamped([{ type: 'decided', where: where('t'), decision: 'done', how: 'typed' }]);
   expect(faultsIn([good])).toEqual([]);
   for (const wrong of [
