@@ -40,11 +40,14 @@
           debug:
             msg: "{{ saved.path }} holds no keys, so a restore from it would give an empty cluster. To find the data"
             next: status
-        - name: Find the nodes that do not answer
-          etcd_preconditions: { of: restore-cluster, nodes: ["{{ node }}"], site: "{{ site }}" }
-          register: others
+        - import_tasks: steps/find-old-nodes.yml
+          vars:
+            new_nodes: ["{{ node }}"]
+            known_lost: []
+            needs_api_servers: false
+            record: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json"
         - name: Say that the cluster has a quorum
-          when: held.revision != 1 and others.has_quorum and not (saved.may_lack_writes and node in others.healthy_voter_nodes)
+          when: held.revision != 1 and plan.has_quorum and not (saved.may_lack_writes and node in plan.healthy_voter_nodes)
           debug:
             msg: >-
               {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. The cluster has a quorum, so a restore from
@@ -52,20 +55,21 @@
             next: status
         # A member that serves has its database copied as a file only if that was deleted. It would not start again.
         - name: Show how to restore the cluster from it
-          when: held.revision != 1 and (not others.has_quorum or saved.may_lack_writes and node in others.healthy_voter_nodes)
+          when: held.revision != 1 and (not plan.has_quorum or saved.may_lack_writes and node in plan.healthy_voter_nodes)
           vars:
-            left: "{{ [node] + site.nodes | difference(others.silent + [node]) }}"
-            first: "Make sure that these nodes are off, and stay off: {{ others.silent | join(', ') }}. Then, to"
+            silent: "{{ (plan.silent + api.unreachable) | unique }}"
+            left: "{{ [node] + site.nodes | difference(silent + [node]) }}"
+            first: "Make sure that these nodes are off, and stay off: {{ silent | join(', ') }}. Then, to"
           debug:
             msg: >-
               {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}.
-              {{ first if others.silent else 'To' }} restore the cluster from it
+              {{ first if silent else 'To' }} restore the cluster from it
             next:
               playbook: restore-cluster
               inputs:
                 nodes: "{{ nodes or (left if left | length is odd else left[:-1]) | sort }}"
-                lost: "{{ others.silent }}"
+                lost: "{{ silent }}"
                 snapshot: "{{ saved.path }}"
-                despite_quorum: "{{ true if others.has_quorum else omit }}"
+                despite_quorum: "{{ true if plan.has_quorum else omit }}"
               # The restore stops what is left of the old cluster, which may be unable to list its members.
               allow: [quorum-lost, unseen]

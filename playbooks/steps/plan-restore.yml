@@ -2,14 +2,8 @@
 - name: Check the snapshot and the nodes
   block:
     - import_tasks: read-site.yml
-    # An interrupted run has already stopped the old members, and recorded their nodes.
-    - name: Look for an earlier restore
-      etcd_restore_record: { path: "{{ record }}", other_hosts: "{{ [] if site.traits.has_head_node else nodes + site.nodes }}" }
-      delegate_to: "{{ record_hosts[0] }}"
-      register: earlier
-    - name: Check that the nodes can form a cluster
-      etcd_preconditions: { of: restore-cluster, nodes: "{{ nodes }}", former_nodes: "{{ lost + earlier.record.fenced }}", site: "{{ site }}" }
-      register: plan
+    - import_tasks: find-old-nodes.yml
+      vars: { new_nodes: "{{ nodes }}", known_lost: "{{ lost }}", needs_api_servers: true }
     - name: Fetch the off-site copy
       etcd_offsite_fetch: { snapshot: "{{ snapshot }}", offsite_key: "{{ offsite_key }}", directory: "{{ backup_dir }}", scratch_dir: "{{ scratch_dir }}" }
       delegate_to: "{{ nodes[0] }}"
@@ -31,13 +25,6 @@
       loop: "{{ plan.answering }}"
       loop_control: { parallel: true }
       register: held
-    - name: Find the API servers
-      api_server_status:
-        hosts: "{{ (site.api_hosts + plan.answering + plan.silent) | unique if site.api_hosts else [] }}"
-        other_urls: "{{ site.taken_urls }}"
-        required: true
-        readiness: false
-      register: api
     - include_tasks: platforms/{{ site.steps }}/read-before-restore.yml
       when: site.traits.writes_settings
     - name: Decide whether and how to restore

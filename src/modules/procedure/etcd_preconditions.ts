@@ -157,7 +157,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const { askNodes, via } = await findHostsToRead(given.of, given, probe, site);
     const status = await readMembers(probe, given.of, via);
     if (!takesAnyData(given.of)) await requireNoOlderData(probe, status);
-    const bootIds = (await askNodes?.()) ?? {};
+    const bootIds = (await askNodes?.(status.member_nodes)) ?? {};
     const situation: StartingState = {
       ...(await withNodesRead(probe, given, situationOf(status, site), via)),
       bootIds,

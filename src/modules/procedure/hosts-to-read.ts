@@ -14,9 +14,9 @@ type BootIds = Readonly<Record<string, string>>;
 export interface HostsToRead {
   /**
    * Checks which of the relevant nodes are reachable, by reading their boot IDs. It is called after the cluster has
-   * been read.
+   * been read, with the nodes of its members.
    */
-  readonly askNodes?: () => Promise<BootIds>;
+  readonly askNodes?: (memberNodes: readonly string[]) => Promise<BootIds>;
   /** The hosts through which the cluster is read. The inventory may not list those of members that are stopped. */
   readonly via?: readonly string[];
 }
@@ -42,7 +42,12 @@ const forRestore: Finder<ProcedureInputs<'restore-cluster'> & FormerNodes> = asy
   const listed = [...named, ...others].filter(node => probe.group('all').includes(node));
   const bootIds = await readBootIds(probe, listed);
   const answering = answeringNodes(bootIds);
-  return { askNodes: async () => bootIds, via: answering.length > 0 ? answering : given.nodes };
+  // A member is still listed after its node has lost the role.
+  const askNodes = async (memberNodes: readonly string[]): Promise<BootIds> => {
+    const unasked = memberNodes.filter(node => !listed.includes(node) && probe.group('all').includes(node));
+    return { ...bootIds, ...(await readBootIds(probe, unasked)) };
+  };
+  return { askNodes, via: answering.length > 0 ? answering : given.nodes };
 };
 
 const finders = {
