@@ -24,6 +24,9 @@ fixedTest('each recording has the findings and the first step that are on file',
 /** These scenes have two faults. */
 const SEVERAL_CAUSES = /-and-a-|-beside-a-|with-a-full-disk$/;
 
+const UNBREAKABLE = /^type next: |^ *(\S+$|(quorate|ssh|cmsh|kubectl) )/;
+const COMMAND_IN_HINT = /(ssh \w+|cmsh -c) '[^']*'|ssh node\d+ \w+|quorate run [\w-]+( (-e|--allow) \S+)*/g;
+
 describe.each(names)('%s', name => {
   const { report, recording } = replayed(name);
   const lines = renderStatus(report).trimEnd().split('\n');
@@ -34,6 +37,17 @@ describe.each(names)('%s', name => {
     expect(lines.at(-1)).toMatch(/^(nothing to do|type next: .+|do next: ((?!\. [A-Z]).)+)$/);
     expect(lines.filter((line, at) => line.startsWith('  → ') && lines[at - 2] === line)).toEqual([]);
     for (const { hint = '' } of report.causes) expect(hint.split('Possible cause:').length).toBeLessThanOrEqual(2);
+  });
+
+  fixedTest('at 80 columns, only commands and single words are left for the terminal to break', () => {
+    for (const details of [false, true]) {
+      const [whole, wrapped] = [Infinity, 80].map(columns => renderStatus(report, undefined, details, columns));
+      const tooWide = wrapped.split('\n').filter(line => [...line].length > 80);
+      expect(tooWide.filter(line => !UNBREAKABLE.test(line))).toEqual([]);
+      const planned = [...report.plan, ...(report.fallback?.plan ?? [])].flatMap(({ command }) => command ?? []);
+      const commands = [...planned.filter(command => whole.includes(command)), ...(whole.match(COMMAND_IN_HINT) ?? [])];
+      for (const command of commands) expect(wrapped).toContain(command);
+    }
   });
 
   fixedTest('the first line does not contradict a finding', () => {

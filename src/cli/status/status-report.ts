@@ -16,6 +16,14 @@ const IMPACT_STYLES = { 'read-write': 'bold', 'read-only': 'red', down: 'red', u
 /** Without `details`, a finding shows no more lines of evidence than this. */
 const MOST_EVIDENCE = 3;
 
+/** A line of the report. One with a command is never broken, so that it can be pasted. */
+type Line = string | { readonly command: string };
+
+/** Joins the lines, and wraps them to the width of the terminal. A terminal that does not know its width reports 0. */
+function layOut(lines: readonly Line[], columns: number): string {
+  return lines.map(line => `${typeof line === 'string' ? fitLines(line, columns || 80) : line.command}\n`).join('');
+}
+
 /**
  * Renders the impact, members, causes and plan, and then the next action. `details` adds each check, all evidence and
  * notes, and the known bugs. The result ends with a newline.
@@ -31,7 +39,7 @@ export function renderStatus(
   const isShown = ({ canWait }: { readonly canWait?: true }): boolean => details || !canWait;
   const plan = report.plan.filter(isShown);
   const lines = [
-    ...(details ? detailLines(report) : checkSummary(report).map(line => fitLines(line, columns || 80))),
+    ...(details ? detailLines(report) : checkSummary(report)),
     ...(details ? [...remarks, ...notes] : relevantRemarks).map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
     ...otherClusters.map(
       name => `another etcd cluster: ${formatCommand({ ...STATUS, site: { etcd_cluster: name } }, caller)}`,
@@ -42,7 +50,7 @@ export function renderStatus(
       : []),
     lastLine(report, paint),
   ];
-  return `${renderVerdict(report, paint, details, columns)}${lines.join('\n')}\n`;
+  return renderVerdict(report, paint, details, columns) + layOut(lines, columns);
 }
 
 /** Renders the beginning of the report: the overview, and the causes with their hints. */
@@ -54,16 +62,16 @@ export function renderVerdict(
 ): string {
   const causes = withoutRepeatedHints(report.causes.filter(({ canWait }) => details || !canWait));
   const lines =
-    causes.length === 0 ? [report.advice.reason] : causes.flatMap(cause => causeLines(cause, paint, details, columns));
-  return `${renderOverview(report, paint, columns)}${lines.join('\n')}\n`;
+    causes.length === 0 ? [report.advice.reason] : causes.flatMap(cause => causeLines(cause, paint, details));
+  return renderOverview(report, paint, columns) + layOut(lines, columns);
 }
 
 /**
  * Renders the next action as one command or one sentence. It is never a step of the fallback plan for permanently lost
  * nodes, because a tired operator will type whatever the last line says.
  */
-function lastLine({ advice: { command, instead }, plan: [step], causes }: StatusReport, paint: Paint): string {
-  if (command !== null) return `${paint('bold', 'type next:')} ${command}`;
+function lastLine({ advice: { command, instead }, plan: [step], causes }: StatusReport, paint: Paint): Line {
+  if (command !== null) return { command: `${paint('bold', 'type next:')} ${command}` };
   if (instead === undefined) return 'nothing to do';
   const isDescribed = causes.some(({ hint }) => hint !== undefined && hint === step?.hint);
   if (!step || step.command !== undefined)
@@ -74,7 +82,7 @@ function lastLine({ advice: { command, instead }, plan: [step], causes }: Status
 /** Renders the impact and the member table, which are the first lines of the status report. */
 export function renderOverview(overview: Overview, paint: Paint, columns = Number.POSITIVE_INFINITY): string {
   const { service, text } = overview.impact;
-  return `${[paint(IMPACT_STYLES[service], oneLine(text)), ...memberLines(overview, paint, columns)].join('\n')}\n`;
+  return layOut([paint(IMPACT_STYLES[service], oneLine(text)), ...memberLines(overview, paint, columns)], columns);
 }
 
 function memberLines(overview: Overview, paint: Paint, columns: number): readonly string[] {
@@ -99,41 +107,36 @@ function withoutRepeatedHints(causes: StatusReport['causes']): StatusReport['cau
   );
 }
 
-function causeLines(
-  cause: StatusReport['causes'][number],
-  paint: Paint,
-  details: boolean,
-  columns: number,
-): readonly string[] {
+function causeLines(cause: StatusReport['causes'][number], paint: Paint, details: boolean): readonly Line[] {
   const { kind, severity, text, sinceMs, evidence = [], hint } = cause;
   const parts = hint === undefined ? [] : (cause.hintParts ?? [{ text: hint, commands: [] }]);
   const tag = `[${kind}, ${sinceMs === undefined ? 'new' : `since ${timeOf(sinceMs)}`}]`;
   return [
-    fitLines(
-      `${paint(severity === 'error' ? 'red' : 'yellow', severity)}: ${oneLine(text)} ${paint('dim', tag)}`,
-      columns || 80,
-    ),
+    `${paint(severity === 'error' ? 'red' : 'yellow', severity)}: ${oneLine(text)} ${paint('dim', tag)}`,
     ...(details ? evidence : evidence.slice(0, MOST_EVIDENCE)).map(line => `    ${line}`),
     ...parts.flatMap(({ text: sentence, commands }) => [
       `  → ${oneLine(sentence)}${commands.length > 0 ? ':' : ''}`,
-      ...commands.map(command => `      ${command}`),
+      ...commands.map(command => ({ command: `      ${command}` })),
     ]),
   ];
 }
 
-function stepLines(steps: StatusReport['plan'], withHints = false): readonly string[] {
+function stepLines(steps: StatusReport['plan'], withHints = false): readonly Line[] {
   const shown = steps.map(({ action, command, hint }) => ({
     action,
+    isCommand: command !== undefined,
     instruction: command ?? (withHints ? hint : undefined),
   }));
   // Two causes can have steps that read the same.
   const distinct = shown.filter(
     ({ action, instruction }, i) => action !== shown[i - 1]?.action || instruction !== shown[i - 1]?.instruction,
   );
-  return distinct.flatMap(({ action, instruction }, i) => [
-    `  ${i + 1}. ${oneLine(action)}`,
-    ...(instruction === undefined ? [] : [`     ${oneLine(instruction)}`]),
-  ]);
+  return distinct.flatMap(({ action, instruction, isCommand }, i) => {
+    const title = `  ${i + 1}. ${oneLine(action)}`;
+    if (instruction === undefined) return [title];
+    const text = `     ${oneLine(instruction)}`;
+    return [title, isCommand ? { command: text } : text];
+  });
 }
 
 const detailLines = (report: StatusReport): readonly string[] => [
