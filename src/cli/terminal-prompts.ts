@@ -77,6 +77,6 @@ async function confirmationText(io: Io, steps: readonly PlannedChange[]): Promis
     lines.push(`quorate has reinstalled ${host} before, at ${time} UTC.`);
   }
   const what = steps.length === 1 ? 'this step' : `these ${steps.length} steps`;
-  const question = [`Go ahead with ${what}`, describeLosses(steps)].filter(Boolean).join(', and ');
+  const question = [`Go ahead with ${what}`, describeLosses(steps)].filter(Boolean).join(' to ');
   return [...lines, `${question}?`].join('\n');
 }

@@ -42,15 +42,21 @@ export function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk
   return risk.kind === 'membership' || risk.kind === 'service';
 }
 
-/** Names what the changes take away, as in "remove node003, and wipe the disks of node003". Empty if they take nothing. */
+/** Names what the changes take away, as in "remove node003 and wipe its disks". Empty if they take nothing. */
 export function describeLosses(changes: readonly PlannedChange[]): string {
   const risks = changes.map(({ verdict }) => verdict.risk).filter(risk => lossOf(risk) !== undefined);
-  return [...new Set(risks.filter(affectsCluster).map(describeLoss))].join(', and ');
+  const losses = risks.filter(affectsCluster);
+  const nodes = new Set(losses.flatMap(risk => (risk.kind === 'membership' ? [risk.member.name ?? ''] : risk.hosts)));
+  const [first] = losses;
+  const subject = first?.kind === 'membership' && nodes.size === 1 ? first.member.name : undefined;
+  return [...new Set(losses.map(risk => describeLoss(risk, subject)))].join(' and ');
 }
 
-function describeLoss(risk: MembershipRisk | ServiceRisk): string {
+/** `subject` is a node that the sentence has named already. */
+function describeLoss(risk: MembershipRisk | ServiceRisk, subject: string | undefined): string {
   if (risk.kind === 'membership')
     return `remove ${risk.member.name ?? risk.member.peerUrl ?? risk.member.id ?? 'a member'}`;
   if (risk.effect === 'restore') return 'replace the data by a snapshot';
+  if (risk.hosts.join() === subject) return `wipe its ${risk.wipesDisks ? 'disks' : 'etcd data'}`;
   return `wipe ${risk.wipesDisks ? 'the disks of' : "etcd's data on"} ${risk.hosts.join(', ') || 'the members'}`;
 }

@@ -39,9 +39,7 @@ describeOnLab('at a terminal', () => {
   test('a reinstallation asks one question that names the wipe, and its repetition does not wipe again', async () => {
     const before = await bootId();
     const first = await askedBy(REINSTALL);
-    expect(first.screen).toMatch(
-      /Go ahead with these \d steps, and remove node003, and wipe the disks of node003\? Type/,
-    );
+    expect(first.screen).toMatch(/Go ahead with these \d steps to remove node003 and wipe its disks\? Type/);
     expect(first.screen).not.toContain('has reinstalled');
     first.person.answer('yes');
     await first.sees(/node003 is (being installed|booting into the installer).*, at most 1h/);
@@ -60,7 +58,7 @@ describeOnLab('at a terminal', () => {
 
   test('a later reinstallation says that there was one, and a no stays a no', async () => {
     const { person, sees, screen } = await askedBy(REINSTALL);
-    expect(screen).toMatch(/quorate has reinstalled node003 before.*wipe the disks of node003/s);
+    expect(screen).toMatch(/quorate has reinstalled node003 before.*remove node003 and wipe its disks/s);
     person.answer('no');
     await sees(/Not confirmed.*\]# $/s);
     expect(await lab.exec('headnode', ['quorate', 'resume', '--yes'])).toMatchObject({ exitCode: 2 });
