@@ -270,7 +270,7 @@ export const nodesOf = (findings: readonly Pick<Finding, 'node'>[]): readonly st
 
 /** Merges findings of the same fault on several nodes. Returns a map from each merged finding to the original ones. */
 export function merged(findings: readonly Finding[]): ReadonlyMap<Finding, readonly Finding[]> {
-  const groups = Map.groupBy(findings, sameFault);
+  const groups = Map.groupBy(findings, finding => sameFault(finding, nodesOf(findings)));
   return new Map(
     [...groups.values()].flatMap((parts): [Finding, readonly Finding[]][] => {
       const [first] = parts;
@@ -281,19 +281,21 @@ export function merged(findings: readonly Finding[]): ReadonlyMap<Finding, reado
 }
 
 /** Returns a grouping key that is equal for findings of the same fault on different nodes. */
-function sameFault(finding: Finding): unknown {
+function sameFault(finding: Finding, nodes: readonly string[]): unknown {
   const { kind, shared, command, text } = finding;
   if (shared) return kind;
-  const neutral = withNodes(finding, 'NODES');
+  const neutral = withNodes(finding, nodes, 'NODES');
   return neutral === text || typeof command === 'object' ? finding : `${kind} ${neutral}`;
 }
 
 /**
  * Replaces the node name in a finding's text with a list of nodes. It does so only after "on" or "of", where the
- * grammar stays correct.
+ * grammar stays correct, and not where the name already begins a list of these nodes.
  */
-function withNodes({ text, node }: Finding, nodes: string): string {
-  return text.replace(/(?<= o[nf] )[\w.-]+/g, word => (word === node ? nodes : word));
+function withNodes({ text, node }: Finding, nodes: readonly string[], list = nodes.join(', ')): string {
+  return text.replace(/(?<= o[nf] )[\w.-]+(?=, ([\w.-]+)|)/g, (word, next: string = '') =>
+    word === node && !nodes.includes(next) ? list : word,
+  );
 }
 
 function combined(first: Finding, parts: readonly Finding[]): Finding {
@@ -303,7 +305,7 @@ function combined(first: Finding, parts: readonly Finding[]): Finding {
   const isOneHint = parts.every(({ hint }) => hint === first.hint);
   return {
     ...first,
-    text: withNodes(first, nodes.join(', ')),
+    text: withNodes(first, nodes),
     evidence: [...new Set(parts.flatMap(({ evidence = [] }) => evidence))],
     command: [...commands].join(' && ') || undefined,
     hint: isOneHint ? first.hint : `${first.hint} (and likewise for ${nodes.slice(1).join(', ')})`,

@@ -1,6 +1,7 @@
 // What the first screen must and must not say in the incidents that `status` once got wrong.
 import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
+import { inUnits, onNodes, statusAfter, wiped } from './edits.ts';
 import { recordingText, replayed } from './recordings.ts';
 
 test.each([
@@ -28,6 +29,17 @@ test.each(['quorate logs in with a password', 'a node is off, and another has ne
     expect(recordingText(name)).not.toMatch(/Quince|PRIVATE KEY/);
   },
 );
+
+test('a member with a new disk and without the role is replaced, although its image masks the unit', () => {
+  const newDisk = [wiped('node003'), inUnits(['node003'], { masked: true })];
+  const report = statusAfter(
+    ...newDisk,
+    onNodes(['node003'], () => ({ role: null })),
+  );
+  expect(renderStatus(report)).not.toContain('mask');
+  expect(report.advice.command).toBe('quorate run replace-failed-member -e node=node003');
+  expect(renderStatus(statusAfter(...newDisk))).toContain('Remove the mask');
+});
 
 test('files and programs with passwords are named in the details', () => {
   const { report } = replayed('a node is off, and another has new files with passwords');

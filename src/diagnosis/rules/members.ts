@@ -5,7 +5,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { hostUnknown, partlyExamined, whyUnexamined } from '../checks/absent.ts';
 import { certificateObstacles, certificatesForOthers } from '../checks/certificates.ts';
 import { isExamined, silentLeader } from '../checks/check.ts';
-import { hiddenData, lostSettings } from '../checks/member/hidden-data.ts';
+import { hiddenData, isMemberMasked, lostSettings } from '../checks/member/hidden-data.ts';
 import { wrongInitialCluster } from '../checks/member/initial-cluster.ts';
 import { isSetUp, whyNotJoined } from '../checks/member/joining.ts';
 import { lostData } from '../checks/member/lost-data.ts';
@@ -133,7 +133,7 @@ const HIDDEN_DATA: readonly MemberRule[] = [
     needs: [],
     explains: { rules: ['member/stopped/masked'] },
     // BCM writes the unit when the node gets its role back.
-    applies: ({ node }) => node.role !== null || node.report.unit.masked,
+    applies: ({ node }) => node.role !== null || isMemberMasked(node),
     find: ({ member, node, evidence }) =>
       hiddenData(member, node, evidence).filter(({ kind }) => kind === 'unit-missing'),
   }),

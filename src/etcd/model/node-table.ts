@@ -279,5 +279,7 @@ export function rowOf(facts: NodeFacts): NamedNodeRow {
 
 /** Describes the state of a node in a sentence. The vendor's article is about BCM, so only there is it cited. */
 export function describeNode(node: string, { text, article }: NodeRow, citesArticle: boolean): string {
-  return citesArticle && article !== undefined ? `${node} ${text}; ${article}` : `${node} ${text}`;
+  return citesArticle && article !== undefined
+    ? `${node} ${text}; in BCM's article on etcd, ${article}`
+    : `${node} ${text}`;
 }

@@ -66,7 +66,9 @@ describe('two nodes that are appended to the overlay of a single member', () => 
 
 test('status names the state of a learner that has founded its own cluster', async () => {
   const screen = await screenOf(await afterSlip('bcm, add to 2: forget existing in 6.3 for node003'));
-  expect(screen).toContain('node003 was started with the state `new`; section 6.3 sets `existing`');
+  expect(screen).toContain(
+    "node003 was started with the state `new`; in BCM's article on etcd, section 6.3 sets `existing`",
+  );
 });
 
 test('a node that was never added is not called removed', async () => {

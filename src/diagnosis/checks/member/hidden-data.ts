@@ -102,10 +102,18 @@ export function whatHidesData(
   };
 }
 
+/**
+ * True if the unit of a member is masked. A node without BCM's role and without data has only the unit of its image,
+ * which BCM replaces when it assigns the role.
+ */
+export function isMemberMasked({ role, report: { unit, data } }: ExaminedNode): boolean {
+  return unit.masked && (role !== null || data.owner !== undefined || data.elsewhere.size > 0);
+}
+
 /** While the unit is masked, the settings that can be read may be those of a package, which the member never had. */
 export function maskWithoutData(node: ExaminedNode, steps: ManualSteps): Finding | undefined {
   const { unit, data } = node.report;
-  if (!unit.masked || unit.hasProcess || data.owner || !steps.unmask) return undefined;
+  if (unit.hasProcess || data.owner || !steps.unmask) return undefined;
   return {
     kind: 'unit-missing',
     text: `the unit of etcd on ${node.name} is masked, and the member's data were not found`,

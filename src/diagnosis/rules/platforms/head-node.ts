@@ -153,7 +153,7 @@ function copyToPutBack(copy: MemberCopy, evidence: ClusterEvidence): Finding | u
     kind: 'awaits-restore',
     node,
     memberId: member?.id,
-    text: `${node} has ${data?.owner ? "another member's" : 'no'} data, but ${directory} has a copy of its member at revision ${revision}; section 7.2 puts it back`,
+    text: `${node} has ${data?.owner ? "another member's" : 'no'} data, but ${directory} has a copy of its member at revision ${revision}`,
     command: host.role ? manualSteps(evidence.site).stop(host) : commands,
     hint: host.role ? 'First keep BCM from starting etcd there' : 'Finish your work on the node first',
     isLast: true,

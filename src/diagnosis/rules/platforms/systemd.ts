@@ -4,7 +4,7 @@ import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { RECENT_MS } from '../../../facts/host/log/node-log.ts';
 import { startsAtBoot } from '../../../host/boot.ts';
 import type { ClusterEvidence, ExaminedNode } from '../../checks/check.ts';
-import { maskWithoutData } from '../../checks/member/hidden-data.ts';
+import { isMemberMasked, maskWithoutData } from '../../checks/member/hidden-data.ts';
 import { pendingReload } from '../../checks/member/process.ts';
 import { etcdCommands, manualSteps } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
@@ -20,6 +20,7 @@ export const MASK_WITHOUT_DATA = hidingData({
   },
   needs: ['log'],
   explains: { rules: ['member/stopped/masked', 'member/stopped/state/stopped'] },
+  applies: ({ node }) => isMemberMasked(node),
   find: ({ node, evidence }) => maskWithoutData(node, manualSteps(evidence.site, evidence.overlay)),
 });
 
@@ -64,7 +65,7 @@ export const STOPPED_AND_MASKED = stopped({
   finds: { 'unit-masked': 'etcd is stopped, and its unit is masked.' },
   needs: [],
   explains: { rules: ['member/stopped/state'] },
-  applies: ({ node }) => node.report.unit.masked,
+  applies: ({ node }) => isMemberMasked(node),
   find: ({ node }) => ({
     kind: 'unit-masked',
     text: `etcd on ${node.name} is stopped and can't be started, because its unit is masked; its data are there`,
