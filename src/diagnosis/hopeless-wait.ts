@@ -5,20 +5,21 @@ import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
 import type { HostSettings } from '../core/platform/settings.ts';
-import { closedPeerUrls, followRoutes } from '../etcd/client/paths/follow.ts';
 import { readCluster } from '../etcd/client/read-cluster.ts';
 import { attempt } from '../etcd/client/reads.ts';
 import { readNextStart } from '../etcd/client/restart/next-start.ts';
 import { valueIfRead } from '../etcd/model/answer.ts';
 import type { ObservedMember } from '../etcd/model/cluster.ts';
 import { examineNode } from '../facts/host/examine.ts';
-import type { NodeReport } from '../facts/host/node-report.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
 import { memberHosts } from '../host/start-watch.ts';
 import type { FindCause } from '../host/wait.ts';
 import { platformOf } from '../platforms/registry.ts';
+import type { ExaminedNode } from './checks/check.ts';
+import { hasFoundNoPeer } from './checks/member/joining.ts';
 import { isFull, isRepairedSince, portTaken, storageFault } from './checks/obstacles.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
+import { findFailedPath, type NeededPaths } from './paths/awaited-member.ts';
 
 const EXAMINE_EVERY_MS = 10_000;
 /** BCM starts a new member several times before it has written all its files. */
@@ -37,6 +38,7 @@ export interface Suspect {
   readonly awaitsPlatform?: boolean;
   /** The members of the cluster, if they are known. */
   readonly members?: readonly ObservedMember[];
+  readonly needs?: NeededPaths;
   /** The result of the task if the wait ends now. */
   readonly result?: Failure['result'];
 }
@@ -49,7 +51,8 @@ export interface Suspect {
 export function watchProspects(probe: Probe, code: Code = 'stalled'): FindCause<Suspect> {
   const { clock } = probe;
   let examinedMs = clock.now();
-  let hopelessMs: number | undefined;
+  /** When each grace period began, by its length. One kind of problem must not use up the time of another. */
+  const graceBeganMs = new Map<number, number>();
   let cause: string | undefined;
   return async (suspect, starts) => {
     const { host, result } = suspect;
@@ -63,8 +66,11 @@ export function watchProspects(probe: Probe, code: Code = 'stalled'): FindCause<
     // A new member fails for as long as the voters that it asks are starting.
     const awaitsOthers = starts.starting.some(name => name !== host.name);
     const problem = awaitsOthers ? undefined : await lastingProblem(suspect);
-    hopelessMs = problem && problem.graceMs !== Infinity ? (hopelessMs ?? examinedMs) : undefined;
-    if (problem && examinedMs - (hopelessMs ?? examinedMs) >= (problem.graceMs ?? EXAMINE_EVERY_MS))
+    const graceMs = problem ? (problem.graceMs ?? EXAMINE_EVERY_MS) : Infinity;
+    const beganMs = graceBeganMs.get(graceMs) ?? examinedMs;
+    if (graceMs === Infinity) graceBeganMs.clear();
+    else graceBeganMs.set(graceMs, beganMs);
+    if (problem && examinedMs - beganMs >= graceMs)
       throw new Failure(code, `${host.name} cannot become healthy: ${problem.why}`, {
         hint: 'to see the cause and what to do: quorate status',
         ...(result && { result }),
@@ -87,8 +93,10 @@ async function findFailedPeer(host: Probe): Promise<string | undefined> {
   return undefined;
 }
 
-const causeOn = ({ name }: Probe, problem: Problem | undefined): string | undefined =>
-  problem && !problem.mayBeUsual ? `etcd on ${name} does not come up: ${problem.why}` : undefined;
+function causeOn({ name }: Probe, problem: Problem | undefined): string | undefined {
+  if (!problem || problem.mayBeUsual) return undefined;
+  return problem.isOfConnection ? problem.why : `etcd on ${name} does not come up: ${problem.why}`;
+}
 
 interface Problem {
   readonly why: string;
@@ -96,40 +104,37 @@ interface Problem {
   readonly graceMs?: number;
   /** True for a failure that the platform's first attempts have too. */
   readonly mayBeUsual?: boolean;
+  readonly isOfConnection?: true;
 }
 
 async function lastingProblem(suspect: Suspect): Promise<Problem | undefined> {
-  const { host, members = [] } = suspect;
+  const { host } = suspect;
   const report = (await examineNode(host, 'log', 'properties'))?.report;
   if (!report?.host) return undefined;
-  if (!report.unit.hasProcess) return await whyNotRunning(suspect, report, report.host);
-  const urls = members.filter(({ health }) => health === 'healthy').flatMap(({ peerUrls }) => peerUrls);
-  const paths = await followRoutes(
-    host,
-    urls.map(url => ({ user: 'peer', url, files: report.peerFiles })),
-  );
-  const [first] = paths;
-  if (!first || !paths.every(({ end }) => ['name', 'connection', 'server-rejected'].includes(end))) return undefined;
-  return { why: `it reaches none of the other members (${first.url}: ${first.message})` };
+  const node = { name: host.name, address: host.name, clockOffsetMs: 0, report };
+  return report.unit.hasProcess
+    ? await failedConnection(suspect, node)
+    : await whyNotRunning(suspect, node, report.host);
 }
 
 /** Names the cause with the obstacles that `status` reports, or else with etcd's last words. */
 async function whyNotRunning(
-  { host, toleratesFailures }: Suspect,
-  report: NodeReport,
+  suspect: Suspect,
+  node: ExaminedNode,
   settings: HostSettings,
 ): Promise<Problem | undefined> {
+  const { host, toleratesFailures } = suspect;
+  const { report } = node;
   const { unit, lastFailure } = report;
   // The other errors of a supervisor may pass, such as that of an image that is being pulled.
   if (unit.starterSays?.startsWith(REFUSES_POD)) return { why: unit.starterSays };
-  const measured = lastFailure === undefined ? undefined : await measuredObstacle(host, report);
+  const measured = lastFailure === undefined ? undefined : await measuredObstacle(suspect, node);
   if (measured) return measured;
 
   const { writes_settings } = platformOf(host.cluster).traits;
   const { obstacles = [] } = valueIfRead(await attempt(() => readNextStart(host, settings))) ?? {};
   // A file that is missing may be one that the platform has yet to write.
   const obstacle = obstacles.find(({ path }) => !writes_settings || !path || path.startsWith(report.data.directory));
-  const node = { name: host.name, address: host.name, clockOffsetMs: 0, report };
   const why = obstacle?.why ?? (portTaken(node)[0] ?? storageFault(node))?.text;
   const keepsFailing = lastFailure !== undefined && report.recentFailures >= MANY_FAILURES && !isRepairedSince(report);
   if (!toleratesFailures && !writes_settings && obstacle) return obstacle;
@@ -139,20 +144,17 @@ async function whyNotRunning(
 }
 
 /** Finds what makes every start fail, however often the platform tries. */
-async function measuredObstacle(host: Probe, { disk, data, host: settings }: NodeReport): Promise<Problem | undefined> {
-  if (isFull(disk)) return { why: 'no space left on device' };
-  if (data.owner) return undefined;
-  // A member without data exits if none of these peers answers.
-  const urls = settings?.nextStart?.values.get('initial-cluster')?.value.match(/(?<==)[^,]+/g) ?? [];
-  const closed = await closedPeerUrls(host, urls);
-  if (closed.length === 0 || closed.length < urls.length) return undefined;
-  // The port of a voter that is being restarted is closed too.
-  const seen = await orNothing(() => readCluster(host, host.cluster.access));
-  const serving = seen?.cluster.members.filter(({ health }) => health === 'healthy') ?? [];
-  const blocked = await closedPeerUrls(
-    host,
-    serving.flatMap(({ peerUrls }) => peerUrls),
-  );
-  if (blocked.length === 0) return undefined;
-  return { why: `it cannot connect to the peer port at ${blocked.join(', ')}`, graceMs: OPENING_MS };
+async function measuredObstacle(suspect: Suspect, node: ExaminedNode): Promise<Problem | undefined> {
+  if (isFull(node.report.disk)) return { why: 'no space left on device' };
+  const problem = hasFoundNoPeer(node) ? await failedConnection(suspect, node) : undefined;
+  return problem?.graceMs === Infinity ? undefined : problem;
+}
+
+async function failedConnection({ host, members, needs }: Suspect, node: ExaminedNode): Promise<Problem | undefined> {
+  // Unless the member joins others, the whole cluster may be starting, and reading it would only delay the wait.
+  const joins = node.report.host?.nextStart?.values.get('initial-cluster-state')?.value === 'existing';
+  if (!members && !joins) return undefined;
+  const known = members ?? (await orNothing(() => readCluster(host, host.cluster.access)))?.cluster.members;
+  const failed = known && (await findFailedPath(host, node, known, needs));
+  return failed && { why: failed.why, graceMs: failed.isNeeded ? OPENING_MS : Infinity, isOfConnection: true };
 }

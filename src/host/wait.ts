@@ -124,7 +124,8 @@ class Polls<Reading, Suspect> {
       const reading = await read(starts);
       const poll = { number: this.#number, waitedMs: starts.waitedMs, starts, heldMs: this.#heldMs };
       const pending = await whyWait(reading, poll);
-      this.#gapSinceMs = undefined;
+      // Each gap begins the time for which a state must last anew. Without a limit, that could go on for ever.
+      if (pending?.limits?.length !== 0) this.#gapSinceMs = undefined;
       return { reading, pending };
     } catch (error) {
       this.#gapSinceMs ??= polledMs;

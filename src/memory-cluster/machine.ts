@@ -76,6 +76,8 @@ export class Machine implements EtcdHost {
   login: Login = 'root';
   /** True if the disk has no space left for etcd. */
   isFull = false;
+  /** True if the firewall rejects connections to etcd's client port. The peer port is in `Etcd.closedPeerPorts`. */
+  isClientPortClosed = false;
   /** False on a site that has lifted systemd's limit, because its members need longer. */
   limitsStarts = true;
   readonly lacks = new Set<Lack>();

@@ -7,6 +7,8 @@ import { listensAt } from '../../facts/host/listeners.ts';
 import type { ClusterEvidence, ExaminedNode } from '../checks/check.ts';
 import { etcdCommands, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
+import { type BlockingRule, findBlockingRule } from './firewall.ts';
+
 export interface PathFault {
   readonly path: Path;
   readonly layer: PathEnd | 'address' | 'listener' | 'source';
@@ -16,6 +18,7 @@ export interface PathFault {
   readonly why: string;
   readonly hint: string;
   readonly guess?: string;
+  readonly rule?: BlockingRule | undefined;
 }
 
 /** True if packets get lost on their way, and the connection alone does not show where. */
@@ -25,14 +28,14 @@ const SHOW_NETWORK = 'nft list ruleset || iptables -S; ip rule; ip route; tc qdi
 
 /** Returns what to do about a fault between these hosts, of which the first is the most suspect. */
 export function adviceOnPath(
-  { layer, side, hint, guess }: PathFault,
+  { layer, side, hint, rule, guess = rule?.text }: PathFault,
   hosts: readonly string[],
   { nodes }: ClusterEvidence,
 ): Pick<Finding, 'hint' | 'guess' | 'suspects' | 'concerns'> {
   // A member has many reasons to reject a certificate, and gives none to its caller.
   if (layer === 'client-rejected' && side === undefined) return { hint, concerns: hosts, suspects: 'network' };
   if (!isInNetwork(layer)) return { hint, guess, concerns: hosts };
-  const [name = ''] = hosts;
+  const name = rule?.host ?? hosts[0] ?? '';
   const show = onNode(nodes.find(node => node.name === name) ?? { name }, SHOW_NETWORK);
   return { hint: `${hint}. To see the rules: ${show}`, guess, concerns: hosts, suspects: 'network' };
 }
@@ -264,14 +267,11 @@ function whyNotConnected(path: Path, target: ExaminedNode | undefined, evidence:
     };
   const { name, report } = target;
   const hint = `A firewall or a route is in the way of port ${port}; a restart would not help${otherNetwork(path, target, evidence)}`;
+  const source = evidence.nodes.find(node => node.name === path.from);
+  const fault = { path, layer: 'connection', hint, rule: findBlockingRule(path, source, target) } as const;
   if (listensAt(report.listeners, Number(port), path.address ?? hostname))
-    return {
-      path,
-      layer: 'connection',
-      why: `etcd listens on port ${port}, but the connections do not arrive`,
-      hint,
-    };
-  if (isUndelivered(path)) return { path, layer: 'connection', why: `the connections to ${host} do not arrive`, hint };
+    return { ...fault, why: `etcd listens on port ${port}, but the connections do not arrive` };
+  if (isUndelivered(path)) return { ...fault, why: `the connections to ${host} do not arrive` };
   const flag = listenFlag(path);
   return {
     path,

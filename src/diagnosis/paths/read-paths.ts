@@ -26,12 +26,13 @@ interface Hosted {
 
 /**
  * Tests the connections from the running members to their peers, and each running member's client URLs from the host
- * of the next one.
+ * of another one. `clientHost` chooses that host.
  */
 export async function readMemberPaths(
   probe: Probe,
   { members }: PlacedCluster,
   nodes: readonly NodeState[],
+  clientHost?: string,
 ): Promise<readonly Path[]> {
   const examined = members.flatMap((member): Hosted[] => {
     const node = nodes.find(({ name }) => name === member.node);
@@ -40,13 +41,12 @@ export async function readMemberPaths(
   const running = examined.filter(({ node }) => node.report.unit.hasProcess);
   const fromMembers = running.map(async (source, i) => {
     const host = otherHost(probe, source.node.name);
-    return await followRoutes(host, [
-      ...peerRoutes(source, examined),
-      ...(await clientRoutes(host, running[(i + 1) % running.length] ?? source)),
-    ]);
+    const served = source.node.name === clientHost ? running : [running[(i + 1) % running.length] ?? source];
+    const asClient = await Promise.all(served.map(target => clientRoutes(host, target)));
+    return await followRoutes(host, [...peerRoutes(source, examined), ...asClient.flat()]);
   });
-  const fromLearners = examined.filter(hasFailedToJoin).map(learner => followFromLearner(probe, learner, running));
-  const tried = (await Promise.all([...fromMembers, ...fromLearners])).flat().map(withoutOwnFiles);
+  const fromNewMembers = examined.filter(hasFailedToJoin).map(source => followFromNewMember(probe, source, running));
+  const tried = (await Promise.all([...fromMembers, ...fromNewMembers])).flat().map(withoutOwnFiles);
   const isToRunning = (path: Path): boolean => running.some(({ member }) => member.id === path.memberId);
   const toRunning = tried
     .filter(isToRunning)
@@ -63,11 +63,11 @@ function peerRoutes(source: Hosted, targets: readonly Hosted[]): readonly Route[
 }
 
 const hasFailedToJoin = ({ member, node: { report } }: Hosted): boolean =>
-  member.role === 'learner' && !isStarted(member) && !report.unit.hasProcess && report.lastFailure !== undefined;
+  !isStarted(member) && !report.unit.hasProcess && report.lastFailure !== undefined;
 
 /** A new member exits if it reaches no peer. Errors of TLS are left out, because it may not have its certificates yet. */
-async function followFromLearner(probe: Probe, learner: Hosted, peers: readonly Hosted[]): Promise<readonly Path[]> {
-  const paths = await followRoutes(otherHost(probe, learner.node.name), peerRoutes(learner, peers));
+async function followFromNewMember(probe: Probe, source: Hosted, peers: readonly Hosted[]): Promise<readonly Path[]> {
+  const paths = await followRoutes(otherHost(probe, source.node.name), peerRoutes(source, peers));
   return paths.filter(path => path.end === 'open' || isUnconnected(path));
 }
 
@@ -118,7 +118,8 @@ const withoutOwnFiles = (path: Path): Path => (path.end === 'own-files' ? { ...p
 
 async function clientRoutes(host: Probe, { member, node }: Hosted): Promise<readonly Route[]> {
   const tls = (await orNothing(() => openClient(host, host.cluster.access)))?.tls;
-  if (!tls || member.role === 'learner') return [];
+  // A learner serves no clients, but it must answer before it is promoted.
+  if (!tls || (member.role === 'learner' && !isStarted(member))) return [];
   const configured = node.report.settings.get('advertise-client-urls')?.split(',') ?? [];
   const urls = member.clientUrls.length > 0 ? member.clientUrls : configured;
   return urls.map(url => ({

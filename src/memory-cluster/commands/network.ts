@@ -12,12 +12,16 @@ function reached(host: string, { cluster, machine }: Shell): Machine | undefined
   return other === machine || (other?.isReachable && !machine.isCut) ? other : undefined;
 }
 
+function closedPortsOf({ name, isClientPortClosed }: Machine, { cluster }: Shell): readonly string[] {
+  const ports = isClientPortClosed ? ['2379'] : [];
+  return cluster.etcd.closedPeerPorts.has(name) ? [...ports, '2380'] : ports;
+}
+
 /** The URL at which a process of etcd listens for connections to this host and port. */
 function listenerAt(host: string, port: string, shell: Shell): string | undefined {
   const isHere = isLoopback(`//${host}:`);
   const target = reached(host, shell);
-  if (port === '2380' && target !== shell.machine && shell.cluster.etcd.closedPeerPorts.has(target?.name ?? ''))
-    return undefined;
+  if (target && target !== shell.machine && closedPortsOf(target, shell).includes(port)) return undefined;
   return target?.server?.settings.listenUrls.find(
     url => url.endsWith(`:${port}`) && (url.includes('//0.0.0.0:') || isLoopback(url) === isHere),
   );
@@ -28,6 +32,12 @@ export function serverAt(url: string, shell: Shell): Server | undefined {
   const { protocol, hostname, port } = new URL(url);
   return listenerAt(hostname, port, shell)?.startsWith(protocol) ? reached(hostname, shell)?.server : undefined;
 }
+
+/** Simulates the script that lists what surrounds etcd, of which the model has only the firewall. */
+export const listSurroundings: Program = (_, shell) => {
+  const ports = closedPortsOf(shell.machine, shell);
+  return lines(['== nftables', ...ports.map(port => `|inet filter input tcp dport ${port} reject`)]);
+};
 
 export const getent: Program = (words, { cluster }) => {
   const [, name = ''] = optionsOf(words, '').operands;

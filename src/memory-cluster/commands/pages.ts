@@ -1,6 +1,6 @@
 // Simulates the pages that etcd serves over HTTP.
 import { bytesInUse } from '../database.ts';
-import { type Etcd, idOf, type Server } from '../etcd.ts';
+import { type Etcd, idOf, isVoter, type Server } from '../etcd.ts';
 import { decimal } from './keys.ts';
 import { lines } from './program.ts';
 
@@ -8,7 +8,11 @@ export const pages: Readonly<Record<string, (server: Server, etcd: Etcd) => stri
   '/version': ({ settings }) => JSON.stringify({ etcdserver: settings.version }),
   '/metrics': (server, etcd) => {
     const { log, database } = server.data;
-    const connected = etcd.peersOf(server).map(idOf);
+    // A learner behind a firewall gets its entries over a connection of its own, but its peers' attempts keep failing.
+    const connected = etcd
+      .peersOf(server)
+      .filter(peer => isVoter(peer) || !etcd.closedPeerPorts.has(peer.host.name))
+      .map(idOf);
     const peers = log.members.filter(({ id }) => id !== log.memberId);
     return lines([
       ...peers.map(

@@ -10,7 +10,7 @@ import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
 import { changedSinceStart, trySettings } from './etcd.ts';
 import { examineNode, findPlatform, inspectStart, readMemberData, readSettings } from './examine.ts';
-import { followPaths } from './network.ts';
+import { followPaths, listSurroundings } from './network.ts';
 import { certificateScripts } from './openssl.ts';
 import { failed, type Program, succeedsIf, unknown } from './program.ts';
 import { readSchedule } from './schedule.ts';
@@ -129,7 +129,7 @@ const scripts: Readonly<Record<ScriptName, Program>> = {
   // The machines have no load, and run no other programs that could log something.
   'watch-load': () => '',
   'look-closer': () => '',
-  'list-surroundings': () => '',
+  'list-surroundings': listSurroundings,
   'read-member-data': readMemberData,
   'read-settings': readSettings,
   'list-pids-outside-pods': (_, { machine }) => (machine.server ? `${machine.pids.get(machine.etcdUnit)}\n` : ''),

@@ -9,6 +9,7 @@ import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
 import { displayName } from '../../etcd/model/cluster.ts';
 import { type Waited, wait } from '../../host/wait.ts';
+import { CatchUp } from './catch-up.ts';
 import { NEEDS_LEARNER, type Reading, readLearner } from './reading.ts';
 import { type Params, params, type Result, returns } from './schema.ts';
 
@@ -23,8 +24,10 @@ export const waitForLearner = observe<typeof params, typeof returns>({
     'available, the indexes that both members report are compared; `source` tells which way was used. The check that etcd itself makes before a',
     'promotion requires only 90 % of the log, and does not require that the learner is alive.',
     '',
-    'The wait fails with `stalled` when the learner has made no progress for `stall` seconds. A stuck learner blocks every other membership',
-    'change, so remove it then. If the member is already a voter, there is nothing to wait for.',
+    'The wait fails with `stalled` when the learner has made no progress for `stall` seconds. It makes progress while it receives a snapshot or',
+    'the entries that it lacked at first, and while its lag shrinks. The wait fails sooner if a connection that it needs keeps failing for 30',
+    'seconds, although etcd listens at its end. A stuck learner blocks every other membership change, so repair or remove it. If the member is',
+    'already a voter, there is nothing to wait for.',
   ].join('\n'),
   params,
   returns,
@@ -54,10 +57,10 @@ export const waitForLearner = observe<typeof params, typeof returns>({
 async function waitUntilInSync(probe: Probe, p: Params): Promise<Result> {
   const timeout = { ms: (p.timeout || Infinity) * 1000, parameter: 'timeout' };
   const arrival = new Arrival();
-  let furthest = { index: -1, atMs: probe.clock.now() };
+  const catchUp = new CatchUp(p.max_lag, probe.clock.now());
   let last: Reading | undefined;
   const limits = () => [
-    { ms: p.stall * 1000, parameter: 'stall', sinceMs: Math.max(furthest.atMs, arrival.movedMs ?? 0) },
+    { ms: p.stall * 1000, parameter: 'stall', sinceMs: Math.max(catchUp.movedMs, arrival.movedMs ?? 0) },
     timeout,
   ];
   const waited = await wait(probe, {
@@ -70,20 +73,24 @@ async function waitUntilInSync(probe: Probe, p: Params): Promise<Result> {
       last = reading;
       const { found, replication, inARow, shown } = reading;
       if (!found) return { progress: { text: starts.explain(shown.text) }, limits: limits() };
-      const { member, cluster } = found;
+      const { member, cluster, client } = found;
       const votes = member.role === 'voter' && member.health === 'healthy';
       // A learner that check mode only assumes never makes progress.
       if (inARow >= p.polls || votes || probe.assumed.length > 0) return undefined;
 
-      if (replication && (replication.match > furthest.index || inARow > 0))
-        furthest = { index: Math.max(furthest.index, replication.match), atMs: probe.clock.now() };
+      catchUp.note(reading, probe.clock.now());
       if (inARow > 0) return { progress: shown, limits: limits(), holdForMs: POLL_MS };
 
       const node = nodeOf(probe, member);
       const host = node === undefined ? undefined : otherHost(probe, node);
       const arriving =
         host && !replication?.replicating && (await arrival.follow(host, p.data_dir, leaderBytes(cluster)));
-      const suspect = host && !member.status ? { host, members: cluster.members } : undefined;
+      const answers = replication?.answers ?? member.status !== undefined;
+      const needs = {
+        clientHost: answers ? undefined : client.probe.name,
+        fromLeader: replication?.connected === false,
+      };
+      const suspect = host && (!answers || needs.fromLeader) ? { host, members: cluster.members, needs } : undefined;
       return { progress: arriving || shown, limits: limits(), suspect };
     },
   });

@@ -166,7 +166,9 @@ export function networkLeads(hosts: readonly string[], evidence: ClusterEvidence
   const members = examinedMembers(evidence).map(({ node }) => node);
   const nodes = hosts.flatMap(host => members.filter(({ name }) => name === host));
   const differences = nodes.flatMap(node =>
-    oddSurroundings(node, evidence).map(one => aboutThing(one, node.name, false, namesPortOfEtcd(one.thing, node))),
+    oddSurroundings(node, evidence)
+      .filter(({ thing }) => !/ accept$/i.test(thing.line))
+      .map(one => aboutThing(one, node.name, false, namesPortOfEtcd(one.thing, node))),
   );
   const changes = nodes.flatMap(node => changesAround(node, evidence, []));
   return [...changes, ...differences].filter(({ place }) => place === 'network');

@@ -160,7 +160,10 @@ export function keepsFailingToJoin(node: ExaminedNode, evidence: ClusterEvidence
 }
 
 /** A new member exits if no peer answers, as while BCM restarts the voters. */
-function isCauseGone({ name, report }: ExaminedNode, { paths = [] }: ClusterEvidence): boolean {
-  const reachesPeer = paths.some(({ user, from, end }) => user === 'peer' && from === name && end === 'open');
-  return isRepairedSince(report) || (reachesPeer && report.lastFailure?.includes('cannot fetch cluster info') === true);
+export const hasFoundNoPeer = ({ report }: ExaminedNode): boolean =>
+  report.lastFailure?.includes('cannot fetch cluster info') === true;
+
+function isCauseGone(node: ExaminedNode, { paths = [] }: ClusterEvidence): boolean {
+  const reachesPeer = paths.some(({ user, from, end }) => user === 'peer' && from === node.name && end === 'open');
+  return isRepairedSince(node.report) || (reachesPeer && hasFoundNoPeer(node));
 }

@@ -44,7 +44,7 @@ function onLoopbackOnly(evidence: ClusterEvidence): readonly string[] {
 }
 
 export const unreachableMembers = (evidence: ClusterEvidence): readonly Finding[] =>
-  votersOf(evidence.cluster.members).flatMap(member => whyUnreachable(member, evidence) ?? []);
+  evidence.cluster.members.flatMap(member => whyUnreachable(member, evidence) ?? []);
 
 function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence): Finding | undefined {
   const node = nodeOfMember(evidence, member);

@@ -12,6 +12,15 @@ const CLOSED_PORT = `table inet site {
   }
 }
 `;
+const ONLY_SSH = `table inet site {
+  chain input {
+    type filter hook input priority 0; policy drop
+    ct state established,related accept
+    iifname lo accept
+    tcp dport 22 accept
+  }
+}
+`;
 
 describeOnLab('a fault during the first addition', () => {
   const lab = withCheckpoint('e2e-midway', ['--nodes', '2', '--members', '1']);
@@ -29,6 +38,18 @@ describeOnLab('a fault during the first addition', () => {
     await lab.must('node001', ['nft', 'delete', 'table', 'inet', 'site']);
     expect(await runPlaybook(lab, MIGRATE)).toMatchObject({ exitCode: 0, said: '' });
     expect(await lab.etcdctl('node002', 'get early')).toContain('kept');
+  });
+
+  test('if the new node admits only ssh, the run ends although a client writes, and is resumed later', async () => {
+    await lab.must('node002', ['nft', '-f', '-'], ONLY_SSH);
+    succeeded(await lab.lab('writer', 'start'));
+    expect((await runPlaybook(lab, MIGRATE)).said).toMatch(/port at .*node002 has the nftables rule .*policy drop/);
+    expect((await status()).advice.reason).toContain('To see the rules: ssh node002');
+    succeeded(await lab.lab('writer', 'stop'));
+
+    await lab.must('node002', ['nft', 'delete', 'table', 'inet', 'site']);
+    await type('quorate resume last');
+    expect((await status()).members).toMatchObject([{ name: 'node002', role: 'voter', health: 'healthy' }]);
   });
 
   test('if the only voter dies, the plan restores the cluster from its learner', async () => {

@@ -1,0 +1,35 @@
+// Finds the firewall rule that is most likely to block a failed connection.
+
+import type { Path } from '../../etcd/client/paths/follow.ts';
+import { describeThing, onlyIn, type Thing } from '../../facts/host/surroundings.ts';
+import type { NodeState } from '../situation.ts';
+
+export interface BlockingRule {
+  readonly host: string;
+  /** A clause that names the rule and its host. */
+  readonly text: string;
+}
+
+/** Matches a chain's policy, and a rule without conditions. */
+const BLOCKS_ALL = /^(\S+ ){3}(policy |counter )?(drop|reject)\b|-[AP] \S+ (-j )?(DROP|REJECT)/;
+
+export function findBlockingRule(
+  path: Path,
+  source: NodeState | undefined,
+  target: NodeState,
+): BlockingRule | undefined {
+  const { port } = new URL(path.url);
+  const rules = [...rulesOf(target, /output|forward/i), ...rulesOf(source, /input|forward/i)];
+  const blocking = rules.filter(({ line }) => /\b(drop|reject)\b/i.test(line));
+  const namesPort = ({ line }: Thing): boolean => line.split(/\D+/).includes(port);
+  const admitsPort = (host: string): boolean => rules.some(one => one.host === host && namesPort(one));
+  const rule =
+    blocking.find(namesPort) ?? blocking.find(({ host, line }) => BLOCKS_ALL.test(line) && !admitsPort(host));
+  return rule && { host: rule.host, text: `${rule.host} has ${describeThing(rule)}` };
+}
+
+function rulesOf(node: NodeState | undefined, otherChains: RegExp): readonly (Thing & { readonly host: string })[] {
+  if (!node?.report?.surroundings) return [];
+  const rules = onlyIn(node.report.surroundings, { iptables: [], nftables: [] });
+  return rules.filter(({ line }) => !otherChains.test(line)).map(rule => ({ ...rule, host: node.name }));
+}

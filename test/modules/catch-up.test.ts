@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { CatchUp } from '../../src/modules/wait_for_learner/catch-up.ts';
+
+/** Polls a learner each second for an hour, while a client writes. Returns true if it makes no progress for five minutes. */
+function stalls(lagAt: (second: number) => number, inARowAt = (_second: number) => 0): boolean {
+  const catchUp = new CatchUp(10, 0);
+  for (let second = 0; second < 3600; second += 1) {
+    const [commit, lag] = [1_000_000 + 100 * second, lagAt(second)];
+    catchUp.note({ replication: { commit, lag, match: commit - lag }, inARow: inARowAt(second) }, second * 1000);
+    if (second * 1000 - catchUp.movedMs >= 300_000) return true;
+  }
+  return false;
+}
+
+test.each([
+  ['is not behind, and only receives new entries', () => 0],
+  ['has a lag that only wavers', second => (second * 7) % 40],
+  ['falls further and further behind', second => 10 * second + (second % 2) * 30],
+])('a learner that %s stalls', (_, lagAt) => {
+  expect(stalls(lagAt)).toBe(true);
+});
+
+test('a learner that is in sync only at every other poll stalls', () => {
+  expect(
+    stalls(
+      () => 0,
+      second => second % 2,
+    ),
+  ).toBe(true);
+});
+
+test.each([
+  ['gains one entry a minute', second => 500 - Math.floor(second / 60)],
+  ['works through its first backlog, more slowly than clients write', second => 900_000 + 50 * second],
+  ['recovers slowly from a burst of writes', second => (second < 100 ? 50 + 80 * second : 8000 - second)],
+])('a learner that %s keeps its time', (_, lagAt) => {
+  expect(stalls(lagAt)).toBe(false);
+});
