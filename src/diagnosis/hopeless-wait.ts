@@ -54,8 +54,9 @@ export function watchProspects(probe: Probe, code: Code = 'stalled'): FindCause<
   /** When each grace period began, by its length. One kind of problem must not use up the time of another. */
   const graceBeganMs = new Map<number, number>();
   let cause: string | undefined;
-  return async (suspect, starts) => {
+  return async (suspect, starts, hasExpired) => {
     const { host, result } = suspect;
+    if (hasExpired) return suspect.awaitsPlatform ? undefined : causeOn(host, await lastingProblem(suspect), true);
     if (suspect.awaitsPlatform && starts.waitedMs < ACTING_MS) return undefined;
     if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return cause;
     examinedMs = clock.now();
@@ -93,9 +94,9 @@ async function findFailedPeer(host: Probe): Promise<string | undefined> {
   return undefined;
 }
 
-function causeOn({ name }: Probe, problem: Problem | undefined): string | undefined {
-  if (!problem || problem.mayBeUsual) return undefined;
-  return problem.isOfConnection ? problem.why : `etcd on ${name} does not come up: ${problem.why}`;
+function causeOn({ name }: Probe, problem: Problem | undefined, isFinal = false): string | undefined {
+  if (!problem || (problem.mayBeUsual && !isFinal)) return undefined;
+  return problem.namesHost ? problem.why : `etcd on ${name} does not come up: ${problem.why}`;
 }
 
 interface Problem {
@@ -104,7 +105,8 @@ interface Problem {
   readonly graceMs?: number;
   /** True for a failure that the platform's first attempts have too. */
   readonly mayBeUsual?: boolean;
-  readonly isOfConnection?: true;
+  /** True if `why` can stand alone. */
+  readonly namesHost?: boolean;
 }
 
 async function lastingProblem(suspect: Suspect): Promise<Problem | undefined> {
@@ -138,9 +140,11 @@ async function whyNotRunning(
   const why = obstacle?.why ?? (portTaken(node)[0] ?? storageFault(node))?.text;
   const keepsFailing = lastFailure !== undefined && report.recentFailures >= MANY_FAILURES && !isRepairedSince(report);
   if (!toleratesFailures && !writes_settings && obstacle) return obstacle;
-  if (toleratesFailures || !keepsFailing) return why === undefined ? undefined : { why, graceMs: Infinity };
-  const failure = { why: why ?? lastFailure };
-  return writes_settings ? { ...failure, graceMs: WRITING_MS, mayBeUsual: why === undefined } : failure;
+  const text = why ?? (keepsFailing || unit.state === 'failed' ? lastFailure : undefined);
+  if (text === undefined) return undefined;
+  const problem = { why: text, namesHost: !obstacle && why !== undefined, mayBeUsual: why === undefined };
+  if (toleratesFailures || !keepsFailing) return { ...problem, graceMs: Infinity };
+  return writes_settings ? { ...problem, graceMs: WRITING_MS } : { ...problem, mayBeUsual: false };
 }
 
 /** Finds what makes every start fail, however often the platform tries. */
@@ -156,5 +160,5 @@ async function failedConnection({ host, members, needs }: Suspect, node: Examine
   if (!members && !joins) return undefined;
   const known = members ?? (await orNothing(() => readCluster(host, host.cluster.access)))?.cluster.members;
   const failed = known && (await findFailedPath(host, node, known, needs));
-  return failed && { why: failed.why, graceMs: failed.isNeeded ? OPENING_MS : Infinity, isOfConnection: true };
+  return failed && { why: failed.why, graceMs: failed.isNeeded ? OPENING_MS : Infinity, namesHost: true };
 }

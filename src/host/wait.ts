@@ -3,6 +3,7 @@
 
 import { Failure } from '../core/failure.ts';
 import type { Probe, Progress } from '../core/host.ts';
+import { orNothing } from '../core/limits/or-nothing.ts';
 import { pause, retry } from './retry.ts';
 import { type Limit, StartWatch } from './start-watch.ts';
 import { NotMeasured } from './timeouts.ts';
@@ -12,8 +13,15 @@ const FORECAST: Limit = { ms: 10_000 };
 const FIRST_EAGER_MS = 100;
 const NOT_YET = new Error('the awaited state is not reached yet');
 
-/** Returns what holds a member up, if that is known. Throws Failure if the cause cannot go away by itself. */
-export type FindCause<Suspect> = (suspect: Suspect, starts: StartWatch) => Promise<string | undefined>;
+/**
+ * Returns what holds a member up, if that is known. Throws Failure if the cause cannot go away by itself, unless the wait
+ * has expired anyway.
+ */
+export type FindCause<Suspect> = (
+  suspect: Suspect,
+  starts: StartWatch,
+  hasExpired?: boolean,
+) => Promise<string | undefined>;
 
 /** The reason why a wait goes on. */
 export interface Pending<Suspect = never> {
@@ -105,7 +113,7 @@ class Polls<Reading, Suspect> {
     const { reading, pending } = polled;
     if (!pending) return this.#end(reading);
     const { limits = limit ? [limit] : [], holdForMs } = pending;
-    for (const one of limits) if (await this.#starts.hasPassed(one)) return this.#end(reading, one);
+    for (const one of limits) if (await this.#starts.hasPassed(one)) return await this.#expire(reading, one, pending);
 
     const limitMs = Math.min(...limits.map(one => this.#starts.dueAfterMs(one)));
     await this.#report(pending, holdForMs === undefined ? limitMs : Infinity);
@@ -152,6 +160,14 @@ class Polls<Reading, Suspect> {
     if (limit && this.#probe.leavesWaitsToRun && (await this.#starts.hasPassed(FORECAST)))
       throw new Failure('timed-out', `the dry run leaves this wait to the run: ${shown?.text}`);
     this.#cause = suspect ? await findCause?.(suspect, this.#starts) : undefined;
+  }
+
+  async #expire(reading: Reading, expired: Limit, { suspect }: Pending<Suspect>): Promise<Waited<Reading>> {
+    const { limit, findCause } = this.#wait;
+    // A limit of 0 asks for one quick check.
+    if (suspect && limit?.ms !== 0)
+      this.#cause ??= await orNothing(async () => await findCause?.(suspect, this.#starts, true));
+    return this.#end(reading, expired);
   }
 
   #end(reading: Reading, expired?: Limit): Waited<Reading> {

@@ -164,3 +164,13 @@ test.each([
   expect((await runOn(cluster, wait)).error).toMatchObject({ code: 'stalled', message: NO_SPACE });
   expect(cluster.clock.now() - startMs).toSatisfy(ms => ms >= least * 1000 && ms < most * 1000);
 });
+
+test.each(['bcm', 'systemd'])(
+  'under %s, a wait that ends before its first examination names the cause too',
+  async platform => {
+    const cluster = await memoryCluster({ platform, voters: 2 });
+    await addOnFullDisk(cluster);
+    const wait = '- hosts: node003\n  tasks: [systemd_check: { unit: etcd, tolerate_for: 0, timeout: 2 }]\n';
+    expect((await runOn(cluster, wait)).error.message).toContain('no space left on device');
+  },
+);
