@@ -56,7 +56,8 @@ export function watchProspects(probe: Probe, code: Code = 'stalled'): FindCause<
   let cause: string | undefined;
   return async (suspect, starts, hasExpired) => {
     const { host, result } = suspect;
-    if (hasExpired) return suspect.awaitsPlatform ? undefined : causeOn(host, await lastingProblem(suspect), true);
+    // The limit for a failed unit can pass before the first examination.
+    if (hasExpired) return suspect.toleratesFailures ? causeOn(host, await lastingProblem(suspect), true) : undefined;
     if (suspect.awaitsPlatform && starts.waitedMs < ACTING_MS) return undefined;
     if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return cause;
     examinedMs = clock.now();

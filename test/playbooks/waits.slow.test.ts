@@ -165,12 +165,10 @@ test.each([
   expect(cluster.clock.now() - startMs).toSatisfy(ms => ms >= least * 1000 && ms < most * 1000);
 });
 
-test.each(['bcm', 'systemd'])(
-  'under %s, a wait that ends before its first examination names the cause too',
-  async platform => {
-    const cluster = await memoryCluster({ platform, voters: 2 });
-    await addOnFullDisk(cluster);
-    const wait = '- hosts: node003\n  tasks: [systemd_check: { unit: etcd, tolerate_for: 0, timeout: 2 }]\n';
-    expect((await runOn(cluster, wait)).error.message).toContain('no space left on device');
-  },
-);
+test('a wait that does not tolerate a failed unit names the cause too', async () => {
+  const cluster = await memoryCluster({ voters: 2 });
+  await addOnFullDisk(cluster);
+  await cluster.pass(300);
+  const wait = '- hosts: node003\n  tasks: [systemd_check: { unit: etcd, tolerate_for: 0 }]\n';
+  expect((await runOn(cluster, wait)).error.message).toMatch(/the unit is failed.*no space left on device/);
+});

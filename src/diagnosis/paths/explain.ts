@@ -268,7 +268,12 @@ function whyNotConnected(path: Path, target: ExaminedNode | undefined, evidence:
   const { name, report } = target;
   const hint = `A firewall or a route is in the way of port ${port}; a restart would not help${otherNetwork(path, target, evidence)}`;
   const source = evidence.nodes.find(node => node.name === path.from);
-  const fault = { path, layer: 'connection', hint, rule: findBlockingRule(path, source, target) } as const;
+  const fault = {
+    path,
+    layer: 'connection',
+    hint,
+    rule: findBlockingRule(path, source, target, evidence.lastHealthy),
+  } as const;
   if (listensAt(report.listeners, Number(port), path.address ?? hostname))
     return { ...fault, why: `etcd listens on port ${port}, but the connections do not arrive` };
   if (isUndelivered(path)) return { ...fault, why: `the connections to ${host} do not arrive` };

@@ -2,7 +2,7 @@
 
 import type { Path } from '../../etcd/client/paths/follow.ts';
 import { describeThing, onlyIn, type Thing } from '../../facts/host/surroundings.ts';
-import type { NodeState } from '../situation.ts';
+import type { HealthyState, NodeState } from '../situation.ts';
 
 export interface BlockingRule {
   readonly host: string;
@@ -17,10 +17,15 @@ export function findBlockingRule(
   path: Path,
   source: NodeState | undefined,
   target: NodeState,
+  lastHealthy?: HealthyState,
 ): BlockingRule | undefined {
   const { port } = new URL(path.url);
   const rules = [...rulesOf(target, /output|forward/i), ...rulesOf(source, /input|forward/i)];
-  const blocking = rules.filter(({ line }) => /\b(drop|reject)\b/i.test(line));
+  // A rule is not the cause if both hosts have been healthy members with it.
+  const before = lastHealthy?.hosts.filter(({ name }) => name === target.name || name === path.from) ?? [];
+  const isOld = (host: string, { kind, line }: Thing): boolean =>
+    before.length === 2 && before.find(({ name }) => name === host)?.surroundings?.[kind]?.includes(line) === true;
+  const blocking = rules.filter(one => /\b(drop|reject)\b/i.test(one.line) && !isOld(one.host, one));
   const namesPort = ({ line }: Thing): boolean => line.split(/\D+/).includes(port);
   const admitsPort = (host: string): boolean => rules.some(one => one.host === host && namesPort(one));
   const rule =
