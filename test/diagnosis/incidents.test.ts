@@ -32,11 +32,12 @@ test.each(['quorate logs in with a password', 'a node is off, and another has ne
 
 test('a member with a new disk and without the role is replaced, although its image masks the unit', () => {
   const newDisk = [wiped('node003'), inUnits(['node003'], { masked: true })];
+  const obstacles = [{ kind: 'file', why: '/usr/bin/etcd is missing', fix: 'put it back' }];
   const report = statusAfter(
     ...newDisk,
-    onNodes(['node003'], () => ({ role: null })),
+    onNodes(['node003'], ({ nextStart }) => ({ role: null, nextStart: { ...nextStart, obstacles } })),
   );
-  expect(renderStatus(report)).not.toContain('mask');
+  expect(renderStatus(report)).not.toMatch(/mask|is missing/);
   expect(report.advice.command).toBe('quorate run replace-failed-member -e node=node003');
   expect(renderStatus(statusAfter(...newDisk))).toContain('Remove the mask');
 });

@@ -40,6 +40,10 @@ export const isExamined = (node: NodeState | undefined): node is ExaminedNode =>
 /** True if BCM runs the node's etcd as a new member of an existing cluster. */
 export const isJoining = (node: NodeState | undefined): boolean => node?.role?.isForLearners === true;
 
+/** True for a node without BCM's role, a process or data. Its unit is the image's, which BCM replaces along with the role. */
+export const hasOnlyImageUnit = ({ role, report: { unit, data } }: ExaminedNode): boolean =>
+  role === null && !unit.hasProcess && data.owner === undefined && data.elsewhere.size === 0;
+
 /** Returns another node that has the data of the same member. */
 export function twinOf({ name, report }: NodeState, nodes: readonly NodeState[]): ExaminedNode | undefined {
   const { memberId, clusterId } = report?.data.owner ?? {};

@@ -8,7 +8,7 @@ import { etcdCommands, type ManualSteps, manualSteps, onNode } from '../../comma
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { timeOf } from '../../words.ts';
-import type { ClusterEvidence, ExaminedNode } from '../check.ts';
+import { type ClusterEvidence, type ExaminedNode, hasOnlyImageUnit } from '../check.ts';
 
 /**
  * Returns a finding if a member of a multi-member cluster still has its data, but its settings have reverted to etcd's
@@ -102,13 +102,7 @@ export function whatHidesData(
   };
 }
 
-/**
- * True if the unit of a member is masked. A node without BCM's role and without data has only the unit of its image,
- * which BCM replaces when it assigns the role.
- */
-export function isMemberMasked({ role, report: { unit, data } }: ExaminedNode): boolean {
-  return unit.masked && (role !== null || data.owner !== undefined || data.elsewhere.size > 0);
-}
+export const isMemberMasked = (node: ExaminedNode): boolean => node.report.unit.masked && !hasOnlyImageUnit(node);
 
 /** While the unit is masked, the settings that can be read may be those of a package, which the member never had. */
 export function maskWithoutData(node: ExaminedNode, steps: ManualSteps): Finding | undefined {

@@ -6,6 +6,7 @@ import {
   type ClusterEvidence,
   type ExaminedNode,
   examinedMembers,
+  hasOnlyImageUnit,
   isExamined,
   nodeOfMember,
   twinOf,
@@ -18,7 +19,8 @@ export function lostData(member: PlacedMember, node: ExaminedNode, evidence: Clu
   const loss = lossIn(member, node, evidence);
   const copy = evidence.memberCopies?.find(one => one.node === node.name);
   const aboutCopy = copy?.whyStale ? [`the copy in ${copy.directory} cannot be put back: ${copy.whyStale}`] : [];
-  return loss && { ...loss, evidence: [...aboutCopy, ...differencesOf(node, evidence)] };
+  const differences = loss && !hasOnlyImageUnit(node) ? differencesOf(node, evidence) : [];
+  return loss && { ...loss, evidence: [...aboutCopy, ...differences] };
 }
 
 /**

@@ -10,7 +10,14 @@ import type { Finding, FindingKind } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { sentence } from '../../words.ts';
 import { certificateObstacles } from '../certificates.ts';
-import { type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from '../check.ts';
+import {
+  type Check,
+  type ClusterEvidence,
+  type ExaminedNode,
+  examinedMembers,
+  hasOnlyImageUnit,
+  unexamined,
+} from '../check.ts';
 
 const KIND_OF_OBSTACLE = {
   data: 'data-deleted',
@@ -39,6 +46,7 @@ export const checkRestart: Check = evidence => {
 };
 
 export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
+  if (hasOnlyImageUnit(node)) return [];
   const { name, report, nextStart } = node;
   const { site, overlay } = evidence;
   const state = report.unit.state === 'active' ? 'would not start again' : "can't start";
