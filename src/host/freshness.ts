@@ -1,31 +1,34 @@
-// The one place that decides whether an earlier answer from the hosts still stands. The run's `ClusterCache` owns all
-// answers, and each probe has one `ReadPolicy`. A read only names its topic, and a command how far it can reach. A dry run
-// reads everything once, and with `--yes` leaves its answers to the real run (`runner/safety/hand-over.ts`).
+// The rules of the read cache (`read-cache.ts`). A read names its topic, and each probe has one `ReadPolicy`. The policies
+// are ordered, and each reuses all that the weaker ones do: anew < recent < setup < planned-setup < dry-run < frozen.
+//
+// | topic        | what is cached                       | max. age | weakest policy | a command invalidates it        |
+// |--------------|--------------------------------------|----------|----------------|---------------------------------|
+// | members      | the state of etcd                    | 1 s      | recent         | always                          |
+// | series       | a read that consecutive tasks share  | 5 s      | recent         | within its `Reach`              |
+// | silence      | a login that has failed              | 10 s     | recent         | within its `Reach`              |
+// | launch       | the settings of a running member     | 10 s     | recent         | on that host                    |
+// | setup        | files and settings                   | 10 s     | setup (1)      | within its `Reach`              |
+// | hashes       | a comparison of the members' data    | 1 min    | setup (1)      | within its `Reach`              |
+// | data         | a member's data                      | 0        | none           | within its `Reach`              |
+// | installation | programs and their configuration     | 10 min   | anew           | on that host                    |
+// | layout       | names, addresses and paths           | 10 min   | anew           | never                           |
+// | constant     | a result that follows from its key   | none     | anew           | never                           |
+//
+// (1) An entry from the dry run needs `planned-setup`, and is kept only with `--yes` (`runner/safety/hand-over.ts`).
+//
+// Simultaneous reads share one result under any policy. A wait invalidates all topics but the last three, and a prompt
+// all but `constant`. Except for `data`, the policy `dry-run` raises the maximum age to ten minutes, and `frozen` lifts it
+// for reads about the whole cluster and for the last three topics.
 import type { ReadPolicy } from '../core/survey/cluster-cache.ts';
 
-/**
- * The subject of an answer.
- * - `members`: the state of etcd, which changes by itself.
- * - `setup`: files and settings, which change only if somebody changes them.
- * - `launch`: the settings with which a running member was started.
- * - `data`: a member's data. Only simultaneous callers share this.
- * - `hashes`: a comparison of the members' data, which reads their whole databases. It is shared like `setup`.
- * - `silence`: the fact that a host has not answered a login.
- * - `series`: a reading that consecutive tasks share on purpose, as when reads are sent ahead.
- */
 export type Topic = 'members' | 'setup' | 'launch' | 'data' | 'hashes' | 'silence' | 'series';
 
-/**
- * The subject of an answer that outlasts waits, and that every probe takes.
- * - `constant`: an answer that follows from its question, as when that has the checksum of a file.
- * - `layout`: names, addresses and paths, which procedures leave as they are. A prompt ends such an answer.
- * - `installation`: the programs on a host, and their configuration. A change of that host ends it too.
- */
+/** The topics whose entries outlast a wait. */
 export type LastingTopic = 'constant' | 'layout' | 'installation';
 
 type AgeingTopic = Topic | Exclude<LastingTopic, 'constant'>;
 
-/** Others can change a cluster too, so even an answer that the run has not outdated is used only for this long. */
+/** Others can change a cluster too, so even a result that the run has not outdated is used only for this long. */
 const MAX_AGE_MS: Readonly<Record<AgeingTopic, number>> = {
   members: 1_000,
   setup: 10_000,
@@ -43,10 +46,10 @@ const SIMULTANEOUS_MS = 20;
 
 export const isFresh = (topic: AgeingTopic, ageMs: number): boolean => ageMs < MAX_AGE_MS[topic];
 
-/** The circumstances of an answer, which decide whether it may be used again. */
+/** The circumstances of a result, which decide whether it may be used again. */
 export interface Provenance {
   readonly topic: Topic;
-  /** The host that the answer is about, or undefined if it is about several. */
+  /** The host that the result is about, or undefined if it is about several. */
   readonly host: string | undefined;
   /** The policy of the probe that has read it. */
   readonly readPolicy: ReadPolicy;
@@ -63,7 +66,7 @@ export interface Provenance {
  */
 export type Reach = 'own-keys' | 'host' | 'site';
 
-/** True if a command on `changedHost` ends the validity of an answer. A wait or a prompt ends that of all answers. */
+/** True if a command on `changedHost` invalidates an entry. */
 export function isOutdatedBy({ topic, host }: Provenance, changedHost: string, reach: Reach): boolean {
   if (topic === 'members') return true;
   if (reach === 'own-keys') return false;
@@ -79,12 +82,12 @@ const includes = (policy: ReadPolicy, other: ReadPolicy): boolean =>
 export const atLeast = (policy: ReadPolicy, least: ReadPolicy): ReadPolicy =>
   includes(policy, least) ? policy : least;
 
-/** True if an answer stands for the whole run, whatever happens. */
+/** True if an entry is valid for the whole run, whatever happens. */
 export function isConstant({ topic, host }: Pick<Provenance, 'topic' | 'host'>, policy: ReadPolicy): boolean {
   return policy === 'frozen' && host === undefined && topic !== 'data';
 }
 
-/** True if a probe with this policy may take an answer that has not been outdated. */
+/** True if a probe with this policy may reuse a result that has not been outdated. */
 export function mayTake(answer: Provenance, policy: ReadPolicy, nowMs: number): boolean {
   const { topic, startedMs, endedMs } = answer;
   const ageMs = nowMs - (endedMs ?? startedMs);
@@ -106,14 +109,14 @@ export interface RunMoment {
   readonly writes: number;
 }
 
-/** True if a lasting answer that was asked for `then` may still be used `now`. */
+/** True if a long-lived entry that was read `then` may still be used `now`. */
 export function stillStands(topic: LastingTopic, then: RunMoment, now: RunMoment, policy: ReadPolicy): boolean {
   if (topic === 'constant' || policy === 'frozen') return true;
   if (topic === 'installation' && now.writes !== then.writes) return false;
   return now.prompts === then.prompts && isFresh(topic, now.atMs - then.atMs);
 }
 
-/** True if later callers may take an answer that was read with this policy. A guard leaves no reading of the members. */
+/** True if later callers may reuse a result that was read with this policy. A guard caches no member list. */
 export function mayLeave(topic: Topic, policy: ReadPolicy): boolean {
   return topic !== 'members' || policy !== 'anew';
 }

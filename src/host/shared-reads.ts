@@ -1,5 +1,4 @@
-// Keeps the answers that a run has got from its hosts, so that it does not ask the same thing again. `freshness.ts`
-// decides how long they stand.
+// The read cache, which spares a run from reading the same thing twice. `cache-rules.ts` decides when an entry is valid.
 import { Cancelled } from '../core/failure.ts';
 import type { Out, Probe, ReadCommand } from '../core/host.ts';
 import type { InventoryAnswers } from '../core/inventory.ts';
@@ -28,13 +27,13 @@ type Key = string | symbol;
 interface Question {
   readonly key: Key;
   readonly topic: Topic;
-  /** Set if the answer depends on this host alone. */
+  /** Set if the result depends on this host alone. */
   readonly host?: string;
 }
 
 const answers: Store<Map<Key, Read>> = () => new Map();
 
-/** Returns an earlier answer to the question if it still stands, and otherwise calls `read`. */
+/** Returns a cached result if it is still valid, and otherwise calls `read`. */
 export async function sharedRead<T>(probe: Probe, { key, topic, host }: Question, read: () => Promise<T>): Promise<T> {
   const { clock, readPolicy = 'anew' } = probe;
   if (typeof key === 'string' && isConstant({ topic, host }, readPolicy))
@@ -58,13 +57,13 @@ export async function sharedRead<T>(probe: Probe, { key, topic, host }: Question
 
 export type Asker = Pick<Probe, 'clock' | 'clusterCache' | 'readPolicy'>;
 
-/** Returns a function that keeps an answer which was read in another way. After the next wait, it has no effect. */
+/** Returns a function that caches a result which was read in another way. After the next wait, it has no effect. */
 export function answerKeeper(cache: ClusterCache): (key: Key, read: Read) => void {
   const reads = storeIn(cache, answers);
   return (key, read) => reads.set(key, read);
 }
 
-/** Returns a kept answer if it still stands. */
+/** Returns a cached result if it is still valid. */
 export function standingAnswer(
   { clock, clusterCache, readPolicy = 'anew' }: Asker,
   key: Key,
@@ -73,7 +72,7 @@ export function standingAnswer(
   return last && mayTake(last, readPolicy, clock.now()) ? last.answer : undefined;
 }
 
-/** Keeps the answers that the inventory was made from, as if a dry run had read them. */
+/** Caches the results that the inventory was made from, as if a dry run had read them. */
 export function inheritAnswers(cache: ClusterCache, { readAtMs, outputs }: InventoryAnswers, nowMs: number): void {
   // The user may have been asked for inputs since then.
   if (!isFresh('setup', nowMs - readAtMs)) return;
@@ -94,8 +93,8 @@ interface Slot<T> {
 }
 
 /**
- * Like `sharedRead`, for answers that seldom change. Only probes with the same host, login and environment share one.
- * A failure is not kept.
+ * Like `sharedRead`, for results that seldom change. Only probes with the same host, login and environment share one.
+ * A failure is not cached.
  */
 export async function lastingRead<T>(
   probe: Probe,
@@ -126,14 +125,14 @@ export function joinedRead<T>(probe: Probe, key: Key, read: () => Promise<T>): P
   return isRunning ? join(last, probe, read) : sharedRead(probe, { key, topic: 'data' }, read);
 }
 
-/** Runs a command on the probe's host, unless its last output still stands. */
+/** Runs a command on the probe's host, unless its last output is still valid. */
 export async function sharedOutput(probe: Probe, topic: Topic, command: ReadCommand): Promise<Out> {
   return await sharedRead(probe, await questionTo(probe, topic, command), () => withoutReuse(probe).read(command));
 }
 
 /**
- * Returns a probe that treats everything that it reads as part of the hosts' set-up, and takes the answers of earlier
- * tasks. In a real run, it takes those of the dry run only with `takesDryRun`.
+ * Returns a probe that treats everything that it reads as part of the hosts' set-up, and reuses the results of earlier
+ * tasks. In a real run, it reuses those of the dry run only with `takesDryRun`.
  */
 export function reusingReads(direct: Probe, { takesDryRun }: { readonly takesDryRun: boolean }): Probe {
   const ask = async <T>(subject: ReadCommand | string, read: () => Promise<T>): Promise<T> =>
@@ -149,28 +148,28 @@ export function reusingReads(direct: Probe, { takesDryRun }: { readonly takesDry
   return reusing;
 }
 
-/** Returns a probe for questions whose answers change by themselves. */
+/** Returns a probe for reads whose results change by themselves. */
 export const withoutReuse = (probe: Probe): Probe =>
   probe.reuse ? { ...probe.reuse.direct, assumed: probe.assumed } : probe;
 
-/** Drops the answers that a command on `host` may outdate. Call this when the command begins, and when it ends. */
+/** Invalidates the results that a command on `host` may outdate. Call this when the command begins, and when it ends. */
 export function noteChange(cache: ClusterCache, host: string, reach: Reach): void {
   cache.writeCounts.set(host, (cache.writeCounts.get(host) ?? 0) + 1);
   forgetWhere(cache, read => isOutdatedBy(read, host, reach));
 }
 
-/** Drops all answers but the constant ones, because the user may have changed anything during a prompt. */
+/** Invalidates all results but the constant ones, because the user may have changed anything during a prompt. */
 export function notePrompt(cache: ClusterCache): void {
   storeIn(cache, prompts).count += 1;
   forgetSharedReads(cache);
 }
 
-/** Drops all answers but the lasting ones. Call this after a wait. */
+/** Invalidates all results but the long-lived ones. Call this after a wait. */
 export function forgetSharedReads(cache: ClusterCache): void {
   discardStore(cache, answers);
 }
 
-/** Drops only the readings of the members. */
+/** Invalidates only the readings of the members. */
 export function forgetLiveReads(cache: ClusterCache): void {
   forgetWhere(cache, ({ topic }) => topic === 'members');
 }

@@ -1,14 +1,13 @@
 import type { ClusterMemory } from './cluster-memory.ts';
 
 /**
- * The earlier answers that a probe takes. Each policy also takes those of the policies before it, and
- * `host/freshness.ts` has the rules.
- * - `anew`: only a read that runs at the same moment. Guards and locks have this policy.
- * - `recent`: a reading of the members that has just ended. Tasks have this policy.
- * - `setup`: answers about files and settings from earlier tasks of the real run.
- * - `planned-setup`: such answers from the dry run too. No change may rest on them.
- * - `dry-run`: any answer that still stands, because nothing is changed.
- * - `frozen`: answers about the cluster of any age, because the hosts of a simulation never change.
+ * Decides which cached reads a probe reuses. `host/cache-rules.ts` has the table.
+ * - `anew` is for guards and locks.
+ * - `recent` is for tasks.
+ * - `setup` is for tasks that only check files and settings.
+ * - `planned-setup` also reuses what the dry run has read, so no change may rest on it.
+ * - `dry-run` is for check mode, which changes nothing.
+ * - `frozen` is for simulations, whose hosts never change.
  */
 export type ReadPolicy = 'anew' | 'recent' | 'setup' | 'planned-setup' | 'dry-run' | 'frozen';
 
@@ -78,7 +77,7 @@ export function storeIn<T>(cache: ClusterCache, store: Store<T>): T {
   return cache.stores.get(store) as T;
 }
 
-/** Empties a store. A read that is still running cannot put its outdated answer into the new one. */
+/** Empties a store. A read that is still running cannot put its outdated result into the new one. */
 export function discardStore(cache: ClusterCache, store: Store<unknown>): void {
   cache.stores?.delete(store);
 }
