@@ -1,5 +1,5 @@
-# Takes a snapshot of the data of one member of a cluster without quorum, whether its etcd runs or not. The data may be newer than any
-# earlier snapshot. Ends with the command that restores the cluster from it.
+# Takes a snapshot of the data of one member of a cluster without quorum, whether its etcd runs or not. The data may be
+# newer than any earlier snapshot. Ends with the command that restores the cluster from it.
 #
 #   quorate run snapshot-without-quorum -e node=node001
 #
@@ -9,7 +9,11 @@
   expect_hosts: 1
   params:
     node: { type: node, description: The node whose data to save }
-    nodes: { type: nodes, unlisted: true, default: [], description: "The nodes of the restored cluster; by default, an odd number of those that run etcd now and answer" }
+    nodes:
+      type: nodes
+      unlisted: true
+      default: []
+      description: "The nodes of the restored cluster; by default, an odd number of those that run etcd now and answer"
   common_params: [overlay, etcd_cluster, spool, backup_dir, keep]
   tasks:
     - name: Check {{ node }}
@@ -47,15 +51,18 @@
             needs_api_servers: false
             record: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json"
         - name: Say that the cluster has a quorum
-          when: held.revision != 1 and plan.has_quorum and not (saved.may_lack_writes and node in plan.healthy_voter_nodes)
+          when: >-
+            held.revision != 1 and plan.has_quorum and not (saved.may_lack_writes and node in plan.healthy_voter_nodes)
           debug:
             msg: >-
-              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. The cluster has a quorum, so a restore from
-              it takes restore-cluster with -e despite_quorum=true. To see whether it needs one
+              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. The cluster has a
+              quorum, so a restore from it takes restore-cluster with -e despite_quorum=true. To see whether it needs
+              one
             next: status
         # A member that serves has its database copied as a file only if that was deleted. It would not start again.
         - name: Show how to restore the cluster from it
-          when: held.revision != 1 and (not plan.has_quorum or saved.may_lack_writes and node in plan.healthy_voter_nodes)
+          when: >-
+            held.revision != 1 and (not plan.has_quorum or saved.may_lack_writes and node in plan.healthy_voter_nodes)
           vars:
             silent: "{{ (plan.silent + api.unreachable) | unique }}"
             left: "{{ [node] + site.nodes | difference(silent + [node]) }}"

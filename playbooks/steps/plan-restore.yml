@@ -1,11 +1,16 @@
-# Gathers everything that restore-cluster needs before its first change. Registers `site`, `file`, `plan`, `api` and `restore`.
+# Gathers everything that restore-cluster needs before its first change. Registers `site`, `file`, `plan`, `api` and
+# `restore`.
 - name: Check the snapshot and the nodes
   block:
     - import_tasks: read-site.yml
     - import_tasks: find-old-nodes.yml
       vars: { new_nodes: "{{ nodes }}", known_lost: "{{ lost }}", needs_api_servers: true }
     - name: Fetch the off-site copy
-      etcd_offsite_fetch: { snapshot: "{{ snapshot }}", offsite_key: "{{ offsite_key }}", directory: "{{ backup_dir }}", scratch_dir: "{{ scratch_dir }}" }
+      etcd_offsite_fetch:
+        snapshot: "{{ snapshot }}"
+        offsite_key: "{{ offsite_key }}"
+        directory: "{{ backup_dir }}"
+        scratch_dir: "{{ scratch_dir }}"
       delegate_to: "{{ nodes[0] }}"
       check_mode: false
       register: fetched
@@ -48,14 +53,18 @@
           assert:
             that: silent is subset(lost)
             fail_msg: >-
-              no answer from {{ silent | difference(lost) | join(', ') }}. If these nodes are only cut off, they may still have a quorum and serve
-              clients. If they are off, or their data is lost, confirm it: -e lost={{ silent | join(',') }}
+              no answer from {{ silent | difference(lost) | join(', ') }}. If these nodes are only cut off, they may
+              still have a quorum and serve clients. If they are off, or their data is lost, confirm it: -e
+              lost={{ silent | join(',') }}
             again_with: -e lost={{ (lost + silent) | unique | join(',') }}
         - include_tasks: platforms/{{ site.steps }}/check-new-nodes.yml
           vars: { new_nodes: "{{ nodes }}", new_members: "{{ restore.members }}" }
           when: not site.traits.writes_settings
         - name: Check the installation, disk and certificate of {{ item }}
-          etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ file.size }}" }
+          etcd_node_check:
+            data_dir: "{{ site.data_dirs[item] }}"
+            peer_url: "{{ site.peer_urls[item] }}"
+            db_size: "{{ file.size }}"
           delegate_to: "{{ item }}"
           loop: "{{ nodes }}"
           loop_control: { parallel: true }
@@ -63,12 +72,13 @@
           debug:
             msg: >-
               {{ file.path }} {{ 'is empty: no key was ever written to it' if file.is_empty | default(false)
-              else 'holds the data up to revision ' ~ file.revision ~ (', with at most ' ~ file['keys'] ~ ' keys' if file['keys'] > 0 else '') }},
-              and was {{ file.time }}; {{ restore.revision_note }}
+              else 'holds the data up to revision ' ~ file.revision
+              ~ (', with at most ' ~ file['keys'] ~ ' keys' if file['keys'] > 0 else '') }}, and was {{ file.time }};
+              {{ restore.revision_note }}
             in_plan: true
     - name: Report that the data is not restored again
       debug:
         msg: >-
-          this cluster is the one that an earlier run restored from {{ snapshot }}. It keeps its data, and only the remaining steps are
-          run. To restore the snapshot again, run the playbook again with -e despite_quorum=true
+          this cluster is the one that an earlier run restored from {{ snapshot }}. It keeps its data, and only the
+          remaining steps are run. To restore the snapshot again, run the playbook again with -e despite_quorum=true
       when: not restore.restores
