@@ -122,6 +122,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     return { kind: 'differs', state, changes, foreseen: result };
   },
   risks: () => [],
+  // The plan names these stops and restarts.
   interrupts: (_given, _host, { outdated }) =>
     outdated.map(host => ({ of: 'the API server', effect: 'restart', host })),
   async apply(host, { members, manifests, timeout }, { kubeCluster, hosts, outdated }) {

@@ -108,6 +108,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     // A node that is in the installer already has nothing left that serves.
     return [provision === 'wait' ? wipe : { ...wipe, reinstalls: true }];
   },
+  // The only paths that a dry run must assume to have changed.
   writes: ({ provision }) => (provision === undefined ? [] : undefined),
   async apply(host, given, { sets, provision }) {
     const enter = ['device', command(['use', given.node])];
@@ -139,7 +140,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     const status = `${cmsh(['device', `status -n ${node}`])} | grep -w UP`;
     return [...steps, { host, command: status, until: `${node} has been installed and is up` }];
   },
-  remembersState: given => given.provision !== undefined,
+  remembersState: given => given.provision !== undefined, // The journal records the earlier state, for a resume.
   settleMs: given => (given.provision === undefined ? 30_000 : given.timeout * 1000),
 });
 

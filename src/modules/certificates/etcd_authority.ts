@@ -66,7 +66,7 @@ export const etcdAuthority = converge<typeof params, typeof returns, readonly Fi
     },
   ],
   guarded: false,
-  checksSetup: () => true,
+  checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   async observe(probe, given) {
     const rotation = await readRotation(probe, given);
     if (!probe.check && !given.take_back) await checkEarlierStages(rotation, given);

@@ -18,7 +18,7 @@ const params = Type.Object(
 
 export const etcdAuthorityCheck = observe({
   name: 'etcd_authority_check',
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   summary: 'Checks that the running members of an etcd cluster have reached a stage of a change of their authority.',
   description: [
     "Opens new connections to each member's ports for clients and peers, with openssl on its host. In the handshake, the member presents its",
@@ -37,7 +37,7 @@ export const etcdAuthorityCheck = observe({
       yaml: ['- etcd_authority_check:', '    state: trusted', '    members: [node001, node002, node003]'].join('\n'),
     },
   ],
-  checksSetup: () => true,
+  checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   async observe(probe, given) {
     const rotation = await readRotation(probe, given);
     const hint = 'run rotate-authority again: it does what is left';

@@ -28,7 +28,7 @@ const restarts = (description: string) =>
 
 export const etcdAuthorityPlan = observe({
   name: 'etcd_authority_plan',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Finds who trusts the certificate authority of an etcd cluster, and what is left to do to replace it.',
   description: [
     'Reads the files that the members, the API servers and etcdctl name, and the certificates that lie beside that of the authority. Fails if the key of',
@@ -73,7 +73,7 @@ export const etcdAuthorityPlan = observe({
       yaml: ['- etcd_authority_plan:', '    members: [node001, node002, node003]', '  register: rotation'].join('\n'),
     },
   ],
-  checksSetup: () => true,
+  checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   async observe(probe, given) {
     const { members, authority, extend, days } = given;
     const rotation = await readRotation(probe, given);

@@ -50,7 +50,7 @@ export const etcdClientCertificates = converge<typeof params, typeof returns, re
   returns,
   examples: [{ title: 'Those that expire within 90 days', yaml: '- etcd_client_certificates:\n    days: 90' }],
   guarded: false,
-  checksSetup: () => true,
+  checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   async observe(probe, { days, hosts, api_hosts }) {
     const { holders } = await findHolders(probe, api_hosts);
     const trustFiles = holders.flatMap(({ files }) => files.filter(({ user }) => user === 'etcd'));

@@ -55,7 +55,7 @@ export const etcdRevertCertificates = converge<typeof params, typeof returns, St
     },
   ],
   guarded: false,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   async observe(probe, { pairs }) {
     const files = new Map<string, Installation>();
     const left = new Set<string>();

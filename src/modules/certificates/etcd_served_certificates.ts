@@ -9,7 +9,7 @@ import { includes, listCertificates } from '../../platforms/pki/holders.ts';
 
 export const etcdServedCertificates = observe({
   name: 'etcd_served_certificates',
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   summary: 'Checks the certificates that a running etcd member presents to new connections.',
   description: [
     "Runs on the node of the member, and connects with openssl to its ports for clients and peers. Fails unless each presents the certificate that is in the member's",

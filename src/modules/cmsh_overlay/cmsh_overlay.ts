@@ -83,6 +83,7 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
     }
   },
   risks: (_given, { risks }) => risks,
+  // The only paths that a dry run must assume to have changed.
   writes: (_given, state) => (state?.isOnlyForEtcd ? [] : undefined),
   async apply(host, given, { commands, effects, failed }) {
     if (!failed) await change(host, given.cmsh, commands);

@@ -93,9 +93,9 @@ export const command = act({
   ].join('\n'),
   params,
   returns: commandResult,
-  answer: ({ rc }) => rc === 0,
+  answer: ({ rc }) => rc === 0, // The verdict that the task shows: "yes" or "no".
   freeForm: 'cmd',
-  failureKeeps: true,
+  failureKeeps: true, // The result is complete even if the task fails.
   examples: [
     { title: 'A plain command', yaml: '- command: uname -r\n  register: kernel' },
     {
@@ -169,7 +169,7 @@ export const command = act({
   },
   risks: risksOf,
   commands: given => analyzeCommand(given).commands,
-  isOneJob: true,
+  isOneJob: true, // A resume finds the outcome in the host's record of the command.
   async apply(host, given) {
     const argv = wordsOf(given);
     const words = given.expand_argument_vars ? await expandWords(argv, host, given.environment) : argv;

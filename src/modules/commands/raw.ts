@@ -31,7 +31,7 @@ export const raw = act<typeof params, typeof shell.returns>({
   params,
   returns: shell.returns,
   freeForm: 'cmd',
-  failureKeeps: true,
+  failureKeeps: true, // The result is complete even if the task fails.
   examples: [{ title: 'A command line', yaml: '- raw: uptime\n  register: uptime' }],
   guarded: false,
   lint: given => shell.lint?.(given) ?? [],
@@ -40,7 +40,7 @@ export const raw = act<typeof params, typeof shell.returns>({
   risks: (given, host, files) => shell.risks(asShell(given), host, files),
   commands: given => shell.commands?.(asShell(given)) ?? [],
   byHand: (given, place) => shell.byHand?.(asShell(given), place) ?? [],
-  isOneJob: true,
+  isOneJob: true, // A resume finds the outcome in the host's record of the command.
   apply: async (host, given) => await shell.apply(host, asShell(given)),
 });
 

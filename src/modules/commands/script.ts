@@ -57,7 +57,7 @@ export const script = act<typeof params, typeof command.returns>({
   params,
   returns: command.returns,
   freeForm: 'cmd',
-  failureKeeps: true,
+  failureKeeps: true, // The result is complete even if the task fails.
   examples: [
     {
       title: 'A script in files/ next to the playbook, only if its result does not exist yet',
@@ -90,7 +90,7 @@ export const script = act<typeof params, typeof command.returns>({
     const line = readCommandLine(['sh', '-c', textOf(fileOf(given, files))]);
     return commandRisks({ ...line, opaque: true }, `script ${given.cmd}`, host);
   },
-  isOneJob: true,
+  isOneJob: true, // A resume finds the outcome in the host's record of the command.
   async apply(host, given) {
     const words = wordsOf(given);
     return await reportedAs([...words], words[0], async () => await command.apply(host, asCommand(given, host.files)));

@@ -37,7 +37,7 @@ export const shell = act<typeof params, typeof command.returns>({
   params,
   returns: command.returns,
   freeForm: 'cmd',
-  failureKeeps: true,
+  failureKeeps: true, // The result is complete even if the task fails.
   examples: [
     { title: 'A pipe', yaml: '- shell: df -P /var/lib/etcd | tail -1\n  register: space' },
     {
@@ -60,7 +60,7 @@ export const shell = act<typeof params, typeof command.returns>({
   risks: (given, host, files) => command.risks(asCommand(given), host, files),
   commands: given => command.commands?.(asCommand(given)) ?? [],
   byHand: (given, place) => command.byHand?.(asCommand(given), place) ?? [],
-  isOneJob: true,
+  isOneJob: true, // A resume finds the outcome in the host's record of the command.
   apply: async (host, given) =>
     await reportedAs(given.cmd, undefined, async () => await command.apply(host, asCommand(given))),
 });

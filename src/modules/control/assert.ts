@@ -53,7 +53,7 @@ export const assert = control({
     assertion: Type.Optional(Type.String({ description: 'The first condition that is false.' })),
     evaluated_to: Type.Optional(Type.Boolean({ description: 'False, if a condition is false.' })),
   }),
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   examples: [
     {
       title: 'An odd number of voters',
@@ -66,7 +66,7 @@ export const assert = control({
       ].join('\n'),
     },
   ],
-  isInstant: true,
+  isInstant: true, // Never waits, so the runner may read ahead.
   control({ that, written = [], fail_msg, success_msg, again_with, next, quiet }): readonly RunEffect[] {
     const conditions = typeof that === 'boolean' ? [that] : that;
     const failed = conditions.indexOf(false);

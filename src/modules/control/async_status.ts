@@ -19,7 +19,7 @@ export const asyncStatus = control({
     },
     { additionalProperties: false },
   ),
-  failureKeeps: true,
+  failureKeeps: true, // The result is complete even if the task fails.
   returns: Type.Object(
     {
       ansible_job_id: Type.String(),

@@ -58,7 +58,7 @@ export const debug = control({
     'msg' in params && 'var' in params
       ? [{ at: ['var'], severity: 'error', message: 'debug shows either msg or var', hint: 'remove one of them' }]
       : [],
-  isInstant: true,
+  isInstant: true, // Never waits, so the runner may read ahead.
   control(params) {
     if ('msg' in params && 'var' in params) {
       return [{ kind: 'check', that: false, message: 'debug shows either msg or var; remove one of them' }];

@@ -24,7 +24,7 @@ export const fail = control({
       ),
     },
   ],
-  isInstant: true,
+  isInstant: true, // Never waits, so the runner may read ahead.
   control: ({ msg, hint }) => {
     let message: string;
     if (typeof msg === 'string') message = msg;

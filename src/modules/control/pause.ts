@@ -52,7 +52,7 @@ export const pause = control<typeof params, typeof returns>({
     { title: 'Ten seconds', yaml: ['- pause:', '    seconds: 10'].join('\n') },
     { title: 'Until someone has checked', yaml: ['- pause:', '    prompt: Look at the dashboard'].join('\n') },
   ],
-  awaitsOthers: true,
+  awaitsOthers: true, // Others may change the site during this wait.
   control({ seconds, minutes, prompt, unattended, confirm }) {
     const nothingTyped = { user_input: '' };
     if (confirm)

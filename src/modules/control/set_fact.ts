@@ -16,7 +16,7 @@ function factOf(value: unknown): Json {
 export const setFact = control({
   name: 'set_fact',
   summary: 'Sets variables for the following tasks on the same host.',
-  namesFacts: true,
+  namesFacts: true, // Each parameter is the name of a fact.
   description: [
     'Each parameter is the name of a variable. Values keep their type: `{{ members | length }}` is a number. The strings `yes`, `no`, `true` and',
     '`false` become booleans, as in Ansible.',

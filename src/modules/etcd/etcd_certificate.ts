@@ -53,7 +53,7 @@ const OUTDATED = 'is checked against an authority that the other members have le
 
 export const etcdCertificate = observe<typeof params, typeof returns>({
   name: 'etcd_certificate',
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   summary: 'Checks whether the certificate of an etcd member is valid.',
   description: [
     'Runs on the node of the member, and checks its certificates for clients and for peers. A certificate is valid if it can be read, matches its key, is signed by the CA that the member',

@@ -61,6 +61,7 @@ export const etcdDiscardCertificate = act<typeof params, typeof returns>({
       access: givenAccess({ environment_module: given.environment_module }),
     },
   ],
+  // The plan warns if the platform may delete these files.
   keeps: (given, host) =>
     pathsOf(given)
       .slice(0, 1)

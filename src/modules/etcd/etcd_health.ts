@@ -81,9 +81,9 @@ type Params = Static<typeof params>;
 
 export const etcdHealth = observe<typeof params, typeof returns>({
   name: 'etcd_health',
-  foresees: true,
-  members: 'judged',
-  needsWatch: true,
+  foresees: true, // Also runs in check mode after skipped changes.
+  members: 'judged', // Reads the members anew, and fails unless they are as expected.
+  needsWatch: true, // The run monitors the members' health in the background.
   byHand(p, { cluster, etcdHosts: [first = ''] }) {
     // Avoid `endpoint health --cluster`, which reports learners as unhealthy.
     const host = p.via?.[0] ?? first;
@@ -109,7 +109,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   ].join('\n'),
   params,
   returns,
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   examples: [
     {
       title: 'Before a change',

@@ -55,8 +55,8 @@ type Params = Static<typeof params>;
 
 export const etcdNodeCheck = observe<typeof params, typeof returns>({
   name: 'etcd_node_check',
-  foresees: true,
-  checksSetup: () => true,
+  foresees: true, // Also runs in check mode after skipped changes.
+  checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   summary: 'Checks whether a node can run an etcd member, before anything is changed.',
   description: [
     'Fails if there is not enough disk space, or if other members would not accept the certificate of etcd on the node: because it is from another CA,',
@@ -72,7 +72,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
       yaml: ['- etcd_node_check:', '    peer_url: https://10.141.0.4:2380', '  delegate_to: node004'].join('\n'),
     },
   ],
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   async observe(probe, given) {
     const { unit, nextStart, freeMb } = await checkNode(probe, given);
     const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');

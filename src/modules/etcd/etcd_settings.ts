@@ -32,7 +32,7 @@ const returns = Type.Object({
 
 export const etcdSettings = observe<typeof params, typeof returns>({
   name: 'etcd_settings',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Reports the settings with which etcd runs on a host, or would be started.',
   description: [
     'Reads the running process, or else the unit `etcd` with its drop-ins and environment files. As in etcd, a configuration file replaces all other',

@@ -36,8 +36,8 @@ const params = Type.Object(
 
 export const etcdSite = observe<typeof params, typeof clusterDescription>({
   name: 'etcd_site',
-  foresees: true,
-  checksSetup: () => true,
+  foresees: true, // Also runs in check mode after skipped changes.
+  checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   summary: 'Reads how its platform runs an etcd cluster: nodes, URLs, directories, API servers, overlays.',
   description: [
     'On BCM, it reads the role Etcd::Host from its source, on the active head node. Parameters override the values from BCM.',

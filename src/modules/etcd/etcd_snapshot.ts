@@ -44,10 +44,11 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
       yaml: ['- etcd_snapshot:', '    directory: /cm/shared/backup/etcd', '  register: snapshot'].join('\n'),
     },
   ],
-  leaves: ({ host, path }) => [{ host, path }],
+  leaves: ({ host, path }) => [{ host, path }], // The run's summary lists these files.
   warning: snapshotWarning,
   repeat: () => 'safe',
   risks: noRisks,
+  // The plan warns if the platform may delete these files.
   keeps: ({ directory }, _host, probe) =>
     probe.group(probe.cluster.group).map(host => ({ host, path: `${directory}/`, what: 'the snapshots' })),
   lint: ({ without_quorum, member }) =>
@@ -66,6 +67,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
       },
     ];
   },
+  // Later guards count this snapshot as evidence.
   proves(result, confirmedAtMs) {
     const { taken_at_ms: takenAtMs, path, membership } = result;
     const evidence: SnapshotEvidence = { kind: 'snapshot', takenAtMs, confirmedAtMs, path, membership };

@@ -64,7 +64,7 @@ const MAX_LISTED = 5;
 
 export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
   name: 'etcd_snapshot_check',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Checks whether a file is a complete etcd snapshot, as seen from this host.',
   description: [
     'The size of the file must be a whole number of pages plus a checksum, and the checksum must match; `etcdctl snapshot status` checks neither. The whole',
@@ -75,7 +75,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
   ].join('\n'),
   params,
   returns,
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   examples: [
     {
       title: 'Before a restore',

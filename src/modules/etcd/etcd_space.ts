@@ -34,7 +34,7 @@ const returns = Type.Object({
 
 export const etcdSpace = observe<typeof params, typeof returns>({
   name: 'etcd_space',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Reports how much space the databases of an etcd cluster use, and their quotas.',
   description: [
     'Reads the sizes and quotas from the metrics of each member, with the client certificates. Members that do not answer are not listed. When one',

@@ -42,8 +42,8 @@ export type ClusterStatus = Static<typeof returns>;
 
 export const etcdStatus = observe<typeof params, typeof returns>({
   name: 'etcd_status',
-  foresees: true,
-  members: 'told',
+  foresees: true, // Also runs in check mode after skipped changes.
+  members: 'told', // Reads the members, and only reports their state.
   summary: 'Reports the members of an etcd cluster, their health and the quorum. Does not fail if members are down.',
   description: [
     'Fails only if no host answers, or if none of them knows the members. A voter is healthy if it answers linearizable reads, a learner if it answers at',

@@ -32,7 +32,7 @@ const returns = Type.Object({
 
 export const etcdUnitCheck = observe<typeof params, typeof returns>({
   name: 'etcd_unit_check',
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   summary: 'Checks whether etcd on a host would find the data of its member, before it is started.',
   description: [
     'A mask can hide a unit that BCM did not write, such as that of the Linux distribution. Unmasked and started, such an etcd would create a new, separate cluster. So',
@@ -53,7 +53,7 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   async observe(probe, { cluster_id, unit_required }) {
     const examined = await examineOrFail(probe, 'log', 'unknown-state');
     const { report } = examined;

@@ -29,7 +29,7 @@ const returns = Type.Object({
 
 export const etcdVersion = observe<typeof params, typeof returns>({
   name: 'etcd_version',
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   summary: 'Reports which version of etcd the next start of a member would run, and whether the member may go to it.',
   description: [
     'Runs on the node of the member, and asks the program that is in the unit `etcd`. An update of the package replaces that program, but a running member keeps',

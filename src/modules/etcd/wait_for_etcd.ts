@@ -39,15 +39,15 @@ export const waitForEtcd = observe({
   ].join('\n'),
   params,
   returns: serviceResult,
-  answer: () => true,
-  failureKeeps: true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
+  failureKeeps: true, // The result is complete even if the task fails.
   examples: [
     {
       title: 'Check that etcd is stopped',
       yaml: ['- wait_for_etcd:', '    state: inactive', '    timeout: 0', '  delegate_to: node003'].join('\n'),
     },
   ],
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   byHand: (given, context) => waitByHand(platformOf(context.cluster).etcd, given, context),
   observe: (probe, given) =>
     waitForService(probe, platformOf(probe.cluster).etcd, { ...given, unit: 'etcd', count_proven: false }),

@@ -73,8 +73,8 @@ const FIRST_ATTEMPTS_MS = 90_000;
 
 export const waitForMember = observe<typeof params, typeof returns>({
   name: 'wait_for_member',
-  foresees: false,
-  members: 'judged',
+  foresees: false, // Check mode skips it once a change has been skipped.
+  members: 'judged', // Reads the members anew, and fails unless they are as expected.
   waitsLessInCheckMode: ({ stable_for }) => stable_for !== 0,
   summary: 'Waits until one member of an etcd cluster is healthy, and otherwise explains the cause from its log.',
   description: [

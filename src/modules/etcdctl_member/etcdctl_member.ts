@@ -58,7 +58,7 @@ type Params = Static<typeof params>;
 export const etcdctlMember = converge<typeof params, typeof returns, Action>({
   name: 'etcdctl_member',
   guarded: true,
-  needsWatch: true,
+  needsWatch: true, // The run monitors the members' health in the background.
   summary: 'Adds a member to an etcd cluster as a learner, promotes it, or removes it.',
   description: [
     'A member is identified by its name, its peer URL, or both. A member that never started has no name yet. The current member list decides what to do, even after a change',

@@ -96,7 +96,7 @@ export const copy = converge<typeof params, typeof writeResult, CopyState>({
     },
   ],
   guarded: false,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   lint: findings,
   localFiles: ({ src, remote_src }): Readonly<Record<string, string>> =>
     typeof src === 'string' && (remote_src === undefined || remote_src === false) ? { src } : {},

@@ -78,6 +78,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   ].join('\n'),
   params,
   returns,
+  // The run's summary lists these files.
   leaves: ({ moved_to }, host) => (moved_to === '' ? [] : [{ host, path: moved_to }]),
   warning: describeRetention,
   examples: [
@@ -93,7 +94,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     },
   ],
   guarded: false,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   lint: given => {
     const wrong = typeof given.path === 'string' ? pathRefusal(given.path, given.state === 'empty') : undefined;
     return wrong === undefined ? [] : [{ at: ['path'], severity: 'error', message: wrong }];
@@ -126,7 +127,9 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
       },
     ];
   },
+  // The only paths that a dry run must assume to have changed.
   writes: given => (given.state === 'empty' ? [given.path, asideOf(given)] : [given.path]),
+  // The plan warns if the platform may delete these files.
   keeps(given, host, found) {
     const moves = found ? movesContents(found, given) : given.state === 'empty';
     return moves ? [{ host, path: `${asideOf(given)}/`, what: 'the old data' }] : [];

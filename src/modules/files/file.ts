@@ -97,7 +97,7 @@ export const file = converge<typeof params, typeof returns, PathState>({
     { title: 'Delete a directory', yaml: ['- file:', '    path: /tmp/restore', '    state: absent'].join('\n') },
   ],
   guarded: false,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   lint: findings,
   async observe(probe, written, applied) {
     const given = withState(written);

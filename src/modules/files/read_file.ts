@@ -16,7 +16,7 @@ const returns = Type.Object({
 
 export const readFile = observe<typeof params, typeof returns>({
   name: 'read_file',
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   summary: 'Reads a small text file on the host.',
   description: [
     'Unlike `command: cat`, this module is known to change nothing, so it also runs in check mode and in the dry run. It does not fail if the',

@@ -28,7 +28,7 @@ export const slurp = observe({
       ].join('\n'),
     },
   ],
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   async observe(probe, { src }) {
     const bytes = await probe.readFile(src);
     if (bytes === undefined) throw new Failure('task-failed', `file not found: ${src}`);

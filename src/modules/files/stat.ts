@@ -108,7 +108,7 @@ export const stat = observe<typeof params, typeof returns>({
   ].join('\n'),
   params,
   returns,
-  answer: ({ stat: { exists } }) => exists,
+  answer: ({ stat: { exists } }) => exists, // The verdict that the task shows: "yes" or "no".
   examples: [
     {
       title: 'Only if an old data directory was moved aside',
@@ -122,8 +122,8 @@ export const stat = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  foresees: false,
-  isInstant: true,
+  foresees: false, // Check mode skips it once a change has been skipped.
+  isInstant: true, // Never waits, so the runner may read ahead.
   async observe(probe, given) {
     const { path, follow } = given;
     const found = await fileStatus(probe, path, follow);

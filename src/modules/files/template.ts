@@ -81,7 +81,7 @@ export const template = converge<typeof params, typeof writeResult, FileState>({
     },
   ],
   guarded: false,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   rendered: { from: 'src', into: 'content' },
   observe: async (probe, given) => await observeFile(probe, fileToWrite(given)),
   risks: (given, found) => risksOfWriting(given, found),

@@ -18,10 +18,10 @@ export const ping = observe({
     module_stdout: Type.Optional(Type.String({ description: 'As in Ansible, after `data: crash`.' })),
     module_stderr: Type.Optional(Type.String({ description: 'The same.' })),
   }),
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   examples: [{ title: 'Whether the host answers', yaml: '- ping:' }],
-  foresees: true,
-  isInstant: true,
+  foresees: true, // Also runs in check mode after skipped changes.
+  isInstant: true, // Never waits, so the runner may read ahead.
   async observe(probe, { data }) {
     const { code } = await probe.read(readCommand(['true']));
     if (code !== 0) throw new Failure('task-failed', `\`true\` on ${probe.name} ended with status ${code}`);

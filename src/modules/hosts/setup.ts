@@ -66,7 +66,7 @@ export const setup = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   async observe(probe, { filter, gather_subset, fact_path }) {
     const names = [gather_subset].flat().flatMap(name => name.split(','));
     const unknown = names.map(name => name.trim()).find(name => !SUBSETS.has(name.replace(/^!/, '')));

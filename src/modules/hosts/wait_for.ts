@@ -84,7 +84,7 @@ export const waitFor = observe<typeof params, typeof returns>({
   ].join('\n'),
   params,
   returns,
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   examples: [
     {
       title: "Until etcd's port is open",
@@ -96,8 +96,8 @@ export const waitFor = observe<typeof params, typeof returns>({
     },
   ],
   lint: findings,
-  foresees: false,
-  awaitsOthers: true,
+  foresees: false, // Check mode skips it once a change has been skipped.
+  awaitsOthers: true, // Others may change the site during this wait.
   async observe(probe, given) {
     const [wrong] = findings(given);
     if (wrong !== undefined) throw new Failure('invalid-value', wrong.message);

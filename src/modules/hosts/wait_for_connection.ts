@@ -28,7 +28,7 @@ export const waitForConnection = observe({
       yaml: ['- wait_for_connection:', '    delay: 10', '    timeout: 300'].join('\n'),
     },
   ],
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   waitsLessInCheckMode: ({ delay }) => delay !== 0,
   async observe(probe, { timeout, delay, sleep }) {
     const startedMs = probe.clock.now();

@@ -66,7 +66,7 @@ export const controlPlaneCertificates = converge<typeof params, typeof returns, 
   returns,
   examples: [{ title: 'On node002', yaml: '- control_plane_certificates:\n  delegate_to: node002' }],
   guarded: false,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   async observe(probe, { days, renew }) {
     const found = await readControlPlaneCertificates(probe);
     const leaves = found.certificates.filter(({ signingKey }) => signingKey !== undefined);
@@ -95,6 +95,7 @@ export const controlPlaneCertificates = converge<typeof params, typeof returns, 
     return { kind: 'differs', state, changes };
   },
   risks: () => [],
+  // The plan names these stops and restarts.
   interrupts: (_given, host, { restarts }) =>
     restarts.map(component => ({ of: `the ${LABELS[component]}`, effect: 'restart', host })),
   async apply(host, { timeout }, { directory, renewals, restarts }) {

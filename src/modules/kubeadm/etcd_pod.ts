@@ -75,7 +75,7 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
     { title: 'Restart a member', yaml: ['- etcd_pod:', '    state: restarted', '  delegate_to: node002'].join('\n') },
   ],
   guarded: true,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   async observe(probe, given, applied) {
     const seen = await readPod(probe);
     // In a dry run, treat the pod as stopped if an earlier task would have stopped it.
@@ -102,6 +102,7 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
     // The start is recorded even without a host, so that a dry run does not wait for its effects.
     return starts ? [{ kind: 'start', hosts: isJoining ? [] : [host] }] : [];
   },
+  // The plan names these stops and restarts.
   interrupts({ state, api_server }, host, { stopsApiServer }) {
     const effect = state !== 'stopped' && api_server ? 'restart' : 'stop';
     return stopsApiServer ? [{ of: 'the API server', effect, host }] : [];
@@ -136,7 +137,7 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
       ...(given.state !== 'stopped' && given.api_server ? [move(STOPPED_MANIFEST, MANIFEST)] : []),
     ];
   },
-  remembersState: ({ state }) => state === 'restarted',
+  remembersState: ({ state }) => state === 'restarted', // The journal records the earlier state, for a resume.
   settleMs: () => 0,
 });
 

@@ -64,7 +64,7 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
     },
   ],
   guarded: true,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   async observe(probe, given) {
     const host = probe.name;
     const record = await settledRecord(probe);

@@ -57,7 +57,7 @@ export const apiServer = converge<typeof params, typeof returns, State>({
     },
   ],
   guarded: false,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   async observe(probe, given, applied) {
     const server = await readApiServer(probe);
     if (server === undefined)
@@ -74,8 +74,10 @@ export const apiServer = converge<typeof params, typeof returns, State>({
     return { kind: 'same', state, result };
   },
   risks: () => [],
+  // The plan names these stops and restarts.
   interrupts: ({ state }, host) =>
     state === 'started' ? [] : [{ of: 'the API server', effect: state === 'stopped' ? 'stop' : 'restart', host }],
+  // The plan warns if the platform may delete these files.
   keeps({ state }, host, server) {
     const what =
       "the manifest of the stopped API server, which BCM's cm-kubeadm-manage update_apiserver can write again";
@@ -86,7 +88,7 @@ export const apiServer = converge<typeof params, typeof returns, State>({
     if (given.state !== 'stopped') await startApiServer(host, given.etcd_servers);
     return undefined;
   },
-  remembersState: given => given.state === 'restarted',
+  remembersState: given => given.state === 'restarted', // The journal records the earlier state, for a resume.
   settleMs: given => given.timeout * 1000,
 });
 

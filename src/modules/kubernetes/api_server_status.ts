@@ -75,8 +75,8 @@ const POLL_MS = 250;
 
 export const apiServerStatus = observe<typeof params, typeof returns>({
   name: 'api_server_status',
-  foresees: true,
-  checksSetup: ({ readiness }) => !readiness,
+  foresees: true, // Also runs in check mode after skipped changes.
+  checksSetup: ({ readiness }) => !readiness, // Reads only files and settings, so it may use cached reads.
   waitsLessInCheckMode: ({ timeout }) => timeout !== 0,
   summary: 'Shows where the API servers of Kubernetes run that use this etcd, and whether they are ready.',
   description: [

@@ -54,7 +54,7 @@ const returns = Type.Object({
 
 export const etcdOptionsCheck = observe<typeof params, typeof returns>({
   name: 'etcd_options_check',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Checks that an etcd member would start with other options, and whether it has them already.',
   description: [
     'Runs on the host of the member. The installed etcd must know each name, and a scratch etcd must start with these options and the other',

@@ -35,7 +35,7 @@ const returns = Type.Object({
 
 export const etcdRestartCheck = observe<typeof params, typeof returns>({
   name: 'etcd_restart_check',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Fails if an etcd member would not come back after a restart, or after a reboot of its host.',
   description: [
     'Runs on the host of the member. The installed etcd must be a version that the member may go to, as `etcd_version` decides, and a scratch',

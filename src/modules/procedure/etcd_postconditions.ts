@@ -42,9 +42,9 @@ const returns = Type.Object({ ...statusProperties, ...findings });
 
 export const etcdPostconditions = observe<typeof params, typeof returns>({
   name: 'etcd_postconditions',
-  foresees: true,
-  measures: hasMeasuredGoals,
-  members: 'judged',
+  foresees: true, // Also runs in check mode after skipped changes.
+  measures: hasMeasuredGoals, // Check mode cannot predict these goals.
+  members: 'judged', // Reads the members anew, and fails unless they are as expected.
   summary: 'Checks, on the running members, that a procedure has reached its goal.',
   description: [
     'Reads the cluster as `etcd_status` does, and fails without quorum. It does not wait: `etcd_health` does.',
@@ -54,7 +54,7 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
   ].join('\n'),
   params,
   returns,
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   examples: [
     {
       title: 'After node004 has replaced node003',

@@ -109,8 +109,8 @@ type Params = Static<typeof params>;
 
 export const etcdPreconditions = observe<typeof params, typeof returns>({
   name: 'etcd_preconditions',
-  foresees: true,
-  members: 'judged',
+  foresees: true, // Also runs in check mode after skipped changes.
+  members: 'judged', // Reads the members anew, and fails unless they are as expected.
   leavingHosts: ({ to_remove }) => to_remove,
   summary: 'Checks whether a shipped procedure can begin on the cluster as it is, and finds what is left for it to do.',
   description: [
@@ -121,7 +121,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
   ].join('\n'),
   params,
   returns,
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   examples: [
     {
       title: 'Before node003 is added',

@@ -21,6 +21,7 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
   params,
   returns,
   examples: [{ title: 'Keep a week of daily snapshots', yaml: '- etcd_snapshots:\n    keep: 7' }],
+  // The run's summary lists these files.
   leaves: ({ snapshots }) => snapshots.map(({ host, path }) => ({ host, path })),
   warning: ({ snapshots }) => snapshots.flatMap(one => snapshotWarning(one) ?? []).join('\n') || undefined,
   repeat: () => 'safe',
@@ -38,6 +39,7 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
       .map(({ node, name, peer_url }) => node || name || peer_url);
     return { snapshots: await Promise.all(taking), left_out };
   },
+  // Later guards count this snapshot as evidence.
   proves: ({ snapshots }) =>
     snapshots.map(({ taken_at_ms, completed_at_ms, path, membership }) => ({
       kind: 'snapshot',

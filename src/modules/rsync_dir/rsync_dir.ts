@@ -66,11 +66,13 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   ].join('\n'),
   params,
   returns,
+  // The plan warns if the platform may delete these files.
   keeps: ({ marker, dest }, host) =>
     marker === 'write' ? [{ host, path: `${dest}/`, what: "the copy of the member's data" }] : [],
+  // The only paths that a dry run must assume to have changed.
   writes: ({ dest, wal_dir }) =>
     [dest, `${plainPath(dest)}.previous`, markerPath(plainPath(dest)), wal_dir].filter(Boolean),
-  leaves: ({ copies = [] }, host) => copies.map(path => ({ host, path })),
+  leaves: ({ copies = [] }, host) => copies.map(path => ({ host, path })), // The run's summary lists these files.
   examples: [
     {
       title: "Back up a stopped member's data (7.1)",

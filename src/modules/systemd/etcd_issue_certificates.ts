@@ -98,8 +98,8 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
     },
   ],
   guarded: false,
-  ofHost: true,
-  checksSetup: () => true,
+  ofHost: true, // The other head node does not share this state.
+  checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   async observe(probe, { days }) {
     const planned = await planUnit(probe);
     const pairs = pairsOf(settingsOf(planned.unit));

@@ -82,8 +82,8 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
     },
   ],
   guarded: true,
-  ofHost: true,
-  checksSetup: () => true,
+  ofHost: true, // The other head node does not share this state.
+  checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   async observe(probe, given, applied) {
     const planned = await planUnit(probe);
     // The members are not listed again after the change, because one that is just starting would delay that reading.

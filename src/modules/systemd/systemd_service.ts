@@ -57,7 +57,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     { title: 'Restarted', yaml: ['- systemd_service:', '    name: kubelet', '    state: restarted'].join('\n') },
   ],
   guarded: true,
-  ofHost: true,
+  ofHost: true, // The other head node does not share this state.
   lint(given) {
     const hasUnitChange = (given.state ?? given.enabled ?? given.masked) !== undefined;
     if (hasUnitChange && given.name === undefined) {

@@ -24,8 +24,8 @@ export const systemdCheck = observe({
   ].join('\n'),
   params: serviceParams,
   returns: serviceResult,
-  answer: () => true,
-  failureKeeps: true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
+  failureKeeps: true, // The result is complete even if the task fails.
   examples: [
     {
       title: 'Check that etcd is stopped (6.1)',
@@ -36,7 +36,7 @@ export const systemdCheck = observe({
       yaml: ['- systemd_check:', '    unit: etcd', '    stable_for: 6', '  delegate_to: node003'].join('\n'),
     },
   ],
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   async precheck(probe, { unit, state }, unknown) {
     if (!unknown.includes('state')) await precheckUnit(probe, unit, state);
   },

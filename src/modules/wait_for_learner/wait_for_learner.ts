@@ -31,7 +31,7 @@ export const waitForLearner = observe<typeof params, typeof returns>({
   ].join('\n'),
   params,
   returns,
-  answer: () => true,
+  answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   examples: [
     {
       title: 'Before a promotion',
@@ -40,9 +40,9 @@ export const waitForLearner = observe<typeof params, typeof returns>({
   ],
   lint: ({ name, peer_url }) =>
     name === undefined && peer_url === undefined ? [{ at: [], severity: 'error', message: NEEDS_LEARNER }] : [],
-  foresees: true,
-  members: 'judged',
-  awaitsStart: true,
+  foresees: true, // Also runs in check mode after skipped changes.
+  members: 'judged', // Reads the members anew, and fails unless they are as expected.
+  awaitsStart: true, // Check mode treats an added member as started after this task.
   byHand(p, { cluster, etcdHosts }) {
     const host = p.via?.[0] ?? etcdHosts.find(name => name !== p.name) ?? '';
     const command = etcdctlLine(accessOf({ cluster }, p), 'endpoint status --cluster -w table');

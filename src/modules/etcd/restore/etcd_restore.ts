@@ -75,6 +75,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
   params,
   returns,
   restoredCluster: ({ cluster_id }) => cluster_id,
+  // The run's summary lists these files.
   leaves: ({ moved_to }, host) => (moved_to === '' ? [] : [{ host, path: moved_to }]),
   examples: [
     {
@@ -139,6 +140,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
       ...(given.lost.length > 0 ? { lost: given.lost } : {}),
     },
   ],
+  // The plan warns if the platform may delete these files.
   keeps: ({ dest }, host, state) =>
     (state?.occupied ?? [dest]).map(path => ({ host, path: `${asideOf(path)}/`, what: 'the old data' })),
   async apply(host, given, { walDir, occupied, source, isBuilt }) {

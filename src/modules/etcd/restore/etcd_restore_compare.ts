@@ -37,7 +37,7 @@ const returns = Type.Object({
 
 export const etcdRestoreCompare = observe<typeof params, typeof returns>({
   name: 'etcd_restore_compare',
-  foresees: false,
+  foresees: false, // Check mode skips it once a change has been skipped.
   summary: 'Compares a snapshot with the data of stopped members, just before `restore-cluster` replaces them.',
   description: [
     'Makes the comparison of `etcd_restore_plan` again, on the databases alone, to find the writes that the old cluster has accepted since.',

@@ -26,7 +26,7 @@ const UNFINISHED_MS = 24 * 60 * 60 * 1000;
 
 export const etcdRestorePlan = observe<typeof params, typeof returns>({
   name: 'etcd_restore_plan',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary:
     'Decides whether and how `restore-cluster` restores a snapshot, and checks the nodes before anything is stopped.',
   description: [

@@ -26,7 +26,7 @@ const returns = Type.Object({ record: recordSchema, refill: refillSchema });
 
 export const etcdRestoreRecord = observe<typeof params, typeof returns>({
   name: 'etcd_restore_record',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Reads the record that `restore-cluster` keeps of the last restore.',
   description: 'Reads the records of all versions of quorate. Without a file, `record.cluster_id` is empty.',
   params,

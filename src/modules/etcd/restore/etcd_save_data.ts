@@ -53,7 +53,7 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
   ].join('\n'),
   params,
   returns,
-  leaves: ({ saved }) => saved,
+  leaves: ({ saved }) => saved, // The run's summary lists these files.
   warning: ({ unsaved }) => unsaved.join('\n') || undefined,
   examples: [
     {

@@ -37,7 +37,7 @@ const PLAIN_PATH = /^\/[\w./+-]+$/;
 
 export const etcdSchedule = observe<typeof params, typeof returns>({
   name: 'etcd_schedule',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Finds the hosts that take scheduled snapshots, and returns the inputs that `schedule-snapshots` was given.',
   description: 'The inputs are those of the first such host. Hosts that do not answer are left out.',
   params,

@@ -54,7 +54,7 @@ const DEFAULT_KEEP = 28;
 
 export const etcdSchedulePlan = observe<typeof params, typeof returns>({
   name: 'etcd_schedule_plan',
-  foresees: true,
+  foresees: true, // Also runs in check mode after skipped changes.
   summary: 'Completes the inputs of `schedule-snapshots` with those of the present schedule, and works out its space.',
   description: [
     'An input that is not given keeps the value that it has on the hosts, even if the timer is stopped. If the hosts disagree, the one that',
