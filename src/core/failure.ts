@@ -68,10 +68,10 @@ export class ValueLost extends Failure {
   }
 }
 
-/** The work that a change has set off is reported as failed, so it is of no use to wait for its effect. */
+/** The work that a change started has failed, so there is no point in waiting for its effect. */
 export class EffectFailed extends Failure {}
 
-/** A new reading has shown that a change was not made, for a reason that passes. It can be judged and sent again. */
+/** A new reading has shown that a change was not made, for a transient reason. It can be judged and sent again. */
 export class ChangeNotMade extends Failure {}
 
 /**

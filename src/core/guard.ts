@@ -154,7 +154,7 @@ export interface Guard {
   examineStart?(probe: Probe): Promise<readonly Measurement[]>;
   /**
    * Confirms at little cost that a cluster is as it was last read, and that the member on the host `on` passes its
-   * checks. Returns undefined after any other answer, which does not mean harm.
+   * checks. Returns undefined if it cannot confirm this, which does not mean that the member is harmed.
    */
   quickRound?(host: Host, access: ClusterAccess, on: string): Promise<QuickRound | undefined>;
   /** Lists the files and folders that a host's etcd reads. Returns undefined if they cannot be determined. */
@@ -172,10 +172,10 @@ export interface Guard {
 
 /** Measures the API servers of Kubernetes that use the run's cluster. */
 export interface ApiServerChecks {
-  /** Returns the hosts on which one may run. */
+  /** Returns the hosts on which an API server may run. */
   findHosts(probe: Probe): Promise<readonly string[]>;
   read(probe: Probe, hosts: readonly string[]): Promise<readonly ApiServerReading[]>;
-  /** True if the run's `changes` mean that the one on this host need not serve. */
+  /** True if the run's `changes` mean that the API server on this host is not expected to serve. */
   isStoppedOnPurpose(host: Probe, changes: readonly OwnChange[], hasLostMember: boolean): boolean;
   /** Returns the advice for a host that has lost its API server. */
   howToRebuild(cluster: EtcdCluster, host: string): string;

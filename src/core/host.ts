@@ -140,13 +140,16 @@ export interface Probe {
   readonly diff?: true;
   /** True in a simulation: the hosts never change, so nothing needs to be read twice. */
   readonly frozen?: true;
-  /** True in a simulation and in the dry run before it, whose answers it finds only under the very same commands. */
+  /**
+   * True in a simulation and in the dry run before it, whose cached output the simulation can reuse only for identical
+   * commands.
+   */
   readonly keepsAnswers?: true;
-  /** Decides which earlier answers the probe takes. The default is `anew`. */
+  /** Decides which cached results the probe may reuse. The default is `anew`. */
   readonly readPolicy?: ReadPolicy;
   /** @deprecated Use `readPolicy`. Set if a reading of the cluster that has only just ended will do. */
   readonly takesRecentReadings?: true;
-  /** Set if `read` and `readFile` may return earlier answers. `direct` is the same probe, but asks the host. */
+  /** Set if `read` and `readFile` may return cached results. `direct` is the same probe without the cache. */
   readonly reuse?: { readonly direct: Probe; readonly takesDryRun: boolean };
   /** In check mode: the risks of all earlier changes that a real run would have made, in order. Empty in a real run. */
   readonly assumed: readonly Risk[];
@@ -257,7 +260,7 @@ export interface MemberPlatform {
   findEtcdctl(host: Probe, program: string | undefined): Promise<string>;
   /** Set on a platform whose hosts have etcd's programs only in a container image. */
   readonly imagePrograms?: {
-    /** Returns the path of a program of the member's image, or undefined if it cannot be had. */
+    /** Returns the path of a program of the member's image, or undefined if it is unavailable. */
     find(host: Probe, name: string): Promise<string | undefined>;
     /** Explains why neither the image nor the host would provide a program while the member is stopped. */
     whyUnavailable(host: Probe, name: string): Promise<string | undefined>;
@@ -265,7 +268,7 @@ export interface MemberPlatform {
   };
   /** The unit that must be enabled for etcd to start at boot. Undefined if the platform handles this itself. */
   readonly bootUnit?: string | undefined;
-  /** Set if the platform installs its nodes from an image, and deletes what that does not have. */
+  /** Set if the platform installs its nodes from an image, and deletes files that are not in the image. */
   readonly provisioner?: Provisioner | undefined;
   /** True if the platform issues a new certificate to a member that starts without one. */
   readonly reissuesCertificates?: true;
@@ -283,11 +286,11 @@ export interface MemberPlatform {
 
 /** The part of a platform that installs its nodes. */
 export interface Provisioner {
-  /** Names the occasions on which files are deleted, as the subject of a sentence. */
+  /** Names the events that delete files, as the subject of a sentence. */
   readonly deletion: string;
   /** The etcdctl that the image has, even on a node that was never a member. */
   readonly etcdctl: string;
-  /** Explains why a path on a host may be deleted on those occasions. Returns undefined if it is safe. */
+  /** Explains why a path on a host may be deleted by those events. Returns undefined if it is safe. */
   whyMayDelete(host: Probe, path: string): Promise<string | undefined>;
   /** Finds what would keep a member from surviving a reboot. Throws Failure if that cannot be read. */
   findBootObstacles(host: Probe): Promise<readonly BootObstacle[]>;

@@ -43,5 +43,5 @@ export function onNode(
   return /^[\w ./=,-]+$/.test(line) ? `${shellCommand(['ssh', name])} ${line}` : shellCommand(['ssh', name, line]);
 }
 
-/** By host: the command that sets for etcdctl what its missing environment module would have set. */
+/** For each host that lacks etcd's environment module, a command that sets up the same environment for etcdctl. */
 export const moduleSubstitutes: Store<Map<string, string>> = () => new Map();

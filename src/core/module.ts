@@ -1,4 +1,4 @@
-// A module is its schemas, its documentation and the functions of its kind. What only some modules can do is in
+// A module is its schemas, its documentation and the functions of its kind. The optional abilities are in
 // `modules/abilities.ts`.
 
 import type { Change } from './events/change.ts';

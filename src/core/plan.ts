@@ -166,7 +166,7 @@ export const ownSettings = [
   { name: 'async', keyword: 'async', type: 'number' },
 ] as const satisfies readonly TaskSetting[];
 
-/** An entry of `inheritedSettings` or `ownSettings`. */
+/** An entry of `inheritedSettings` or `taskOnlySettings`. */
 export type SettingRow = (typeof inheritedSettings | typeof ownSettings)[number];
 type TaskSettings = { readonly [Name in SettingRow['name']]?: Template };
 

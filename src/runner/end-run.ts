@@ -20,8 +20,8 @@ import type { SafetyState } from './safety/safety-state.ts';
 import { withoutQuorum } from './safety/without-quorum.ts';
 
 /**
- * Emits the last event, with the result, what remains to be done, and the next commands. `decisive` is the pass that
- * determines the result: the run itself, or its dry run if that left nothing to do.
+ * Emits the last event, with the result, what remains to be done, and the next commands. `resultParts` belong to the
+ * pass that determines the result: the run itself, or its dry run if that left nothing to do.
  */
 export async function endRun(
   own: Assembly,
@@ -70,7 +70,10 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
   return views.map(view => findWayBack(history.changes, view, connections)).find(steps => steps.length > 0) ?? [];
 }
 
-/** Replaces a resume that would stop at changes in doubt with the commands that decide on them. */
+/**
+ * If a plain resume would stop at changes that may have been reversed, suggests commands with `--repeat` or
+ * `--assume-done` instead.
+ */
 function withChoices(
   next: readonly string[],
   fault: TaskFault | undefined,

@@ -94,7 +94,7 @@ async function confirmPlannedChanges(
     );
   const writesIdentity = await announceIdentity(changes, safety);
   showPlannedChanges(plan, dryRun, safety, pass.failedHosts.size === 0 ? leftStopped(dryRun.effects) : []);
-  // The doubts come last, so that they stand right above the prompt.
+  // The doubts come last, so that they appear right above the prompt.
   for (const message of dryRun.doubts.concat(doubt ?? [])) safety.emit({ type: 'warning', message });
   if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) return;
   await confirmChanges(changes, safety);

@@ -48,7 +48,10 @@ async function noteCall(call: Call, run: () => Promise<Faults>, { dryRun, safety
   return faults;
 }
 
-/** Asks if the call would remove a healthy voter or destroy data, and returns true then. Throws like `confirmChanges`. */
+/**
+ * Prompts for confirmation if the call would remove a healthy voter or destroy data, and returns whether it did. Throws
+ * like `confirmChanges`.
+ */
 async function confirmCall({ play, within }: Call, own: Assembly, assemble: Assemble): Promise<boolean> {
   const { safety, resumption, undo } = own;
   const { begin: _, ...begun } = play;

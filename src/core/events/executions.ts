@@ -14,7 +14,7 @@ export class Executions<T = Where> {
   readonly #mostKept: number;
   #dropped = 0;
 
-  /** Once there are more than `mostKept` values, the older half is dropped but still counted. */
+  /** Once there are more than `maxKept` values, the older half is dropped but still counted. */
   constructor(mostKept = Number.POSITIVE_INFINITY) {
     this.#mostKept = mostKept;
   }

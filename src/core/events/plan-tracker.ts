@@ -89,7 +89,7 @@ export class PlanTracker {
     if (!step) return;
     this.latest = step;
     this.#report(where, 'running');
-    // The tasks of a skipped include have no events, so only a later step shows that they were left out.
+    // The tasks of a skipped include have no events, so only a later step shows that they were skipped.
     for (const earlier of this.#toCome) {
       if ((earlier.number ?? 0) > (step.number ?? 0)) break;
       if (earlier.host === step.host) this.#report(earlier, 'skipped');

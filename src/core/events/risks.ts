@@ -19,7 +19,7 @@ import {
 } from './shapes.ts';
 
 /**
- * An optional field that is present only with one boolean value. Unlike `mark`, it stays a plain boolean in the
+ * An optional field that is present only with one boolean value. Unlike `optionalTrue`, it stays a plain boolean in the
  * published schema, for compatibility.
  */
 const onlyIf = <Value extends boolean>(description: string) =>

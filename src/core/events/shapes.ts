@@ -26,7 +26,7 @@ export const mark = (description: string) => optional(Type.Literal(true, { descr
 export const words = <const W extends readonly string[]>(all: W, description?: string) =>
   Type.Unsafe<W[number]>(Type.Enum([...all], about(description)));
 
-/** The schema of a string that quorate generates, such as a task ID. Like `words`, it is never masked. */
+/** The schema of a string that quorate generates, such as a task ID. Like `enumOf`, it is never masked. */
 export const own = (description?: string) => Type.String({ 'x-quorate-own': true, ...about(description) });
 
 export const list = <Item extends TSchema>(item: Item, description?: string) =>

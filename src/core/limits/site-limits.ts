@@ -1,10 +1,10 @@
-// The time limits that a slow site can meet. The manual's list is generated from this table.
+// The time limits that a slow site may exceed. The manual's list is generated from this table.
 
 interface SiteLimit {
   readonly ms: number;
   /** The thing that may take this long. */
   readonly subject: string;
-  /** What it means if the limit passes. */
+  /** The consequence of exceeding the limit. */
   readonly meaning: string;
 }
 

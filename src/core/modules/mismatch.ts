@@ -6,7 +6,7 @@ export type Subject =
   | { readonly kind: 'parameters' }
   /** The member list, as it is after the changes in `Probe.assumed`. */
   | { readonly kind: 'members' }
-  /** The hosts, the overlays and the nodes on which etcd is set up, likewise. */
+  /** The hosts, the overlays and the nodes on which etcd is set up, also after the assumed changes. */
   | { readonly kind: 'setup' }
   /** The units that are installed. */
   | { readonly kind: 'units' }

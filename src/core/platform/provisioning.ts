@@ -1,11 +1,11 @@
-// The terms of a platform that provisions its nodes, and so deletes files and decides whether a node comes back.
+// Types for a platform that provisions its nodes, and so deletes files and decides whether a node comes back.
 
 /** A file or directory that a change leaves on a host because it may be needed later. */
 export interface KeptFile {
   readonly host: string;
   /** A trailing slash stands for the contents of a directory. */
   readonly path: string;
-  /** What the user would lose, and how to get it back if that is possible, such as `the old data`. */
+  /** Describes what the user would lose, and how to get it back if that is possible, such as `the old data`. */
   readonly what: string;
 }
 
@@ -21,6 +21,6 @@ export interface ServiceEvent {
 /** A reason why a host would not come back from a reboot with its member. */
 export interface BootObstacle {
   readonly why: string;
-  /** What to do first, as an imperative clause. */
+  /** The action to take before the reboot, as an imperative clause. */
   readonly fix: string;
 }

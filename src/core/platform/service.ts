@@ -30,7 +30,10 @@ export interface ServiceCommands {
   readonly settings: string;
   /** Restarts the service without waiting for it to come up. */
   readonly restart: string;
-  /** Lets a service start again that has failed too often. It is absent if the platform has no such limit. */
+  /**
+   * Resets the failure count, so that a service that has failed too often can start again. It is absent if the platform
+   * has no such limit.
+   */
   readonly forgetFailures?: string;
 }
 

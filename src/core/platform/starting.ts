@@ -1,8 +1,8 @@
-// The one rule that says whether a member is starting, for `status`, the waits, the guards and the proof.
+// The one rule that decides whether a member is starting, for `status`, the waits, the guards and the proof.
 import { LIMITS } from '../limits/site-limits.ts';
 import type { Store } from '../survey/cluster-cache.ts';
 
-/** The start of the process that a member has now. */
+/** The startup progress of a member's current process. */
 export interface ProcessStart {
   /** The time since the process was launched. */
   readonly ageMs: number;
@@ -15,7 +15,9 @@ export interface ProcessStart {
 /** etcd logs these words at the end of its start. */
 export const READY_LINE = 'ready to serve client';
 
-/** When the member on each host was last seen to serve. A process that was launched before then has ended its start. */
+/**
+ * When the member on each host was last seen to serve. A process that was launched before then has finished starting.
+ */
 export const lastServed: Store<Map<string, number>> = () => new Map();
 
 /** `start` is undefined if the member has no process. */

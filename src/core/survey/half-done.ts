@@ -20,7 +20,10 @@ export function findHalfDone(
   return [...stoppedMembers(changes, now, locator), ...addedMembers(changes, now), ...stoppedApiServers(changes)];
 }
 
-/** Returns the steps that lead back to the cluster before the run, in order. There are none once a restore has replaced data. */
+/**
+ * Returns the steps that put the cluster back into its state before the run, in order. There are none once a restore
+ * has replaced data.
+ */
 export function findWayBack(
   changes: readonly OwnChange[],
   now: MembershipView | undefined,

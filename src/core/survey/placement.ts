@@ -3,7 +3,7 @@ import type { Probe } from '../host.ts';
 /** The part of a `Probe` that maps addresses and members to inventory hosts. */
 export type HostLocator = Pick<Probe, 'hostAt' | 'clusterCache'>;
 
-/** The part of a `HostLocator` by which members are placed. */
+/** The part of a `HostLocator` that is needed to find a member's host. */
 export interface MemberLocator extends Pick<Probe, 'hostAt'> {
   readonly clusterCache: { readonly memberHosts: ReadonlyMap<string, string> };
 }

@@ -1,5 +1,5 @@
 // A platform may restart the remaining members some time after it was told to stop one. The runner notes that here, so
-// that a reading of the members can tell such a restart from an outage.
+// that a reading of the members can distinguish such a restart from an outage.
 import type { Store } from './cluster-cache.ts';
 
 export interface PossibleRestart {

@@ -12,7 +12,7 @@ export interface UnfinishedRun {
   readonly inputs?: ReadonlyMap<string, string>;
   /** True if the run was given more than `inputs`, so that these are not enough to repeat it. */
   readonly hasOtherOptions?: boolean;
-  /** Set if the person has declined to go on, or if the last resume has ended in this way without progress. */
+  /** Set if the user declined to continue, or if the last resume ended with this outcome and made no progress. */
   readonly setback?: 'declined' | 'unreachable' | 'failed' | undefined;
   /** The steps that take its changes back, in order. */
   readonly wayBack?: readonly HalfDone[];

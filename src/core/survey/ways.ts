@@ -1,8 +1,8 @@
-// Decides how a run that has stopped is finished or taken back, for its last lines, for `undo` and for `status`.
+// Chooses the commands that finish or roll back a stopped run. The run's summary, `undo` and `status` show them.
 import type { NextRun } from '../commands/next-command.ts';
 import type { HalfDone } from './half-done.ts';
 
-/** A stopped run, with those of its commands that the caller can give. */
+/** A stopped run, with the commands that the caller can offer for it. */
 interface StoppedRun<Command> {
   /** Absent if there is nothing to resume. */
   readonly resume?: Command | undefined;
@@ -17,7 +17,7 @@ interface StoppedRun<Command> {
 
 export interface Ways<Command> {
   readonly on: Command | undefined;
-  /** The commands that lead back, in order. */
+  /** The commands that roll the run back, in order. */
   readonly back: readonly (Command | NextRun)[];
 }
 

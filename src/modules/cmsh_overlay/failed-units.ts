@@ -5,13 +5,16 @@ import { orNothing } from '../../core/limits/or-nothing.ts';
 import { switchedHosts } from '../../etcd/client/assumed.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
 
-/** systemd refuses to start a unit that has failed too often, also once the cause is gone. */
+/** systemd refuses to start a unit that has failed too often, even after the cause is fixed. */
 export const START_COMMANDS: readonly (readonly string[])[] = [
   ['systemctl', 'reset-failed', '--', 'etcd'],
   ['systemctl', 'start', '--no-block', '--', 'etcd'],
 ];
 
-/** Returns the nodes whose etcd has failed. One that does not answer is left to the task that waits for it. */
+/**
+ * Returns the nodes whose etcd has failed. An unreachable node is ignored, because the task that waits for it reports
+ * that.
+ */
 export async function findFailedUnits(probe: Probe, nodes: readonly string[]): Promise<readonly string[]> {
   const { readState } = systemdUnit('etcd');
   // After a change that is only assumed, the unit still shows its state from before.

@@ -32,7 +32,10 @@ export function memberMeant(probe: Probe, members: readonly Member[], task: Want
   return { ...asGiven, name: nameOnNode };
 }
 
-/** If that host's own member has a different name, members are not named after their hosts here, and this is false. */
+/**
+ * True if a learner has the name of an inventory host. It is false if the member on that host has another name, because
+ * the site then does not name members after their hosts.
+ */
 function isLearnerNamedAfterHost(probe: Probe, members: readonly Member[], name: string): boolean {
   if (!members.some(member => member.name === name && member.role === 'learner')) return false;
   if (!probe.group('all').includes(name)) return false;

@@ -34,7 +34,7 @@ export async function checkPeerUrl(
 
   // A name that the inventory lacks may be an alias of the node.
   const isElsewhere = hostOfUrl === undefined ? addressesIn([peerUrl, ...own]).every(isIpAddress) : hostOfUrl !== node;
-  // Unless the platform writes etcd's settings, a later task may give the member any URL but that for its clients.
+  // Unless the platform writes etcd's settings, a later task may give the member any URL except its client URL.
   const isWrong = site.traits.writes_settings
     ? isElsewhere || !resembles(own)
     : comparePeerUrls([peerUrl], site.client_urls[node] ?? '') === 'fits';

@@ -12,7 +12,9 @@ import { onlyFilesVanished } from './errors.ts';
 export const PLAIN_FLAGS: readonly string[] = ['--archive', '--hard-links'];
 export const COPY_FLAGS: readonly string[] = [...PLAIN_FLAGS, '--acls', '--xattrs'];
 
-/** rsync's line for a file that differs only in its ACL or its extended attributes, which the target may not take. */
+/**
+ * rsync's line for a file that differs only in its ACL or its extended attributes, which the target may not support.
+ */
 const ONLY_ATTRIBUTES = /^\.[fdL]\.{7}[.a][.x] /;
 
 /** One run of rsync. */

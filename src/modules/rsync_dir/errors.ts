@@ -1,4 +1,4 @@
-// Tells the errors of rsync from its reports of files that vanished while it worked.
+// Distinguishes real rsync errors from reports of files that vanished during the copy.
 
 interface RsyncOutput {
   readonly code: number;

@@ -209,7 +209,7 @@ function staleCopy(probe: Probe, src: string, why: string): Failure {
   const replace = { playbook: 'replace-failed-member', inputs: { node: probe.name, despite_data: true } };
   return new Failure('task-failed', `the copy ${src} must not be restored on ${probe.name}: ${why}`, {
     hint: `unless the member can start with the data that it has, replace it, so that it gets its data from the others: ${commandFor(probe, replace)}`,
-    // Whether it can, and whether the others have a quorum, takes a look at the whole cluster.
+    // Only a check of the whole cluster shows whether the member can start, and whether the others have a quorum.
     next: [STATUS],
     result: { stale: why },
   });

@@ -1,4 +1,4 @@
-// The words for a wait for a unit: its progress, its failure, and the same step by hand.
+// The messages of `systemd_check`: its progress, its failure, and the equivalent manual step.
 
 import { Failure } from '../../core/failure.ts';
 import type { Probe, Progress, Service } from '../../core/host.ts';

@@ -1,4 +1,4 @@
-// Finds, in a dry run, the waits for a unit that none of the planned changes could end.
+// Detects in a dry run that a task would wait for a unit state that none of the planned changes brings about.
 
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -34,7 +34,7 @@ export async function precheckUnit(probe: Probe, unit: string, wanted: 'active' 
     throw new Mismatch(SETUP, 'task-failed', `${host} has no unit ${unit}, and no earlier task starts etcd there`, {
       hint: HINT,
     });
-  // This is only a doubt, because the task may look before BCM has carried out the stop.
+  // This failure is not certain, because the task may check the unit before BCM has stopped it.
   if (last?.kind === 'service' && last.mayRestart)
     throw new Failure('task-failed', `an earlier task takes the etcd role from ${host}`, { hint: HINT });
 }

@@ -92,7 +92,7 @@ export async function waitForService(probe: Probe, service: Service, given: Para
   throw notReached(probe.name, service, given, { code, result, missing: reading.missing && explain(reading.missing) });
 }
 
-/** Says what keeps the unit from the requested state, if anything, in words that follow "the unit". */
+/** Returns why the unit is not in the requested state, as a phrase that follows "the unit", or undefined if it is. */
 async function whyNotReady(probe: Probe, unit: Unit, given: Params, waitedMs: number): Promise<string | undefined> {
   const hasState = given.state === 'active' ? unit.state === 'active' : isStopped(unit.state);
   if (!hasState && !unit.exists) return 'does not exist';

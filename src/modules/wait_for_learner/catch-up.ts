@@ -1,6 +1,6 @@
 import type { Reading } from './reading.ts';
 
-/** A growing lag wavers, so it counts as shrinking only below this share of its peak. */
+/** Even a growing lag fluctuates, so it counts as shrinking only below this fraction of its peak. */
 const SHRUNK = 0.99;
 
 /**

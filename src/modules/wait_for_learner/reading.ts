@@ -1,4 +1,4 @@
-// Finds the learner among the members, and reads how far it has come.
+// Finds the learner among the members, and reads its replication progress.
 
 import { Failure } from '../../core/failure.ts';
 import type { Probe, Progress } from '../../core/host.ts';

@@ -1,5 +1,5 @@
 // Finds out whether an error of the dry run lies in the playbook itself. The dry run is repeated blind: from its first
-// skipped change on, every answer of a host is unknown. An error that occurs even so cannot depend on any change.
+// skipped change on, every result from a host is unknown. An error that occurs even so cannot depend on any change.
 
 import { dirname, join } from 'node:path';
 import type { RunEvent, Where } from '../../core/event.ts';
@@ -50,7 +50,7 @@ export function mayRecover({ until, retries, failedWhen, ignoreErrors, loop }: T
   );
 }
 
-/** Reports each read of the machine. For a look at a file that exists, it also reports the real path. */
+/** Reports each read of the machine. If `look` finds a file, its real path is reported too. */
 function watched(machine: Machine, onRead: (path?: string) => void): Machine {
   const look: Machine['look'] = path => {
     const found = machine.look(path);
@@ -65,7 +65,7 @@ function watched(machine: Machine, onRead: (path?: string) => void): Machine {
   });
 }
 
-/** Looks for the influences on a failure that unknown values do not carry. */
+/** Finds ways in which skipped changes could affect a failure other than through `Unknown` values. */
 class Influences {
   readonly events: RunEvent[] = [];
   readonly #lookups: { readonly at: number; readonly path: string | undefined }[] = [];

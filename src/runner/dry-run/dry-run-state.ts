@@ -36,13 +36,13 @@ export class DryRunState implements DryRun {
   readonly plannedChanges: PlannedChange[] = [];
   /** The tasks that check mode has reached, by ID, including those of files that are read late. */
   readonly tasks = new Map<string, Task>();
-  /** What the skipped tasks would have done, in order. */
+  /** The effects that the skipped tasks would have had, in order. */
   readonly effects: SkippedEffect[] = [];
   readonly failures = new PredictedFailures(this.effects);
   readonly expectedOverlays = new ExpectedOverlays();
   readonly proofCount = new ProofCount();
   readonly guardWarnings = new Set<string>();
-  /** The hosts whose members the plan takes for started again, each with the task that may do that. */
+  /** The hosts whose members the plan assumes to be running again, each with the task that may start it. */
   readonly assumedReturns = new Map<string, string>();
   readonly #keptFiles = new KeptFiles();
   readonly #interruptions: Interruption[] = [];
@@ -82,7 +82,7 @@ export class DryRunState implements DryRun {
     return [...atSteps, ...this.#keptFiles.notesIn(this.plannedChanges), ...(text === undefined ? [] : [{ text }])];
   }
 
-  /** The warnings about what may go otherwise than planned. */
+  /** The warnings about ways in which the run may deviate from the plan. */
   get doubts(): readonly string[] {
     const returns = [...Map.groupBy(this.assumedReturns.keys(), host => this.assumedReturns.get(host))].map(
       ([task, hosts]) =>
@@ -95,7 +95,7 @@ export class DryRunState implements DryRun {
     return this.#surroundings.consent.allowed;
   }
 
-  /** The risks that are assumed once BCM has done what it still has to. */
+  /** The risks that are assumed once BCM has applied its pending changes. */
   get eventualRisks(): readonly Risk[] {
     return withStartedLearners([...this.assumed, ...this.#pendingEffects]);
   }

@@ -7,7 +7,7 @@
 //   takes the place of the run. Otherwise the run executes every task anew, and inherits no result.
 // - A predicted failure is *sure* if nothing that was skipped can prevent it, and the run is then refused. Any other is
 //   a *doubt*, which the plan shows as a warning.
-// - A *blind* pass treats the answers of hosts as unknown. An error that occurs even so lies in the playbook itself.
+// - A *blind* pass treats all results from hosts as unknown. An error that occurs even so lies in the playbook itself.
 
 import { isShippedStep, type RunEvent } from '../../core/event.ts';
 import { Failure, type Refused, ValueLost } from '../../core/failure.ts';
@@ -33,7 +33,7 @@ export interface DryRunResult<P extends CheckPass> {
   readonly events?: readonly RunEvent[];
   /** Defined if the dry run shows that the run cannot be finished. */
   readonly refusal?: Refused;
-  /** Defined if the dry run has ended early, with a failure that the real run need not meet. */
+  /** Defined if the dry run has ended early, with a failure that may not occur in the real run. */
   readonly doubt?: string;
 }
 

@@ -1,4 +1,4 @@
-// Says in the plan if the platform may delete files that the run keeps on hosts, such as old data.
+// Warns in the plan if the platform may delete files that the run keeps on hosts, such as old data.
 import type { PlanNote, PlannedChange, Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
@@ -42,7 +42,10 @@ export class KeptFiles {
   }
 }
 
-/** Returns the backups that remain when files that etcd reads are replaced. One for each change shows the place. */
+/**
+ * Returns the backups that remain when files that etcd reads are replaced. One backup per change is enough to show the
+ * location.
+ */
 export function backupsOf(risks: readonly Risk[]): readonly KeptFile[] {
   return risks.flatMap(risk => {
     const path = risk.kind === 'file' && risk.isRead ? risk.paths[0] : undefined;

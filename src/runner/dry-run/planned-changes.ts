@@ -42,7 +42,9 @@ export function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk
   return risk.kind === 'membership' || risk.kind === 'service';
 }
 
-/** Names what the changes take away, as in "remove node003 and wipe its disks". Empty if they take nothing. */
+/**
+ * Describes what the changes remove or destroy, as in "remove node003 and wipe its disks". Empty if nothing is lost.
+ */
 export function describeLosses(changes: readonly PlannedChange[]): string {
   const risks = changes.map(({ verdict }) => verdict.risk).filter(risk => lossOf(risk) !== undefined);
   const losses = risks.filter(affectsCluster);

@@ -3,12 +3,12 @@ import type { Probe } from '../../core/host.ts';
 import type { DryFailure } from '../interpreter/parts.ts';
 import { isAffected, mayAffect, type SkippedEffect } from './skipped-effects.ts';
 
-/** Decides what the failures of a pass in check mode say about the real run. */
+/** Decides whether the failures of a pass in check mode would also occur in the real run. */
 export class PredictedFailures {
   readonly #effects: readonly SkippedEffect[];
   /** The executions that surely fail. */
   readonly #sure = new Set<string>();
-  /** The warnings about the tasks that may fail, by task. One host stands for the others. */
+  /** The warnings about the tasks that may fail, by task. Only the first host's warning is kept. */
   readonly #doubts = new Map<string, string>();
   #mayDiverge = false;
 

@@ -11,7 +11,9 @@ export interface SkippedEffect {
   /** Undefined for an assumption that belongs to no task. */
   readonly where?: Where;
   readonly risks: readonly Risk[];
-  /** What the change may affect besides its risks: these paths, anything but the members, or anything at all. */
+  /**
+   * The scope that the change may affect besides its risks: these paths, anything but the members, or anything at all.
+   */
   readonly reach: readonly string[] | 'all-but-members' | 'all';
   /** True if the dry run could not tell whether the task changes anything. */
   readonly isUndecided?: boolean;

@@ -1,4 +1,4 @@
-// Tells a dry run that shows that a playbook cannot be finished from one that merely cannot predict a step.
+// Decides whether a failed dry run proves that the playbook cannot finish, or merely could not predict a step.
 import { executionKey, isShippedStep, type RunEvent, type Where } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
@@ -10,7 +10,7 @@ import { affectsCluster } from './planned-changes.ts';
 /** The `--allow` name for beginning a run although its dry run fails. */
 export const UNFINISHABLE = 'unfinishable';
 
-/** These failures say that something could not be read, which shows nothing about the real run. */
+/** These failures mean that something could not be read, which shows nothing about the real run. */
 const INCONCLUSIVE: readonly string[] = ['unknown-state', 'timed-out', 'answer-lost', 'no-quorum'];
 
 const OF_LIST: readonly string[] = ['membership', 'leadership'];
@@ -63,8 +63,8 @@ async function isConclusive(run: FailedDryRun): Promise<boolean> {
 }
 
 /**
- * True if the failed check is a shipped step or a copy of one, and takes all changes before it
- * into account. It does so for those of shipped steps and those of the member list, unless one could not be planned.
+ * True if the failed check is a shipped step or a copy of one, and takes all changes before it into account. That holds
+ * if each earlier change could be planned, and either is a shipped step or changes only the member list.
  */
 function isTestedPrediction(
   failed: Ended,

@@ -1,6 +1,5 @@
 import { after } from '../../core/timer.ts';
 
-/** A semaphore permit, held until it is released. */
 export interface Turn {
   /** True if the caller had to wait for the permit, so that its earlier observations may be outdated. */
   readonly waited: boolean;
@@ -42,7 +41,7 @@ export function valuesOf<T>(ends: readonly PromiseSettledResult<T>[]): readonly 
   });
 }
 
-/** Runs `work` under a semaphore permit. The permit is released after `longestMs` even if the work has not finished. */
+/** Runs `work` under a semaphore permit. The permit is released after `maxHoldMs` even if the work has not finished. */
 export async function inTurn<T>(turns: Semaphore, longestMs: number, work: () => Promise<T>): Promise<T> {
   const { release } = await turns.acquire();
   let isReleased = false;

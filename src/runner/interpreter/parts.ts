@@ -26,7 +26,7 @@ export interface Attempt {
   readonly params: Readonly<Record<string, Json>>;
   readonly probe: Probe;
   readonly connectionOptions: ConnectionOptions;
-  /** The task's time limit. An attempt that is prepared outside its turn has none. */
+  /** The task's time limit. An attempt that is prepared only to prefetch or repeat a read has none. */
   readonly timeout?: Timeout;
   /** True in an `always` section, which runs even when the run is being stopped. */
   readonly cleaning: boolean;
@@ -114,17 +114,19 @@ export interface Safety {
   beforePlay(play: Play): Promise<readonly string[]>;
   /** Returns the hosts on which the task must run one at a time, in their order. They come after the others. */
   beforeTask(upcoming: UpcomingTask): Promise<readonly string[]>;
-  /** Takes charge of a change with the risks that its module declares. */
+  /** Puts a change under guard, given the risks that its module declares. */
   beforeChange(risks: readonly Risk[], attempt: Attempt): Promise<GuardedChange>;
   /** Returns true if a module has failed during a disturbance that is over now, so that it should run once more. */
   afterFailure(failure: Failure, attempt: Attempt): Promise<boolean>;
-  /** Learns from the result of a task that has succeeded, in this process or an earlier one. */
+  /** Updates the safety state from the result of a task that has succeeded, in this process or an earlier one. */
   afterTask(task: Task, result: Value): void;
 }
 
 export type Changing = Extract<RunEvent, { type: 'changing' }>;
 
-/** One change. Check mode only predicts it. A real run calls `permit`, `watch` and `conclude`, inside `inTurn`. */
+/**
+ * One change. Check mode only predicts it. A real run calls `permit`, `watch` and `conclude`, inside `runExclusively`.
+ */
 export interface GuardedChange {
   /** The declared risks, each directed at the cluster that it affects. */
   readonly risks: readonly Risk[];
@@ -160,7 +162,7 @@ export interface Recollection {
   readonly runsAgain: boolean;
 }
 
-/** Knows what earlier processes of the run have done. */
+/** Gives access to the results of the run's earlier processes. */
 export interface Resume {
   /** True while a resumed run repeats its checks from the beginning. Read-only commands then run in check mode too. */
   readonly isRechecking: boolean;

@@ -3,7 +3,9 @@ import { withoutUndefined } from '../../core/without-undefined.ts';
 import { notePrompt } from '../../host/shared-reads.ts';
 import type { Prompts } from '../run-deps.ts';
 
-/** Returns prompts after which the run reads everything anew, because the user may have changed a host meanwhile. */
+/**
+ * Wraps the prompts so that each one invalidates the read cache, because the user may have changed a host meanwhile.
+ */
 export function forgettingReads({ ask, prompt, decide }: Prompts, cache: ClusterCache): Prompts {
   const wrap = <Args extends unknown[], Reply>(show: ((...args: Args) => Promise<Reply>) | undefined) =>
     show && ((...args: Args): Promise<Reply> => show(...args).finally(() => notePrompt(cache)));

@@ -166,7 +166,7 @@ class RecordedResults {
     const { where, status, changes, result, withheld, notMade, error, atMs } = ended;
     const facts = mapWithForm(ended.facts ?? {}, ended.factsForm);
     const key = executionKey(where);
-    // A resume that stops for want of a decision has run nothing.
+    // A resume that stops because it needs a decision has run nothing.
     if (error?.code === 'outcome-unknown') return;
     this.#runsLive(where);
     // If the task failed before it retried the change, the outcome of the earlier process's attempt is still unknown.

@@ -55,7 +55,7 @@ function completeLength(file: number): number {
 }
 
 function journalOn(file: number, folder: string, version: number): Journal {
-  // The release that began an older journal may read it again, and would take a patched fact for null.
+  // The release that began an older journal may read it again, and would read a patched fact as null.
   const pack = version >= FIRST_VERSION_WITH_PATCHES ? factPacker() : undefined;
   let open = true;
   let isNamed = false;

@@ -1,4 +1,4 @@
-// Chooses the commands with which the last lines of a run lead on and back.
+// Chooses the commands that a run's summary suggests for continuing or rolling back.
 
 import { formatCommand, hostOptions, type NextCommand } from '../../core/commands/next-command.ts';
 import type { UndoSummary } from '../../core/event.ts';
@@ -20,7 +20,7 @@ interface Leftovers {
 /** Failures that depend on the inputs or the cluster, not on chance. */
 const INPUT_CODES: ReadonlySet<string> = new Set(['condition-not-met', 'invalid-value']);
 
-/** Returns the commands to type next, and those that lead back unless they are among them. */
+/** Returns the commands to type next, and the rollback commands unless they are already among them. */
 export function nextCommands(
   fault: TaskFault,
   pass: Pass,
@@ -47,7 +47,10 @@ function hasChanged({ deps, progress }: Pass): boolean {
   return hadChanged || progress.changed.size > 0 || progress.unfinishedChanges.length > 0;
 }
 
-/** Adds to the way `on` what it needs to get further, or leaves it out if it would only fail again. */
+/**
+ * Adds the options that `continueCommand` needs to get past the failure, or omits the command if it would only fail
+ * again.
+ */
 function commandsOnward({ kind, failure }: TaskFault, on: string, pass: Pass): readonly Command[] {
   const { suggestions, recordedRun, options } = pass.deps;
   const { status } = suggestions;

@@ -20,7 +20,7 @@ interface Reading {
 export class ClusterHistory {
   readonly #site: Site;
   #record: RunRecord;
-  /** The events that the record rests on. */
+  /** The events from which the record was built. */
   readonly #events: RunEvent[] = [];
   readonly #readings = new Map<string, Reading>();
   readonly #changes: OwnChange[] = [];

@@ -8,8 +8,8 @@ import type { SafetyState } from './safety-state.ts';
 
 /**
  * Call this before the dry run, with the members at that time. Returns the function to call once the changes are
- * confirmed and the lock is taken. It keeps the answers only if the run has asked nobody, continues no earlier
- * process, and finds no sign that another run or a person has changed the cluster meanwhile.
+ * confirmed and the lock is taken. It keeps the cached results only if the run has shown no prompt, is not a resume,
+ * and finds no sign that another run or a person has changed the cluster meanwhile.
  */
 export function prepareHandOver(safety: SafetyState, before: MembershipView | undefined): () => Promise<void> {
   const { options, recordedRun } = safety.deps;

@@ -5,7 +5,7 @@ import { clusterOn, memberOn, readMembership } from './membership.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
 
 /**
- * Returns the hosts on which a task restarts or stops etcd, such as a handler does, if they have to take turns: the
+ * Returns the hosts on which a task restarts or stops etcd, such as a handler does, if they must run one at a time: the
  * leader comes last. Each change is then judged after those before it, in the dry run as in the real one.
  */
 export async function restartOrder(

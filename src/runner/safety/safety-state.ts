@@ -31,7 +31,7 @@ export interface SafetyState extends Examining {
   readonly awaitedInVain: Map<string, ServiceRisk | undefined>;
 }
 
-/** An attempt whose change is in the charge of the run's safety. */
+/** An attempt, together with the state that is needed to guard its change. */
 export interface GuardedAttempt extends Attempt {
   readonly safety: SafetyState;
 }

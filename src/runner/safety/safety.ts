@@ -70,7 +70,7 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasur
       try {
         return await work(turn?.waited === true);
       } catch (error) {
-        // The run halts before the next change gets its turn.
+        // The run halts before the next change gets the permit.
         if (turn) safety.halt(faultOf(error));
         throw error;
       } finally {
@@ -79,7 +79,7 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasur
     },
 
     async permit(byHand) {
-      // The first check of a command is part of taking the turn.
+      // The first check of a command is made by `acquirePermitIfRisky`.
       if (recheck) await guardCommand(risks, attempt);
       // The dry run may not have foreseen this change.
       if (risks.some(changesMembers)) await recordApiServers(attempt.where.on, safety);

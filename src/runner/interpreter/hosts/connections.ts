@@ -70,7 +70,7 @@ export class Connections {
     return this.#usesGateways;
   }
 
-  /** Makes the commands outlast stalls, until the run is aborted or these connections are closed. */
+  /** Makes commands retry after a stall, until the run is aborted or these connections are closed. */
   beginPatience(abort: AbortSignal): void {
     beginPatience(this.clusterCache, AbortSignal.any([abort, this.#closing.signal]));
   }

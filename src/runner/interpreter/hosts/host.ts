@@ -327,7 +327,7 @@ function forPeers(connectionOptions: ConnectionOptions, options?: PeerOptions): 
 const folderOn = (name: string, { folder }: ConnectionOptions): Pick<RunOptions, 'cwd'> =>
   folder?.host === name ? { cwd: folder.path } : {};
 
-/** Environment that a module sets for a command override the task's. */
+/** Environment variables that a module sets for a command override the task's. */
 function withVariables<T extends RunOptions>(options: T, { environment }: ConnectionOptions): T {
   return environment ? { ...options, environment: { ...environment, ...options.environment } } : options;
 }

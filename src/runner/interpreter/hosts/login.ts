@@ -31,7 +31,7 @@ export interface TaskLogin {
 
 /**
  * Determines a task's user and connection. As in Ansible, variables such as `ansible_user` take precedence over
- * keywords. They are looked up in `ofHost`, the scope of the host that executes the task. Throws Failure
+ * keywords. They are looked up in `hostScope`, the scope of the host that executes the task. Throws Failure
  * `invalid-value` or `unreachable`.
  */
 export function loginOf(

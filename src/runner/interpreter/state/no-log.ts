@@ -28,7 +28,7 @@ export class HiddenTasks {
     this.#reads.set(subject, (this.#reads.get(subject) ?? new Set()).add({ where, paths: knownPaths(attempt) }));
   }
 
-  /** Returns the hidden reads that a change is not known to leave alone, and forgets them. */
+  /** Removes and returns the hidden reads whose results a change may affect. */
   takeReadsOutdatedBy(attempt: Attempt, risks: readonly Risk[]): readonly Where[] {
     const reads = this.#reads.get(attempt.where.on) ?? new Set();
     const written = reads.size > 0 ? knownPaths(attempt) : undefined;

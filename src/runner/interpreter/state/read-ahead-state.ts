@@ -18,14 +18,14 @@ export class ReadAhead {
   readonly windows = new Map<string, Window>();
 
   /**
-   * Drops the prefetched answers of all hosts, since hosts can share files. Call it before anything that may change a
+   * Drops the prefetched results of all hosts, since hosts can share files. Call it before anything that may change a
    * host.
    */
   discard(): void {
     for (const { answers } of this.windows.values()) answers.clear();
   }
 
-  /** Wraps the machine so that lookups with side effects discard the prefetched answers. */
+  /** Wraps the machine so that lookups with side effects discard the prefetched results. */
   watch(machine: Machine): Machine {
     return new Proxy(machine, {
       get: (target, name) => {

@@ -90,8 +90,8 @@ export async function attemptContext(
 }
 
 /**
- * Returns the probe for one call of the module's `observe`. Only a task that changes nothing takes answers from the dry
- * run, so a change never rests on what was read before the lock was taken.
+ * Returns the probe for one call of the module's `observe`. Only a task that changes nothing reuses results from the
+ * dry run, so a change is never based on what was read before the lock was taken.
  */
 export function probeForObservation({ task, params, probe }: AttemptContext): Probe {
   const { module } = task;

@@ -1,11 +1,11 @@
-// Tells the time limits that a user has set from quorate's own, which give way to a member that is starting.
+// Distinguishes the time limits that a user has set from the defaults, which are extended while a member is starting.
 
 import { isShippedStep } from '../../../core/event.ts';
 import { START_TIMEOUT, startLimit } from '../../../core/platform/starting.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import type { Execution } from './execution.ts';
 
-/** False if the task leaves the parameter out, or is a shipped one that takes it from no input of the user. */
+/** False if the task omits the parameter, or is a shipped step whose value does not come from a user's input. */
 export function isChosenByUser(execution: Execution, parameter: string): boolean {
   const { task, where } = execution;
   if (!task.args.entries) return true;

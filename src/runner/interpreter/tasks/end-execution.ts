@@ -119,7 +119,7 @@ export function unknownResult(execution: Execution, unknown: Unknown): Execution
 export function failedResult(execution: Execution, error: unknown): ExecutionResult {
   const { task, names, where, rescued, pass } = execution;
   const thrown = faultOf(error);
-  // The search for lost values runs no task, so an expression may fail only for want of a result.
+  // The search for lost values runs no task, so an expression may fail merely because a result is missing.
   if (pass.resume.lookAhead && isCatchable(thrown))
     return { status: 'unknown', changes: [], register: new Unknown(describeResult(where)) };
   const fault = { ...(task.noLog ? hiddenFault(thrown) : thrown), task: where.name, module: where.module };

@@ -15,7 +15,7 @@ interface HostOrder {
   readonly oneByOne: readonly HostContext[];
 }
 
-/** Announces a task to the run's safety, which may want it to take some hosts in turn. */
+/** Announces a task to `Safety`, which may require some hosts to run one at a time. */
 export async function orderOfHosts(
   task: Task,
   contexts: readonly HostContext[],

@@ -19,7 +19,10 @@ export function includeVars({ task, names, pass }: Including, host: string, file
   }
 }
 
-/** Only a registered result has the variables. One that cannot be evaluated yet is given as it is written. */
+/**
+ * Builds the result of `include_vars`, which contains the variables only if it is registered. A variable that cannot be
+ * evaluated yet appears as its source text.
+ */
 export function includedVarsResult({ task, names }: Including, file: string): ValueMap {
   const files = { ansible_included_var_files: [file] };
   if (task.register === undefined) return files;

@@ -129,7 +129,7 @@ function resultOf(task: Task, outcome: ModuleOutcome): ExecutionResult {
   };
 }
 
-/** Returns the yes-or-no answer of a module that checks something. */
+/** Returns the yes-or-no verdict of a module that checks something. */
 function answerOf({ answer }: Module, { answer: knownAnswer, result }: Done): Pick<Done, 'answer'> {
   if (knownAnswer) return { answer: knownAnswer };
   return answer ? { answer: answer(result) ? 'yes' : 'no' } : {};

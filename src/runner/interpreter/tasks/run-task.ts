@@ -123,7 +123,7 @@ async function runOnce(task: Task, contexts: readonly HostContext[], stepContext
   return onAllHosts(unignoredFault(result));
 }
 
-/** Runs a task for one host when it is its turn. Returns undefined if the run was halted before that. */
+/** Runs a task for one host once it has a permit. Returns undefined if the run was halted before that. */
 async function runOnHost(
   task: Task,
   { host, names: hostNames }: HostContext,

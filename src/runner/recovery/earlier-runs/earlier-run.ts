@@ -7,7 +7,10 @@ export interface EarlierRun extends JournalContents {
   readonly outcome: RunResult | 'running' | 'unfinished' | 'undone';
 }
 
-/** The advice of `status` has only such inputs. The others may hold anything, so they stay out of the evidence. */
+/**
+ * The inputs that can occur in the advice of `status`. Other inputs may hold anything, so they stay out of the
+ * evidence.
+ */
 const ADVISED_INPUT =
   /^(nodes?|id|from|to|replacement|boot|way|lost|snapshot|despite_\w+|extend|every|keep|\w+_dir|authority)$/;
 

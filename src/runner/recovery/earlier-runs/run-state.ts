@@ -1,4 +1,4 @@
-// Decides how far a recorded run is finished. `resume`, `undo`, `status`, `runs prune` and the boot ID all ask here.
+// Decides how far a recorded run is finished. `resume`, `undo`, `status`, `runs prune` and the boot ID all use this.
 import { resolve } from 'node:path';
 import { executionKey, type StampedEvent } from '../../../core/event.ts';
 import type { MembershipView } from '../../../core/guard.ts';
@@ -56,7 +56,10 @@ export async function stateOfRun(
   return RUN_STATES.find(state => states.has(state)) ?? own;
 }
 
-/** True if the last answer was no, or if the run was interrupted before its plan was confirmed, which says the same. */
+/**
+ * True if the last answer was no, or if the run was interrupted before its plan was confirmed, which also counts as
+ * declining.
+ */
 export function isDeclined(events: readonly StampedEvent[]): boolean {
   const decision = events.findLast(({ type }) => type === 'declined' || type === 'confirmed' || type === 'changing');
   if (decision) return decision.type === 'declined';
@@ -92,7 +95,7 @@ function stateAfter(later: EarlierRun, run: EarlierRun, now: MembershipView | un
   return hasLeftChanges(later) ? 'superseded' : undefined;
 }
 
-/** To start a member neither finishes an addition nor gives it up. */
+/** True if the run has left an addition half done, which `start-member` neither finishes nor cancels. */
 const outlastsStart = ({ events }: EarlierRun, now: MembershipView | undefined): boolean =>
   now?.members.some(({ role }) => role === 'learner') || recordedWayBack(events, now)[0]?.playbook === 'remove-member';
 

@@ -1,4 +1,4 @@
-// Has the user decide on the changes that the `always` section of an unfinished block may have reversed.
+// Requires the user's decision on the changes that the `always` section of an unfinished block may have reversed.
 
 import { isPartOf, type RunEvent, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';

@@ -13,7 +13,10 @@ import { throwIfLost, withRegister } from '../../interpreter/variables/values.ts
 import type { Assemble, Assembly } from '../assembly.ts';
 import { isNamedIn, openDoubts, withAnswers } from './doubted-changes.ts';
 
-/** Has the tasks repeated whose lost values are needed. Throws Failure `outcome-unknown` if the user must allow that. */
+/**
+ * Marks tasks for repetition if their lost values are still needed. Throws Failure `outcome-unknown` if the user must
+ * allow that.
+ */
 export async function settleLostValues(plan: Plan, own: Assembly, assemble: Assemble): Promise<void> {
   const { recordedRun, options, resume = 'quorate resume' } = own.pass.deps;
   const { repeatedTasks } = own.resumption;

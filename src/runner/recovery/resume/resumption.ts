@@ -149,7 +149,10 @@ export class Resumption implements Resume {
   }
 }
 
-/** For a task that has changed nothing. Other registered results are kept, because completed tasks may rest on them. */
+/**
+ * True if a task that changed nothing is a wait or a check, and can be repeated. A task with `register` but no `until`
+ * is excluded, because completed tasks may depend on its result.
+ */
 function isWaitOrCheck(task: Task, { status }: RecordedResult): boolean {
   const { module, register, until } = task;
   if (module.setsFacts || task.poll || (register !== undefined && until.length === 0)) return false;

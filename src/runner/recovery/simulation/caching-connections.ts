@@ -7,8 +7,8 @@ import type { RunDeps } from '../../run-deps.ts';
 import { runDueWork } from './virtual-clock.ts';
 
 /**
- * Connections that cache the answers of hosts, and the contents of local files, for passes in check mode. Until
- * `freeze`, everything is read again and the last answer is kept; afterwards, cached answers are used.
+ * Connections that cache the results from hosts, and the contents of local files, for passes in check mode. Until
+ * `freeze`, everything is read again and the last result is kept; afterwards, cached results are used.
  */
 export class CachingConnections {
   readonly #deps: Pick<RunDeps, 'connect' | 'localFile'>;
@@ -73,7 +73,7 @@ export class CachingConnections {
     const made = this.#counted(() => this.#deps.connect(host, this.#closing.signal));
     this.#connections.set(connectionKey(host), made);
     made.catch(() => {
-      // Try an unreachable host again, until the answers are frozen.
+      // Try an unreachable host again, until the cache is frozen.
       if (!this.#frozen) this.#connections.delete(connectionKey(host));
     });
     return await made;
@@ -82,12 +82,12 @@ export class CachingConnections {
   async #read<T>(about: readonly unknown[], read: () => Promise<T>): Promise<T> {
     const key = JSON.stringify(about);
     const known = this.#frozen ? this.#answers.get(key) : undefined;
-    // The key contains the kind of the answer, so the type is the same.
+    // The key contains the kind of the result, so the type is the same.
     if (known) return (await known) as T;
     const made = this.#counted(read);
     this.#answers.set(key, made);
     made.catch(error => {
-      // Do not cache a cancellation, because it is not an answer from the host.
+      // Do not cache a cancellation, because it is not a result from the host.
       if (error instanceof Cancelled && this.#answers.get(key) === made) this.#answers.delete(key);
     });
     return await made;

@@ -79,7 +79,7 @@ export async function undoRecordedRun(undoing: Undoing, replay: () => Promise<vo
     );
 }
 
-/** The `undo` sections rest on what the run had read, so other members need the user's decision. */
+/** The `undo` sections depend on what the run had read, so the user must decide if the members have changed since. */
 function refuseIfMembersChanged({ history, consent, deps }: SafetyState): void {
   const differences = history.clusters.flatMap(({ access }) => history.memberDifferencesAt(access));
   if (differences.length === 0 || consent.allows(CLUSTER_CHANGED)) return;

@@ -7,7 +7,7 @@ import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import { VOTER_DOWN_RISKS } from '../proof/prove-members.ts';
 import type { GuardedAttempt } from '../safety-state.ts';
 
-/** Assumes that the members are back that may be, if the change would be refused without them. */
+/** If the change would be refused because members are down, assumes that any that a task may have started are back. */
 export async function assumeReturnsFor(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
   const { safety, where, connectionOptions } = attempt;
   const risk = risks.find(affectsCluster);

@@ -1,5 +1,5 @@
-// Finds out whether the permission for a change has outlasted a pause. It writes nothing to the journal, because that
-// may be the next pause, and a recorded reading would end the announcement of the change.
+// Finds out whether the permission for a change is still valid after a pause. It writes nothing to the journal, because
+// that write could cause another pause, and a recorded reading would end the announcement of the change.
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import { type MembershipView, type Risk, refusalsOf, type Verdict } from '../../../core/guard.ts';
 import { isSameSituation } from '../../dry-run/confirm.ts';
@@ -39,7 +39,7 @@ export function prepareRecheck(
     const givesUpQuorum = verdicts.some(({ after }) => after !== undefined && after.spareVoters < 0);
     if (hasBegun && givesUpQuorum) return true;
     await holdLocks({ host: where.on, login: where.as }, risks, safety);
-    // The guard would hold the first half of a change against its second half.
+    // A change that has begun is not judged again, because its own first half could make the guard refuse the rest.
     if (!hasBegun && !areSame(verdicts, await assessRisks(risks, attempt, { isRecorded: false }))) return false;
     // The members are read last, because the guard's other reads may have stalled too.
     for (const cluster of clusters) if (!(await keepsOtherVoters(cluster, hasBegun))) return false;

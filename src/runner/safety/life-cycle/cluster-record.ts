@@ -24,7 +24,7 @@ export interface ClusterRecord {
   readonly members: readonly MemberRow[];
 }
 
-/** The facts that events lack. */
+/** Provides the information about the site that is not in the events. */
 export interface Site extends Pick<Guard, 'drift'> {
   /** The inventory host on which a member runs, or else its name. */
   hostOf(member: ListedMember): string;

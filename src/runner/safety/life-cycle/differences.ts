@@ -1,4 +1,4 @@
-// Tells the changes that others have made to a cluster from those of the run.
+// Distinguishes the changes that others have made to a cluster from the run's own.
 import type { MembershipView } from '../../../core/guard.ts';
 import { type ClusterRecord, isHealthy, type Site, votersOf } from './cluster-record.ts';
 import type { ListedMember } from './member.ts';

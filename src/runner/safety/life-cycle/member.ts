@@ -88,7 +88,7 @@ export function nextRow(row: MemberRow, transition: Transition): MemberRow {
       return { ...row, isStarting: !row.serves, mayStart: true };
     case 'disturb': {
       const touchedBy = row.state === 'stopped' ? transition.task : row.touchedBy;
-      // A restart completes a stop that has not shown yet.
+      // A restart completes a stop that has not taken effect yet.
       const serves = row.serves && !(row.state === 'stopped' && transition.isRestart);
       return { ...row, touchedBy, serves, mayStop: true, mayStart: true };
     }

@@ -72,7 +72,10 @@ function withRowForEach(listed: readonly ListedMember[], before: readonly Member
   return rows;
 }
 
-/** Makes the latest view the expected one. A stop or a start that it shows explains nothing after it. */
+/**
+ * Makes the latest view the expected one. Once a stop or a start has been observed, it can no longer explain later
+ * differences.
+ */
 function acceptLatest(cluster: ClusterRecord): ClusterRecord {
   const isRestored = showsRestoredCluster(cluster);
   const expected = cluster.latest ?? withoutStopped(cluster);

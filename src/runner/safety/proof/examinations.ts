@@ -16,9 +16,9 @@ export class Examinations {
   readonly latest = new Map<string, { readonly checks: readonly Measurement[]; readonly atMs: number }>();
   /** The hosts that served when all connections were last recorded. Other members would have other connections. */
   readonly connectedHosts = new Map<string, ReadonlySet<string>>();
-  /** The kinds of checks of which the run has said that they cannot be made. */
+  /** The kinds of checks that the run has already reported as impossible. */
   readonly untestedKinds = new Set<string>();
-  /** The hosts whose members nothing but commands has touched since their last proof. */
+  /** The hosts whose members were touched only by commands since their last proof. */
   readonly onlyCommanded = new Set<string>();
   /** The number of quick rounds in a row that have proven nothing. */
   vainRounds = 0;
@@ -128,7 +128,7 @@ export function worseAmong(
   );
 }
 
-/** Examines the cluster, and says once for each kind of check if it cannot be made. */
+/** Examines the cluster, and warns once for each kind of check if it cannot be made. */
 export async function examine(
   access: ClusterAccess,
   scope: ExaminationScope,

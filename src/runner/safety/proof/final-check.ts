@@ -1,4 +1,4 @@
-// Compares each cluster that a run has changed with how the run found it. Exit code 0 rests on this.
+// Compares each cluster that a run has changed with how the run found it. Exit code 0 depends on this.
 
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import { Failure, Refused } from '../../../core/failure.ts';

@@ -19,7 +19,7 @@ import type { SafetyState } from '../safety-state.ts';
 /** Before the kubelet starts etcd, it may try twice to reach the node's API server, which is waiting for that etcd. */
 const KUBELET_DELAY_MS = 120_000;
 
-/** Returns how long a stop or a start may take to show. */
+/** Returns how long a stop or a start may need to take effect. */
 export const effectLimitMs = ({ connections }: ClusterContext): number =>
   LIMITS.effect.ms + (connections.platform.etcd.supervisor === undefined ? 0 : KUBELET_DELAY_MS);
 
@@ -88,7 +88,10 @@ const isOwnRestart = (risk: ServiceRisk | undefined): boolean =>
 /** In the vendor's transcript, BCM restarts etcd 8 s after it has found it dead. */
 const REVIVAL_MS = 10_000;
 
-/** BCM takes a stop that it has not made for a crash. It may then restart a member that is running again by that time. */
+/**
+ * BCM treats any stop that it did not make itself as a crash. It may then restart a member that is running again by
+ * that time.
+ */
 async function outwaitRevival(
   { host, state, serves, wasServing }: MemberRow,
   cluster: ClusterHosts,
@@ -108,8 +111,8 @@ async function outwaitRevival(
 }
 
 /**
- * Waits until the run's stops have shown, so that no member goes down together with those on `nextHosts`. Throws `Refused`
- * if the plan relies on the return of a member that was never seen down.
+ * Waits until the run's stops have taken effect, so that no member goes down together with those on `nextHosts`. Throws
+ * `Refused` if the plan relies on the return of a member that was never seen down.
  */
 export async function awaitStops(
   cluster: ClusterHosts,

@@ -1,5 +1,5 @@
 // When a node loses its role, BCM may restart the other members. That changes no verdict and holds no task back, but a
-// task that meets the restart is repeated, and the run does not end before the restart would have come.
+// task that fails during the restart is repeated, and the run does not end before the restart would have come.
 import { clusterKey } from '../../../core/cluster.ts';
 import { executionKey, type RunEvent, type Where } from '../../../core/event.ts';
 import { EffectFailed, type Failure } from '../../../core/failure.ts';

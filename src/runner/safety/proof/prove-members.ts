@@ -46,7 +46,7 @@ export async function proveAfterUndo(safety: SafetyState): Promise<void> {
   await proveTouchedMembers(safety);
 }
 
-/** A host that is busy, or that keeps ssh out, still counts as answering. */
+/** A host that is busy, or that keeps ssh out, still counts as reachable. */
 async function answers(host: string, safety: SafetyState): Promise<boolean> {
   try {
     await hostForRun(host, safety).read(readCommand(['true']));

@@ -5,7 +5,7 @@ import { hostForRun, memberOn } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { recordExamination, worseAmong } from './examinations.ts';
 
-/** On some sites the round can never succeed, as without curl. A run gives it up after so many failures in a row. */
+/** On some sites the round can never succeed, as without curl. A run stops trying after this many failures in a row. */
 const MOST_VAIN_ROUNDS = 3;
 
 /**

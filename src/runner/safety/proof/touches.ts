@@ -16,7 +16,9 @@ import { proveMembers } from './prove-members.ts';
 export interface Touch {
   readonly cluster: ClusterHosts;
   readonly hosts: readonly string[];
-  /** What is expected of the members afterwards. A defragmentation leaves the process and its files as they are. */
+  /**
+   * The expectation for the members after the change. A defragmentation leaves the process and its files as they are.
+   */
   readonly expects: 'proof' | 'stop' | 'nothing';
   /** Set for a command of unknown effect. */
   readonly isCommand?: true;

@@ -16,7 +16,7 @@ export class WriteWatch {
   readonly #safety: Examining;
   /** The measurements before the first write, by the cluster and its serving members. */
   readonly #baselines = new Map<string, Promise<void>>();
-  /** The hosts that have got the last change of the plan. */
+  /** The hosts on which the plan's last changing task has begun. */
   readonly #finishedHosts = new Set<string>();
   #lastTask: Task | undefined;
 

@@ -1,4 +1,4 @@
-// Works out the hosts and the parameters of a task outside its turn, so that its reads can start early or be repeated.
+// Resolves a task's hosts and parameters without running it, so that its reads can be prefetched or repeated.
 import { formOf } from '../../../../core/ansible/forms.ts';
 import type { Task } from '../../../../core/plan.ts';
 import { Unknown, unknownIn } from '../../../../core/value.ts';

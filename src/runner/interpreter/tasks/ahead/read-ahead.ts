@@ -1,5 +1,5 @@
 // Prefetches reads. Consecutive read-only tasks, and the items of their loops, send their requests together instead of
-// waiting for a round trip each. The tasks still run in order, and each uses its prefetched answer only if its actual
+// waiting for a round trip each. The tasks still run in order, and each uses its prefetched result only if its actual
 // request matches the predicted one exactly.
 
 import type { ObserveModule } from '../../../../core/module.ts';
@@ -83,7 +83,7 @@ function request(attempt: AttemptContext, answers: Window['answers']): void {
   const { task, where, connectionOptions, params } = attempt;
   if (task.module.kind !== 'observe') return;
   const answer = task.module.observe(probeOf(where.on, { ...connectionOptions, isPipelined: true }), params);
-  // A failed prefetch matters only if its task uses the answer.
+  // A failed prefetch matters only if its task uses the result.
   answer.catch(() => {});
   answers.set(keyOf(attempt), answer);
 }

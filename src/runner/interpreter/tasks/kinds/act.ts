@@ -205,7 +205,7 @@ function retryOf({ freeForm, isOfAnsible }: ActModule, risks: readonly Risk[]): 
   return isCommand && risks.every(({ kind }) => kind !== 'membership') ? 'unless-lost' : 'never';
 }
 
-/** Has the action permitted, and records that it starts. It has a job if a resume can look that up. */
+/** Checks the action with the guards, and records its start. `job` is set if a resume can look up the outcome. */
 async function beginAction(
   module: ActModule,
   { risks, permit }: GuardedChange,

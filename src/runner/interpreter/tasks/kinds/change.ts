@@ -6,7 +6,7 @@ import type { GuardedChange } from '../../parts.ts';
 import type { AttemptContext } from '../attempt-context.ts';
 import { onlyReads } from '../mode.ts';
 
-/** Hands a change to the run's safety, whose checks and waits do not count towards the task's time limit. */
+/** Hands a change to `Safety`, whose checks and waits do not count towards the task's time limit. */
 export async function guardChange(risks: readonly Risk[], attempt: AttemptContext): Promise<GuardedChange> {
   const { pass, timeout } = attempt;
   const untimed = async <T>(work: () => Promise<T>): Promise<T> => {
@@ -36,7 +36,7 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
       const release = timeout?.hold();
       return change.inTurn(hasWaited => {
         release?.();
-        // Safety would take the end of the time limit for an interruption of the run.
+        // `Safety` would mistake the task's timeout for an interruption of the run.
         return work(hasWaited).catch(error => Promise.reject(timeout?.explain(error) ?? error));
       });
     },

@@ -97,7 +97,7 @@ function show(effect: Extract<RunEffect, { kind: 'show' }>, attempt: AttemptCont
   if (!effect.inPlan || attempt.task.noLog) return [message];
   if (!check) return [];
   if (effect.inPlan === 'note') attempt.pass.dryRun.noteAtStep(message);
-  // The events of a dry run are discarded, so a warning goes past them.
+  // The events of a dry run are discarded, so the warning is emitted directly.
   else deps.emit({ type: 'warning', message });
   return [];
 }

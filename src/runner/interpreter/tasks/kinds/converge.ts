@@ -122,8 +122,8 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
 }
 
 /**
- * Rethrows a failure of `observe` that the real run would meet too. After a skipped change, the module may only lack
- * something that the change would have created. The result is then unknown instead of failed.
+ * Rethrows a failure of `observe` that would occur in the real run too. After a skipped change, the module may only
+ * lack something that the change would have created. The result is then unknown instead of failed.
  */
 async function predictFailure(
   failure: Failure,

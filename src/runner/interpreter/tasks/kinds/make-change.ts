@@ -23,7 +23,7 @@ const MAX_VERDICTS = 10;
 export interface NeededChange<T> {
   readonly guarded: GuardedChange;
   readonly changes: readonly Change[];
-  /** Has the change permitted, and writes it to the journal. */
+  /** Checks the change with the guards, and writes it to the journal. */
   judgeAndRecord(): Promise<void>;
   apply(host: Host): Promise<T>;
 }
