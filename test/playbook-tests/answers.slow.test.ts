@@ -1,10 +1,10 @@
-// Right playbooks pass: with the answers that a failing test prints, or with none.
+// Correct playbooks pass `quorate test`, without stubs (`answers`) or with those that the failing test prints.
 import { describe, expect, test } from 'vitest';
-import { playOf, printedAnswers, projectWith, testFile } from './project.ts';
+import { playOf, printedAnswers, project, projectWith, testFile } from './project.ts';
 
 const GIVEN = 'given: { platform: systemd, services: [agent], files: { /opt/a/tool: x, /etc/agent/: "" } }';
 
-describe('these need no answer', () => {
+describe('a task passes `quorate test` without a stub', () => {
   test.each([
     ['node001', 'file: { path: /var/lib/etcd, state: directory, owner: etcd, group: etcd, recurse: true }'],
     ['node001', 'file: { path: /opt/a, state: directory, owner: etcd, mode: "u=rwX,go=", recurse: true }'],
@@ -93,4 +93,25 @@ test('a task with endless retries ends the test', async () => {
 test('too many members are reported with the limit', async () => {
   const here = await projectWith(playOf('node001', 'ping:'), 'given: { members: 99 }');
   expect((await here.quorate('test')).stderr).toContain('`given.members` must be 7 or less, not 99');
+});
+
+describe('the test of a playbook that takes and checks a snapshot', () => {
+  async function outputOf(testCase: object): Promise<string> {
+    const tasks = [{ etcd_snapshot: {}, register: 'taken' }, { etcd_snapshot_check: { path: '{{ taken.path }}' } }];
+    const here = await project({
+      'site.yml': JSON.stringify([{ hosts: 'headnode', gather_facts: false, tasks }]),
+      'site.test.yml': JSON.stringify([{ run: { playbook: 'site.yml' }, ...testCase }]),
+    });
+    return (await here.quorate('test', 'site.test.yml')).stdout;
+  }
+
+  test('passes without a stub on a host that lacks etcdctl', async () => {
+    expect(await outputOf({ name: 'passes' })).toContain('✔ passes');
+  });
+
+  test('names its unused stubs if it fails', async () => {
+    const answers = [{ command: 'rsync *', rc: 11 }];
+    const output = await outputOf({ name: 'fails', answers, expect: { task: 'etcd_snapshot' } });
+    expect(output).toMatch(/✘ fails.*never asked for: [^\n]*rsync \*/s);
+  });
 });

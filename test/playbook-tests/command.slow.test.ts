@@ -61,7 +61,7 @@ describe('answers', () => {
     ['systemd', 'sudo systemctl restart kubelet; systemctl is-active kubelet', 'active'],
     ['systemd', 'cp /etc/site.conf /etc/copy; false || cat /etc/copy', 'hello'],
     ['systemd', 'ssh node002 hostname', 'node002'],
-  ])('on %s, `%s` needs none', async (platform, line, output) => {
+  ])('on %s, `%s` needs no stub', async (platform, line, output) => {
     const playbook = playOf(
       'node001',
       `{ shell: "${line}", register: out }`,
@@ -94,7 +94,7 @@ describe('expectations', () => {
     [playOf('node001', '{ name: Wait, wait_for: { path: /never, timeout: 999999 } }'), '', 'does not get past “Wait”'],
     [playOf('mine', 'assert: { that: size == 3 }'), 'given: { groups: { mine: [node002] } }', '1 passed'],
     [PING, 'given: { faults: [node-off: [node002, node003], old-revisions] }', 'old-revisions cannot be caused'],
-  ])('%#', async (playbook, keys, output) => {
+  ])('case %# passes or fails with the expected message', async (playbook, keys, output) => {
     const here = await projectWith(playbook, keys, { 'group_vars/mine.yml': 'size: 3\n' });
     expect(await here.quorate('test')).toMatchObject({
       exitCode: output === '1 passed' ? 0 : 4,
@@ -178,7 +178,7 @@ test.each([
   [['site.yml'], 'site.yml is a playbook, not a test; type: quorate test site.test.yml'],
   [['add-member'], 'add-member is a playbook, not a test'],
   [['--name', 'other'], 'there is no test with the name “other”'],
-])('test %s gets one line', async (words, line) => {
+])('`quorate test %s` is a usage error of one line', async (words, line) => {
   const { exitCode, stderr } = await (await projectWith(PING)).quorate('test', ...words);
   expect([exitCode, stderr.split('\n')]).toEqual([2, [expect.stringMatching(line)]]);
 });
@@ -211,4 +211,10 @@ test('the example of the manual passes, and the manual names every fault', async
   expect((await here.quorate('test')).said).toContain('2 tests: 2 passed');
   const reference = await readFile('docs/reference/tests.md', 'utf8');
   expect(Object.keys(namedFaults).filter(name => !reference.includes(`- \`${name}`))).toEqual([]);
+});
+
+test('ansible_host is the address of a node on every platform', async () => {
+  const check = `assert: { that: ["hostvars.node002.ansible_host == '10.141.0.2'", "ansible_host == '10.141.0.1'"] }`;
+  const here = await projectWith(playOf('node001', check), 'given: { platform: [bcm, systemd, kubeadm] }');
+  expect((await here.quorate('test')).said).toContain('3 passed, 0 failed');
 });

@@ -1,4 +1,5 @@
-// Every text of every event and report is an attack, and goes the way that the commands send it: cleaned, rendered, and out through the terminal.
+// Text from hosts and playbooks must not control the terminal or forge lines in a log. Each test appends a hostile
+// string to the free text of events and reports, and then sanitizes, renders and prints them as the commands do.
 import { describe, expect, test } from 'vitest';
 import { historyOf } from '../../../src/cli/output/history.ts';
 import { jsonView } from '../../../src/cli/output/json.ts';
@@ -27,20 +28,24 @@ import { attacks, dangerIn } from '../../support/attacks.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import { goodRun, stamped, stoppedRun } from '../../support/run-events.ts';
 
-/** Words of ours, by which the program decides. */
-const WORDS: ReadonlySet<string> = new Set([
+/** Fields whose values quorate itself sets and branches on, so that they never hold untrusted text. */
+const ENUM_FIELDS: ReadonlySet<string> = new Set([
   ...['type', 'status', 'kind', 'role', 'health', 'moment', 'how', 'outcome', 'decision', 'code', 'answer', 'effect'],
   ...['change', 'severity', 'task'],
 ]);
 
-/** A value with an attack at the end of each text that others may have chosen. */
-function attacked<T>(value: T, attack: string): T {
+/** Returns a copy of the value with the attack appended to every string outside ENUM_FIELDS. */
+function withAttack<T>(value: T, attack: string): T {
   return JSON.parse(JSON.stringify(value), (key, inner) =>
-    typeof inner === 'string' && !WORDS.has(key) ? inner + attack : inner,
+    typeof inner === 'string' && !ENUM_FIELDS.has(key) ? inner + attack : inner,
   );
 }
 
-function printed(isTTY: boolean, print: (write: (text: string, what?: 'workflow-commands') => void) => void): string {
+/** Returns the text that reaches the terminal when `print` writes through `safeTerminal`. */
+function captureOutput(
+  isTTY: boolean,
+  print: (write: (text: string, what?: 'workflow-commands') => void) => void,
+): string {
   let text = '';
   const terminal = safeTerminal({
     isTTY,
@@ -53,10 +58,10 @@ function printed(isTTY: boolean, print: (write: (text: string, what?: 'workflow-
   return text;
 }
 
-function eventsOf(attack: string): readonly StampedEvent[] {
+function hostileEvents(attack: string): readonly StampedEvent[] {
   const diff = { what: 'file', texts: { before: 'a\n', after: 'b\n' } };
   const where = { task: 't', name: 'n', module: 'm', host: 'h', on: 'h', within: ['w'], item: 'i' };
-  const said = {
+  const failedTask = {
     type: 'ended',
     where,
     status: 'failed',
@@ -65,83 +70,87 @@ function eventsOf(attack: string): readonly StampedEvent[] {
     text: 'a\nb',
   } as const;
   const error = { code: 'command-failed', message: 'm\nm', hint: 'h', place: 'p' } as const;
-  return attacked([...stamped([...goodRun, { ...said, changes: [diff], error }, ...stoppedRun])], attack);
+  return withAttack([...stamped([...goodRun, { ...failedTask, changes: [diff], error }, ...stoppedRun])], attack);
 }
 
-function show(view: View, attack: string): void {
-  for (const event of eventsOf(attack)) view.event(event);
+function sendHostileEvents(view: View, attack: string): void {
+  for (const event of hostileEvents(attack)) view.event(event);
 }
 
-function finding(attack: string): Diagnostic {
+function hostileFinding(attack: string): Diagnostic {
   const source = { name: `site.yml${attack}`, text: `- hosts: all\n  name: "${attack}"\n` };
   const span = { source, start: 15, end: 15 + attack.length };
   const related = [{ span, message: `here${attack}` }];
   return { code: 'unknown-keyword', severity: 'error', message: `no ${attack}`, hint: `take ${attack}`, span, related };
 }
 
-const reportOf = (attack: string) => ({
+const hostileLintReport = (attack: string) => ({
   version: '1',
   files: [`site.yml${attack}`],
   passedOver: [],
   repositoryPath: (name: string) => name,
   judged: [
-    { finding: finding(attack) },
-    { finding: finding(attack), suppressed: { kind: 'ignored', reason: attack } as const },
+    { finding: hostileFinding(attack) },
+    { finding: hostileFinding(attack), suppressed: { kind: 'ignored', reason: attack } as const },
   ],
 });
 
+/** For each kind of output, a function that prints hostile data in it. */
 const outputs: Readonly<Record<string, (attack: string) => string>> = {
   'run, in a log': attack =>
-    printed(false, write => show(withVisibleEvents(plainView(write, { patch: patchLines })), attack)),
-  'run --json': attack => printed(false, write => show(jsonView(write), attack)),
+    captureOutput(false, write =>
+      sendHostileEvents(withVisibleEvents(plainView(write, { patch: patchLines })), attack),
+    ),
+  'run --json': attack => captureOutput(false, write => sendHostileEvents(jsonView(write), attack)),
   plan: attack => {
     const view = planView();
-    show(view, attack);
+    sendHostileEvents(view, attack);
     const report = view.report();
     const commands = manualStepLines(manualTasksOf(withVisibleText(report)), 'headnode').join('\n');
-    return printed(false, write => write(`${renderPlan(withVisibleText(report))}${commands}`));
+    return captureOutput(false, write => write(`${renderPlan(withVisibleText(report))}${commands}`));
   },
   'runs show': attack => {
     const about = { run: 'r', playbook: 'p', user: 'u', host: 'h', version: '1', inputs: { a: 'b' }, running: false };
-    const history = { ...attacked(about, attack), torn: false, ...historyOf(eventsOf(attack)) };
-    return printed(false, write => write(renderHistory(withVisibleText(history))));
+    const history = { ...withAttack(about, attack), torn: false, ...historyOf(hostileEvents(attack)) };
+    return captureOutput(false, write => write(renderHistory(withVisibleText(history))));
   },
   runs: attack => {
     const row = { run: 'r', outcome: 'done', playbook: 'p', user: 'u', host: 'h', begunAtMs: 0, lastAtMs: 0 };
-    return printed(false, write => write(renderRuns(withVisibleText([attacked(row, attack)]))));
+    return captureOutput(false, write => write(renderRuns(withVisibleText([withAttack(row, attack)]))));
   },
   '--list-tasks': attack => {
     const task = { text: 'x', depth: 0, tags: ['y'] };
     const play = { number: 1, pattern: 'all', name: 'n', hosts: ['h'], tasks: [task], handlers: [task], tags: ['t'] };
-    return printed(false, write => write(renderListing('site.yml', withVisibleText([attacked(play, attack)]))));
+    return captureOutput(false, write => write(renderListing('site.yml', withVisibleText([withAttack(play, attack)]))));
   },
   status: attack => {
-    const holder = attacked({ run: 'r', who: 'w', sinceMs: 1, process: 'p' }, attack);
+    const holder = withAttack({ run: 'r', who: 'w', sinceMs: 1, process: 'p' }, attack);
     const situation = after();
     const { cluster } = situation;
     const members = cluster?.members.map(member => ({ ...member, name: `${member.name}${attack}` })) ?? [];
     const seen = { ...situation, lock: holder, ...(cluster ? { cluster: { ...cluster, members } } : {}) };
-    return printed(false, write =>
+    return captureOutput(false, write =>
       write(renderStatus(withVisibleText(statusReport(seen, {}, NOW_MS)), undefined, true)),
     );
   },
-  lint: attack => printed(false, write => write(renderDiagnostics([finding(attack)], { colour: false }))),
-  'lint --format json': attack => printed(false, write => write(asJson(reportOf(attack)))),
-  'lint --format sarif': attack => printed(false, write => write(asSarif(reportOf(attack)))),
-  'lint --format gitlab': attack => printed(false, write => write(asGitlab(reportOf(attack)))),
-  // Its texts may have several lines: nobody takes one for the program's own.
+  lint: attack => captureOutput(false, write => write(renderDiagnostics([hostileFinding(attack)], { colour: false }))),
+  'lint --format json': attack => captureOutput(false, write => write(asJson(hostileLintReport(attack)))),
+  'lint --format sarif': attack => captureOutput(false, write => write(asSarif(hostileLintReport(attack)))),
+  'lint --format gitlab': attack => captureOutput(false, write => write(asGitlab(hostileLintReport(attack)))),
+  // XML text may span lines, so a forged line is harmless here, and its marker is disabled.
   'lint --format junit': attack =>
-    printed(false, write => write(asJunit(reportOf(attack.replaceAll('FORGED', 'forged'))))),
-  'a view that forgets to clean': attack => printed(false, write => write(`name: ${attack.replaceAll('\n', ' ')}\n`)),
+    captureOutput(false, write => write(asJunit(hostileLintReport(attack.replaceAll('FORGED', 'forged'))))),
+  'a view that does not sanitize its text': attack =>
+    captureOutput(false, write => write(`name: ${attack.replaceAll('\n', ' ')}\n`)),
 };
 
-describe.each(Object.entries(outputs))('%s', (_, output) => {
-  test.each(Object.entries(attacks))('shows a text that %s as text', (_name, attack) => {
+describe.each(Object.entries(outputs))('the output of %s', (_, output) => {
+  test.each(Object.entries(attacks))('neutralizes a string that %s', (_name, attack) => {
     expect(dangerIn(output(attack))).toBeUndefined();
   });
 });
 
-test.each(Object.entries(attacks))('at a terminal a text that %s does nothing', async (_, attack) => {
+test.each(Object.entries(attacks))('the live terminal view neutralizes a string that %s', async (_, attack) => {
   const clock = new HandClock(0);
   let text = '';
   const out = safeTerminal({
@@ -152,27 +161,33 @@ test.each(Object.entries(attacks))('at a terminal a text that %s does nothing', 
     },
   });
   const view = terminalView(out, { colour: true, clock, patch: patchLines });
-  show(withVisibleEvents(view), attack);
+  sendHostileEvents(withVisibleEvents(view), attack);
   await view.close();
-  // What is left of escape sequences is the screen's own.
-  const own = /\u001b\[(?:\d+A\r\u001b\[J|[0-2]m|3[1-36]m)/g;
-  expect(dangerIn(text.replaceAll(own, ''), { isLog: false })).toBeUndefined();
+  // The view itself moves the cursor and sets colours. Any other escape sequence comes from the attack.
+  const viewEscapes = /\u001b\[(?:\d+A\r\u001b\[J|[0-2]m|3[1-36]m)/g;
+  expect(dangerIn(text.replaceAll(viewEscapes, ''), { isLog: false })).toBeUndefined();
 });
 
-test.each(Object.entries(attacks))('JSON of a text that %s means what it meant', (_, attack) => {
-  const text = printed(false, write => write(JSON.stringify({ attack })));
+test.each(Object.entries(attacks))('JSON output preserves the value of a string that %s', (_, attack) => {
+  const text = captureOutput(false, write => write(JSON.stringify({ attack })));
   expect(JSON.parse(text)).toEqual({ attack });
 });
 
-test.each(Object.entries(attacks))('GitHub is given one command for a finding that %s', (_, attack) => {
-  const text = printed(false, write =>
-    write(asGithub({ ...reportOf(attack), judged: [{ finding: finding(attack) }] }), 'workflow-commands'),
-  );
-  expect(text.split('\n').filter(line => /^\s*::/.test(line))).toHaveLength(1);
-  expect(text).toMatch(/^::error /);
-});
+test.each(Object.entries(attacks))(
+  'lint --format github prints exactly one workflow command for a finding that %s',
+  (_, attack) => {
+    const text = captureOutput(false, write =>
+      write(
+        asGithub({ ...hostileLintReport(attack), judged: [{ finding: hostileFinding(attack) }] }),
+        'workflow-commands',
+      ),
+    );
+    expect(text.split('\n').filter(line => /^\s*::/.test(line))).toHaveLength(1);
+    expect(text).toMatch(/^::error /);
+  },
+);
 
-test('what is shown is still to be read', () => {
+test('sanitizing keeps Unicode text and emoji, strips colours, and escapes invisible characters', () => {
   expect(visibleText('\u001b[31mred\u001b[0m\r\nnext\tcell')).toBe('red\nnext\tcell');
   expect(visibleText('größer, 1️⃣ ⚠️ 👩‍💻 日本語')).toBe('größer, 1️⃣ ⚠️ 👩‍💻 日本語');
   expect(visibleText('node\u200b001')).toBe('node\\u200b001');
@@ -180,16 +195,16 @@ test('what is shown is still to be read', () => {
 });
 
 test.each([
-  ['beginnings of titles', '\u001b];'],
-  ['beginnings of colours', '\u001b[1;'],
+  ['unterminated title sequences', '\u001b];'],
+  ['unterminated colour sequences', '\u001b[1;'],
   ['C1 controls', '\u009d'],
   ['blank lines', '\n'],
   ['bidi controls', '\u202e'],
   ['joiners', '\u200d'],
   ['escapes', '\u001b'],
-])('a hundred thousand %s take no time to speak of', (_, piece) => {
+])('sanitizing 100,000 %s does not take quadratic time', (_, piece) => {
   // In quadratic time each of them would take minutes.
   const text = `${piece.repeat(100_000)}\nend`;
   expect(visibleLine(text).endsWith('end')).toBe(true);
-  expect(printed(false, write => write(text)).endsWith('end')).toBe(true);
+  expect(captureOutput(false, write => write(text)).endsWith('end')).toBe(true);
 });

@@ -19,10 +19,9 @@ import {
   world,
 } from '../../support/world.ts';
 
-const words = (message: string): RunSummary => ({
+const failedSummary = (message: string): RunSummary => ({
   outcome: 'failed',
   error: { code: 'task-failed', message, hint: 'look at it' },
-  next: ['quorate status'],
 });
 
 /** Each voter by its health. */
@@ -49,25 +48,32 @@ function view(health: Readonly<Record<string, 'healthy' | 'unhealthy' | 'unknown
 
 const message = 'etcd on node003 is not active after 30 s: it is activating';
 
-test('the voters for lack of which there is no quorum are named', () => {
-  const ended = withoutQuorum(words(message), view({ node001: 'healthy', node002: 'unknown' }));
+test('the error of a run without a quorum names the voters that do not answer', () => {
+  const ended = withoutQuorum(failedSummary(message), view({ node001: 'healthy', node002: 'unknown' }));
   expect(ended).toEqual({
-    ...words(`${message}; there is no quorum, which may be the cause: node002 does not answer`),
+    ...failedSummary(`${message}; there is no quorum, which may be the cause: node002 does not answer`),
   });
-  const both = withoutQuorum(words(message), view({ node001: 'healthy', node002: 'unknown', node004: 'unhealthy' }));
+  const both = withoutQuorum(
+    failedSummary(message),
+    view({ node001: 'healthy', node002: 'unknown', node004: 'unhealthy' }),
+  );
   expect(both.error?.message).toMatch(/the cause: node002, node004 do not answer$/);
 });
 
 test.each<[string, RunSummary, MembershipView | undefined]>([
-  ['there is a quorum', words(message), view({ node001: 'healthy', node002: 'healthy', node004: 'unknown' })],
-  ['the cause names one', words('node002 is not healthy'), view({ node001: 'healthy', node002: 'unknown' })],
-  ['nothing was seen', words(message), undefined],
-  ['it came to its goal', { outcome: 'done', next: [] }, view({ node001: 'unknown', node002: 'unknown' })],
-])('nothing is added where %s', (_, said, seen) => {
+  ['there is a quorum', failedSummary(message), view({ node001: 'healthy', node002: 'healthy', node004: 'unknown' })],
+  [
+    'the error already names a voter',
+    failedSummary('node002 is not healthy'),
+    view({ node001: 'healthy', node002: 'unknown' }),
+  ],
+  ['nothing was seen', failedSummary(message), undefined],
+  ['the run has succeeded', { outcome: 'done' }, view({ node001: 'unknown', node002: 'unknown' })],
+])('the summary gets no note about a lost quorum if %s', (_, said, seen) => {
   expect(withoutQuorum(said, seen)).toBe(said);
 });
 
-describe('what to type next', () => {
+describe('the suggested next commands', () => {
   const changes = () => task(brings({ value: 'a' }, 'b'), { name: 'change' });
   const breaks = task(
     looks(async () => {
@@ -82,9 +88,9 @@ describe('what to type next', () => {
 
   test.each<[string, readonly Step[], readonly string[]]>([
     ['after a failure', [breaks], ['quorate status', 'quorate run site.yml']],
-    ['after a failure on the way', [changes(), breaks], ['quorate status', 'quorate resume r1']],
-    ['after a check that does not hold', [task(fails)], ['quorate status']],
-    ['after such a check on the way', [changes(), task(fails)], ['quorate status', 'quorate resume r1']],
+    ['after a failure midway', [changes(), breaks], ['quorate status', 'quorate resume r1']],
+    ['after a failed check', [task(fails)], ['quorate status']],
+    ['after a failed check midway', [changes(), task(fails)], ['quorate status', 'quorate resume r1']],
   ])('%s', async (_, steps, next) => {
     const outside = world();
     await run(plan(play(steps)), { ...outside.deps, resume: 'quorate resume r1' });
@@ -93,11 +99,11 @@ describe('what to type next', () => {
 
   test.each<[string, readonly (readonly string[])[], readonly string[]]>([
     [
-      'as it is accepted, where the playbook foresees all that is refused',
+      'include the command with --allow if the playbook declares every refused risk',
       [['lost-quorum', 'x'], ['lost-quorum']],
       ['quorate run site.yml --allow lost-quorum'],
     ],
-    ['never the same command, where it does not foresee all of it', [['lost-quorum'], []], []],
+    ['omit the same command if the playbook does not declare every refused risk', [['lost-quorum'], []], []],
   ])('after a refusal: %s', async (_, allowed, more) => {
     const steps = allowed.map(allow =>
       task(brings({ value: 'a' }, 'b', { guarded: true, risks: () => [promote] }), { allow }),
@@ -107,9 +113,9 @@ describe('what to type next', () => {
   });
 
   test.each<[string, readonly Step[], readonly string[]]>([
-    ['nothing, where nothing was changed', [], []],
-    ['the resume, where something was', [changes()], ['quorate resume r1']],
-  ])('by whoever stopped the run: %s', async (_, before, next) => {
+    ['none if nothing was changed', [], []],
+    ['a resume if something was changed', [changes()], ['quorate resume r1']],
+  ])('after an interruption: %s', async (_, before, next) => {
     const outside = world();
     const steps = [...before, task(stops(outside)), changes()];
     await run(plan(play(steps)), { ...outside.deps, resume: 'quorate resume r1' });

@@ -1,152 +1,176 @@
-// Which hidden values a resume obtains again, and which it names as lost.
+// Results of `no_log` tasks are not journaled. A resume either obtains such a hidden value again, or reports it as lost
+// and refuses to continue.
 
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { planOf, type State, tasksToRepeat, trial } from './trial.ts';
 
-const hidden = (task: object): object => ({ name: 'First', ...task, register: 'first', no_log: true });
-const use = (expression: string): object => ({ command: `/opt/change use {{ ${expression} }}` });
-const fact = (expression: string): object => hidden({ set_fact: { fact: `{{ ${expression} }}`, user: 'root' } });
-const GATE = { name: 'Gate', command: '/opt/change gate' };
-const CHANGE = hidden({ command: '/opt/change make' });
+/** Makes the task whose result is hidden. It is named "First", and registers `first`. */
+const noLogTask = (task: object): object => ({ name: 'First', ...task, register: 'first', no_log: true });
+/** Makes a task that needs the expression, and records its value as a change. */
+const taskUsing = (expression: string): object => ({ command: `/opt/change use {{ ${expression} }}` });
+const noLogFact = (expression: string): object =>
+  noLogTask({ set_fact: { fact: `{{ ${expression} }}`, user: 'root' } });
+const OTHER_CHANGE = { name: 'Gate', command: '/opt/change gate' };
+const NO_LOG_CHANGE = noLogTask({ command: '/opt/change make' });
 const WRITE = { write: { path: '/srv/key', text: 'new' } };
-const READ = hidden({ read: { path: '/srv/key' } });
-const CAT = hidden({ command: 'cat /srv/key' });
-const PASSWORD = fact("lookup('password', '/dev/null length=12 chars=digits')");
-const linesOf = ({ changes }: State): readonly string[] => changes.map(change => change.slice(2).join(' '));
+const NO_LOG_READ = noLogTask({ read: { path: '/srv/key' } });
+const NO_LOG_CAT = noLogTask({ command: 'cat /srv/key' });
+const NO_LOG_PASSWORD = noLogFact("lookup('password', '/dev/null length=12 chars=digits')");
+const changesMade = ({ changes }: State): readonly string[] => changes.map(change => change.slice(2).join(' '));
 
-/** Runs the tasks, and resumes a run that was killed at the gate between them. */
+/**
+ * Runs `before`, OTHER_CHANGE and `after`. Returns the uninterrupted run, the state of a run that was killed at
+ * OTHER_CHANGE, and the resume of that run.
+ */
 async function resumeBetween(before: readonly object[], after: object) {
-  const plan = await planOf({ 'site.yml': [{ hosts: 'one', gather_facts: false, tasks: [...before, GATE, after] }] });
-  const whole = await trial(plan);
-  const killed = whole.kills[before.length];
-  return { plan, whole, killed, resumed: await trial(plan, killed) };
+  const plan = await planOf({
+    'site.yml': [{ hosts: 'one', gather_facts: false, tasks: [...before, OTHER_CHANGE, after] }],
+  });
+  const uninterrupted = await trial(plan);
+  const killed = uninterrupted.kills[before.length];
+  return { plan, uninterrupted, killed, resumed: await trial(plan, killed) };
 }
 
 test.each([
-  ['the status of a command', [CHANGE], 'first is changed'],
-  ['the statuses in a loop', [{ ...CHANGE, loop: [1, 2] }], "first.results | selectattr('changed') | list | length"],
-  ['the exit status of a command that has succeeded', [CHANGE], 'first.rc'],
-  ['the status and the state of a file', [hidden(WRITE)], 'first.changed ~ first.stdout'],
-  ['a read', [WRITE, READ], 'first.stdout'],
-  ['a read before a change on another host', [WRITE, READ, { ...GATE, delegate_to: 'two' }], 'first.stdout'],
-  ['a read before a change of another file', [WRITE, CAT, { write: { path: '/srv/keys', text: 'a' } }], 'first.stdout'],
-  ['a command that reads', [WRITE, CAT], 'first.stdout'],
-  ['a fact from a read', [WRITE, READ, fact('first.stdout | upper')], 'fact'],
-  ['a fact beside a password', [PASSWORD], 'user'],
-])('a resume still has %s', async (_, before, expression) => {
-  const { whole, resumed } = await resumeBetween(before, use(expression));
+  ['the status of a command', [NO_LOG_CHANGE], 'first is changed'],
+  [
+    'the statuses in a loop',
+    [{ ...NO_LOG_CHANGE, loop: [1, 2] }],
+    "first.results | selectattr('changed') | list | length",
+  ],
+  ['the exit status of a command that has succeeded', [NO_LOG_CHANGE], 'first.rc'],
+  ['the status and the state of a file', [noLogTask(WRITE)], 'first.changed ~ first.stdout'],
+  ['a read', [WRITE, NO_LOG_READ], 'first.stdout'],
+  [
+    'a read before a change on another host',
+    [WRITE, NO_LOG_READ, { ...OTHER_CHANGE, delegate_to: 'two' }],
+    'first.stdout',
+  ],
+  [
+    'a read before a change of another file',
+    [WRITE, NO_LOG_CAT, { write: { path: '/srv/keys', text: 'a' } }],
+    'first.stdout',
+  ],
+  ['a command that reads', [WRITE, NO_LOG_CAT], 'first.stdout'],
+  ['a fact from a read', [WRITE, NO_LOG_READ, noLogFact('first.stdout | upper')], 'fact'],
+  ['a fact beside a password', [NO_LOG_PASSWORD], 'user'],
+])('despite no_log, a resume can still use %s', async (_, before, expression) => {
+  const { uninterrupted, resumed } = await resumeBetween(before, taskUsing(expression));
   expect(resumed.end.error).toBeUndefined();
-  expect(linesOf(resumed)).toEqual(linesOf(whole));
+  expect(changesMade(resumed)).toEqual(changesMade(uninterrupted));
 });
 
 test.each([
-  ['the output of a change', [CHANGE], use("first.stdout | default('')")],
-  ['a whole result', [CHANGE], { debug: { var: 'first' } }],
-  ['a fact from such output', [CHANGE, fact('first.stdout')], use('hostvars.one.fact')],
-  ['a password', [PASSWORD], use('fact')],
+  ['the output of a change', [NO_LOG_CHANGE], taskUsing("first.stdout | default('')")],
+  ['a whole result', [NO_LOG_CHANGE], { debug: { var: 'first' } }],
+  [
+    'a fact made from the output of a change',
+    [NO_LOG_CHANGE, noLogFact('first.stdout')],
+    taskUsing('hostvars.one.fact'),
+  ],
+  ['a password', [NO_LOG_PASSWORD], taskUsing('fact')],
   [
     'a password that only a rescue needs',
-    [PASSWORD],
-    { block: [GATE], rescue: [use('ansible_failed_result.rc }} {{ fact')] },
+    [NO_LOG_PASSWORD],
+    { block: [OTHER_CHANGE], rescue: [taskUsing('ansible_failed_result.rc }} {{ fact')] },
   ],
-  ['the time', [fact('now().timestamp()')], use('fact')],
-])('a resume names %s as lost before any change, and its command leads on', async (_, before, after) => {
-  const { plan, killed, resumed } = await resumeBetween(before, after);
-  expect(resumed.end).toMatchObject({ outcome: 'refused', next: ['quorate resume r1 --repeat p0.t0'] });
-  expect(resumed.end.error.message).toContain('the result of “First” on one');
-  expect(resumed.changes).toEqual(killed.changes);
-  expect((await trial(plan, resumed)).changes).toEqual(killed.changes);
-  expect((await trial(plan, resumed, { repeat: tasksToRepeat(resumed) })).end.outcome).toBe('done');
-});
+  ['the time', [noLogFact('now().timestamp()')], taskUsing('fact')],
+])(
+  'a resume that needs %s from a no_log task is refused before any change, and the advised --repeat finishes it',
+  async (_, before, after) => {
+    const { plan, killed, resumed } = await resumeBetween(before, after);
+    expect(resumed.end).toMatchObject({ outcome: 'refused', next: ['quorate resume r1 --repeat p0.t0'] });
+    expect(resumed.end.error.message).toContain('the result of “First” on one');
+    expect(resumed.changes).toEqual(killed.changes);
+    expect((await trial(plan, resumed)).changes).toEqual(killed.changes);
+    expect((await trial(plan, resumed, { repeat: tasksToRepeat(resumed) })).end.outcome).toBe('done');
+  },
+);
 
 test.each([
-  ['a write of its file', CAT, WRITE],
-  ['a write of its folder', CAT, { write: { path: '/srv/', text: 'new' } }],
-  ['a write of a relative path', CAT, { write: { path: 'key', text: 'new' } }],
-  ['a command that names no file', CAT, GATE],
-  ['any write, if its own path is unknown', READ, { write: { path: '/etc/motd', text: 'new' } }],
-  ['a change, although it is repeatable', hidden({ command: { cmd: 'cat /srv/key', repeatable: true } }), GATE],
-])('a hidden read is lost after %s, and no command is advised', async (_, read, change) => {
-  const { plan, killed, resumed } = await resumeBetween([read, { ...change, name: 'Rotate' }], use('first.stdout'));
-  expect(resumed.end).toMatchObject({ outcome: 'refused', next: [] });
-  expect(resumed.end.error.message).toContain('“First” on one (“Rotate” may have changed it since)');
-  expect(resumed.end.error.hint).toContain('both --repeat and a new run would see the present value');
-  expect(resumed.changes).toEqual(killed.changes);
-  expect((await trial(plan, resumed, { repeat: tasksToRepeat(resumed) })).end.outcome).toBe('done');
-});
+  ['a write of its file', NO_LOG_CAT, WRITE],
+  ['a write of its folder', NO_LOG_CAT, { write: { path: '/srv/', text: 'new' } }],
+  ['a write of a relative path', NO_LOG_CAT, { write: { path: 'key', text: 'new' } }],
+  ['a command that names no file', NO_LOG_CAT, OTHER_CHANGE],
+  ['any write, if its own path is unknown', NO_LOG_READ, { write: { path: '/etc/motd', text: 'new' } }],
+  [
+    'a change, although it is repeatable',
+    noLogTask({ command: { cmd: 'cat /srv/key', repeatable: true } }),
+    OTHER_CHANGE,
+  ],
+])(
+  'a resume does not repeat a no_log read after %s, but is refused without advising a command',
+  async (_, read, change) => {
+    const { plan, killed, resumed } = await resumeBetween(
+      [read, { ...change, name: 'Rotate' }],
+      taskUsing('first.stdout'),
+    );
+    expect(resumed.end).toMatchObject({ outcome: 'refused', next: [] });
+    expect(resumed.end.error.message).toContain('“First” on one (“Rotate” may have changed it since)');
+    expect(resumed.end.error.hint).toContain('both --repeat and a new run would see the present value');
+    expect(resumed.changes).toEqual(killed.changes);
+    expect((await trial(plan, resumed, { repeat: tasksToRepeat(resumed) })).end.outcome).toBe('done');
+  },
+);
 
-const TAKE = { command: '/opt/take item one {{ item }}', no_log: true };
+// Each call removes its item from the list that the `pipe` lookup returns, so a resume finds a shorter list.
+const CONSUME_ITEM = { command: '/opt/take item one {{ item }}', no_log: true };
 
 test.each([
-  ['a task', TAKE],
+  ['a task', CONSUME_ITEM],
   ['an include', { include_tasks: 'take.yml' }],
-])('the hidden loop of %s is resumed only with a list of the same length', async (_, step) => {
+])('the no_log loop of %s is resumed only if its list still has the same length', async (_, step) => {
   const tasks = [{ ...step, loop: "{{ lookup('pipe', 'one').split() }}" }];
-  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks }], 'take.yml': [TAKE] });
+  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks }], 'take.yml': [CONSUME_ITEM] });
   const failed = await trial(plan, undefined, { fails: line => !line.endsWith('x') });
   const refused = await trial(plan, failed);
   expect(refused.end).toMatchObject({ outcome: 'refused', next: [] });
   expect(refused.end.error.message).toContain('had 3 items and now has 2');
   expect(refused.changes).toEqual(failed.changes);
   expect(JSON.stringify(refused.journal)).not.toContain('value-');
-  expect(linesOf(await trial(plan, { ...refused, changes: [] }))).toEqual(['item one value-y', 'item one value-z']);
+  expect(changesMade(await trial(plan, { ...refused, changes: [] }))).toEqual(['item one value-y', 'item one value-z']);
 });
 
-test('the output of a command that changes nothing is lost if it differs each time', async () => {
-  const { resumed } = await resumeBetween([{ ...CHANGE, changed_when: false }], use('first.stdout'));
+test('a resume needs --repeat for the no_log output of an unknown command, despite `changed_when: false`', async () => {
+  const { resumed } = await resumeBetween([{ ...NO_LOG_CHANGE, changed_when: false }], taskUsing('first.stdout'));
   expect(tasksToRepeat(resumed)).toEqual(['p0.t0']);
 });
 
 test.each([
   ['first is changed', 1],
   ['first.stdout', 2],
-])('for `%s`, a repeatable command runs %d times', async (expression, times) => {
-  const repeatable = hidden({ command: { cmd: '/opt/change make', repeatable: true } });
-  const { resumed } = await resumeBetween([repeatable], use(expression));
+])('if a resume needs `%s`, a repeatable no_log command runs %d times in all', async (expression, times) => {
+  const repeatable = noLogTask({ command: { cmd: '/opt/change make', repeatable: true } });
+  const { resumed } = await resumeBetween([repeatable], taskUsing(expression));
   expect(resumed.end.outcome).toBe('done');
-  expect(linesOf(resumed).filter(line => line === 'make')).toHaveLength(times);
+  expect(changesMade(resumed).filter(line => line === 'make')).toHaveLength(times);
 });
 
 test('the search for lost values makes no lookup for a task that may never run', async () => {
-  const rescue = [use("first[lookup('env', 'FIELD') or 'stdout']")];
-  const { resumed } = await resumeBetween([CHANGE], { block: [GATE], rescue });
+  const rescue = [taskUsing("first[lookup('env', 'FIELD') or 'stdout']")];
+  const { resumed } = await resumeBetween([NO_LOG_CHANGE], { block: [OTHER_CHANGE], rescue });
   expect(resumed.end.outcome).toBe('done');
 });
 
-test('a journal that has the items of a hidden include in clear is resumed', async () => {
+test('a resume accepts an older journal that has the items of a no_log include unmasked', async () => {
   const planWith = (no_log: boolean) =>
     planOf({
       'site.yml': [{ hosts: 'one', tasks: [{ include_tasks: 'item.yml', loop: ['a', 'b', 'c'], no_log }] }],
-      'item.yml': [use('item'), GATE],
+      'item.yml': [taskUsing('item'), OTHER_CHANGE],
     });
   const older = await trial(await planWith(false));
   const resumed = await trial(await planWith(true), older.kills[3]);
-  expect(linesOf(resumed)).toEqual(linesOf(older));
+  expect(changesMade(resumed)).toEqual(changesMade(older));
   expect(resumed.journal.findLast(event => event.type === 'ended').where.within).toEqual(['#3']);
 });
 
-test('a resume whose dry run fails takes the earlier changes back', async () => {
-  const guarded = { systemd_service: { name: 'etcd', state: 'restarted' }, when: false };
-  const tasks = [{ block: [GATE], undo: [use("'undo'")] }, guarded, { fail: { msg: 'on purpose' } }];
-  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks }] });
-  const { kills } = await trial(plan);
-  expect(linesOf(await trial(plan, kills.at(-1)))).toEqual(['gate', 'use undo']);
-});
-
-test('without a terminal, a resume ends although two hosts need a decision', async () => {
-  const plan = await planOf({ 'site.yml': [{ hosts: 'one,two', tasks: [GATE] }] });
-  const whole = await trial(plan);
-  const journal = whole.journal.filter(({ type }) => type !== 'ended' && type !== 'run-ended');
-  expect((await trial(plan, { ...whole, journal })).end.error.code).toBe('outcome-unknown');
-});
-
 test.each(['bcm', 'systemd', 'kubeadm'])(
-  'under %s, a hidden reading of the members is lost once they restart',
+  'under %s, a resume reports a no_log result of etcd_status as lost once the members have restarted',
   async platform => {
     const tasks = [
-      hidden({ etcd_status: {} }),
+      noLogTask({ etcd_status: {} }),
       { include_procedure: 'rolling-restart' },
       { name: 'Gate', debug: { var: 'first.leader' } },
     ];
@@ -158,16 +182,21 @@ test.each(['bcm', 'systemd', 'kubeadm'])(
   },
 );
 
-const SETUP = { name: 'First', setup: {}, no_log: true };
+const NO_LOG_SETUP = { name: 'First', setup: {}, no_log: true };
 
 test.each([
-  ['are lost after a change', [SETUP, GATE], use("ansible_hostname | default('')"), 'refused'],
-  ['are read again if nothing has changed', [SETUP], use('ansible_facts.hostname'), 'done'],
-  ['are not missed if they are gathered anew', [SETUP, GATE], { block: [SETUP, use('ansible_hostname')] }, 'done'],
-])('hidden facts %s', async (_, before, after, outcome) => {
-  const { whole, killed, resumed } = await resumeBetween(before, after);
+  ['are lost after a change', [NO_LOG_SETUP, OTHER_CHANGE], taskUsing("ansible_hostname | default('')"), 'refused'],
+  ['are read again if nothing has changed', [NO_LOG_SETUP], taskUsing('ansible_facts.hostname'), 'done'],
+  [
+    'are not missed if they are gathered anew',
+    [NO_LOG_SETUP, OTHER_CHANGE],
+    { block: [NO_LOG_SETUP, taskUsing('ansible_hostname')] },
+    'done',
+  ],
+])('in a resume, facts that were gathered with no_log %s', async (_, before, after, outcome) => {
+  const { uninterrupted, killed, resumed } = await resumeBetween(before, after);
   expect(resumed.end.outcome).toBe(outcome);
-  expect(linesOf(resumed)).toEqual(linesOf(outcome === 'done' ? whole : killed));
+  expect(changesMade(resumed)).toEqual(changesMade(outcome === 'done' ? uninterrupted : killed));
 });
 
 test.each([
@@ -176,7 +205,7 @@ test.each([
 ])('after a hidden `slurp` of /etc/key and a `copy` to %s, a resume is %s', async (dest, outcome) => {
   const tasks = [
     { copy: { dest: '/etc/key', content: 'old' } },
-    hidden({ slurp: { src: '/etc/key' } }),
+    noLogTask({ slurp: { src: '/etc/key' } }),
     { copy: { dest, content: 'new' } },
     { name: 'Gate', debug: { var: 'first.content' } },
   ];

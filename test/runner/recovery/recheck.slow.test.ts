@@ -78,7 +78,7 @@ describe('a restore despite a quorum', () => {
     };
   }
 
-  test.each([1, 300])('does not take its own lock for a write, %i s later', async seconds => {
+  test.each([1, 300])("is resumed %i s later without mistaking its own lock for a client's write", async seconds => {
     const { cluster, run } = await killedRestore();
     await cluster.pass(seconds);
     expect((await run.resume()).outcome).toBe('done');
@@ -98,7 +98,7 @@ describe('a restore despite a quorum', () => {
   );
 });
 
-describe("a user's playbook", () => {
+describe("the resume of a user's playbook on a changed cluster", () => {
   const playbook = (condition: string) => `
 - hosts: headnode
   tasks:
@@ -163,7 +163,7 @@ ${condition}
   });
 });
 
-describe('an addition', () => {
+describe('the interrupted addition of a member', () => {
   async function killedAdd() {
     const cluster = await memoryCluster({ voters: 3 });
     const at = killAt('ended', /Add node004 as a learner/);
@@ -198,7 +198,7 @@ test('the --allow of a run lapses for good once a resume has found the cluster c
 
 test('a restore despite a quorum is not trusted if its journal has no revision, as one of format 2 may', () => {
   const access = { module: 'etcd/kube-default' };
-  const history = new ClusterHistory(access, { drift: () => [], hostAt: () => undefined });
+  const history = new ClusterHistory(access, { drift: () => [] });
   const quorumStatus = { voters: 1, healthy: 1, learners: 0, quorum: 1, spareVoters: 0 };
   history.add({ type: 'membership', moment: 'before', view: { clusterId: 'c', members: [], quorumStatus } });
   expect(compareData({ plays: [] }, [], 7, { deps: { clusters: [{ access }] }, history }).differences).toEqual([

@@ -1,20 +1,25 @@
-// A recording leaves its site without any of the site's names, and brings no command into the place where it is read.
+// Status recordings are shared with other people. An anonymized one must contain none of the site's names, and a forged
+// one must not inject anything into the commands that `status --from` advises.
 import { expect, test } from 'vitest';
 import { replayText } from '../../../src/cli/status/recordings.ts';
 import { anonymized } from '../../../src/diagnosis/recording/anonymize.ts';
 import { recordingNames, recordingText, reportOfText } from '../../diagnosis/recordings.ts';
 import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 
-const MASKED = recordingText('a member with a masked unit');
-const every = sweepSize({ ci: 6, wide: 1, exhaustive: 1 });
-const SAMPLE = recordingNames().filter((_, at) => at % every === 0);
+const BASE_RECORDING = recordingText('a member with a masked unit');
+const stride = sweepSize({ ci: 6, wide: 1, exhaustive: 1 });
+const SAMPLED_RECORDINGS = recordingNames().filter((_, index) => index % stride === 0);
 
-const anonymous = (text: string): string => anonymized(text, []);
-const kindsOf = (text: string) => reportOfText(text).causes.map(({ kind }) => kind);
+const anonymizeText = (text: string): string => anonymized(text, []);
+const findingKinds = (text: string) => reportOfText(text).causes.map(({ kind }) => kind);
+/** Returns the first few occurrences of the marker "zq", with some context for the failure message. */
 const markersIn = (text: string) => [...new Set(text.match(/.{0,30}zq.{0,20}/gi))].slice(0, 5);
 
-/** What the practice cluster has chosen, and what another site might. Each word has a marker of its own. */
-const CHOICES: readonly [RegExp, string][] = [
+/**
+ * Replaces the practice cluster's names with ones that a real site might use. Every such word contains the marker "zq",
+ * so a marker that survives anonymizing is a leak.
+ */
+const MARKED_NAMES: readonly [RegExp, string][] = [
   [/CN=etcd(?: CA|-ca)/g, 'O=Zqfirm Zqåland, CN=Zqissuing CA'],
   [/"subject":"/g, '$&OU=zqteam zqnorth, emailAddress=zqops@zqmail.test, '],
   [/"names":\[(?=")/g, '$&"*.zqpay.zqwild.test","etcd.zqprod.zqcorp.com","3zq-kv.zqdigit.com","kv1.zqshort","allzq1",'],
@@ -39,24 +44,27 @@ const CHOICES: readonly [RegExp, string][] = [
 ];
 
 const withMarkers = (text: string): string =>
-  CHOICES.reduce((marked, [usual, own]) => marked.replace(usual, own), text);
+  MARKED_NAMES.reduce((marked, [pattern, replacement]) => marked.replace(pattern, replacement), text);
 
-test.each(SAMPLE)('no marker is left in %s, and the findings are the same', name => {
-  const marked = withMarkers(recordingText(name));
-  expect(markersIn(marked)).not.toEqual([]);
-  const text = anonymous(marked);
-  expect(markersIn(text)).toEqual([]);
-  expect(kindsOf(text)).toEqual(kindsOf(marked));
-});
+test.each(SAMPLED_RECORDINGS)(
+  'anonymizing the recording "%s" removes all site-specific names, and keeps the findings',
+  name => {
+    const marked = withMarkers(recordingText(name));
+    expect(markersIn(marked)).not.toEqual([]);
+    const text = anonymizeText(marked);
+    expect(markersIn(text)).toEqual([]);
+    expect(findingKinds(text)).toEqual(findingKinds(marked));
+  },
+);
 
 fixedTest.each(['bcm', 'systemd', 'voter', 'healthy', 'masked', 'listen', 'quorate'])(
-  'a host called %s changes nothing but names',
+  'anonymizing a host that is named like the keyword %s does not change the checks or findings',
   host => {
-    const text = anonymous(MASKED.replaceAll('node001', host));
+    const text = anonymizeText(BASE_RECORDING.replaceAll('node001', host));
     expect(reportOfText(text).checks.map(({ outcome }) => outcome)).toEqual(
-      reportOfText(MASKED).checks.map(({ outcome }) => outcome),
+      reportOfText(BASE_RECORDING).checks.map(({ outcome }) => outcome),
     );
-    expect(kindsOf(text)).toEqual(kindsOf(MASKED));
+    expect(findingKinds(text)).toEqual(findingKinds(BASE_RECORDING));
     expect(text).toContain('"listen-peer-urls"');
   },
 );
@@ -69,29 +77,34 @@ fixedTest.each([
   '-v',
   'node002\\n',
   '$(id)',
-])('the host name %j is refused', name => {
-  expect(replayText(MASKED.replaceAll('"node002"', `"${name}"`))).toEqual({
+])('a recording with the host name %j is refused', name => {
+  expect(replayText(BASE_RECORDING.replaceAll('"node002"', `"${name}"`))).toEqual({
     why: expect.stringContaining('cannot be the name of a host'),
   });
 });
 
-fixedTest.each(['kv_2.example.org', '10.0.0.2', 'fd00::2', 'nœud2'])('the host name %j is accepted', name => {
-  expect(kindsOf(MASKED.replaceAll('"node002"', `"${name}"`))).toContain('unit-masked');
-});
+fixedTest.each(['kv_2.example.org', '10.0.0.2', 'fd00::2', 'nœud2'])(
+  'a recording with the host name %j is accepted',
+  name => {
+    expect(findingKinds(BASE_RECORDING.replaceAll('"node002"', `"${name}"`))).toContain('unit-masked');
+  },
+);
 
-test.each(SAMPLE)('no value in %s can add to an advised command', name => {
+test.each(SAMPLED_RECORDINGS)('no forged value in the recording "%s" can inject text into an advised command', name => {
   const text = recordingText(name);
-  const commandsOf = ({ plan }: ReturnType<typeof reportOfText>): string =>
+  const advisedCommands = ({ plan }: ReturnType<typeof reportOfText>): string =>
     plan.flatMap(({ command, hint }) => [command, hint?.match(/\b(ssh|cmsh:?|quorate) .*/)?.[0]]).join(' ');
-  const words = new Set(commandsOf(reportOfText(text)).match(/[\w./-]{2,}/g));
-  const accepted = [...words].filter(word => {
+  const words = new Set(advisedCommands(reportOfText(text)).match(/[\w./-]{2,}/g));
+  // Appends "; zq" in the recording to each word of the advice in turn. It must never reach a command.
+  const injectable = [...words].filter(word => {
     const forged = text.replaceAll(`"${word}"`, `"${word}; zq"`).replaceAll(`"pid":${word},`, `"pid":"${word}; zq",`);
     const replay = forged === text ? undefined : replayText(forged);
-    return replay && 'value' in replay && commandsOf(replay.value.report).includes('; zq');
+    return replay && 'value' in replay && advisedCommands(replay.value.report).includes('; zq');
   });
-  expect(accepted).toEqual([]);
+  expect(injectable).toEqual([]);
 });
 
+// A recording stores a Map in this form.
 const inputs = { $map: [['api_hosts', 'zqone,zqtwo']] };
 
 fixedTest.each([
@@ -101,10 +114,10 @@ fixedTest.each([
   ['exposedKeys', ['/srv/zqfirm zqbackups/keys']],
   ['platformProblem', 'no route to zqhead.zqcorp.org, ask zqops@zqcorp.org'],
   ['lastHealthy', { atMs: 1, hosts: [{ name: 'node001', traits: [['Environment=ZQFIRM_ZONE', 'zqnorth']] }] }],
-])('no marker is left in the fact %s', (fact, value) => {
-  const file = JSON.parse(MASKED);
+])('anonymizing removes all site-specific names from the fact %s', (fact, value) => {
+  const file = JSON.parse(BASE_RECORDING);
   file.cluster[fact] = { value };
-  const text = anonymous(JSON.stringify(file));
+  const text = anonymizeText(JSON.stringify(file));
   expect(markersIn(text)).toEqual([]);
   expect(replayText(text)).toHaveProperty('value');
 });

@@ -1,0 +1,31 @@
+// When a role that is listed more than once runs again.
+import { expect, test } from 'vitest';
+import { playOf, projectWith } from '../playbook-tests/project.ts';
+
+test.each([
+  ['quorate', 'ground second ground'],
+  ['ansible', 'ground second'],
+])('a dependency that was skipped for one role runs for the next, with the semantics %s', async (semantics, order) => {
+  const visit = (role: string) => `- set_fact: { visited: "{{ visited | default([]) + ['${role}'] }}" }\n`;
+  const roles = '  roles: [{ role: first, when: false }, second, { role: ground, become: false }]\n';
+  const play = playOf('node001', `assert: { that: "visited | join(' ') == '${order}'" }`);
+  const here = await projectWith(`${play}${roles}  gather_facts: false\n`, '', {
+    'quorate.yml': `semantics: ${semantics}\n`,
+    'roles/first/meta/main.yml': 'dependencies: [ground]\n',
+    'roles/second/meta/main.yml': 'dependencies: [ground]\n',
+    ...Object.fromEntries(['first', 'second', 'ground'].map(role => [`roles/${role}/tasks/main.yml`, visit(role)])),
+  });
+  expect((await here.quorate('test')).said).toContain('1 passed, 0 failed');
+});
+
+test.each(['import_tasks', 'include_tasks'])(
+  'a role that has only an %s with run_once is done for all hosts',
+  async how => {
+    const check = `assert: { that: "hostvars.node001.runner == 'node001' and hostvars.node002.runner | default('') != 'node002'" }`;
+    const here = await projectWith(`${playOf('node001,node002', check)}  roles: [ground, ground]\n`, '', {
+      'roles/ground/tasks/main.yml': `- { ${how}: note.yml, run_once: true }\n`,
+      'roles/ground/tasks/note.yml': '- set_fact: { runner: "{{ inventory_hostname }}" }\n',
+    });
+    expect((await here.quorate('test')).said).toContain('1 passed, 0 failed');
+  },
+);
