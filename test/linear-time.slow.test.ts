@@ -1,5 +1,5 @@
-// Hosts, members and files under lint choose the texts: no regular expression of ours takes time in proportion to more than their length, and
-// those of playbooks are ended.
+// Hosts and linted files supply untrusted text. Our regular expressions must run in linear time on it, and those of
+// playbooks must time out.
 
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -93,7 +93,7 @@ function slowOn(expression: RegExp): string | undefined {
   return undefined;
 }
 
-test('all take time in proportion to the text', { timeout: 600_000 }, async () => {
+test('every regular expression in the source runs in linear time', { timeout: 600_000 }, async () => {
   const all = await literals();
   expect(all.length).toBeGreaterThan(500);
   // An expression that repeats nothing does a bounded amount of work at each position.
@@ -119,7 +119,7 @@ test.each([
   expect(() => value?.render(scopeOf({ x }))).toThrow(why);
 });
 
-test('a pattern that takes for ever is ended', () => {
+test("a playbook's pattern that backtracks endlessly is timed out", () => {
   const slow = /(\w+).*(\w+).*(\w+).*(\w+)!/;
   expect(() => matchWithTimeout('a'.repeat(10_000), text => slow.test(text), 10)).toThrow(
     'the pattern takes too long on this text',

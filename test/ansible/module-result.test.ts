@@ -14,7 +14,7 @@ test.each([
   ],
   ['output', '{"stdout": "a\\nb", "stderr": ""}', { stdout_lines: ['a', 'b'], stderr_lines: [] }],
   ['lines of its own', '{"stdout": "a", "stdout_lines": ["x"]}', { stdout_lines: ['x'] }],
-])('reads %s', (_, stdout, result) => {
+])('the result of an Ansible module is parsed: %s', (_, stdout, result) => {
   expect(parseResult({ stdout })).toMatchObject(result);
 });
 

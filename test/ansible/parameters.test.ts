@@ -43,7 +43,7 @@ test.each([
   ['a text that is no boolean', { name: 'a', loud: 'maybe' }, [['type', 'loud', 'bool']]],
   ['a text that is no number', { name: 'a', times: 'twice' }, [['type', 'times', 'int']]],
   ['what Ansible converts', { name: 'a', loud: 1, times: '-1' }, { name: 'a', loud: true, times: -1 }],
-])('given %s', (_, given, expected) => {
+])('the parameters of an Ansible module are converted or rejected: %s', (_, given, expected) => {
   expect(check({ name: 'greet', traits }, given)).toEqual(expected);
 });
 

@@ -121,7 +121,7 @@ test("a host without Python still has quorate's own facts", async () => {
   expect(stdout).toContain('<Linux>');
 });
 
-test('without the setting, each of these gets a notice and keeps the meaning of earlier releases', async () => {
+test('without `semantics`, each difference from Ansible gets a notice and keeps its released meaning', async () => {
   const tasks = [
     'file: { path: "{{ playbook_dir }}/out", state: directory, recurse: true }',
     `debug: { msg: "<{{ ansible_play_hosts }} {{ format }} {{ mask }} {{ ('[13803658152347727308]' | from_json) }}>" }`,

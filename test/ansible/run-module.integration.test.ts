@@ -99,7 +99,7 @@ print(json.dumps({"pid": os.getpid(), "parent": os.getppid(), "group": os.getpgr
       expect(second.group).not.toBe(first.group);
     });
 
-    test('but not where the environment is another', async () => {
+    test('but not if its environment differs', async () => {
       await runForked();
       environment.COLOUR = 'green';
       expect(await run(program)).toMatchObject({ variable: 'green' });
@@ -133,7 +133,7 @@ print(json.dumps({"pid": os.getpid(), "parent": os.getppid(), "group": os.getpgr
     ['crashes', 'raise ValueError("a defect")', 'greet ended with status 1 and without a result: ValueError: a defect'],
     ['is killed', 'import os; os.kill(os.getpid(), 9)', 'greet ended with status 137 (killed) and without a result'],
     ['prints half a result', 'print("{")', 'greet ended with status 0 and without a result: {'],
-  ])('that %s', async (_, program, message) => {
+  ])('that %s fails its task with a clear message', async (_, program, message) => {
     await expect(run(program)).rejects.toMatchObject({ code: 'task-failed', message });
   });
 
@@ -142,7 +142,7 @@ print(json.dumps({"pid": os.getpid(), "parent": os.getppid(), "group": os.getpgr
     expect(await run(program)).toEqual({ changed: false });
   });
 
-  test('whose ansible-core does not support the Python of the host', async () => {
+  test("fails clearly if the host's Python is too old for ansible-core", async () => {
     const launcher = await readFile(new URL('../../ansible-bridge/launcher.py', import.meta.url), 'utf8');
     const program = `${launcher}
 os.makedirs(ansible_folder + "/new/ansible/module_utils")
@@ -154,7 +154,7 @@ launch({"module_fqn": "a"}, "new", "", ansible_folder, ansible_params, ansible_r
     });
   });
 
-  test('on a host without the Python that is named', async () => {
+  test('fails clearly if the host lacks the configured Python interpreter', async () => {
     const named = { ...host, setting: () => '/opt/python3' };
     const packed = { id: 'x', program: '', options: {} };
     await expect(runPacked(packed, {}, { name: 'greet', host: named, start, check: false })).rejects.toMatchObject({
@@ -162,7 +162,7 @@ launch({"module_fqn": "a"}, "new", "", ansible_folder, ansible_params, ansible_r
     });
   });
 
-  test('on a host without Python', async () => {
+  test('fails clearly if the host has no Python', async () => {
     const without = (_argv: readonly string[], options: RunOptions) => host.run(['sh', '-c', 'exit 98'], options);
     const packed = { id: 'x', program: '', options: {} };
     await expect(runPacked(packed, {}, { name: 'greet', host, start: without, check: false })).rejects.toMatchObject({

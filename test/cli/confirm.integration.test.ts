@@ -50,7 +50,7 @@ test.each<[string, string, Answers]>([
   expect((await here.quorate('runs')).stdout.split('\n')[1]).toMatch(/interrupted$/);
 });
 
-test('yes goes ahead, also after other answers', async () => {
+test('the answer yes makes the change, also after invalid answers', async () => {
   const { exitCode, shown } = await run([
     [first, '\n'],
     [again, 'ye\n'],

@@ -83,12 +83,8 @@ describe('in a playbook, the editor', () => {
   });
 
   test.each([
-    [
-      'a value that is none of an enumeration',
-      ['- etcdctl_member:', '    state: votr'],
-      /^5: .*"learner", "voter", "absent"/,
-    ],
-    ['a parameter that there is not', ['- command:', '    cmd: x', '    chdr: y'], /^6: Property chdr is not allowed/],
+    ['a value outside an enumeration', ['- etcdctl_member:', '    state: votr'], /^5: .*"learner", "voter", "absent"/],
+    ['an unknown parameter', ['- command:', '    cmd: x', '    chdr: y'], /^6: Property chdr is not allowed/],
     ['an unknown procedure', ['- include_procedure: defrag'], /^4: .*"defragment"/],
     [
       'an unknown input',
@@ -103,7 +99,7 @@ describe('in a playbook, the editor', () => {
     ],
     ['a missing parameter', ['- copy: { content: x }'], /Missing property "dest"/],
     ['an unknown parameter of a module of Ansible', ['- lineinfile: { pth: /a }'], /Property pth is not allowed/],
-    ['a keyword that there is not', ['- command: x', '  notfy: y'], /^5: Property notfy is not allowed/],
+    ['an unknown keyword', ['- command: x', '  notfy: y'], /^5: Property notfy is not allowed/],
   ])('finds %s', async (_, lines, says) => {
     expect(await open.findings('mine.yml', playbook(...lines))).toEqual([expect.stringMatching(says)]);
   });
@@ -122,7 +118,7 @@ describe('in a playbook, the editor', () => {
 });
 
 describe('in the other files', () => {
-  test('tasks: it finds what is wrong with a task, and plays have no place there', async () => {
+  test('the editor reports an invalid task, and a play, in a file of tasks', async () => {
     const file = 'roles/mine/tasks/main.yml';
     const schema = await schemaLineOf(file);
     expect(await open.findings(file, `${schema}- stat: { pth: /etc }\n`)).toContainEqual(
@@ -154,7 +150,7 @@ describe('in the other files', () => {
     expect(offered).toEqual(expect.arrayContaining(['hosts', 'children', 'vars']));
   });
 
-  test('argument specs: it finds a type that there is not, and says of what Ansible alone reads that nothing comes of it', async () => {
+  test('the editor reports an unknown type in argument specs, and marks keys that only Ansible reads', async () => {
     const file = 'roles/mine/meta/argument_specs.yml';
     const options = (lines: string) => `argument_specs:\n  main:\n    options:\n      node: { ${lines} }\n`;
     const schema = await schemaLineOf(file);
@@ -176,6 +172,6 @@ test('a schema is found by a relative path, too', async () => {
   expect(await open.findings('ops/a.yml', `${relative}- comand: x\n`)).toEqual(['2: Property comand is not allowed.']);
 });
 
-test('the server has not reached for the network', () => {
+test('the language server has made no network request', () => {
   expect(open.reached()).toBe(0);
 });

@@ -22,7 +22,7 @@ test.each([
   ['run site.yml verify nodes=a', 'run site.yml verify -e nodes=a'],
   ['run site.yml a b -e @more.yml', 'run site.yml -e nodes=a,b -e @more.yml'],
   ['run site.yml nodes=a token=hunter2', "run site.yml -e nodes=a -e 'token=…'"],
-])('quorate %s is told to be quorate %s', async (typed, meant) => {
+])('`quorate %s` is a usage error that suggests `quorate %s`', async (typed, meant) => {
   expect(await here.quorate(...typed.split(' '))).toMatchObject({
     exitCode: 2,
     stderr: `error: an input of the playbook is given as one word, -e NAME=VALUE\n  → quorate ${meant}`,
@@ -34,7 +34,7 @@ test.each([
   ['run site.yml -e nodes=a -Z', "unknown option '-Z'"],
   ['plan site.yml -e backup_dir=/a /b', 'too many arguments'],
   ['plan missing.yml other.yml', 'too many arguments'],
-])('quorate %s is another mistake', async (typed, says) => {
+])('`quorate %s` gets its own usage error, not the hint about -e', async (typed, says) => {
   expect(await here.quorate(...typed.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(says) });
 });
 

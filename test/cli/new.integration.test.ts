@@ -28,7 +28,7 @@ describe('quorate new playbook', () => {
     expect((await here.quorate(...tests, '--trial', 'bcm/3/undisturbed')).exitCode).toBe(4);
   });
 
-  test('in a folder beside an inventory that is there, which it leaves as it is', async () => {
+  test('with --folder keeps an existing inventory, and uses it in the suggested commands', async () => {
     await here.write('ops/hosts.yml', 'all:\n  hosts:\n    a: {}\n');
     const made = await here.quorate('new', 'playbook', 'check-disks.yml', '--folder', 'ops');
     expect(made.stdout).toMatch(
@@ -37,7 +37,7 @@ describe('quorate new playbook', () => {
     expect(await text('ops/hosts.yml')).toMatch(/a: \{\}/);
   });
 
-  test('on a head node without an inventory, for the hosts are those of cmsh', async () => {
+  test('writes no inventory on a head node, where cmsh supplies the hosts', async () => {
     await here.write('bin/cmsh', '#!/bin/sh\nexit 1\n');
     await chmod(join(here.folder, 'bin/cmsh'), 0o755);
     const made = await here.quorate('new', 'playbook', 'check-disks');
@@ -90,7 +90,7 @@ describe('quorate new role', () => {
     });
   });
 
-  test('refuses one that is there, and what is no name', async () => {
+  test('refuses an existing role and an invalid name', async () => {
     await here.write('roles/time-zone/README', 'mine');
     expect(await here.quorate('new', 'role', 'time-zone')).toMatchObject({
       exitCode: 2,

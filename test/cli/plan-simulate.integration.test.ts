@@ -62,14 +62,14 @@ test('a playbook that can be killed anywhere ends with 0, and nothing was change
   expect((await readdir(folder)).sort()).toEqual(['bad.yml', 'failing.yml', 'good.yml', 'hosts.yml']);
 });
 
-test('one that cannot ends with 4 and says where it was killed', async () => {
+test('--simulate exits with 4 and names the kill point if a resume would fail', async () => {
   const { exitCode, stdout } = await plan('bad.yml', '--simulate');
   expect(stdout).toMatch(/2 resumes would ask .*: “once” on here\n/);
   expect(stdout).toMatch(/ {2}resumed, killed .* “once” on here .*: the run would end as failed:/);
   expect(exitCode).toBe(4);
 });
 
-test('--json has it as `simulation`; --kills makes it kill at random besides', async () => {
+test('--json includes the `simulation`, and --kills adds random kills', async () => {
   const { exitCode, stdout } = await plan('good.yml', '--kills', '50', '--seed', '7', '--json');
   expect(JSON.parse(stdout)).toMatchObject({
     outcome: 'done',
@@ -78,7 +78,7 @@ test('--json has it as `simulation`; --kills makes it kill at random besides', a
   expect(exitCode).toBe(0);
 });
 
-test('a plan that does not come to its goal is not simulated; --commands goes without', async () => {
+test('a failing plan is not simulated, and --simulate cannot be combined with --commands', async () => {
   const { exitCode, stdout } = await plan('failing.yml', '--simulate', '--json');
   expect(JSON.parse(stdout)).not.toHaveProperty('simulation');
   expect(exitCode).toBe(4);

@@ -8,4 +8,4 @@ test.each([
   [['run', 'x.yml', '--extra-vars=token=sword\nfish'], 'quorate run x.yml --extra-vars=token=…'],
   [['run', 'x.yml', '-e', '@secrets.yml'], undefined],
   [['status'], undefined],
-])('%j', (words, title) => expect(processTitle(words)).toBe(title));
+])('the process title is derived from the arguments %j', (words, title) => expect(processTitle(words)).toBe(title));

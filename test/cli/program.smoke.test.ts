@@ -121,7 +121,7 @@ describe.runIf(process.getuid?.() === 0)('a user without an entry in passwd', ()
   });
 });
 
-test('a reader that goes away is no error, and hides none', async () => {
+test('a closed output pipe neither causes an error nor hides one', async () => {
   for (const [file, code] of [
     ['sound.yml', 0],
     ['broken.yml', 3],

@@ -27,7 +27,7 @@ const playbook = `
     - debug: { msg: "{{ inventory_hostname }} {{ colour | default('-') }} {{ group_names | join(' ') }}" }
 `;
 
-test('later plays have the hosts of then, and what tasks have added', async () => {
+test('after `refresh_inventory`, later plays see the new inventory and keep the hosts that tasks have added', async () => {
   const hosts = ['one', 'two'].map(name => `${name} colour=red ansible_connection=local`);
   await writeFile(join(folder, 'hosts'), `[all]\n${hosts.join('\n')}\n`);
   await writeFile(join(folder, 'play.yml'), playbook);

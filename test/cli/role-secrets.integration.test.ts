@@ -1,4 +1,4 @@
-// What the argument specs of a role call `no_log` is a secret, whichever way its value comes to the role, and in all that a run shows and keeps.
+// A role argument with `no_log` in its spec is masked in all output and records, however its value is passed.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -155,16 +155,16 @@ test.each([
   ['in a plan', 'site.yml', ['plan', ...SITE]],
   ['in a run', 'shown-user', ['run', ...SITE, '--diff', '-v']],
   ['as JSON', 'shown-user', ['run', ...SITE, '--diff', '--json']],
-  ['in what is wrong before the run', 'type-mismatch', ['lint', 'wrong.yml']],
-  ['the same as JSON', 'type-mismatch', ['lint', 'wrong.yml', '--format', 'json']],
+  ['in errors before the run', 'type-mismatch', ['lint', 'wrong.yml']],
+  ['in JSON output', 'type-mismatch', ['lint', 'wrong.yml', '--format', 'json']],
   ['in the list of tasks', 'site.yml', ['run', ...SITE, '--list-tasks', '--list-hosts']],
-])('%s', async (_name, sign, words) => {
+])("a role's no_log argument is masked: %s", async (_name, sign, words) => {
   const text = await quorate(...words);
   expect(text).toContain(sign);
   expect(shown(text)).toEqual([]);
 });
 
-test('in what is kept, and told later', async () => {
+test("a role's no_log argument is masked in the journal and in `runs show`", async () => {
   const runs = await readdir(join(folder, 'state/runs'));
   const texts = runs.map(run => readFile(join(folder, 'state/runs', run, 'journal.jsonl'), 'utf8'));
   expect(shown((await Promise.all(texts)).join('\n'))).toEqual([]);

@@ -1,4 +1,4 @@
-// A secret goes every way out that a run has: into none of what it prints, keeps, or starts processes with does it come, in no form.
+// A secret must not appear, in any encoding, in what a run prints, stores or passes as arguments to processes.
 import { createHash } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -163,20 +163,20 @@ describe('a secret is nowhere to be seen', { timeout: 120_000 }, () => {
     ['as JSON', [...RUN, '--json', '--diff'], '"ended"'],
     ['in a plan', PLAN, 'site.yml'],
     ['as commands to type', [...PLAN, '--commands'], 'printf'],
-    ['in a run as it is told later', ['runs', 'show', 'RUN'], 'failed'],
-    ['the same as JSON', ['runs', 'show', 'RUN', '--json'], 'failed'],
-    ['in one that is gone on with', ['resume', 'RUN'], 'the end'],
+    ['in `runs show`', ['runs', 'show', 'RUN'], 'failed'],
+    ['in JSON output', ['runs', 'show', 'RUN', '--json'], 'failed'],
+    ['in a resumed run', ['resume', 'RUN'], 'the end'],
   ])('%s', async (_name, words, sign) => {
     const text = await quorate(...(await named(words)));
     expect(text).toContain(sign);
     expect(shown(text)).toEqual([]);
   });
 
-  test('in what is kept', async () => {
+  test('in the journals', async () => {
     expect(shown(await journals())).toEqual([]);
   });
 
-  test('in what processes were started with, or what is left of them; where it belongs, it is', async () => {
+  test('in the arguments of processes, although it reaches its target file', async () => {
     const argv = await readFile(join(folder, 'argv'), 'utf8');
     // That of this very run is among them.
     expect(argv).toContain('\0site.yml\0');

@@ -16,12 +16,12 @@ test.each([
   ['member-add', '`add-member`'],
   ['snapshto', '`snapshot`'],
   ['removemember', '`remove-member`'],
-])('the playbook %s leads to %s', async (typed, meant) => {
+])('the mistyped playbook %s gets the suggestion %s', async (typed, meant) => {
   expect((await here.quorate('run', typed, '-i', 'hosts.yml')).stderr).toContain(`did you mean ${meant}?`);
 });
 
 test.each(['replace-member', 'move-member', 'reboot-member', 'renew-member'])(
-  '%s never leads to a removal',
+  'the mistyped name %s never gets a removal as a suggestion',
   async typed => {
     for (const words of [
       ['run', typed, '-i', 'hosts.yml'],
@@ -40,7 +40,7 @@ test.each(['run', 'plan'])("%s PLAYBOOK --help shows that playbook's inputs", as
   expect(stdout).toMatch(/^ +replacement\b/m);
 });
 
-test('--dry-run leads to plan', async () => {
+test('--dry-run gets the suggestion to use `plan`', async () => {
   expect((await here.quorate('run', 'snapshot', '--dry-run')).stderr).toContain('quorate plan');
 });
 

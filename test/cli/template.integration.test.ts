@@ -62,7 +62,7 @@ async function quorate(...words: string[]) {
 const run = (...words: string[]) => quorate('run', 'site.yml', '-i', 'hosts.yml', '-e', `token=${SECRET}`, ...words);
 const written = async () => await readFile(join(folder, 'etcd.conf'), 'utf8');
 
-test('it is written once, and the secret in it is in the file alone', async () => {
+test('a template is written only once, and its secret appears nowhere but in the target file', async () => {
   const first = await run();
   expect(first.exitCode, first.stdout).toBe(0);
   expect(await written()).toBe(
@@ -95,7 +95,7 @@ test('a resume says that the template has changed', async () => {
   expect(resumed.stdout).toContain('+other');
 });
 
-test('what fails in it is told with its place', async () => {
+test('an error in a template is reported with its position', async () => {
   await writeFile(join(folder, 'templates/etcd.conf.j2'), 'a\nb {{ nodes[7] }}\n');
   const { exitCode, stdout } = await run();
   expect(exitCode).toBe(4);

@@ -114,7 +114,7 @@ describe('each level in turn wins over all below it', () => {
   });
 });
 
-test('expressions in vars of hosts are worked out for the host that they are asked of', async () => {
+test("an expression in a host's vars is evaluated for that host, also through hostvars", async () => {
   await write({
     hosts: [
       'a ansible_connection=local number=1',
@@ -147,7 +147,7 @@ async function lastRun(): Promise<string> {
   return last.run;
 }
 
-describe('a resume notices', () => {
+describe('a resume notices a change of', () => {
   const files = {
     hosts: 'here ansible_connection=local\n',
     'site.yml': `
@@ -168,7 +168,7 @@ describe('a resume notices', () => {
 
   test.each([
     ['a file of vars_files', 'settings.yml', 'port: 2\n', /settings\.yml \[plan-changed\][\s\S]*-port: 1\n\+port: 2/],
-    ['one that is found first now', 'vars/settings.yml', 'port: 1\n', /vars\/settings\.yml: did not exist/],
+    ['the file that is found first', 'vars/settings.yml', 'port: 1\n', /vars\/settings\.yml: did not exist/],
     ['vars beside the playbook', 'group_vars/all.yml', 'rack: b\n', /hosts \(hosts\) \[plan-changed\]/],
     ['the inventory', 'hosts', 'here ansible_connection=local x=1\n', /hosts \(hosts\) \[plan-changed\]/],
     ['a file of a limit', 'limit', 'all\n', /limit \[plan-changed\]/],
@@ -179,7 +179,7 @@ describe('a resume notices', () => {
     expect(exitCode).toBe(6);
   });
 
-  test('and nothing where all is as it was', async () => {
+  test('nothing if all files of variables are unchanged', async () => {
     const { exitCode, stderr } = await quorate('resume', await lastRun());
     expect(stderr).not.toMatch(/plan-changed/);
     expect(exitCode).toBe(4);

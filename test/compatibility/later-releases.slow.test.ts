@@ -42,7 +42,7 @@ async function record(here: Site, journal: string): Promise<string> {
   return run;
 }
 
-describe.each(RELEASES)('of $commit', ({ commit, killedIn }) => {
+describe.each(RELEASES)('the fixtures of release $commit', ({ commit, killedIn }) => {
   const release = `../later-releases/${commit}`;
 
   test('the baseline still silences lint', async () => {
@@ -85,7 +85,7 @@ describe.each(RELEASES)('of $commit', ({ commit, killedIn }) => {
   });
 });
 
-describe('of 4a95258d', () => {
+describe('the fixtures of release 4a95258d', () => {
   const release = '../later-releases/4a95258d';
 
   test('the fixtures have the formats journal 5, baseline 2 and memory 2', () => {

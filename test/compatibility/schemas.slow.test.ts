@@ -19,7 +19,7 @@ test.each([
   ['site/hosts.yml', validatorOf('inventory')],
   ['site/quorate.yml', validatorOf('config')],
   ['site/roles/*/meta/argument_specs.yml', validatorOf('argument-specs')],
-])('the files %s of every release', (pattern, accepts) => {
+])("today's schemas accept the files %s of every release", (pattern, accepts) => {
   const paths = globSync(`test/compatibility/*releases/*/${pattern}`);
   expect(paths.length).toBeGreaterThan(0);
   expect(paths.filter(path => !accepts(parse(readFileSync(path, 'utf8'), { merge: true })))).toEqual([]);

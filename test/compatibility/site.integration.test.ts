@@ -30,7 +30,7 @@ async function quorate(...words: string[]) {
 const succeeds = { exitCode: 0, stderr: '' };
 const textOf = (file: string): Promise<string> => readFile(join(folder, file), 'utf8');
 
-describe.each(releases)('of %s', release => {
+describe.each(releases)('a project made with release %s', release => {
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'quorate-release-'));
     await cp(fixturePath(release, 'site'), folder, { recursive: true });

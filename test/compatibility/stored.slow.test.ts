@@ -18,7 +18,7 @@ import { copyOfPlaybook, fixture, laterReleases, missingFields, releases } from 
 
 const nodes = ['node001', 'node002', 'node003'];
 
-describe.each([...releases, ...laterReleases])('of %s', release => {
+describe.each([...releases, ...laterReleases])('data stored by release %s', release => {
   test('the marker of a backup is read', async () => {
     const text = fixture(release, 'stored/etcd.marker.json');
     const files = { '/copy.marker.json': text };
@@ -49,7 +49,7 @@ describe.each([...releases, ...laterReleases])('of %s', release => {
 });
 
 // later-releases.slow.test.ts has these for the others.
-describe.each(releases)('of %s', release => {
+describe.each(releases)('runs and JSON of release %s', release => {
   test('a killed extend-to-three resumes to three voters, and adds no member twice', async () => {
     const cluster = await memoryCluster({ voters: 1 });
     const isStart = (moment: Moment): boolean =>

@@ -7,7 +7,7 @@ import { sudoMissing } from '../support/sudo.ts';
 
 const examples = await readExamples();
 
-describe('what happens', () => {
+describe('a keyword example has its documented outcome', () => {
   test.each(examples.filter(({ name }) => !(sudoMissing && name === 'become')))('$name', async ({ name }) => {
     const folder = `${examplesFolder}/${name}`;
     const what = await played(folder);

@@ -1,4 +1,4 @@
-// One folder a keyword: a playbook, and what must happen when it is run by real shells, on this machine and through ssh.
+// Each keyword has a folder with a playbook and its expected outcome. They run in real shells, locally and over ssh.
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { played } from '../support/language.ts';
@@ -29,7 +29,7 @@ const DEPEND_ON_TRANSPORT = [
 
 const expected = (keyword: string) => `./${keyword}/expected.txt`;
 
-describe('local', () => {
+describe('a conformance playbook has its expected outcome locally', () => {
   test.each(keywords)('%s', async keyword => {
     await expect(await played(`${root}/${keyword}`)).toMatchFileSnapshot(expected(keyword));
   });
@@ -37,7 +37,7 @@ describe('local', () => {
 
 if (sshdMissing && process.env.CI === 'true') throw new Error('sshd is missing: as root, `npm test smoke` unpacks it');
 
-describe.skipIf(sshdMissing)('ssh', () => {
+describe.skipIf(sshdMissing)('a conformance playbook has its expected outcome over ssh', () => {
   let sshd: Sshd;
   beforeAll(async () => {
     sshd = await startSshd();

@@ -60,7 +60,7 @@ test.each([
   ['quorate run site.yml', 'quorate run site.yml'],
   ['quorate run my-plays/site', 'quorate run my-plays/site'],
   ['quorate runs show r1', 'quorate runs show r1'],
-])('the hint “%s” is completed once', (hint, completed) => {
+])('a command in the hint “%s” gets the inventory option at most once', (hint, completed) => {
   expect(completeCommands(hint, { inventory: 'h' })).toBe(completed);
   expect(completeCommands(completed, { inventory: 'h' })).toBe(completed);
 });

@@ -14,7 +14,7 @@ test.each([
   ['^[^\\n\\r]+$', '', 'must not be empty'],
   ['^0?[0-7]{3,4}$', '999', 'must have another form'],
   ['^[a-z][a-z-]*$', '-a', 'must have another form'],
-])('%s with %j: %s', (pattern, text, fault) => {
+])('a mismatch of the pattern %s with %j is explained as: %s', (pattern, text, fault) => {
   expect(patternFault(pattern, text)).toBe(fault);
 });
 

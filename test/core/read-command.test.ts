@@ -5,7 +5,7 @@ import { RUN_ANSIBLE } from '../../src/host/scripts/run-ansible.ts';
 
 const words = (line: string): string[] => line.split(' ');
 
-describe('only looks', () => {
+describe('readCommand accepts as read-only', () => {
   test.each([
     'etcdctl --endpoints=https://10.141.0.1:2379 member list --write-out=json',
     '/cm/local/apps/etcd/3.4.23/bin/etcdctl --command-timeout=5s endpoint status --write-out=json',
@@ -27,7 +27,7 @@ describe('only looks', () => {
     expect(readCommand(words(line)).argv).toEqual(words(line));
   });
 
-  test('a try at a port', () => {
+  test('the port test, but no variation of it', () => {
     const argv = ['timeout', '5', 'bash', '-c', PORT_OPEN, 'port', '127.0.0.1', '2379'];
     expect(readCommand(argv).argv).toEqual(argv);
     expect(() => readCommand([...argv, 'more'])).toThrow();
@@ -35,7 +35,7 @@ describe('only looks', () => {
     expect(() => readCommand(['timeout', '5', 'reboot'])).toThrow();
   });
 
-  test('the environment of a module', () => {
+  test('the script that reads an environment module', () => {
     const argv = ['bash', '-lc', MODULE_ENVIRONMENT, 'bash', 'etcd/kube-default'];
     expect(readCommand(argv, { timeoutMs: 5 }).timeoutMs).toBe(5);
   });
@@ -49,14 +49,14 @@ describe('only looks', () => {
     expect(() => readCommand([...argv.slice(0, 5), '/sbin/reboot'], { input: input(true) })).toThrow();
   });
 
-  test('cmsh with commands that only look', () => {
+  test('cmsh with read-only commands', () => {
     const input = 'configurationoverlay; use kube-default-etcd; get nodes\ndevice status\n';
     expect(readCommand(['cmsh', '-f', INPUT_FILE], { input }).input).toBe(input);
     expect(readCommand(['cmsh', '-c', input]).argv).toContain(input);
   });
 });
 
-describe('does not only look', () => {
+describe('readCommand rejects', () => {
   test.each([
     'etcdctl member add node002 --learner --peer-urls=https://10.141.0.2:2380',
     'etcdctl --endpoints=https://10.141.0.1:2379 member remove 10cee25dc156ff4a',

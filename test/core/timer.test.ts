@@ -13,7 +13,7 @@ test.each([
   ['a millisecond more', 2 ** 31],
   ['sixty days', 60 * DAY_MS],
   ['a year', 365 * DAY_MS],
-])('waits %s', (_, ms) => {
+])('a timer waits %s', (_, ms) => {
   const action = vi.fn();
   after(ms, action);
   vi.advanceTimersByTime(ms - 1);

@@ -50,7 +50,7 @@ test('all is well only if every check has passed', () => {
 });
 
 describe('each kind of finding', () => {
-  test.each(causeCases)('$cause', ({ cause, edit, command }) => {
+  test.each(causeCases)('$cause is found, with the expected advice', ({ cause, edit, command }) => {
     const { causes, advice } = statusAfter(edit);
     expect(causes[0]?.kind).toBe(cause);
     expect(advice.command).toEqual(command);
@@ -98,7 +98,7 @@ test('a database at its quota gets room before a member is added, even without t
   expect(statusAfter(spared('node002', 'node003'), databasesOf(2 ** 31)).advice.command).toBe('quorate run defragment');
 });
 
-test('a negative quota is none', () => {
+test('a negative quota means that there is no limit', () => {
   const unlimited = inReports(NODES, ({ settings }) => ({
     host: undefined,
     settings: new Map([...settings, ['quota-backend-bytes', '-1']]),
@@ -167,10 +167,12 @@ describe('the impact', () => {
   const serviceWith = fields => statusAfter(withoutMemberList, unexamined(NODES, fields)).impact.service;
   const loginProblem = { why: 'the key is refused', fix: 'add your key' };
   test('nodes that are off have no quorum', () => expect(serviceWith({ deviceStatus: 'DOWN' })).toBe('down'));
-  test('nodes that let nobody log in may well have one', () => expect(serviceWith({ loginProblem })).toBe('unknown'));
-  test('so may nodes that this machine does not reach', () => expect(serviceWith({})).toBe('unknown'));
+  test('the quorum is not called lost if the nodes only refuse logins', () =>
+    expect(serviceWith({ loginProblem })).toBe('unknown'));
+  test('the quorum is not called lost if this machine cannot reach the nodes', () =>
+    expect(serviceWith({})).toBe('unknown'));
 
-  test('members that run, where etcdctl does not work', () => {
+  test('is unknown if the members run but etcdctl cannot be used', () => {
     expect(statusAfter(withoutMemberList, facts({ cannotAsk: 'etcdctl cannot be used' }))).toMatchObject({
       impact: { service: 'unknown' },
       causes: [{ kind: 'members-unknown' }],
@@ -178,7 +180,7 @@ describe('the impact', () => {
   });
 });
 
-test('nodes that are all off are one cause', () => {
+test('status reports a single cause if all nodes are off', () => {
   const { advice, plan } = statusAfter(off(...NODES), facts({ spares: [] }));
   expect(advice.reason).toBe(
     'node001, node002, node003 are off, or have lost their network. Switch them on. If they are on, check their addresses and links at their consoles. Only if node001, node002, node003 never come back: Find a snapshot, and nodes to restore the cluster on',

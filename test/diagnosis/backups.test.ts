@@ -27,7 +27,7 @@ async function backupsAmong(files: Readonly<Record<string, Buffer>>) {
   );
 }
 
-test('a snapshot tells its revision, its members and when it was taken', async () => {
+test("a snapshot's revision, members and time are read from its file", async () => {
   expect(await backupsAmong({ 'etcd-node001-20261225231100': WHOLE })).toMatchObject({
     newest: { revision: 302, memberIds: MEMBER_IDS, takenMs: Date.UTC(2026, 11, 25, 23, 11) },
     unusable: undefined,
@@ -40,7 +40,7 @@ test.each([
   ['without a checksum', WHOLE.subarray(0, -32)],
   ["it can't be read", Buffer.alloc(WHOLE.length)],
   ['does not match its checksum', Buffer.from(WHOLE.toString('latin1').replace('aaaa', 'aaab'), 'latin1')],
-])('the newest is unusable if %s, and the one before it serves', async (why, bytes) => {
+])('the newest snapshot is reported as unusable (%s), and the one before it is chosen', async (why, bytes) => {
   expect(
     await backupsAmong({ 'etcd-node001-20261225231100': WHOLE, 'etcd-kube-default-20261226000000': bytes }),
   ).toMatchObject({
@@ -86,7 +86,7 @@ test('a broken file does not count if it is older, or of another cluster', async
   expect((await backupsAmong(files)).unusable).toBeUndefined();
 });
 
-test('the newest is that with the highest revision, of this cluster', async () => {
+test('the newest snapshot is the one of this cluster with the highest revision', async () => {
   const snapshot = (revision: number, takenMs: number, memberIds = MEMBER_IDS): Snapshot => ({
     ...{ path: `/b/etcd-node001-2026010100000${takenMs}`, sizeBytes: 1 },
     ...{ revision, takenMs, writtenMs: takenMs, memberIds, peerUrls: ['https://node001:2380'] },
@@ -120,7 +120,7 @@ test.each([
   ['ahead of the newest snapshot', { revision: 9, takenMs: 2 }, '/b/replaced/etcd-node001-2'],
   ['not ahead of it', { revision: 5, takenMs: 2 }, undefined],
   ['from before it, when the cluster had another history', { revision: 9, takenMs: 0 }, undefined],
-])('the data that a restore has replaced are %s', async (_, fields, path) => {
+])('data that a restore has replaced are offered only if they are newer: they are %s', async (_, fields, path) => {
   const newest = { path: '/b/etcd-node001-1', revision: 5, takenMs: 1, memberIds: MEMBER_IDS, peerUrls: [] };
   const list = async () => [newest, { ...newest, path: '/b/replaced/etcd-node001-2', ...fields }];
   const backups = await chooseBackups({ folders: ['/b'], list, verify: async () => undefined }, lineage);

@@ -69,11 +69,11 @@ test.each<[string, Readonly<Record<string, Told>>, unknown]>([
     undefined,
   ],
   ['a database that lacks its own member is out of date', { node003: { removed: [...others, 'node003'] } }, undefined],
-])('%s', (_, told, node) => {
+])('status decides whether a member has broken away into its own cluster: %s', (_, told, node) => {
   expect(runningBreakaway(nodesWith(told))?.name).toBe(node);
 });
 
-test('what one that is apart says of the others does not count', () => {
+test("a breakaway member's claims about the other members are ignored", () => {
   const nodes = nodesWith({ node003: { removed: others, state: 'inactive' } }).map(node =>
     node.report ? { ...node, report: { ...node.report, signs: new Set(['removed'] as const) } } : node,
   );

@@ -27,7 +27,7 @@ test('without an error, only the settings of etcd itself are shown', () => {
   expect(notesAbout(withTraits({}), now)).toEqual([]);
 });
 
-test('what only a running process shows has not changed because it has ended', () => {
+test('the limits of a process are not reported as changed merely because it has exited', () => {
   expect(notesAbout(withTraits({ 'limit:open files': '1024' }), silent(withTraits({})))).toEqual([]);
 });
 
@@ -57,7 +57,7 @@ const crashed = report(({ unit }) => ({
   unit: { ...unit, hasProcess: false, lastExit: 'exit status 1' },
 }));
 
-test('a change on all members is the guess for a crash', () => {
+test('a change on all members is named as the likely cause of a crash', () => {
   const [cause] = statusSince(withTraits({}), crashed(silent(withTraits({ TasksMax: '5' })))).causes;
   expect(cause.hint).toMatch(/^Possible cause: on node001, node002, node003, TasksMax is 5, and was not/);
 });
@@ -69,7 +69,7 @@ test('a new difference is suspected before one with which the member has served'
   expect(cause.hint).toMatch(/^Possible cause: node003 has TasksMax/);
 });
 
-test('a change after the first check that found the trouble is never the guess', () => {
+test('a change made after the problem was first seen is never named as its likely cause', () => {
   const [before, now] = [withTraits({}), crashed(silent(withTraits({ TasksMax: '5' })))];
   const hintIfOnsetHad = traits => {
     const onset = healthyStateOf(withTraits(traits), NOW_MS - 1000);

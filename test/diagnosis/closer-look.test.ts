@@ -1,4 +1,4 @@
-// What status makes of its second look: the changed files, and the programs beside etcd.
+// How status interprets its extra clues from a host: changed files, and other programs beside etcd.
 import { expect, test } from 'vitest';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { parseCloserLook } from '../../src/diagnosis/evidence/closer-look.ts';
@@ -28,7 +28,7 @@ function afterWriting(path, mentionsEtcd) {
 test.each([
   ['/etc/containerd/config.toml', false],
   ['/etc/cron.d/tidy', true],
-])('the new file %s is the guess for a crash', (path, mentionsEtcd) => {
+])('the new file %s is named as the likely cause of a crash', (path, mentionsEtcd) => {
   expect(afterWriting(path, mentionsEtcd).causes[0].hint).toContain(`Possible cause: ${path} on node003 was written`);
 });
 
@@ -90,7 +90,7 @@ test('a failed etcd is quoted only from a host that has no member', () => {
   ]);
 });
 
-test('a program that cannot be compared is the guess if the error names it', () => {
+test('a program that cannot be compared is named as the likely cause if the error mentions it', () => {
   const written = report(() => ({ newestFiles: new Map([['/usr/local/bin/runc', NOW_MS]]) }));
   const { causes } = statusWith(() => '', written, crashedWith('fork/exec /usr/local/bin/runc: permission denied'));
   expect(causes[0].hint).toMatch(/^Possible cause: .*runc on node003 was written/);

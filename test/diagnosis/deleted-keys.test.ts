@@ -19,7 +19,7 @@ function statusWith(now, { samples = BEFORE, apiServers = KUBERNETES, backups = 
   return statusReport({ ...healthy, metrics, apiServers, backups }, {}, NOW_MS);
 }
 
-test('under Kubernetes it is a warning, and the user chooses between a restore and the loss', () => {
+test('a mass deletion of keys under Kubernetes is a warning, and the user chooses whether to restore', () => {
   const { causes, advice } = statusWith(reading(350, 71));
   expect(causes).toMatchObject([{ kind: 'keys-deleted', text: expect.stringContaining('50 of 400 keys') }]);
   expect(advice).toMatchObject({
@@ -47,12 +47,12 @@ test('a snapshot of the present revision is passed over for the newest from befo
   expect(reason).toContain('before the deletion: quorate inspect /backup/before live');
 });
 
-test('the warning outlasts the check that has shown it', () => {
+test('the warning about deleted keys persists in later checks', () => {
   const samples = stored(samplesToKeep(reading(350, 71), BEFORE, false));
   expect(statusWith(reading(350, 71), { samples }).causes).toHaveLength(1);
 });
 
-test('for other applications it is a note', () => {
+test('a mass deletion of keys is only a note without Kubernetes', () => {
   const report = statusWith(reading(0, 71), { apiServers: [] });
   expect(report).toMatchObject({ causes: [], remarks: [expect.stringMatching(/400 of 400 keys.*run restore-keys/)] });
 });
@@ -64,7 +64,7 @@ test.each([
   expect(statusWith(reading(keys, deletions))).toMatchObject({ causes: [], remarks: [] });
 });
 
-test('nor does a member that has caught up by a copy', () => {
+test('a member that has caught up from a snapshot causes no warning about deleted keys', () => {
   expect(statusWith({ ...reading(100, 70), hasCopied: true }).causes).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-// The script that looks at a node, in a real shell; systemd and its journal are stood in for.
+// The script that examines a node, in a real shell, with stubs for systemd and its journal.
 import { chmod, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -70,7 +70,7 @@ const certificateOptions = (certificate: string, key = certificate): readonly st
   at('ca.pem'),
 ];
 
-test('settings, data and disk, and nothing is changed', async () => {
+test('examining a node reports its settings, data and disk, and changes nothing', async () => {
   const before = await readdir(folder, { recursive: true });
   const report = await examine(['--name=node003', `--data-dir=${at('data')}`, '--quota-backend-bytes', '16777216']);
   expect(report).toMatchObject({
@@ -93,7 +93,7 @@ test('settings, data and disk, and nothing is changed', async () => {
 const unitFile = (directory: string): string =>
   `[Service]\nExecStart=/cm/etcd \\\n  --name=node003 \\\n  "--data-dir=${directory}" \\\n  --quota-backend-bytes=7\n`;
 
-test('a masked unit: what comes to light behind the mask', async () => {
+test('the unit file, settings and data behind a masked unit are still read', async () => {
   await mkdir(at('masks'));
   await mkdir(at('units'));
   await symlink('/dev/null', at('masks/etcd.service'));
@@ -137,7 +137,7 @@ test('a long error keeps its end, where Go puts the cause', async () => {
   expect(report?.lastWords).toMatch(/^error validating peerURLs .* … .*: member count is unequal$/);
 });
 
-test('a drop-in with another data directory', async () => {
+test('if a drop-in sets another data directory, the data in the former one are found', async () => {
   await writeFile(at('units/data.conf'), `[Service]\nEnvironment=ETCD_DATA_DIR=${at('new')}\n`);
   await writeFile(at('units/limits.conf'), '[Service]\nLimitNOFILE=9\n');
   const report = await examineUnit(
@@ -156,7 +156,7 @@ test('a drop-in with another data directory', async () => {
   expect(report?.data.elsewhere.get(at('data'))).toMatchObject({ memberId: 'bd786940e5446229' });
 });
 
-test('a data directory that is not there', async () => {
+test('a missing data directory is reported as missing, with the size of its disk', async () => {
   const report = await examine([`--data-dir=${at('none/of/it')}`]);
   expect(report?.data).toEqual({
     directory: at('none/of/it'),
@@ -174,16 +174,16 @@ test.each([
   ['of another authority', certificateOptions('wrong'), 'was issued by CN=wrong, not by CN=etcd CA'],
   ['for another address', certificateOptions('other-address'), `is for 10.0.0.9, node003, not for ${ADDRESS}`],
   ["with another one's key", certificateOptions('good', 'wrong'), 'does not match its private key'],
-])('a certificate: %s', async (_, options, fault) => {
+])("the node's certificate is read and checked: %s", async (_, options, fault) => {
   const report = await examine(options);
   expect(report?.certificate && certificateFault(report.certificate, [ADDRESS], Date.now())).toBe(fault);
 });
 
-test('a certificate that is missing', async () => {
+test('a missing certificate is reported as null', async () => {
   expect((await examine(certificateOptions('none')))?.certificate).toBeNull();
 });
 
-test('the certificate for peers, if it is another file', async () => {
+test('the peer certificate is reported separately only if it is another file', async () => {
   const ofPeers = (name: string) => certificateOptions(name).map(word => word.replace(/^--/, '--peer-'));
   expect(await examine([...certificateOptions('good'), ...ofPeers('good')])).toHaveProperty(
     'peerCertificate',
@@ -247,7 +247,7 @@ test('the paths in an error are described', async () => {
   expect(report?.namedPaths.get(at('link'))).toContain(`is a link to ${at('nowhere')}, which is missing`);
 });
 
-test('a program that hangs costs the facts from its own on, and not those before it', async () => {
+test('if a program hangs, the facts collected before it are kept', async () => {
   await writeFile(at('bin/openssl'), '#!/bin/sh\nexec sleep 60\n', { mode: 0o755 });
   onTestFinished(() => rm(at('bin/openssl')));
   const report = await examine([`--data-dir=${at('data')}`, ...certificateOptions('good')]);

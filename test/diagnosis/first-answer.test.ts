@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 
-test.each(['node001', 'node003'])('the members are told without waiting for %s, which is silent', async node => {
+test.each(['node001', 'node003'])('status shows the members without waiting for the unreachable %s', async node => {
   const cluster = await memoryCluster({ voters: 3 });
   cluster.machine(node).setCut(true);
   await cluster.pass(10);

@@ -17,7 +17,7 @@ test.each([
   ['history fills the quota, beside many small keys', /type next: quorate run defragment/, /begin with|warning:/],
   ['a node is off, and another has new files with passwords', /node003 is off/, /^note:/m],
   ['all disks are slow', /disks of node001, node002, node003 are too slow/, /processor|warning:[\s\S]*warning:/],
-])('%s', (name, right, wrong) => {
+])('the status screen has the right diagnosis and not the misleading one if %s', (name, right, wrong) => {
   const screen = renderStatus(replayed(name).report);
   expect(screen).toMatch(right);
   expect(screen).not.toMatch(wrong);

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
 import { INSPECT_START } from '../../src/host/scripts/inspect-start.ts';
 
-test('open files that were deleted or moved, and files that are missing, empty or changed', async () => {
+test('the inspection finds open files that were deleted or moved, and files that are missing, empty or changed', async () => {
   const data = await mkdtemp(join(tmpdir(), 'quorate inspect-'));
   const at = (path: string): string => join(data, path);
   for (const folder of ['member/snap', 'member/wal']) await mkdir(at(folder), { recursive: true });

@@ -35,4 +35,6 @@ test.each([
   [{ damage: 'it is torn' }, { order: ['verdict', 'checksum'], restoresIt: false, check: 'failed' }],
   [{ isForMonitoring: true }, { order: [], restoresIt: true, check: 'incomplete' }],
   [{ off: [] }, { order: ['checksum'], restoresIt: false, check: 'passed' }],
-])('%j gives %j', async (scene, expected) => expect(await look(scene)).toEqual(expected));
+])("status waits for a snapshot's checksum only if it needs it: %j gives %j", async (scene, expected) =>
+  expect(await look(scene)).toEqual(expected),
+);

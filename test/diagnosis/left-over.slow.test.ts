@@ -10,7 +10,7 @@ import { heal } from '../support/stage/heal.ts';
 test.each([
   ['has failed', 'it was removed'],
   ['has ended', undefined],
-])('a removed member whose unit %s and is still enabled', async (_, etcdFailure) => {
+])('status advises remove-member for a removed member whose unit %s and is still enabled', async (_, etcdFailure) => {
   const cluster = await memoryCluster({ voters: 4, platform: 'systemd' });
   const stage = stageOn(cluster);
   await faults.removed?.strike(stage, 'node004');
@@ -30,25 +30,28 @@ test('a removed member is noticed although its host is slow to answer', async ()
   expect((await statusOn(cluster)).causes.map(({ kind }) => kind)).toContain('removed-member-runs');
 });
 
-test.each(['systemd', 'kubeadm'] as const)('a change of the authority that was killed, on %s', async platform => {
-  const cluster = await memoryCluster({ voters: 3, platform });
-  let changes = 0;
-  await runOn(
-    cluster,
-    'rotate-authority',
-    {},
-    {
-      at(moment) {
-        if ('event' in moment && moment.event.type === 'changing') changes += 1;
-        return changes > 3 ? 'kill' : undefined;
+test.each(['systemd', 'kubeadm'] as const)(
+  'on %s, status prints the commands that finish a killed rotate-authority',
+  async platform => {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    let changes = 0;
+    await runOn(
+      cluster,
+      'rotate-authority',
+      {},
+      {
+        at(moment) {
+          if ('event' in moment && moment.event.type === 'changing') changes += 1;
+          return changes > 3 ? 'kill' : undefined;
+        },
       },
-    },
-  );
-  forgetCluster(cluster);
-  await cluster.pass(130);
-  const stage = stageOn(cluster);
-  const commands = (await stage.status()).advice.reason.match(/quorate run [^.]*/g) ?? [];
-  expect(commands).toHaveLength(2);
-  for (const command of commands) expect(await stage.type(command)).toMatchObject({ exitCode: 0, said: '' });
-  expect((await stage.status()).causes).toEqual([]);
-});
+    );
+    forgetCluster(cluster);
+    await cluster.pass(130);
+    const stage = stageOn(cluster);
+    const commands = (await stage.status()).advice.reason.match(/quorate run [^.]*/g) ?? [];
+    expect(commands).toHaveLength(2);
+    for (const command of commands) expect(await stage.type(command)).toMatchObject({ exitCode: 0, said: '' });
+    expect((await stage.status()).causes).toEqual([]);
+  },
+);

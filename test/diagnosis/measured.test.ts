@@ -32,7 +32,7 @@ function statusOn(platform: PlatformName, edits: readonly Edit[]) {
 
 const statusAfter = (...edits: readonly Edit[]) => statusOn('systemd', edits);
 
-test.each(measuredCases)('$cause: $says', ({ cause, says, edits, platform = 'systemd' }) => {
+test.each(measuredCases)('status finds $cause and says $says', ({ cause, says, edits, platform = 'systemd' }) => {
   const status = statusOn(platform, edits);
   expect(status.causes.map(({ kind }) => kind)).toEqual([cause]);
   expect(renderStatus(status)).toContain(says);
@@ -88,7 +88,7 @@ test.each([
   ['0 56 curl: (56) sslv3 alert bad certificate', 'client-rejected'],
   ['0 127 sh: curl: not found', 'unknown'],
   ['', 'unknown'],
-])('%j ends at: %s', (line, end) => {
+])('the connection attempt %j is classified as: %s', (line, end) => {
   expect(parseAttempt(line, 'https://etcd:2380').end).toBe(end);
 });
 
@@ -215,7 +215,7 @@ test.each([
   [true, 'No such file or directory', 'etcd-stopped'],
   [false, 'No such file or directory', 'etcd-crashes'],
   [true, 'Permission denied', 'etcd-crashes'],
-])('the program is there (%s) after a start has failed with "%s": %s', (hasProgram, error, kind) => {
+])('with hasProgram=%s after a start has failed with "%s", status finds %s', (hasProgram, error, kind) => {
   const { causes } = statusAfter(
     silent,
     unit({ hasProcess: false, state: 'failed', lastExit: 'exit status 203', hasProgram }),
@@ -248,15 +248,18 @@ test.each([
   [50, 60_000, 'started-empty'],
   [9, 60_000, 'etcd-hangs'],
   [50, 0, 'etcd-hangs'],
-])('in a young cluster at revision 9, a silent member at %i, written %i ms ago: %s', (revision, ageMs, kind) => {
-  const situation = after(
-    silenced('node003'),
-    inData(NODES, { isFounder: true, createdMs: NOW_MS - 120_000 }),
-    inData(['node003'], { createdMs: NOW_MS - 150_000, writtenMs: NOW_MS - ageMs }),
-    onNodes(['node003'], ({ database }) => ({ database: { ...database, revision } })),
-  );
-  expect(statusReport(situation, {}, NOW_MS).causes[0].kind).toBe(kind);
-});
+])(
+  'in a young cluster at revision 9, a silent member at revision %i, written %i ms ago, gets the finding %s',
+  (revision, ageMs, kind) => {
+    const situation = after(
+      silenced('node003'),
+      inData(NODES, { isFounder: true, createdMs: NOW_MS - 120_000 }),
+      inData(['node003'], { createdMs: NOW_MS - 150_000, writtenMs: NOW_MS - ageMs }),
+      onNodes(['node003'], ({ database }) => ({ database: { ...database, revision } })),
+    );
+    expect(statusReport(situation, {}, NOW_MS).causes[0].kind).toBe(kind);
+  },
+);
 
 test('a member that a hangup has ended is started, and the advice says why systemd did not do that', () => {
   const onFailure = { Restart: 'on-failure' };
@@ -344,7 +347,7 @@ test.each([
   ['bcm', ['data-not-durable']],
   ['systemd', ['data-not-durable']],
   ['local', []],
-])('data in memory, on %s: %j', (platform, kinds) => {
+])('on %s, a data directory on tmpfs gets the findings %j', (platform, kinds) => {
   const inMemory = report(({ disk }) => ({ disk: { ...disk, type: 'tmpfs' } }));
   expect(statusOn(platform, [inMemory]).causes.map(({ kind }) => kind)).toEqual(kinds);
 });

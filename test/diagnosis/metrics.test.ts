@@ -37,7 +37,7 @@ const readingAt = (minutes: number, fast: number, slow: number, started = '1.798
     STARTED_MS + minutes * MINUTE_MS,
   );
 
-test('without an earlier look, the window begins at the start of the member', () => {
+test('without an earlier check, the window for metrics begins at the start of the member', () => {
   expect(overWindow(readingAt(60, 900, 100), [])).toEqual({
     windowMs: 60 * MINUTE_MS,
     quietMs: 0,
@@ -52,7 +52,7 @@ test('without an earlier look, the window begins at the start of the member', ()
   });
 });
 
-test('looks every minute keep a window of five to ten minutes, in which old trouble no longer counts', () => {
+test('checks every minute keep a window of five to ten minutes, so that older problems no longer count', () => {
   let samples: readonly Sample[] = [];
   for (let minute = 60; minute < 90; minute += 1) {
     const reading = readingAt(minute, minute * 100, 100);
@@ -69,11 +69,14 @@ test('the samples of an earlier process do not count', () => {
   expect(overWindow(readingAt(60, 900, 100), earlier).latencies.fsync).toEqual({ count: 1000, slow: 100 });
 });
 
-test.each(['{', '[]', 'null', '{"format":11,"acceptedMs":5}'])('a memory that cannot be used is empty: %s', text => {
-  expect(parseMemory(text)).toEqual(parseMemory(''));
-});
+test.each(['{', '[]', 'null', '{"format":11,"acceptedMs":5}'])(
+  'an unusable stored record of the cluster is read as empty: %s',
+  text => {
+    expect(parseMemory(text)).toEqual(parseMemory(''));
+  },
+);
 
-test.each([1, 8])('a memory of format %i is still read', format => {
+test.each([1, 8])('a stored record of the cluster in format %i is still read', format => {
   expect(parseMemory(`{"format":${format},"acceptedMs":5,"memberIds":["a1"]}`)).toMatchObject({
     acceptedMs: 5,
     memberIds: ['a1'],
@@ -83,7 +86,7 @@ test.each([1, 8])('a memory of format %i is still read', format => {
 test.each([
   [true, 0],
   [false, 106],
-])('after a check that was healthy (%s), %i troubles are a reason to watch the members', (isHealthy, troubles) => {
+])('after a check with healthy=%s, the stored metrics yield %i new problems', (isHealthy, troubles) => {
   const stored = memoryText({ ...parseMemory(''), samples: samplesToKeep(readingAt(60, 900, 100), [], isHealthy) });
   expect(troublesSince(readingAt(61, 950, 100), parseMemory(stored).samples)).toBe(troubles);
 });

@@ -59,7 +59,7 @@ test.each([
 test.each([
   ['its own, as after a restore', {}, ['cannot-start', 'voter-never-started']],
   ['those of an earlier member', { memberId: 'dead' }, ['voter-never-started']],
-])('a member that never started and fails has data that are %s', (_, owner, kinds) => {
+])('the findings for a failing member that never started depend on its data, which are %s', (_, owner, kinds) => {
   const withOwner = report(({ data }) => ({ data: { ...data, owner: { ...data.owner, ...owner } } }));
   const { causes } = statusOf(
     after(
@@ -99,7 +99,7 @@ test('a change to the value of the other members is not suspected', () => {
   expect(hint).not.toContain('CPUAffinity');
 });
 
-test('of the settings that were changed together, only one is the guess', () => {
+test('of several settings that were changed together, only one is named as the likely cause', () => {
   const timers = { '--heartbeat-interval': '1', '--election-timeout': '5' };
   const now = after(
     differing(timers, timers),
@@ -211,21 +211,24 @@ test.each([
     /^$/,
     /has no keys, but quorate status had.* find \/ /,
   ],
-])('all data are gone, and there is a snapshot: %s', (_, { nearbyMs, revision }, command, reason) => {
-  const nearbyDatabases = new Map(nearbyMs ? [['/var/lib/etcd.old/member/snap/db', nearbyMs]] : []);
-  const { backups, ...situation } = after(
-    wiped(...NODES),
-    report(() => ({ nearbyDatabases })),
-  );
-  const snapshot = backups.newest ?? backups.former;
-  const { advice } = statusOf({
-    ...situation,
-    backups: { ...backups, newest: { ...snapshot, revision: revision ?? 400 } },
-    sightings: [{ source: 'quorate status', atMs: NOW_MS - 60_000, revision: 500 }],
-  });
-  expect(advice.command ?? '').toMatch(command);
-  expect(advice.reason).toMatch(reason);
-});
+])(
+  'if all data are gone, the advice about restoring a snapshot fits the case: %s',
+  (_, { nearbyMs, revision }, command, reason) => {
+    const nearbyDatabases = new Map(nearbyMs ? [['/var/lib/etcd.old/member/snap/db', nearbyMs]] : []);
+    const { backups, ...situation } = after(
+      wiped(...NODES),
+      report(() => ({ nearbyDatabases })),
+    );
+    const snapshot = backups.newest ?? backups.former;
+    const { advice } = statusOf({
+      ...situation,
+      backups: { ...backups, newest: { ...snapshot, revision: revision ?? 400 } },
+      sightings: [{ source: 'quorate status', atMs: NOW_MS - 60_000, revision: 500 }],
+    });
+    expect(advice.command ?? '').toMatch(command);
+    expect(advice.reason).toMatch(reason);
+  },
+);
 
 test.each([
   ['failed', "ssh node003 'systemctl reset-failed etcd; systemctl restart --no-block etcd'", 'voter-not-joined'],
@@ -369,7 +372,7 @@ test.each([
   expect(statusOf(after(silent, ending, closed)).causes.map(({ kind }) => kind)).toEqual(kinds);
 });
 
-test('a manifest that a run has moved aside and back is not the guess', () => {
+test('a manifest that a run has moved aside and back is not named as the likely cause', () => {
   const newestFiles = new Map([
     ['/etc/kubernetes/manifests/etcd.yaml', NOW_MS],
     ['/etc/containerd/config.toml', NOW_MS - 1000],
@@ -382,7 +385,7 @@ test('a manifest that a run has moved aside and back is not the guess', () => {
   expect(adviceOnCrash(since(after(), failed))).toContain('/etc/containerd/config.toml on node003 was written');
 });
 
-test('a line of /etc/hosts is the guess if etcd fails to look up its name', () => {
+test('a line of /etc/hosts is named as the likely cause if etcd fails to resolve its name', () => {
   const entries = lines => report(() => ({ surroundings: { 'host-entries': lines } }));
   const failed = after(silent, crashedWith('listen tcp: lookup localhost on [::1]:53: refused'), entries([]));
   expect(adviceOnCrash(since(after(entries(['127.0.0.1 localhost'])), failed))).toMatch(
@@ -402,7 +405,7 @@ test('a stopped member to which its peers have no route is not just started', ()
   ]);
 });
 
-test('nor is it waited for while the platform is about to start it', () => {
+test('a stopped member to which its peers have no route is not waited for, even if the platform will start it', () => {
   const launching = report(({ unit, clockMs }) => ({
     changedMs: clockMs,
     listeners: [],
@@ -417,7 +420,7 @@ test('nor is it waited for while the platform is about to start it', () => {
   expect(statusOf(changed(unrouted)).causes).toMatchObject([{ kind: 'port-blocked' }]);
 });
 
-test('a mask comes before a restore, because the unit that can be read may not be their own', () => {
+test("unmasking is advised before a restore, because the readable unit may not be the members' own", () => {
   const masked = report(({ unit, data }) => ({
     unit: { ...unit, masked: true, hasProcess: false, state: 'inactive' },
     data: { ...data, owner: undefined },
@@ -490,7 +493,7 @@ test('a serving member whose unit was repaired is restarted only after systemd h
 test.each([
   ['open /var/lib/etcd/.touch: read-only file system', 'etcd-stopped'],
   ['listen unix etcd:1: bind: read-only file system', 'etcd-crashes'],
-])('the data directory is writable, and the last error was: %s', (error, kind) => {
+])('with a writable data directory, the finding follows from the last error: %s', (error, kind) => {
   const signed = report(() => ({ signs: new Set(['read-only']), lastWords: error }));
   expect(statusOf(after(silent, crashedWith(error), signed)).causes).toMatchObject([{ kind }]);
 });

@@ -56,7 +56,7 @@ ${errors}
 == end
 `;
 
-test('unit, disk and data of a node', () => {
+test('a node report is parsed into the state of the unit, the disk and the data', () => {
   expect(read(output([START, START]))).toMatchObject({
     clockMs: 1797534913500,
     unit: { exists: true, state: 'failed', lastExit: 'signal 9', sinceMs: 1797534903500 },
@@ -75,7 +75,7 @@ test('a process that was seen just before its start failed does not count, unles
 });
 
 test.each(['', 'sh: systemctl: not found', output([]).replace('== end', ''), '== clock\nnever\n\n== end\n'])(
-  'what is no report is none: %j',
+  'the invalid output %j yields no node report',
   text => expect(read(text)).toBeUndefined(),
 );
 
@@ -85,7 +85,7 @@ test('a host that runs out of time keeps the facts that it has delivered, and th
   expect(report).toMatchObject({ unit: { state: 'failed' }, disk: { freeBytes: 10_240 }, recentStarts: 0 });
 });
 
-describe('the log', () => {
+describe("parsing etcd's log", () => {
   const reportOf = (...log: string[]) => read(output(log));
 
   test.each([
@@ -95,11 +95,11 @@ describe('the log', () => {
     ['{"level":"fatal","msg":"failed to read WAL, cannot be repaired","error":"wal: crc mismatch"}', 'corrupt'],
     ['2026-12-17 19:15:01.0 E | rafthttp: request cluster ID mismatch (got a want b)', 'other-cluster'],
     ['flag provided but not defined: -snapshot-cuont', 'bad-option'],
-  ])('%s', (text, sign) => {
+  ])('recognizes the symptom in: %s', (text, sign) => {
     expect(reportOf(START, line(text))?.signs).toContain(sign);
   });
 
-  test('failures of the last ten minutes', () => {
+  test('counts only the failures of the last ten minutes', () => {
     const systemd = (second: number, text: string) => journalLine(second * 1000, `systemd[1]: ${text}`);
     const log = [
       systemd(1797530000, "etcd.service: Failed with result 'exit-code'."),
@@ -110,12 +110,12 @@ describe('the log', () => {
     expect(reportOf(...log)?.recentFailures).toBe(2);
   });
 
-  test('what an earlier start ended with counts no more', () => {
+  test('ignores errors from before the latest start', () => {
     const later = START.replace(':00.0', ':05.0');
     expect(reportOf(START, line('no space left on device'), later)?.signs).toEqual(new Set());
   });
 
-  test('last words without time, level and control characters', () => {
+  test('extracts the last error without its time, level and control characters', () => {
     expect(
       reportOf(START, line('2026-12-17 19:15:01.123456 C | etcdmain: no\u001b[31m way, panic: x'))?.lastWords,
     ).toBe('etcdmain: no [31m way, panic: x');
@@ -124,7 +124,7 @@ describe('the log', () => {
     );
   });
 
-  test('where no pattern fits, the last grave line tells most', () => {
+  test('falls back on the last severe line if no known pattern matches', () => {
     expect(read(output([START], line('listen tcp: no such address')))?.lastWords).toBe('listen tcp: no such address');
   });
 
@@ -167,7 +167,7 @@ describe('the log', () => {
     );
   });
 
-  test('the members that it heard of', () => {
+  test('extracts the members that were added and removed', () => {
     const plain = 'membership: added member a1 [https://10.141.0.1:2380] to cluster c1';
     const json = '{"msg":"added member","added-peer-id":"a2","added-peer-peer-urls":["https://10.141.0.2:2380"]}';
     const gone = 'membership: removed member a1 from cluster c1';

@@ -23,7 +23,7 @@ test('a member that uses far more than the others gets a note', () => {
 test.each([
   ['little', { memoryBytes: 200e6, openFiles: 900 }, USUAL],
   ['as much as the others', { memoryBytes: 9e9, openFiles: 9000 }, { memoryBytes: 4e9, openFiles: 4000 }],
-])('one that uses %s does not', (_, own, usual) => {
+])('a member that uses %s gets no note', (_, own, usual) => {
   expect(statusAfter(using(own, usual)).remarks).toEqual([]);
 });
 

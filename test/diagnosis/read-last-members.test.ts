@@ -20,7 +20,7 @@ function read(list: (text: string) => string | Answer, leader = 'none') {
   return readLastMembers(host, ['node003']);
 }
 
-test('the last member tells who the others are', async () => {
+test('without a quorum, the member list is read from the last running member', async () => {
   expect(await read(text => text)).toMatchObject({
     cluster: {
       id: CLUSTER_ID,
@@ -30,11 +30,11 @@ test('the last member tells who the others are', async () => {
   });
 });
 
-test('or only that it has no leader', async () => {
+test('a last member that cannot list the members yields a no-quorum failure', async () => {
   const late = () => ({ code: 1, stderr: 'Error: context deadline exceeded\n' });
   expect(await read(late)).toMatchObject({ failure: { message: 'etcd on node003 has no leader', code: 'no-quorum' } });
 });
 
-test('one that knows a leader may belong to a quorum', async () => {
+test('a member that knows a leader is not treated as the last one, because it may have a quorum', async () => {
   expect(await read(text => text, 'node003')).toBeUndefined();
 });

@@ -17,7 +17,7 @@ test('the alarm of a removed member is only cleared', () => {
   expect(advice).toMatchObject({ command: DISARM, reason: expect.stringContaining('only the alarm is left') });
 });
 
-test('that alarm is not cleared together with one about corrupt data', () => {
+test('the alarm of a removed member is not cleared while there is also a CORRUPT alarm', () => {
   const both = alarms({ memberId: 'dead', kind: 'NOSPACE' }, { memberId: idOf('node001'), kind: 'CORRUPT' });
   expect(statusAfter(both, situation => ({ ...situation, hashes: undefined })).advice.command).not.toBe(DISARM);
 });
@@ -79,7 +79,7 @@ test.each([
   ['rejected connection: tls: client offered only unsupported versions: [300]', 'nothing to do'],
   ['starting defragment', 'Stop that job or timer'],
   ['failed to purge file: operation not permitted', 'Remove the cause that this line names'],
-])('the lasting error "%s" ends in: %s', (text, advice) => {
+])('the recurring error "%s" gets the advice: %s', (text, advice) => {
   expect(renderStatus(statusAfter(report(() => ({ repeated: [{ text, isLasting: true }] }))))).toContain(advice);
 });
 

@@ -51,9 +51,11 @@ test.each([
   ['none', 'clock=1797998622\nuptime=1000.00 900.00\n', undefined],
   ['one that this head node has lost', 'clock=1797998622\nuptime=1000.00 900.00\nlost=yes\n', 'lost'],
   ['no answer', '', undefined],
-])('%s', (_, output, found) => expect(parseSchedule(output, 'kube-default')).toEqual(found));
+])('parseSchedule reads the state of the snapshot schedule: %s', (_, output, found) =>
+  expect(parseSchedule(output, 'kube-default')).toEqual(found),
+);
 
-test('a snapshot may take an hour', () => {
+test("a scheduled snapshot counts as late only after an hour's grace", () => {
   expect(isLate(good, TAKEN_MS + 7 * 3_600_000)).toBe(false);
   expect(isLate(good, TAKEN_MS + 7 * 3_600_000 + 1)).toBe(true);
 });
@@ -68,7 +70,7 @@ test.each([
   ['good', scheduled(), undefined],
   ['stopped', scheduled({ isActive: false }), 'systemctl enable --now etcd-snapshot-kube-default.timer'],
   ['lost', facts({ snapshotSchedule: 'lost' }), 'quorate run schedule-snapshots'],
-])('a schedule that is %s', (_, edit, command) => {
+])('status gives the right advice for a snapshot schedule that is %s', (_, edit, command) => {
   const { causes } = statusAfter(edit);
   expect(causes.map(cause => cause.command)).toEqual(command === undefined ? [] : [command]);
 });

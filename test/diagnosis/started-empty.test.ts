@@ -68,7 +68,7 @@ test.each<[string, Edit, string]>([
     all(emptyStartOn(['node003']), otherDataOn('node003')),
     REMOVE,
   ],
-])('%s', (_, edit, command) => {
+])('the advice after members have started with empty data: %s', (_, edit, command) => {
   expect(statusAfter(edit).advice.command).toBe(command);
 });
 

@@ -44,23 +44,23 @@ test('a blocked connection is blamed on the new rule, also if that is on the cal
   );
 });
 
-test('without an earlier check, the guess is a rule that only one member has', () => {
+test('without an earlier check, a firewall rule that only one member has is named as the likely cause', () => {
   const hint = hintAfter([blocked, surrounded({ node003: { nftables: [DROP] } })], null);
   expect(hint).toContain(`on node003, the nftables rule "${DROP}" is on no other member`);
   expect(hint).toContain('To see the rules: ssh node003');
 });
 
-test('a rule that all members have always had is no lead', () => {
+test('a firewall rule that all members have always had is not suspected', () => {
   const everywhere = surrounded(Object.fromEntries(healthy.nodes.map(({ name }) => [name, { nftables: [DROP] }])));
   expect(hintAfter([blocked, everywhere], stored(everywhere(healthy)))).not.toContain(DROP);
 });
 
-test('what could not be listed, now or before, has not changed', () => {
+test('items that could not be listed, now or earlier, are not reported as changed', () => {
   const unlisted = surrounded({ node003: { services: undefined, routes: ['default via 10.141.0.9'] } });
   expect(status([crashed('it broke'), unlisted]).remarks).toEqual([]);
 });
 
-test('a changed value is one change, and a service that has ended is another', () => {
+test('a changed MTU and a stopped service are each reported as one change', () => {
   const changed = surrounded({ node003: { mtus: ['500 on a'], services: [] } });
   expect(status([crashed('it broke'), changed]).remarks[0]).toMatch(
     /: the MTU "500 on a" has replaced "1500 on a"; the running unit "cron.service" is gone$/,
@@ -108,7 +108,7 @@ test('a record of format 5 shows no change of what it could not know', () => {
   expect(status([differing({}, {}), crashed('it broke')], lastHealthy).remarks).toEqual([]);
 });
 
-test('a change that nothing connects with a crash is no guess', () => {
+test('a change that is unrelated to a crash is not named as its likely cause', () => {
   const hint = hintAfter([crashed('it broke'), surrounded({ node003: { services: ['dns.service', 'cron.service'] } })]);
   expect(hint).toMatch(/^Its log has more: [^.]*$/);
 });
@@ -132,12 +132,12 @@ test('a name that leads to another member is corrected before the member is repl
   expect(advice).toMatchObject({ command: null, reason: expect.stringContaining('which belongs to node002') });
 });
 
-test('a change of the network is the guess for elections', () => {
+test('a change of the network is named as the likely cause of elections', () => {
   const elections = report(() => ({ electionAgesMs: [0, 1000, 2000] }));
   expect(hintAfter([elections, surrounded({ node001: { mtus: ['9000 on a'] } })])).toMatch(/^Possible cause: .*MTU/);
 });
 
-test("a node's own line in /etc/hosts and its own data disk are no leads", () => {
+test("a node's own line in /etc/hosts and its own data disk are not suspected", () => {
   const own = { 'host-entries': ['10.141.0.3 node003'], 'file-systems': ['/var/lib/etcd (xfs)'] };
   const edits = [surrounded({ node001: { 'file-systems': [] }, node002: { 'file-systems': [] }, node003: own })];
   expect(hintAfter([...edits, crashed('10.141.0.3:2380 failed in /var/lib/etcd/member')], null)).not.toContain('guess');
@@ -153,7 +153,7 @@ test('a member that cannot resolve its peers rejects their certificates too, so 
   ]);
 });
 
-test('a difference with which a member has served is no guess while its network has changed', () => {
+test('after a network change, a difference with which the member has served is not suspected', () => {
   const odd = differing({ '--peer-cert-file': '/a.pem' }, { '--peer-cert-file': '/b.pem' });
   const rejects = paths(({ user, memberId }) => user === 'peer' && memberId === idOf('node003'), {
     end: 'client-rejected',

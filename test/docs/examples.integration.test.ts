@@ -47,15 +47,18 @@ test.each(examplesLike(/^```console\n\$ quorate (.*)\n([\s\S]*?)\n```/gm))(
   },
 );
 
-describe('the table of findings', () => {
+describe("the manual's table of lint findings", () => {
   const rows = [...textOf('docs/writing-playbooks.md').matchAll(/^\| `(.+)` \| (error|warning) `(.+)` \|$/gm)];
 
-  test('is there', () => expect(rows).not.toEqual([]));
+  test('exists', () => expect(rows).not.toEqual([]));
 
-  test.each(rows.map(([, task, severity, code]) => [task, `${severity} ${code}`]))('%s', async (task, finding) => {
-    const playbook = `- hosts: all\n  tasks:\n    - { command: uptime, register: up }\n    - ${task}\n`;
-    expect(await findingsIn(playbook)).toContain(finding);
-  });
+  test.each(rows.map(([, task, severity, code]) => [task, `${severity} ${code}`]))(
+    'shows the real finding for %s',
+    async (task, finding) => {
+      const playbook = `- hosts: all\n  tasks:\n    - { command: uptime, register: up }\n    - ${task}\n`;
+      expect(await findingsIn(playbook)).toContain(finding);
+    },
+  );
 });
 
 /** Command lines at the start of a line of code, after a prompt, or between backticks. */

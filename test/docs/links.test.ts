@@ -28,7 +28,7 @@ function leadsSomewhere(page: string, link: string): boolean {
   return existsSync(target) && (anchor === undefined || anchorsOf(target).includes(anchor));
 }
 
-test.each(pages)('the links of %s lead somewhere', page => {
+test.each(pages)('the links in %s are not broken', page => {
   expect(linksOf(page).filter(link => !leadsSomewhere(page, link))).toEqual([]);
 });
 

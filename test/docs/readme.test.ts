@@ -13,54 +13,54 @@ const { scripts, version } = JSON.parse(await read('package.json'));
 const found = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, part = '']) => part);
 
-test('its shell blocks name scripts that there are', () => {
+test("the README's shell blocks name only scripts that exist", () => {
   const blocks = found(readme, /^```sh\n([^`]*)^```$/gm).join('');
   const named = found(blocks, /^npm (?!install )(?:run )?(\S+)/gm);
   expect(named).toEqual(expect.arrayContaining(['start', 'test']));
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining([...named]));
 });
 
-test('the files of a release have the present version, there and on the page about installing', async () => {
+test('the release files in the README and the installation page have the current version', async () => {
   const versions = found(`${readme}${await read('docs/installing.md')}`, /quorate[-_](\d+\.\d+\.\d+)/g);
   expect(new Set(versions)).toEqual(new Set([version]));
 });
 
-test('its figures of speed are those that were measured', async () => {
+test("the README's performance figures match the measured ones", async () => {
   const measured = found(await read('docs/performance.md'), /(?<=\| )(\d+\.\d)(?= \|)/g);
   const quoted = found(found(readme, /^## Speed\n([^#]*)/gm).join(), /(\d+\.\d)/g);
   expect(quoted).not.toEqual([]);
   expect(measured).toEqual(expect.arrayContaining([...quoted]));
 });
 
-test('its playbook and its test pass lint', async () => {
+test("the README's playbook and its test pass lint", async () => {
   const here = await project(filesOfPage(readme));
   expect((await here.quorate('lint', 'restart.yml', 'restart.test.yml')).said).toContain(
     '2 files checked: 0 errors, 0 warnings',
   );
 });
 
-test('its playbook gets no notice about Ansible, which could not run it', async () => {
+test("the README's playbook gets no notice about differences from Ansible", async () => {
   const here = await project({ ...filesOfPage(readme), 'hosts.ini': '[etcd]\nnode001\nnode002\n' });
   const listed = await here.quorate('run', 'restart.yml', '-i', 'hosts.ini', '--list-hosts');
   expect(listed).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
-test.each(articleScenarios)('it has the command for “$title”', ({ command }) => {
+test.each(articleScenarios)('the README has the command for “$title”', ({ command }) => {
   expect(readme).toContain(`| \`${command}\` |`);
 });
 
-test("it names the article's five modules", async () => {
+test("the README names the article's five modules", async () => {
   const names = found(await read('docs/reference/modules/article.md'), /^## (\w+)$/gm);
   expect(names.filter(name => readme.includes(`\`${name}\``))).toHaveLength(5);
 });
 
-test('its CI job is that of the manual', async () => {
+test("the README's CI job matches that of the manual", async () => {
   const path = '.github/workflows/playbooks.yml';
   expect(filesOfPage(readme)[path]).toContain('quorate lint');
   expect(filesOfPage(readme)[path]).toBe(filesOfPage(await read('docs/lint.md'))[path]);
 });
 
-test('the list of playbooks has every one', async () => {
+test('the list of playbooks includes every shipped one', async () => {
   const playbooks = (await readdir('playbooks')).filter(name => name.endsWith('.yml'));
   expect(playbooks.filter(name => !reference.includes(`(../../playbooks/${name})`))).toEqual([]);
 });

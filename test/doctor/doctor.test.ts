@@ -36,7 +36,7 @@ test.each([
   ['--key-file=/etc/member.key', '--key-file=/etc/member.key'],
   ['a\n-----BEGIN PRIVATE KEY-----\nMIGH\n-----END PRIVATE KEY-----\nb', 'a\n(removed)\nb'],
   ['-----BEGIN PRIVATE KEY-----\nMIGH', '(removed)'],
-])('%j becomes %j', (text, expected) => {
+])('the anonymizer turns %j into %j', (text, expected) => {
   expect(anonymizer(['head.site.example', 'node001', 'node0012', 'headnode'])(text)).toBe(expected);
 });
 

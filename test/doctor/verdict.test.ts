@@ -27,7 +27,7 @@ async function examine({ missing = 'nothing', isReachable = true, whyNoInventory
 
 const ALL_JOBS = 'This site can take a snapshot.\nThis site can change members.\nThis site can reinstall a node.';
 
-test('a journal in memory is named, and is no fault', async () => {
+test('doctor mentions a systemd journal that is not persistent, without counting it as a fault', async () => {
   const text = expect.stringContaining('node001: only since the last boot');
   const brief = `7 assumptions: 7 as expected, 0 not as expected\n\n${ALL_JOBS}\n`;
   expect(await examine({ missing: 'journal' })).toEqual({ text, brief, unexpected: 0, verdict: ALL_JOBS });

@@ -142,7 +142,7 @@ describeOnLab('etcd under BCM', () => {
       for (const node of ['node001', 'node002', 'node003']) await lab.must(node, ['systemctl', 'is-active', 'etcd']);
     });
 
-    test('who does not answer must be known to be lost, and stopping what is left be allowed', async () => {
+    test('needs unreachable nodes to be declared lost, and --allow to stop the remaining member', async () => {
       succeeded(await lab.lab('fault', 'power-off', 'node003'));
       const asking = ['-e', `snapshot=${snapshot}`, '-e', 'despite_quorum=true', '--yes'];
       const newer = await run(...asking, '--allow', 'quorum-lost');

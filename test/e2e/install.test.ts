@@ -26,13 +26,13 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-test('it runs on the Node that it brought', async () => {
+test('the installed program runs on its bundled Node', async () => {
   const { optionalDependencies } = JSON.parse(await readFile(join(projectRoot, 'package.json'), 'utf8'));
   const { stdout } = await quorate('self-check');
   expect(stdout).toContain(`✔ Node.js v${optionalDependencies[`node-linux-${process.arch}`]}\n`);
 });
 
-test('it lints and runs a playbook with a custom module', async () => {
+test('the installed program tests a custom module, and lints and runs a playbook', async () => {
   await quorate('new', 'module', 'greeting');
   await quorate('test');
   await writeFile(

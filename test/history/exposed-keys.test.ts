@@ -18,7 +18,7 @@ test.each<[string, readonly string[], boolean]>([
   ['the copy of a member alone', ['node003/etcd/member/snap/db'], false],
   ['a key behind a link', ['node003/etc -> ../elsewhere', '../elsewhere/member.key'], false],
   ['nothing', [], false],
-])('%s', async (_name, files, found) => {
+])('a backup folder is reported only if it holds a private key: %s', async (_name, files, found) => {
   const copies = join(folder, 'copies');
   for (const file of files) {
     const [path = '', target] = file.split(' -> ');
@@ -30,7 +30,7 @@ test.each<[string, readonly string[], boolean]>([
   expect(await foldersWithKeys([`${copies}/`, join(folder, 'nowhere'), 'relative'])).toEqual(found ? [copies] : []);
 });
 
-test('status names them, with the command that removes them and nothing else', () => {
+test('status names exposed keys, with a command that removes only them', () => {
   const report = statusReport({ ...after(), exposedKeys: ['/cm/shared/etcd-backups'] }, {}, NOW_MS);
   expect(renderStatus(report)).toContain(
     "left in /cm/shared/etcd-backups; to remove them: find /cm/shared/etcd-backups -path '/cm/shared/etcd-backups/*/etc/*' -delete\n",

@@ -21,20 +21,20 @@ async function withRecord() {
   return { io, move: () => rename(join(folder, 'hosts.ini'), join(folder, 'moved.ini')) };
 }
 
-test('it is found again after its inventory has moved', async () => {
+test('the record of a cluster is found again after its inventory has moved', async () => {
   const { io, move } = await withRecord();
   await move();
   expect(await readMemory(io, subject('moved.ini'))).toMatchObject({ acceptedMs: 5 });
 });
 
-test('it is not taken for that of a second inventory, or of other hosts', async () => {
+test('the record of a cluster is not used for a second inventory, or for other hosts', async () => {
   const { io, move } = await withRecord();
   expect(await readMemory(io, subject('second.ini'))).toMatchObject({ acceptedMs: 0 });
   await move();
   expect(await readMemory(io, subject('moved.ini', { ...HOST, address: '10.0.0.2' }))).toMatchObject({ acceptedMs: 0 });
 });
 
-test('no change is lost if several are made at once', async () => {
+test('concurrent updates to the record of a cluster are all kept', async () => {
   const { io } = await withRecord();
   const add = () =>
     changeMemory(io, subject('hosts.ini'), stored => ({ ...stored, acceptedMs: stored.acceptedMs + 1 }));

@@ -41,7 +41,7 @@ test.each([
   ['of which only the first line is there', journal(1).replace(/\n[\s\S]*/, '\n'), 'unfinished'],
   ['without a whole line', journal(1).slice(0, 50), 'unreadable'],
   ['that is empty', '', 'unreadable'],
-])('a run %s', async (_, text, outcome) => {
+])('the list of runs has the right outcome for a run %s', async (_, text, outcome) => {
   await mkdir(join(state, 'runs', 'r1'), { recursive: true });
   await writeFile(join(state, 'runs', 'r1', JOURNAL_FILE), text);
   expect(await listRecordedRuns(state)).toMatchObject([{ run: 'r1', outcome }]);

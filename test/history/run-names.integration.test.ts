@@ -27,7 +27,7 @@ test('`last` is the newest run, and the end of a name selects another', async ()
   expect((await shown(older.slice(-6))).run).toBe(older);
 });
 
-test('the note is kept, with its secrets masked', async () => {
+test('the note of a run is recorded, with its secrets masked', async () => {
   expect((await shown(newer)).note).toBe('CHG-7 with ••••••');
   expect((await here.quorate('runs', 'show', newer)).stdout).toMatch(/^note +CHG-7 with/m);
 });
@@ -38,7 +38,7 @@ test('a resume continues the run under its whole name', async () => {
   expect(JSON.parse((await here.quorate('runs', '--json')).stdout)).toHaveLength(2);
 });
 
-test('an end that fits several runs selects none', async () => {
+test('a suffix that matches several run names selects none', async () => {
   const header = `${JSON.stringify({ journal: 3, run: '', about: {} })}\n`;
   const twins = await site({ 'state/runs/a-9f3c/journal.jsonl': header, 'state/runs/b-9f3c/journal.jsonl': header });
   const { exitCode, stderr } = await twins.quorate('resume', '9f3c').finally(() => twins.remove());

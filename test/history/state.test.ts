@@ -1,4 +1,4 @@
-// Where runs are kept, in environments as they come: an error says what to set, and nothing waits for ever.
+// The choice of the state directory. If it is unusable, the error says what to set, and nothing hangs.
 import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
@@ -21,12 +21,12 @@ describe('the state directory', () => {
     ['XDG_STATE_HOME is relative', { HOME: '/home/alice', XDG_STATE_HOME: 'x' }, '/home/alice/.local/state/quorate'],
     ['QUORATE_STATE_DIR is', { XDG_STATE_HOME: '/var/alice', QUORATE_STATE_DIR: '/srv/state' }, '/srv/state'],
     ['QUORATE_STATE_DIR is empty', { XDG_STATE_HOME: '/var/alice', QUORATE_STATE_DIR: '' }, '/var/alice/quorate'],
-  ])('%s', (_name, env, expected) => {
+  ])('is chosen from the environment: %s', (_name, env, expected) => {
     expect(stateDirectory({ env })).toBe(expected);
   });
 });
 
-describe('a place that takes no journal', () => {
+describe('a directory that cannot be written', () => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'quorate-state-'));
@@ -54,7 +54,7 @@ describe('a place that takes no journal', () => {
     ['behind a link to itself', 'loop'],
     ['with a name that is too long', 'x'.repeat(300)],
     ['with a path that is too long', 'x/'.repeat(3000)],
-  ])('%s', async (_name, home) => {
+  ])('fails with the hint to set QUORATE_STATE_DIR: %s', async (_name, home) => {
     const env = { HOME: home.startsWith('/') ? home : join(folder, home) };
     const begin = async () => {
       const state = trustedStateDirectory({ env });
@@ -74,7 +74,7 @@ describe('a place that takes no journal', () => {
     });
   });
 
-  test('for the sockets of ssh: the host is unreachable from here, and no defect', async () => {
+  test("for ssh's control sockets makes the host unreachable, and is not reported as a defect", async () => {
     await expect(connectionFolder('node001', undefined, '/proc')).rejects.toMatchObject({
       code: 'unreachable',
       message: expect.stringContaining('node001 is unreachable: nothing can be written to /proc on this machine'),

@@ -30,7 +30,7 @@ test('a process whose storage hangs is killed, with the cause', async () => {
   expect(await watch('exec sleep 600', 1)).toEqual({ said: 'it hangs', signal: 'SIGKILL' });
 });
 
-test('Ctrl-C shortens the wait', async () => {
+test('Ctrl-C shortens the wait for storage that hangs', async () => {
   expect(await watch('kill -s INT $PPID; exec sleep 600', 600)).toEqual({ said: 'it hangs', signal: 'SIGKILL' });
 });
 

@@ -1,4 +1,4 @@
-// A login that is given the last failure tests the host's port first, so that ssh does not wait for it again.
+// After a failed login, the next one tests the host's port first, so that ssh does not wait for its timeout again.
 import { expect, test } from 'vitest';
 import { Unreachable } from '../../src/core/failure.ts';
 import { newClusterCache } from '../../src/core/survey/cluster-cache.ts';
@@ -22,6 +22,6 @@ test('the port of a silent host is tested until the host has come back', async (
   expect(await portTestsOf('unknown', 'unknown', 'up', 'up')).toEqual([false, true, true, false]);
 });
 
-test.each(['busy', 'locked'])('a host that is %s always gets the full time', async presence => {
+test.each(['busy', 'locked'])('a host that is %s always gets the full login timeout', async presence => {
   expect(await portTestsOf(presence, presence)).toEqual([false, false]);
 });

@@ -34,7 +34,7 @@ const lines = globSync(['src/**/*.{ts,sh}', 'playbooks/**/*.yml', 'playbooks/**/
   )
   .filter(({ text }) => !/^\s*(#|\/\/|\/?\*)/.test(text));
 
-test.each(Object.entries(TOO_NEW))('no host is asked for %s', (_, pattern) => {
+test.each(Object.entries(TOO_NEW))('no command for a host uses %s, which RHEL 7 lacks', (_, pattern) => {
   expect(lines.filter(({ text }) => pattern.test(text)).map(({ place }) => place)).toEqual([]);
 });
 

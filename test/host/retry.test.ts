@@ -63,7 +63,7 @@ describe('with the clock of the process', () => {
     expect(await ended).toEqual(expected);
   });
 
-  test('an error of a look ends the polling', async () => {
+  test('an error in a check ends the polling', async () => {
     const look = vi.fn().mockRejectedValue(new Error('too late'));
     await expect(poll({ clock, signal: new AbortController().signal }, 1000, look)).rejects.toThrow('too late');
     expect(look).toHaveBeenCalledTimes(1);

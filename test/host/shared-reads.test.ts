@@ -52,7 +52,7 @@ test('the cancellation of one task does not end the read of another', async () =
   expect(await Promise.all([cancelled, ask(real)])).toEqual(['timeout', 1]);
 });
 
-test('a task may take a reading that has just ended, but a guard neither takes nor leaves one', async () => {
+test('a task may reuse a recent cached result, but a guard neither reuses nor stores one', async () => {
   const { clock, real: guard, ask } = run();
   const task = { ...guard, readPolicy: 'recent' };
   expect([await ask(task), await ask(task), await ask(guard), await ask(guard), await ask(task)]).toEqual([
@@ -83,13 +83,13 @@ function runWithHosts() {
   return { clock, real, other: hostNamed('node002'), dry: { ...real, readPolicy: 'dry-run' }, check, ask };
 }
 
-test('checks of the set-up share an answer, and take the newer one after a guard has asked anew', async () => {
+test("setup checks share a cached result, which a guard's fresh read replaces", async () => {
   const { real, check } = runWithHosts();
   expect([await check(real), await check(real)]).toEqual([1, 1]);
   expect([await sharedOutput(real, 'setup', COMMAND), await check(real)]).toEqual([2, 2]);
 });
 
-test('an answer of the dry run serves a real check, but never a change', async () => {
+test('a result cached by the dry run is reused by a real check, but never by a change', async () => {
   const { real, dry, check } = runWithHosts();
   expect([await check(dry), await check(dry), await check(real), await check(real, false)]).toEqual([1, 1, 1, 2]);
 });
@@ -100,28 +100,28 @@ test.each([
   ['a wait', ({ real }) => pause(real, 1)],
   ['a prompt', ({ real }) => forgettingReads({ prompt: async () => '' }, real.clusterCache).prompt('Go on?')],
   ['ten seconds', ({ clock }) => Object.assign(clock, { ms: 10_000 })],
-])('an answer about the set-up is read again after %s', async (_, happen) => {
+])('a cached setup result is invalidated by %s', async (_, happen) => {
   const scene = runWithHosts();
   await scene.check(scene.real);
   await happen(scene);
   expect(await scene.check(scene.real)).toBe(2);
 });
 
-test('a change of files on one host leaves the answers of the others', async () => {
+test('a file change on one host keeps the cached results of other hosts', async () => {
   const { real, other, check } = runWithHosts();
   await Promise.all([check(real), check(other)]);
   noteChange(real.clusterCache, 'node001', 'host');
   expect([await check(real), await check(other)]).toEqual([2, 1]);
 });
 
-test('taking the lock outdates the reading of the cluster, but not the settings of a host', async () => {
+test("taking the lock invalidates the cached cluster state, but not a host's cached settings", async () => {
   const { real, dry, check, ask } = runWithHosts();
   expect([await check(dry), await ask(dry)]).toEqual([1, 1]);
   noteChange(real.clusterCache, 'node001', 'own-keys');
   expect([await check(dry), await ask(dry)]).toEqual([1, 2]);
 });
 
-test("a member's data are read anew even by a check of the set-up, because the answer has the host's clock", async () => {
+test("a member's data are not cached even for a setup check, because the result includes the host's time", async () => {
   const probe = reusingReads(runWithHosts().real, { takesDryRun: true });
   expect([await sharedOutput(probe, 'data', COMMAND), await sharedOutput(probe, 'data', COMMAND)]).toEqual([1, 2]);
 });
@@ -135,7 +135,7 @@ test('a simulation reads the cluster once, however long it waits', async () => {
   expect(await ask(frozen)).toBe(1);
 });
 
-test('an answer about several hosts is read again after a change of files on any host', async () => {
+test('a cached result about several hosts is invalidated by a file change on any host', async () => {
   const { dry } = run();
   const survey = answer => sharedRead(dry, { key: 'survey', topic: 'setup' }, async () => answer);
   await survey('before');
@@ -158,7 +158,7 @@ test.each([
     ({ probe }) => forgettingReads({ prompt: async () => '' }, probe.clusterCache).prompt('Go on?'),
   ],
   ['ten minutes', ['layout', 'installation'], ({ clock }) => Object.assign(clock, { ms: 600_000 })],
-])('after %s, the lasting answers about %j are read again', async (_, expected, happen) => {
+])('%s invalidates the long-lived cache topics %j', async (_, expected, happen) => {
   const scene = hostWithMemo();
   async function topicsRead() {
     const topics = [];
@@ -171,7 +171,7 @@ test.each([
   expect(await topicsRead()).toEqual(expected);
 });
 
-test('a lasting read that has failed is tried again', async () => {
+test('a failed read is not stored in the long-lived cache', async () => {
   const ask = lastingRead.bind(undefined, hostWithMemo().probe, 'constant', 'question');
   await expect(ask(() => Promise.reject(new Error('no answer')))).rejects.toThrow('no answer');
   expect(await ask(async () => 'an answer')).toBe('an answer');
@@ -203,7 +203,7 @@ test.each([
   expect(await logIn()).toBe(expected);
 });
 
-test('each login is told of the failure before it, until the host is back', async () => {
+test('each login attempt receives the previous failure, until one succeeds', async () => {
   const { real } = runWithHosts();
   const failure = new Unreachable('node001', 'no route');
   const logIn = (connect = async last => last) => downHosts.logIn(real, 'login', connect);

@@ -30,20 +30,20 @@ test('a slow transfer may take hours, and shows bytes and time left', async () =
   expect(recording.progress).toContain('copying: 2000 of 8000 MB, 1h 40m left');
 });
 
-test('one that stands still is ended after five minutes', async () => {
+test('a transfer without progress is aborted after five minutes', async () => {
   const { outcome, recording } = play(seconds => Math.min(seconds, 10) * 1e6, 8000);
   await expect(outcome).rejects.toMatchObject({ code: 'stalled', message: 'copying has made no progress for 300 s' });
   expect(recording.sleptMs).toBe(310_000);
 });
 
-test('one that never begins is ended within seconds if the cause can be found', async () => {
+test('a transfer that never starts is aborted within seconds if the cause can be found', async () => {
   const obstacle = new Failure('task-failed', 'the file was deleted');
   const { outcome, recording } = play(() => 0, 8000, obstacle);
   await expect(outcome).rejects.toBe(obstacle);
   expect(recording.sleptMs).toBe(3000);
 });
 
-test('what follows the last byte has no limit', async () => {
+test('the stall timeout no longer applies after the last byte of a transfer', async () => {
   expect(await play(() => 8e9, 1000).outcome).toBe('done');
 });
 
@@ -66,7 +66,7 @@ test.each([
   [0, 8e8, 'copying: 0 of 800 MB'],
   [4e8, 0, 'copying: 400 MB'],
   [9e8, 8e8, 'copying: 900 MB'],
-])('%d of %d bytes', (bytes, total, text) => {
+])('the progress of a transfer is described at %d of %d bytes', (bytes, total, text) => {
   expect(transferProgress({ what: 'copying', total }, bytes, 1000).text).toBe(text);
 });
 

@@ -63,7 +63,7 @@ describe('`keep` spares a directory that was moved aside', () => {
   }
   const old: Content = { kind: 'database', database: databaseAt(5) };
 
-  test('only if there is a doubt', async () => {
+  test('only if it may hold data that the newer one lacks', async () => {
     expect(await survives('member/snap/db', old, databaseAt(9))).toBe(false);
     expect(await survives('member', { kind: 'directory' }, databaseAt(9))).toBe(false);
   });
@@ -110,7 +110,7 @@ test('the start of a member is not refused for its settings while its host is of
 test.each([
   ['still serves it at the end', false, 'wrong-cluster'],
   ['runs its member again by then', true, undefined],
-])('a run that has seen a stray cluster on a host that %s', async (_, isRepaired, code) => {
+])('a run fails for a stray cluster only if it remains: here its host %s', async (_, isRepaired, code) => {
   const cluster = await seenCluster();
   unmountDisk(cluster, 'node003');
   startStrayCluster(cluster, 'node003');

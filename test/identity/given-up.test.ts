@@ -1,4 +1,5 @@
-// After the return to older data, only a run's view of the cluster that began empty is no sign of a loss.
+// After older data were restored, a run's observation of the abandoned empty cluster is not evidence of data loss.
+// Other observations still are.
 import { expect, test } from 'vitest';
 import { readHistory } from '../../src/diagnosis/evidence/history.ts';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
@@ -13,7 +14,7 @@ test.each([
   ['an earlier cluster with the same ID', 1, { foundedMs: 30 }],
   ['as much data as the older ones', 1, { olderRevision: 2 }],
   ['the empty cluster, while the older data are not back', 1, { olderRevision: 1000 }],
-])('a run that has seen %s leaves %i sightings', async (_, count, difference) => {
+])('a run that has seen %s leaves %i observations that may indicate data loss', async (_, count, difference) => {
   const site = await memoryCluster({ voters: 1 });
   for (let writes = 0; writes < 5; writes += 1) site.write();
   const { cluster } = (await lookOn(site)).recording.situation;

@@ -48,13 +48,13 @@ describe.each([
     },
   );
 
-  test('it is protected from a cluster that is still empty', async () => {
+  test('the last copy is protected from a cluster that is still empty', async () => {
     const cluster = await clusterWithout(lacks);
     await foundAgain(cluster);
     await expectProtected(cluster);
   });
 
-  test('it is protected after the new cluster has compacted its history', async () => {
+  test('the last copy is protected after the new cluster has compacted its history', async () => {
     const cluster = await clusterWithout(lacks);
     await foundAgain(cluster);
     put(cluster, 'lease', 'w', 'x', 'y', 'lease');

@@ -22,7 +22,7 @@ test('a suggested command is quoted for a shell and has the state directory', ()
   );
 });
 
-describe('what is suggested at the end of a run', () => {
+describe('the command that is suggested at the end of a run', () => {
   const outside = () => ({ env: {}, cwd: folder.folder });
   const begun = {
     playbook: 'site.yml',
@@ -41,7 +41,7 @@ describe('what is suggested at the end of a run', () => {
     });
   });
 
-  test('looks at the site that the run was for', async () => {
+  test('targets the same site as the run', async () => {
     const options = { inventory: 'hosts.yml' };
     const { status } = await suggestionsFor(outside(), 'r1', { ...begun, inputs: {}, options }, options);
     expect(status).toBe('quorate status -i hosts.yml');

@@ -33,6 +33,6 @@ test.each<[string, uid: number, gid: number, Partial<Accounts>, boolean]>([
   ['a group without members', 1000, 43, {}, false],
   ["another user's own group, for root", 0, 1000, {}, false],
   ['any group, if the groups are not known', 1000, 1000, { group: '' }, false],
-])('%s', (_, uid, gid, changed, expected) => {
+])('isOwnGroup decides whether a group is private to the user: %s', (_, uid, gid, changed, expected) => {
   expect(isOwnGroup(uid, gid, { ...debian, ...changed })).toBe(expected);
 });

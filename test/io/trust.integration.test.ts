@@ -113,7 +113,7 @@ describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
     expect((await quorate(run)).said).toContain('the group 65534 may write');
   });
 
-  test('who takes the name of the directory for records does not keep its owner from working', async () => {
+  test('another user who takes the name of the records directory does not block its owner', async () => {
     const uid = 4_000_000 + process.pid;
     const taken = `/tmp/quorate-${uid}`;
     const as = ['--reuid', String(uid), '--regid', String(uid), '--clear-groups'];

@@ -9,7 +9,7 @@ import { thisMachine } from '../../src/lab/machine.ts';
 import { labPaths } from '../../src/lab/paths.ts';
 import type { HostRecord, LabRecord } from '../../src/lab/record.ts';
 
-test('switching off what is off ends nobody who has the pid of its supervisor by now', async () => {
+test('powering off a host that is already off does not kill a process that has reused its pid', async () => {
   const stateDir = await mkdtemp(join(tmpdir(), 'quorate-power-'));
   const other = spawn('sleep', ['60']);
   await once(other, 'spawn');

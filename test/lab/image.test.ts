@@ -31,20 +31,20 @@ test('the image is made from the machine’s own sources for its suite, whatever
   expect(argv).toContain('--aptopt=Acquire::http::Proxy "http://proxy.example";');
 });
 
-test('mmdebstrap runs where nothing of it outlives it', () => {
+test('mmdebstrap is isolated so that it leaves nothing behind', () => {
   expect(containedArgv(['mmdebstrap', 'x'])).toEqual([
     ...['env', 'PATH=/usr/sbin:/usr/bin:/sbin:/bin'],
     ...['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', '--', 'mmdebstrap', 'x'],
   ]);
 });
 
-test('another suite is another image', () => {
+test('each Debian suite gets its own image', () => {
   expect(recipeHash('bookworm')).toMatch(/^[0-9a-f]{12}$/);
   expect(recipeHash('bookworm')).toBe(recipeHash('bookworm'));
   expect(recipeHash('trixie')).not.toBe(recipeHash('bookworm'));
 });
 
-test('etcd leaves /usr/bin, and Debian’s unit of it is masked', () => {
+test('the image moves etcd out of /usr/bin, and masks the unit from Debian', () => {
   const changes = imageChanges('3.4.23');
   expect(changes).toContainEqual({ move: '/usr/bin/etcdctl', to: '/cm/local/apps/etcd/3.4.23/bin/etcdctl' });
   expect(changes).toContainEqual({ link: '/etc/systemd/system/etcd.service', to: '/dev/null' });
@@ -67,7 +67,7 @@ test('what apt needs to reach a mirror is passed on, and nothing else of its set
   ]);
 });
 
-test('another etcd comes from the same mirror with the same keys, by stanzas or by lines', () => {
+test('the apt sources for another etcd keep the mirror and keys, in deb822 and one-line format', () => {
   const stanzas = [
     '# a remark',
     'Types: deb deb-src',

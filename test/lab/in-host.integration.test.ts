@@ -20,7 +20,7 @@ test('a command gets root’s environment and nothing of the caller’s', () => 
   ]);
 });
 
-test('a terminal brings its kind, and one of the host’s own', () => {
+test('a command with a terminal gets TERM, and a pseudo-terminal on the host', () => {
   const argv = inHostArgv(42, ['ls', 'a b'], 'xterm');
   expect(argv).toContain('TERM=xterm');
   expect(argv.slice(-6)).toEqual(['script', '--quiet', '--return', '--command', "ls 'a b'", '/dev/null']);

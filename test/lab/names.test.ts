@@ -25,7 +25,7 @@ test('nodes are numbered as in BCM', () => {
 test.each([
   ['2', ['node001 10.141.0.1', 'node002 10.141.0.2']],
   ['etcd-a=10.141.7.20,gpu-rack2-17', ['etcd-a 10.141.7.20', 'gpu-rack2-17 10.141.0.2']],
-])('--nodes %s', (text, nodes) => {
+])('--nodes %s is parsed into names and addresses', (text, nodes) => {
   expect(readNodes(text).map(({ name, ip }) => `${name} ${ip}`)).toEqual(nodes);
 });
 
@@ -48,15 +48,18 @@ test.each(['default', 'a', '0-b', 'x'.repeat(20)])('"%s" may be the name of a pr
   expect(checkLabName(name)).toBe(name);
 });
 
-test.each(['', 'A', 'a.b', 'a/b', '../x', 'a b', 'x'.repeat(21)])('"%s" may not', name => {
-  expect(() => checkLabName(name)).toThrow('cannot be the name of a practice cluster');
-});
+test.each(['', 'A', 'a.b', 'a/b', '../x', 'a b', 'x'.repeat(21)])(
+  '"%s" may not be the name of a practice cluster',
+  name => {
+    expect(() => checkLabName(name)).toThrow('cannot be the name of a practice cluster');
+  },
+);
 
 test.each(['', '.', '..', '.hidden', 'a/b', 'a b'])('"%s" may not be the name of a checkpoint', name => {
   expect(() => checkCheckpointName(name)).toThrow('cannot be the name of a checkpoint');
 });
 
-test('what belongs to one lab is never taken for what belongs to another', () => {
+test('the namespaces and machines of labs with similar names have distinct prefixes', () => {
   const names = (lab: string) => [bridgeNamespace(lab), hostNamespace(lab, 'node001'), machineName(lab, 'node001')];
   const prefix = bridgeNamespace('a').replace('bridge', '');
   for (const name of names('a')) expect(name.startsWith(prefix)).toBe(true);

@@ -23,19 +23,19 @@ async function wait(readyAfter: readonly number[], worksUntil: number, { pauses 
   return { late, minutes: Math.round(nowMs / MINUTE_MS) };
 }
 
-test('hosts that work are waited for, long after the patience would have ended', async () => {
+test('busy hosts are waited for beyond the idle timeout', async () => {
   expect(await wait([4, 7], 7)).toEqual({ late: [], minutes: 7 });
 });
 
-test('each host that becomes ready renews the patience', async () => {
+test('each host that becomes ready resets the idle timeout', async () => {
   expect(await wait([0.8, 1.6, 2.4, 3.2], 0)).toEqual({ late: [], minutes: 3 });
 });
 
-test('the wait ends once the lab has been idle for as long as the patience lasts', async () => {
+test('the wait ends once the lab has been idle for the whole timeout', async () => {
   expect(await wait([0, 99], 3)).toEqual({ late: [99], minutes: 4 });
 });
 
-test('a host that works for ever is given up too', async () => {
+test('the wait for a host that stays busy for ever ends too', async () => {
   expect(await wait([99], 99)).toEqual({ late: [99], minutes: 15 });
 });
 

@@ -67,14 +67,14 @@ test('a node’s environment module points at its own member, the head node’s 
   expect(fileOn('headnode', path)).toMatchObject({ text: expect.not.stringContaining('ETCDCTL_ENDPOINTS') });
 });
 
-test('etcd’s spool is on the nodes, for root alone; CMDaemon on the head node', () => {
+test("only nodes get etcd's private data directory, and only the head node gets CMDaemon", () => {
   expect(fileOn('node001', '/var/lib/etcd')).toEqual({ path: '/var/lib/etcd', directory: 0o700 });
   expect(fileOn('headnode', '/var/lib/etcd')).toBe(undefined);
   expect(fileOn('node001', '/etc/systemd/system/cmd.service')).toBe(undefined);
   expect(fileOn('headnode', '/etc/systemd/system/multi-user.target.wants/cmd.service')).toBeDefined();
 });
 
-test('machine ids stay, and differ', () => {
+test('machine IDs are stable, and differ between hosts and labs', () => {
   expect(machineId('one', 'node001')).toMatch(/^[0-9a-f]{32}$/);
   expect(machineId('one', 'node001')).toBe(machineId('one', 'node001'));
   const ids = [machineId('one', 'node001'), machineId('one', 'node002'), machineId('two', 'node001')];

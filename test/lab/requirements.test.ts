@@ -10,11 +10,11 @@ const whole: Findings = {
   missingTools: [],
 };
 
-test('a machine that has everything lacks nothing', () => {
+test('no requirement is reported on a machine that meets them all', () => {
   expect(judge(whole)).toEqual([]);
 });
 
-test('on another system that is all there is to say', () => {
+test('on a system other than Linux, only Linux is reported as missing', () => {
   expect(judge({ ...whole, platform: 'darwin', root: false }).map(one => one.what)).toEqual(['Linux (this is darwin)']);
 });
 

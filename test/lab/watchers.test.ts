@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { readWatchers, watchersProblem } from '../../src/lab/watchers.ts';
 
-test('hosts for which there is room, to the last inotify instance', () => {
+test('hosts that need exactly the remaining inotify instances are accepted', () => {
   expect(watchersProblem({ used: 100, limit: 128 }, 7)).toBeUndefined();
 });
 
-test('one host too many: what is short, and the command that raises it', () => {
+test('a shortage of inotify instances is reported with the sysctl command that raises the limit', () => {
   expect(watchersProblem({ used: 100, limit: 128 }, 8)).toMatchObject({
     kind: 'missing',
     message: '8 hosts need 32 inotify instances, and of the 128 that root may have 100 are in use',
@@ -13,7 +13,7 @@ test('one host too many: what is short, and the command that raises it', () => {
   });
 });
 
-test('those of this machine are counted', async () => {
+test('the used and allowed inotify instances of this machine are read', async () => {
   const { used, limit } = await readWatchers();
   expect(used).toBeGreaterThanOrEqual(0);
   expect(limit).toBeGreaterThan(0);

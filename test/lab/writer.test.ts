@@ -47,7 +47,7 @@ test('keys and hashes are read as etcd prints them: zero fields left out', () =>
   expect(hashOf([{ Endpoint: 'x', hash: 5 }])).toBe(undefined);
 });
 
-test('a line that was not finished is no acknowledgement', () => {
+test("an incomplete line in the writer's log does not count as an acknowledged write", () => {
   expect([...readAcknowledgements('100 a/1 5\n101 a/2 6\n102 a/3 7')]).toEqual([
     ['a/1', '5'],
     ['a/2', '6'],
@@ -99,7 +99,7 @@ test('each key is put once, at the endpoints in turn; only what was acknowledged
   expect(report).toMatchObject({ acknowledged: 2, refused: 1, unknown: 1, seconds: 0.4 });
 });
 
-test('the longest gap counts from the start and to the end', async () => {
+test('the longest gap between writes includes failures at the start and at the end', async () => {
   const gap = async (...answers: WriteResult[]) => {
     const { report } = await writeAgainst(answers);
     return `${report.longestGapMs} from ${report.longestGapAt.slice(17, 23)}`;

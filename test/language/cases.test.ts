@@ -10,7 +10,7 @@ const names = (await readdir(folder)).toSorted();
 const texts = await Promise.all(names.map(name => readFile(`${folder}/${name}`, 'utf8')));
 const cases = names.map((name, i) => [name, parseCase(texts[i] ?? '')] as const);
 
-describe('what is printed', () => {
+describe('the diagnostics match the expected output', () => {
   test.each(cases)('%s', async (_name, given) => expect(await printed(given)).toBe(given.expected));
 
   test('every code that is found before a run has a case', () => {

@@ -33,7 +33,9 @@ const texts: readonly (readonly [Schema, string, Json])[] = [
   [{ enum: ['fast', 'slow'] }, 'fast', 'fast'],
 ];
 
-test.each(texts)('%j reads %j as %j', (schema, text, value) => expect(fromText(schema, text)).toEqual(value));
+test.each(texts)('an input with the schema %j converts %j to %j', (schema, text, value) =>
+  expect(fromText(schema, text)).toEqual(value),
+);
 
 // schema, value, the fault (or nothing)
 const values: readonly (readonly [Schema, Json, string?])[] = [
@@ -67,6 +69,6 @@ const values: readonly (readonly [Schema, Json, string?])[] = [
   [{ type: 'object' }, { a: 1 }],
 ];
 
-test('a value is what its schema wants, or the fault is said', () => {
+test('an input is validated against its schema, with a message for each mismatch', () => {
   for (const [schema, value, fault] of values) expect(faultOf(schema, value)).toBe(fault);
 });

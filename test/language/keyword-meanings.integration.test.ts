@@ -27,7 +27,7 @@ describe.each(['quorate', 'ansible'])('with the semantics of %s', semantics => {
     );
   });
 
-  test('a loop in which only one item fails', async () => {
+  test("a partly failed loop notifies its handler, with a notice, only under quorate's semantics", async () => {
     const said = await run({ command: 'test {{ item }} = 1', loop: [1, 2], notify: 'Restart', ...ignored });
     expect([said.includes('handled'), said.includes('here a loop in which')]).toEqual([isOwn, isOwn]);
   });
@@ -37,7 +37,7 @@ describe.each(['quorate', 'ansible'])('with the semantics of %s', semantics => {
     expect(said.includes('counts that as a success')).toBe(isOwn);
   });
 
-  test('a timeout with retries', async () => {
+  test("a task that times out is retried, with a notice, only under quorate's semantics", async () => {
     const said = await run(
       { ...slow, retries: 1, delay: 0 },
       holds(`outcome.attempts | default(1) == ${isOwn ? 2 : 1}`),
@@ -45,7 +45,7 @@ describe.each(['quorate', 'ansible'])('with the semantics of %s', semantics => {
     expect(said.includes('here a task that is ended')).toBe(isOwn);
   });
 
-  test('`until` without retries', async () => {
+  test("a false `until` with `retries: 0` fails, with a notice, only under quorate's semantics", async () => {
     const said = await run(
       { command: 'true', until: false, retries: 0, ...ignored },
       holds(`outcome.failed == ${isOwn}`),

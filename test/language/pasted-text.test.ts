@@ -24,7 +24,7 @@ test.each([
   ['a.ini', '[etcd]‸\rnode001\r', 'error', 'carriage return'],
   ['a.ini', '‸```ini\n[etcd]\nnode001\n```\n', 'error', 'Markdown'],
   ['a.ini', '[etcd]\nnode001‸\u00a0ansible_host=10.0.0.1\n', 'warning', 'no-break space'],
-])('%s with %j: %s, %s', (name, marked, severity, says) => {
+])('%s with the pasted text %j gets the %s "%s"', (name, marked, severity, says) => {
   const [first] = findings(name, marked.replace('‸', ''));
   expect(first).toMatchObject({
     severity,
@@ -40,14 +40,14 @@ test.each([
   ['a.yml', 'port: 1\r\nhost: a\r\n'],
   ['a.yml', 'port: 1\r\n'],
   ['a.ini', '# a\u00a0b=c\nnode001 room="Hall\u00a0B=2"\n'],
-])('%s with %j is as it was meant', (name, text) => {
+])('%s with the text %j gets no finding', (name, text) => {
   expect(findings(name, text)).toEqual([]);
 });
 
 test.each([
   ['token: hunter2\nnodes:\n  -\u00a0node001\n', 'warning', 'line 3: this is a no-break space'],
   ['```\ntoken: hunter2\n```\n', 'error', 'line 1: this line is the fence'],
-])('a file of inputs with %j: %s, without its lines', async (text, severity, says) => {
+])('a file of inputs with %j gets a finding (%s) that does not quote its contents', async (text, severity, says) => {
   const here = await site({ 'inputs.yml': text });
   const { diagnostics } = await readInputs({ cwd: here.folder }, ['@inputs.yml']).finally(() => here.remove());
   expect(diagnostics).toMatchObject([{ severity, message: expect.stringContaining(`inputs.yml, ${says}`) }]);

@@ -54,7 +54,7 @@ const nested = {
 };
 
 describe('steps', () => {
-  test('have ids that say where they stand', async () => {
+  test('have IDs that reflect their position in the playbook', async () => {
     const { plays } = await planOf(nested);
     expect(plays.map(play => idsOf(play.tasks).join(' '))).toEqual([
       'p0.t0 p0.t1 p0.t1.b0 p0.t1.b1 p0.t1.b1.i0 p0.t1.b1.i1 p0.t1.b1.i1.b0 p0.t1.r0 p0.t1.a0 p0.t2 p0.t2.i0 p0.t2.i1 p0.t2.i1.b0',
@@ -118,7 +118,7 @@ describe('--start-at-task', () => {
     ['ins*', 'p0.t1.b1.i0 p0.t1.b2 p0.t1.a0 p1.t0'],
     ['of {{ inventory_hostname }}', 'p0.t1.b2 p0.t1.a0 p1.t0'],
     ['last (*)', 'p1.t0'],
-  ])('%s', async (startAt, ids) => {
+  ])('skips the tasks before %s', async (startAt, ids) => {
     const { plays } = await planOf(files, { startAt });
     expect(plays.flatMap(play => [...tasksOf(play.tasks)].map(task => task.id)).join(' ')).toBe(ids);
   });
@@ -146,7 +146,7 @@ describe('plays', () => {
   tasks: [{ run: e, tags: last }]
 `;
 
-  test('take their sections in order, and the handlers that one wakes before the next', async () => {
+  test('run pre_tasks, tasks and post_tasks in order, with handlers flushed in between', async () => {
     const { plays } = await planOf({ 'a.yml': sections });
     expect(plays.map(play => idsOf(play.tasks).join(' '))).toEqual(['p0.b0 p0.f0 p0.t0 p0.f1 p0.a0', 'p1.t0']);
     expect(plays[0]?.handlers.map(({ id }) => id)).toEqual(['p0.h0']);
@@ -155,7 +155,7 @@ describe('plays', () => {
     expect((await planOf({ 'a.yml': sections }, { selection })).plays.map(({ id }) => id)).toEqual(['p1']);
   });
 
-  test('say how their hosts go through them', async () => {
+  test('resolve order, serial, max_fail_percentage and any_errors_fatal', async () => {
     const { plays } = await planOf({ 'a.yml': sections });
     expect(plays[0]?.hosts).toEqual(inventory.groups.get('etcd')?.toReversed());
     expect(plays[0]).toMatchObject({ serial: [{ hosts: 1 }, { percent: 50 }, { hosts: 2 }], maxFailPercentage: 30 });
@@ -189,7 +189,7 @@ describe('plays', () => {
     });
   });
 
-  test('take values of files by their type', async () => {
+  test('keep the types of inputs that come from a file', async () => {
     const { plays } = await planOf({ 'a.yml': text }, given({ nodes: ['node001'], wipe: false, token: null }));
     expect(plays[0]?.params).toEqual({ nodes: ['node001'], where: ['node001'], token: null, wipe: false });
   });

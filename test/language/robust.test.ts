@@ -52,8 +52,8 @@ async function everything(text: string, other: string): Promise<string> {
   return renderDiagnostics(found, { colour: true });
 }
 
-describe('no text makes it throw', () => {
-  test('the sound one is sound', async () => expect(await everything(sound, included)).toContain('boolean-string'));
+describe('the analysis does not throw on', () => {
+  test('the valid sample playbook', async () => expect(await everything(sound, included)).toContain('boolean-string'));
 
   test('arbitrary text', async () => {
     await fc.assert(
@@ -215,7 +215,7 @@ describe('no text makes it throw', () => {
   });
 });
 
-test('aliases that multiply are stopped', () => {
+test('YAML aliases that expand exponentially are rejected', () => {
   const lines = ['a0: &a0 [x, x, x, x, x, x, x, x, x, x]'];
   for (let i = 1; i < 9; i += 1)
     lines.push(
@@ -227,7 +227,7 @@ test('aliases that multiply are stopped', () => {
   expect(diagnostics.map(d => d.message)).toContain('the file stands for more than 100000 values');
 });
 
-describe('places', () => {
+describe('source positions', () => {
   const styles: readonly (readonly [string, (text: string) => string])[] = [
     ['plain', text => `a: ${text}\n`],
     ['single', text => `a: '${text.replaceAll("'", "''")}'\n`],

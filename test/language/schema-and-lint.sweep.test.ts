@@ -183,7 +183,7 @@ describe('with a value of each kind, the schema accepts what lint accepts', () =
   });
 });
 
-fixedTest('forms that are rarely written are sound and valid', async () => {
+fixedTest('rarely used forms pass both lint and the schema', async () => {
   const text = `
 - hosts: localhost
   user: root

@@ -35,7 +35,7 @@ async function printed(path: string, readFileOf: (path: string) => string | unde
   return renderDiagnostics(found, { colour: false });
 }
 
-describe('what we show is sound, to lint and to the editor', () => {
+describe("our playbooks and examples pass lint and the editor's schema", () => {
   // test/lint/shipped.test.ts lints these.
   test.each(shipped)('playbooks/%s', async name => {
     const path = `playbooks/${name}`;
@@ -51,10 +51,13 @@ describe('what we show is sound, to lint and to the editor', () => {
   });
 });
 
-test.each(run.filter(([name]) => /(playbook|tasks\/\w+|look)\.yml$/.test(name)))('docs/examples/%s', (_name, yaml) => {
-  accepts(parse(yaml, { version: '1.2' }));
-  expect(accepts.errors ?? []).toEqual([]);
-});
+test.each(run.filter(([name]) => /(playbook|tasks\/\w+|look)\.yml$/.test(name)))(
+  'docs/examples/%s is valid',
+  (_name, yaml) => {
+    accepts(parse(yaml, { version: '1.2' }));
+    expect(accepts.errors ?? []).toEqual([]);
+  },
+);
 
 describe('the schema of playbooks', () => {
   const wrong = [

@@ -1,4 +1,4 @@
-// What a pull request of somebody unknown can try on the machine that lints it: to read, to write, to run, to take all time or memory.
+// An untrusted pull request must not make lint read or write other files, run code, or exhaust time or memory.
 import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -30,7 +30,7 @@ async function write(files: Readonly<Record<string, string>>): Promise<void> {
   }
 }
 
-describe('reading what is not under lint', () => {
+describe('lint reads no file outside the project through', () => {
   const including = (how: string) => ({ 'a.yml': play(`  tasks:\n    - ${how}\n`) });
 
   test.each<[string, Readonly<Record<string, string>>]>([
@@ -87,7 +87,7 @@ test('no code is run, unless its folder is named', async () => {
   expect(await readdir(top)).toContain('ran');
 });
 
-describe('writing', () => {
+describe('lint writes no unintended file through', () => {
   const unused = play(`  params:\n    size: { type: integer, default: 1 }\n${TASKS}`);
 
   test.each<[string, readonly string[], string]>([

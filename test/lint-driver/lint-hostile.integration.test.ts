@@ -1,4 +1,4 @@
-// What lies on a disk where a playbook is expected: each ends in a finding, and none keeps the linter waiting.
+// Unusual files in the place of a playbook. Each must yield a finding, and none may make lint hang.
 import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -52,7 +52,7 @@ test.each<[string, number, RegExp]>([
   ['enters.yml', 0, /link\.yml was left out.*\[outside-file\]/],
   ['bom.yml', 0, /0 errors, 0 warnings/],
   ['windows.yml', 0, /0 errors, 0 warnings/],
-])('%s', async (name, code, wanted) => {
+])('lint handles the unusual file %s without hanging', async (name, code, wanted) => {
   const { exitCode, stdout, stderr } = await execa(process.execPath, [builtProgram, 'lint', name], {
     cwd: join(folder, 'in'),
     reject: false,

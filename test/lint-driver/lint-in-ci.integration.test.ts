@@ -29,7 +29,7 @@ const report = async (format: string, ...words: string[]) =>
   JSON.parse((await lint('--format', format, ...words)).stdout);
 const git = (...words: string[]) => execa('git', words, { cwd: folder });
 
-describe('no false green, no false red', () => {
+describe('the exit code of lint', () => {
   test.each([
     [SOUND.replace('hosts', 'host'), 'plays/b.yml:1:3'],
     [`${play('command: !unsafe kubectl get nodes -o go-template={{.kind}}')}   - ping:\n`, '[yaml-syntax]'],
@@ -70,10 +70,13 @@ describe('no false green, no false red', () => {
     expect(stderr).not.toContain('made_up');
   });
 
-  test.each(['vendor', 'vendor/', './vendor', './vendor/**'])('exclude: [%s]', async glob => {
-    await write({ 'quorate.yml': `exclude: [${glob}]\n`, 'a.yml': SOUND, 'vendor/b.yml': BROKEN });
-    expect((await lint('.')).exitCode).toBe(0);
-  });
+  test.each(['vendor', 'vendor/', './vendor', './vendor/**'])(
+    'a broken file does not count with exclude: [%s]',
+    async glob => {
+      await write({ 'quorate.yml': `exclude: [${glob}]\n`, 'a.yml': SOUND, 'vendor/b.yml': BROKEN });
+      expect((await lint('.')).exitCode).toBe(0);
+    },
+  );
 
   test('in an excluded role, warnings do not count, also not in a baseline; errors do', async () => {
     const tasks = 'vendor/roles/r/tasks/main.yml';

@@ -1,5 +1,6 @@
-// The last net of lint: what never ends, or takes all memory, in spite of all other limits. What does so here is a module of the user's own, because
-// whatever a text could do is to be limited before. Nothing is measured: the test waits for the finding, and its own limit only tells a hang.
+// Lint's last resort against work that never ends or exhausts memory. A custom module causes that here, because other
+// limits already cover YAML. The tests measure nothing: they wait for the finding, and their timeout only catches a
+// hang.
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -68,14 +69,18 @@ test.each<[string, string, Partial<LintLimits>, readonly unknown[]]>([
     ['lint was stopped at a.yml: it takes more than 100 MiB of memory [lint-limit]'],
   ],
   [
-    'memory at once',
+    'memory in large allocations',
     'const all = []; for (;;) all.push(new Array(30_000_000));',
     {},
     ['lint was stopped at a.yml: it takes more than 100 MiB of memory [lint-limit]'],
   ],
-])('%s', { timeout: HANGS_MS }, async (_what, work, limits, findings) => {
-  expect((await lintWith(work, limits)).findings).toEqual(findings);
-});
+])(
+  'lint reports a finding if it exceeds its limit of %s',
+  { timeout: HANGS_MS },
+  async (_what, work, limits, findings) => {
+    expect((await lintWith(work, limits)).findings).toEqual(findings);
+  },
+);
 
 test('however many files exceed a limit, the others are checked', { timeout: HANGS_MS }, async () => {
   const greedy = ['a', 'b', 'c', 'd', 'e', 'f'].map(name => `${name}.yml`);

@@ -11,7 +11,7 @@ const printed = texts.map(text => parseCase(text).expected).join('\n');
 const found = (severity: string) =>
   new Set([...printed.matchAll(new RegExp(`^${severity}: .*\\[([\\w-]+)\\]$`, 'gm'))].map(([, code]) => code ?? ''));
 
-test('what only ever warns and what rules find is for a team to judge, and what run refuses is not', () => {
+test('the severity of warnings and rule findings is configurable, but not that of errors which `run` refuses', () => {
   const errors = found('error');
   const warnings = [...found('warning')].filter(code => !errors.has(code));
   expect(warnings.length).toBeGreaterThan(3);

@@ -25,21 +25,21 @@ const found = 'boolean-string: `no` is a string in YAML 1.2, taken for false her
 const gone = 'obsolete-baseline: a.yml no longer has this finding: `no` is a string in YAML 1.2, taken for false here';
 
 test.each<[string, string, string, readonly string[]]>([
-  ['what is known does not count', text(NO), text(NO), []],
-  ['it may move, and be indented in another way', text(NO), text('show: { msg: hi }', `  ${NO}`), []],
-  ['one more than is known counts', text(NO), text(NO, NO), [found]],
-  ['several alike are counted', text(NO, NO), text(NO, NO), []],
+  ['a known finding does not count', text(NO), text(NO), []],
+  ['a known finding may move or be indented differently', text(NO), text('show: { msg: hi }', `  ${NO}`), []],
+  ['a further occurrence of a known finding counts', text(NO), text(NO, NO), [found]],
+  ['equal findings are matched by their number', text(NO, NO), text(NO, NO), []],
   [
-    'another one counts',
+    'a new finding counts',
     text(NO),
     text(NO, YES),
     ['boolean-string: `yes` is a string in YAML 1.2, taken for true here'],
   ],
   ['a fixed finding is obsolete', text(NO), text('member: { name: a }'), [gone]],
-  ['of several alike that one is', text(NO, NO), text(NO), [gone]],
+  ['a fixed one among equal findings is obsolete', text(NO, NO), text(NO), [gone]],
   ['another line is another finding', text(NO), text('member: { name: b, wait: no }'), [found, gone]],
   ['errors hide what there is', text(NO), text('membr: {}'), ['unknown-module: there is no module `membr`']],
-])('%s', async (_what, known, now, expected) => {
+])('with a baseline, %s', async (_what, known, now, expected) => {
   expect(await left(known, now)).toEqual(expected);
 });
 
@@ -62,11 +62,11 @@ function asEntry({ finding }: JudgedFinding) {
   return { code: finding.code, path: 'a.yml', fingerprint: fingerprint(finding), count: 1, message: finding.message };
 }
 
-test('a file that was not checked has nothing obsolete', async () => {
+test('baseline entries of a file that was not checked are not reported as obsolete', async () => {
   expect(await left(text(NO), text('member: { name: a }'), false)).toEqual([]);
 });
 
-test('it holds each finding once, in order, with the rules, and without what a comment ignores', async () => {
+test('a new baseline lists each finding once, sorted, with the rules, and omits ignored ones', async () => {
   const ignored = `${NO} # quorate-ignore boolean-string: why`;
   const all = await judged({ 'a.yml': text(YES, ignored, 'membr: {}', NO, NO) });
   const { text: json, count, left } = createBaseline(all, relative);

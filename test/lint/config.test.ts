@@ -9,7 +9,7 @@ import { checker, plainSchema, schemaCompiler } from '../../src/sdk/custom/param
 const validate = checker(schemaCompiler().compile(plainSchema(configSchema)));
 const read = (text: string, name = 'team/quorate.yml') => readConfig({ name, text }, validate);
 
-test('all that it can hold', () => {
+test('every setting of quorate.yml is read, with paths relative to the file', () => {
   const { value, diagnostics } = read(
     [
       'rules:',
@@ -37,7 +37,7 @@ test('all that it can hold', () => {
   });
 });
 
-test('an empty one, and one that holds only comments, decides nothing', () => {
+test('a configuration that is empty or has only comments sets no rules', () => {
   for (const text of ['', '# later\n', 'rules: {}\n']) expect(read(text).value?.rules.size).toBe(0);
 });
 
@@ -55,14 +55,14 @@ test.each<[string, string]>([
   ['max_warnings: many\n', '`max_warnings` of the configuration must be an integer, not the string "many"'],
   ['- rules\n', 'team/quorate.yml:1:1'],
   ['rules: [\n', '[yaml-syntax]'],
-])('%j is one clear error', (text, says) => {
+])('the invalid configuration %j gets one clear error', (text, says) => {
   const { value, diagnostics } = read(text);
   expect(value).toBeUndefined();
   expect(diagnostics).toHaveLength(1);
   expect(renderDiagnostics(diagnostics, { colour: false })).toContain(says);
 });
 
-test('severities, by the path from the configuration', () => {
+test("a rule's configured severity and excludes apply by the file's path", () => {
   const config = read(
     'rules:\n  unused-name: { severity: error, exclude: [old/**] }\n  boolean-string: off\n  hidden-name: { exclude: [old] }\n',
   ).value;
@@ -77,7 +77,7 @@ test('severities, by the path from the configuration', () => {
   expect(judged('unmasked-secret', 'old/a.yml')).toBe('warning');
 });
 
-test('a glob, and a folder by its name', () => {
+test('an exclude pattern matches as a glob or as a folder name', () => {
   expect(matchesAny('charts/a/b.yml', ['charts'])).toBe(true);
   expect(matchesAny('charts/a/b.yml', ['charts/'])).toBe(true);
   expect(matchesAny('charts/a/b.yml', ['**/b.yml'])).toBe(true);

@@ -71,13 +71,13 @@ describe('the examples of docs/reference/lint.md', () => {
     expect(cases.map(one => one.name).toSorted()).toEqual(lintCodes.toSorted());
   });
 
-  test.each(cases)('$name: bad', async ({ name, severity, bad }) => {
+  test.each(cases)('the bad example of $name gets only that code', async ({ name, severity, bad }) => {
     const { codes, exitCode, printed } = await findings(bad, `${name}/bad`);
     expect(codes, printed).toEqual([`${severity} ${name}`]);
     expect(exitCode).toBe(severity === 'error' ? 3 : 0);
   });
 
-  test.each(cases)('$name: good', async ({ name, good }) => {
+  test.each(cases)('the good example of $name gets no finding', async ({ name, good }) => {
     const { codes, exitCode, printed } = await findings(good, `${name}/good`);
     expect(printed).toContain('0 errors, 0 warnings');
     expect(codes).toEqual([]);

@@ -1,5 +1,5 @@
-// A fix is a small thing, and a playbook changes a cluster: whatever is misspelt, what `--fix` makes of it is what was there before the
-// mistake, or it leaves it alone.
+// `--fix` must never change what a playbook means. It either restores the text from before a typo, or leaves the typo
+// alone.
 import { expect, test } from 'vitest';
 import { validators } from '../../src/generated/validators.js';
 import { isAnsibleModule } from '../../src/language/analysis/modules/ansible-modules.ts';
@@ -30,7 +30,7 @@ test.each([
   'ec2_snapshot: { name: a }',
   'community.general.mail: { msg: a }',
   'memmbers: { wholly: different }',
-])('%s is left alone', async task => {
+])('--fix leaves %s alone', async task => {
   const text = play(`    - ${task}\n`);
   expect(await fixed(text)).toBe(text);
 });
@@ -39,12 +39,12 @@ test('no module of Ansible is taken for one of ours', () => {
   expect(modules.filter(({ name }) => /^(?:etcd|bcm|cmsh)/.test(name) && isAnsibleModule(name))).toEqual([]);
 });
 
-test('one mark that stands for two things is left alone', async () => {
+test('--fix leaves an anchored value alone if an alias also uses it', async () => {
   const text = play('    - rsync_dir: { src: /a, dest: /b, delete: &word "no" }\n    - debug: { msg: *word }\n');
   expect(await fixed(text)).toBe(text);
 });
 
-test('whatever is misspelt by a letter becomes what it was, or stays', async () => {
+test('--fix either restores the original after a one-letter typo, or changes nothing', async () => {
   const sound = play(
     '    - rsync_dir: { src: /a, dest: /b, delete: false }\n      retries: 3\n      register: first\n' +
       '    - debug: { msg: "{{ first | string | length }}" }\n      ignore_errors: true\n',

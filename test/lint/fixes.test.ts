@@ -55,7 +55,7 @@ test.each<[string, string, string]>([
   ],
   ['a filter', '    - show: { msg: "{{ [1] | lenght }}" }\n', '    - show: { msg: "{{ [1] | length }}" }\n'],
   [
-    'not where it would then stand twice',
+    'no fix that would duplicate a key',
     '    - show: { msg: hi }\n      retires: 3\n      retries: 4\n',
     '    - show: { msg: hi }\n      retires: 3\n      retries: 4\n',
   ],
@@ -69,17 +69,17 @@ test.each<[string, string, string]>([
     '    - show: { msg: hi }\r\n      retires: 3\r\n',
     '    - show: { msg: hi }\r\n      retries: 3\r\n',
   ],
-])('%s', async (_what, before, after) => {
+])('--fix gives the expected text: %s', async (_what, before, after) => {
   expect((await settled(play(before))).text).toBe(play(after));
 });
 
-test('the rest of the text stays the same to the byte', async () => {
+test('--fix keeps the rest of the file byte for byte', async () => {
   const text =
     '# first\n\n- hosts:   headnode   # wide\n  tasks:\n   - show: {msg:   "hi"}   \n     retires:   3\n\n\n# last';
   expect((await settled(text)).text).toBe(text.replace('retires', 'retries'));
 });
 
-test('a word is surely meant where no other is as near', () => {
+test('a typo is corrected only if exactly one known word is closest', () => {
   const words = ['retries', 'register', 'when', 'with', 'port', 'become', 'become_user'];
   const meant = ['retires', 'WHEN', 'whne', 'wihen', 'wit', 'po', 'becom', 'become', 'zzz'].map(word =>
     surelyMeant(word, words),
@@ -89,7 +89,7 @@ test('a word is surely meant where no other is as near', () => {
   expect(meant).toEqual(['retries', 'when', 'when', 'when', 'with', undefined, 'become', undefined, undefined]);
 });
 
-describe('in every text that is wrong in some way', async () => {
+describe('applying fixes to all invalid sample playbooks', async () => {
   const folder = 'test/language/cases';
   const names = await readdir(folder);
   const cases = await Promise.all(
@@ -109,5 +109,5 @@ describe('in every text that is wrong in some way', async () => {
     }
   });
 
-  test('some are', () => expect(fixed.length).toBeGreaterThan(10));
+  test('fixes more than ten of them', () => expect(fixed.length).toBeGreaterThan(10));
 });

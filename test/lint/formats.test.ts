@@ -63,17 +63,17 @@ describe('json', async () => {
   test.each([
     ['full', report],
     ['empty', empty],
-  ] as const)('is as the published schema says: %s', (_what, given) => {
+  ] as const)('matches the published schema: %s', (_what, given) => {
     validate(JSON.parse(asJson(given)));
     expect(validate.errors).toBeNull();
   });
 
-  test('the schema refuses what is not said in it', () => {
+  test('the schema rejects extra and missing fields', () => {
     expect(validate({ ...JSON.parse(asJson(empty)), more: 1 })).toBe(false);
     expect(validate({ version: 1 })).toBe(false);
   });
 
-  test('one finding, whole', () => {
+  test('a finding has its code, position, hint, fix and fingerprint', () => {
     expect(JSON.parse(asJson(report)).findings[0]).toEqual({
       code: 'unknown-module',
       severity: 'error',
@@ -89,7 +89,7 @@ describe('json', async () => {
     });
   });
 
-  test('its summary', () => {
+  test('the summary lists the files and counts the findings', () => {
     const summary = {
       files: Object.keys(texts),
       passed_over: ['docker-compose.yml'],
@@ -117,7 +117,7 @@ describe('sarif', async () => {
   test.each([
     ['full', report],
     ['empty', empty],
-  ] as const)('is as its published schema says: %s', (_what, given) => {
+  ] as const)('matches the SARIF schema: %s', (_what, given) => {
     validate(JSON.parse(asSarif(given)));
     expect(validate.errors).toBeNull();
   });
@@ -175,7 +175,7 @@ describe('junit', () => {
     }
   });
 
-  test('what it counts is there', () => {
+  test('the counts of tests and failures match the elements', () => {
     for (const of of [root, ...suites]) {
       expect(of.attributes.tests).toBe(String(count(of, 'testcase')));
       expect(of.attributes.failures).toBe(String(count(of, 'failure')));
@@ -187,7 +187,7 @@ describe('junit', () => {
     ]);
   });
 
-  test('texts come back as they were, but for what XML cannot hold', () => {
+  test('messages survive escaping, except for characters that XML forbids', () => {
     const failure = children(children(suites[2] ?? root)[0] ?? root)[0];
     expect(failure?.attributes.message).toBe('a: 1,\r\n50%\ufffd\ufffd <]]> "x" \u{1f600}');
     expect(failure?.children.join('')).toContain('hint: b\ttab');
@@ -209,7 +209,7 @@ test('gitlab: one issue for each finding that counts, and no two with the same f
   expect(new Set(issues.map((one: { fingerprint: string }) => one.fingerprint)).size).toBe(issues.length);
 });
 
-test('github: what stands for something in a workflow command is escaped', () => {
+test('github: special characters of workflow commands are escaped', () => {
   const lines = asGithub(report).trimEnd().split('\n');
   expect(lines[0]).toBe(
     '::error file=plays/a b.yml,line=3,col=7,endLine=3,endColumn=12,title=quorate unknown-module::there is no module `membr`%0Adid you mean `member`?',

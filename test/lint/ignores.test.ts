@@ -74,7 +74,7 @@ test.each<[string, string, readonly string[]]>([
     ['3:27 invalid-ignore: this ignores nothing: it names no code'],
   ],
   [
-    'a code that there is not',
+    'an unknown code',
     play('    - member: { name: a } # quorate-ignore bolean-string: why\n'),
     ['3:44 invalid-ignore: there is no code `bolean-string`'],
   ],
@@ -95,11 +95,11 @@ test.each<[string, string, readonly string[]]>([
     ),
     [],
   ],
-])('%s', async (_what, text, expected) => {
+])('a quorate-ignore comment: %s', async (_what, text, expected) => {
   expect(await told(text)).toEqual(expected);
 });
 
-test('a comment after | speaks of all lines of its block, and of none after it', () => {
+test('an ignore comment after | covers all lines of its block scalar, and none after it', () => {
   const text = 'a: | # first\n  one\n  # no comment\n  two\nb: # second\n  - "#3"\n# last';
   const found = commentsOf({ name: 'a', text }).map(({ text, lines }) => [text, ...lines]);
   expect(found).toEqual([
@@ -109,7 +109,7 @@ test('a comment after | speaks of all lines of its block, and of none after it',
   ]);
 });
 
-test('lines may end as on Windows', async () => {
+test('ignore comments work with CRLF line endings', async () => {
   const text = play('    # quorate-ignore boolean-string: above\n    - member: { name: a, wait: no }\n').replaceAll(
     '\n',
     '\r\n',
@@ -117,7 +117,7 @@ test('lines may end as on Windows', async () => {
   expect(await told(text)).toEqual(['4:32 boolean-string: ignored: above']);
 });
 
-test('a comment stands where it says, after flow collections, documents and anchors too', () => {
+test('comments get the right positions, also after flow collections, document markers and anchors', () => {
   const text = '%YAML 1.2\n---\na: &x { b: [1, 2] } # one\nc: *x # two\n\n# three\n- - d # four\n';
   for (const { text: comment, start } of commentsOf({ name: 'a', text }))
     expect(text.slice(start, start + comment.length)).toBe(comment);

@@ -107,7 +107,7 @@ test('encrypted files are one warning, and each counts as not checked', async ()
 test.each([
   ['site2', []],
   ['stie1', ['warning invalid-inventory']],
-])('variables for %s beside an inventory that has only site1', async (group, findings) => {
+])('lint checks whether group_vars for %s fit an inventory that has only site1', async (group, findings) => {
   const { lint } = await project({ 'hosts.ini': '[site1]\nweb1\n', [`group_vars/${group}.yml`]: 'port: 80' });
   expect((await lint('hosts.ini', '.')).findings).toEqual(findings);
 });

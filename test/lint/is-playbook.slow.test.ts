@@ -46,7 +46,7 @@ test.each<[string, string]>([
   ['empty.yml', ''],
   ['comment.yml', '# later\n'],
   ['list.yml', '- one\n- two\n'],
-])('%s is not ours: %j', (path, text) => expect(ours(path, text)).toBe(false));
+])('%s is skipped as unrelated YAML: %j', (path, text) => expect(ours(path, text)).toBe(false));
 
 test.each<[string, string]>([
   ['site.yml', '- hosts: all\n  tasks: []\n'],
@@ -72,7 +72,7 @@ test.each<[string, string]>([
   ['inventory/prod.yml', 'etcd:\n  hosts: { a: {} }\n  vars: { b: 1 }\nothers:\n  children: { etcd: }\n'],
   ['group_vars/all.yml', 'size: 1\n'],
   ['roles/a/defaults/main.yml', 'size: 1\n'],
-])('%s is ours: %j', (path, text) => expect(ours(path, text)).toBe(true));
+])('%s is selected for linting: %j', (path, text) => expect(ours(path, text)).toBe(true));
 
 const SOUND = [
   '- hosts: all\n  tasks:\n    - ping:\n',

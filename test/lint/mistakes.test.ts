@@ -50,11 +50,14 @@ function findingsIn(name: string) {
   return lint([name], { ...world, readFile: path => (path === name ? text : undefined) });
 }
 
-test.each(readdirSync(FOLDER).filter(name => name.endsWith('.wrong.yml')))('%s', async name => {
-  const codes = (await findingsIn(name)).map(({ code }) => code).filter(code => code !== 'unused-name');
-  expect(codes).toEqual(expected[name.slice(0, 2)]);
-  expect(await findingsIn(name.replace('.wrong.', '.right.'))).toEqual([]);
-});
+test.each(readdirSync(FOLDER).filter(name => name.endsWith('.wrong.yml')))(
+  '%s gets the expected findings, and its corrected version gets none',
+  async name => {
+    const codes = (await findingsIn(name)).map(({ code }) => code).filter(code => code !== 'unused-name');
+    expect(codes).toEqual(expected[name.slice(0, 2)]);
+    expect(await findingsIn(name.replace('.wrong.', '.right.'))).toEqual([]);
+  },
+);
 
 test('a message shows the filters of an expression', async () => {
   const findings = await findingsIn('04-learner-in-default-overlay.wrong.yml');

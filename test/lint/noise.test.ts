@@ -128,7 +128,7 @@ test.each<[string, string, Files]>([
   expect(await findingsOf(files)).toContainEqual(expect.objectContaining({ severity, code }));
 });
 
-test('says once that an inventory may define names, and apart from that which ones are nearly known', async () => {
+test('undefined names share one finding that suggests -i, but a likely typo gets its own', async () => {
   const findings = await findingsOf(site('vars: { folder: a }', 'command: a {{ one ~ one ~ two ~ folder ~ fodler }}'));
   expect(withoutRepeats(findings)).toMatchObject([
     { message: '`one` is not defined', hint: expect.stringMatching(/-i; the same in 2 more places, also for `two`$/) },

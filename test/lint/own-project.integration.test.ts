@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { type Files, play, playbook, project } from '../support/lint-project.ts';
 
-test('without a path, it checks the current folder', async () => {
+test('without a path, lint checks the current folder', async () => {
   const { lint } = await project({ 'plays/site.yml': play('', 'debgu:') });
   expect(await lint()).toEqual({ findings: ['error unknown-module'], exitCode: 3 });
 });

@@ -152,7 +152,7 @@ describe.each(['docs/lint.md', 'docs/reference/lint-settings.md'])('%s', async p
 
   // test/e2e/install.test.ts runs the job.
   test.for(blocks.filter(({ kind }) => !['file', 'job'].includes(kind)).map(block => [block.kind, block] as const))(
-    '%s',
+    'the block %s agrees with the real program',
     async ([kind, { said, text }], { skip }) => {
       if (isRunner(kind)) {
         const { printed, exitCode } = await runners[kind](said, folder);

@@ -1,4 +1,4 @@
-// `--fix` proves by this that a playbook does the same afterwards.
+// `--fix` compares the resolved plans before and after, to prove that a playbook still does the same.
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { validators } from '../../src/generated/validators.js';
@@ -47,12 +47,12 @@ test.each([
   ['a keyword', 'command: ls', 'command: ls\n      ignore_errors: true'],
   ['a condition', 'command: ls\n      when: size == 1', 'command: ls\n      when: size == 2'],
   ['what can no longer be read', 'command: ls', 'comand: ls'],
-])('another one is told from it: %s', async (_name, one, other) => {
+])('a changed meaning is detected as a different plan: %s', async (_name, one, other) => {
   const [before, now] = [await checked({ 'a.yml': play(one) }), await checked({ 'a.yml': play(other) })];
   expect(otherPlan(before, now)).toBe('a.yml');
 });
 
-test('of one that could not be run there is none', async () => {
+test('a playbook that was invalid before the fix has no plan to compare', async () => {
   const [before, now] = [
     await checked({ 'a.yml': play('comand: ls') }),
     await checked({ 'a.yml': play('command: ls') }),
@@ -60,7 +60,7 @@ test('of one that could not be run there is none', async () => {
   expect([before.plans.size, now.plans.size, otherPlan(before, now)]).toEqual([0, 1, undefined]);
 });
 
-test('every shipped playbook has one, and the same for the same text', async () => {
+test('every shipped playbook has a plan, which is the same for the same text', async () => {
   const names = (await readdir('playbooks', { recursive: true })).filter(name => name.endsWith('.yml'));
   const texts = Object.fromEntries(
     await Promise.all(names.map(async name => [`playbooks/${name}`, await readFile(`playbooks/${name}`, 'utf8')])),

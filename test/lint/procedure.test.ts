@@ -90,7 +90,9 @@ test.each([
   'health restart restart:node002 health',
   'start health',
   'snapshot add script wait promote health',
-])('sound: %s', async procedure => expect(await summaries(procedure)).toEqual([]));
+])('lint finds nothing in the correct procedure: %s', async procedure =>
+  expect(await summaries(procedure)).toEqual([]),
+);
 
 test.each([
   ['snapshot add join active wait promote move', 'warning missing-snapshot join'],
@@ -134,7 +136,9 @@ test.each([
     `${forNode('snapshot add snapshot join wait', 'node004')} leave remove health promote:node004 move:node004`,
     'warning removed-before-added remove',
   ],
-])('%s: %s', async (procedure, ...expected) => expect(await summaries(procedure)).toEqual(expected));
+])('the procedure "%s" gets the finding: %s', async (procedure, ...expected) =>
+  expect(await summaries(procedure)).toEqual(expected),
+);
 
 test.each<[procedure: string, word: string, change: Change, code: string]>([
   [ADD, 'move', ['nodes_present', 'nodes'], 'unsafe-overlay'],
@@ -151,12 +155,12 @@ test.each<[procedure: string, word: string, change: Change, code: string]>([
   [ADD, 'active', ['etcd', 'etcd, timeout: 0'], 'impossible-step'],
   [REMOVE, 'snapshot', ['{}', '{ directory: /var/lib/etcd/backup }'], 'unusable-copy'],
   ['inactive restore start health', 'restore', ['backups/node003', 'backups/node002'], 'unusable-copy'],
-])('%s, with %s changed %j: %s', async (procedure, word, change, code) => {
+])('the procedure "%s", with its step %s changed by %j, gets the warning %s', async (procedure, word, change, code) => {
   expect(await summaries(marked(procedure, word), change)).toEqual([`warning ${code} *${word}`]);
 });
 
-describe('what a finding says', () => {
-  test('the missing step, and the shipped playbook', async () => {
+describe('the message and hint of a finding', () => {
+  test('name the missing step and the shipped playbook', async () => {
     expect(await findingsIn('snapshot remove')).toMatchObject([
       {
         message: 'node003 is removed but keeps its etcd role, so BCM keeps starting it',
@@ -165,17 +169,17 @@ describe('what a finding says', () => {
     ]);
   });
 
-  test('a voter that no task adds is to be added as a learner first', async () => {
+  test('advise adding a learner first if no task adds the promoted member', async () => {
     const [finding] = await findingsIn('snapshot promote join active health move');
     expect(finding?.hint).toContain('add it with `state: learner` first');
   });
 
-  test('a backup into the data directory may be swapped', async () => {
+  test('ask whether `src` and `dest` are swapped for a backup into the data directory', async () => {
     const [finding] = await findingsIn('health stop *restore start', ['check', 'write']);
     expect(finding?.hint).toContain('are `src` and `dest` swapped?');
   });
 
-  test('several nodes in one item', async () => {
+  test('advise one name per item if an item lists several nodes', async () => {
     const [finding] = await findingsIn(marked(ADD, 'join'), ['[node003]', "['node002,node003']"]);
     expect(finding).toMatchObject({
       message: "`overlays.0.nodes.0` of cmsh_overlay must be one name, not 'node002,node003'",

@@ -17,7 +17,7 @@ test.each<[string, Files]>([
   ['file-not-found', playbook('', 'template: { src: gone.j2, dest: /a }')],
   ['expression-syntax', playbook('', 'debug: { msg: "{{ 1 }" }')],
   ['voter-added', playbook('', '{ command: "etcdctl member add a --peer-urls=https://a:2380", run_once: true }')],
-])('%#: %s has a proof', async (code, files) => {
+])('%#: %s is an error, because lint can prove it', async (code, files) => {
   const { lint } = await forAnsible(files);
   expect(await lint('.')).toEqual({ findings: [`error ${code}`], exitCode: 3 });
 });

@@ -17,7 +17,7 @@ const world = { modules: new Map(modules.map(module => [module.name, module])), 
 /** The cases are fragments about one code each. `procedure.test.ts` has whole procedures. */
 const ofWholeProcedures: readonly string[] = procedureCodes.filter(code => !names.includes(`${code}.txt`));
 
-describe('what rules find, with the modules there are', () => {
+describe('the lint rules report the expected findings', () => {
   test.each(cases)('%s', async (_name, given) => {
     const findings = (await found(given.parts, world)).filter(({ code }) => !ofWholeProcedures.includes(code));
     expect(renderDiagnostics(findings, { colour: false })).toBe(given.expected);

@@ -95,7 +95,7 @@ const unproven: readonly [string, Files][] = [
   ],
 ];
 
-test.each(wrong)('%#: what is wrong is the error %s', async (code, files) => {
+test.each(wrong)('%#: a proven mistake is the error %s', async (code, files) => {
   const { lint } = await project(files);
   expect(await lint('site.yml', '--no-strict')).toEqual({ findings: [`error ${code}`], exitCode: 3 });
 });
@@ -104,7 +104,7 @@ describe.each([
   ['unsupported', unsupported],
   ['not-checked', notChecked],
   [undefined, unproven],
-])('what is in doubt (%s)', (kind, cases) => {
+])('a doubtful finding (%s)', (kind, cases) => {
   test.each(cases)('%#: %s is a warning, and an error with --strict', async (code, files) => {
     const { lint } = await project(files);
     expect(await lint('site.yml')).toEqual({ findings: [`warning ${kind ?? code}`], exitCode: 0 });

@@ -1,5 +1,5 @@
-// The shipped playbooks are free of findings, and not because rules do not see through their includes and loops: each is spoilt
-// in one place, and the rule that is about it says so.
+// The shipped playbooks have no findings. To show that the rules do see through their includes and loops, each is also
+// broken in one place, which the matching rule must report.
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { lint } from '../../src/lint/lint.ts';
@@ -41,7 +41,7 @@ const withoutSnapshot = instead(/(?<!restarts the voters\s+)etcd_snapshot: .*/g,
 describe('shipped playbooks', () => {
   const playbooks = paths.filter(path => !path.includes('/'));
 
-  test.each(paths.filter(path => !path.startsWith('common/')))('%s', async path =>
+  test.each(paths.filter(path => !path.startsWith('common/')))('%s has no findings', async path =>
     expect(await found(path)).toEqual([]),
   );
 
@@ -62,13 +62,13 @@ describe('shipped playbooks', () => {
       instead('state: absent }\n', 'state: absent }\n          ignore_errors: true\n'),
       `${remove} ignored-failure`,
     ],
-  ])('%s, with %s spoilt (%#)', async (path, files, by, finding) => {
+  ])('%s gets the expected finding if %s is broken (%#)', async (path, files, by, finding) => {
     // What is taken out of a procedure may leave a param without use.
     const findings = (await found(path, { files, by })).filter(one => !one.endsWith(' unused-name'));
     expect(new Set(findings)).toEqual(new Set([finding]));
   });
 
-  test('on several hosts', async () => {
+  test('migrate-member gets parallel-change if it is edited to run on several hosts', async () => {
     const by = instead(/hosts: headnode\n +expect_hosts: 1/g, 'hosts: etcd');
     const codes = await found('migrate-member.yml', { files: ['migrate-member.yml'], by });
     expect(new Set(codes)).toEqual(new Set([`${remove} parallel-change`, `${add} parallel-change`]));

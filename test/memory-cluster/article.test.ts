@@ -90,7 +90,7 @@ test.each([
   'ls /tmp/a[1-3]',
   'true &',
   'for a in b; do true; done',
-])('`%s` needs an answer for the whole line', async line => {
+])('`%s` is reported as an unknown command, with the whole line', async line => {
   const typing = typeLine(await memoryCluster({ voters: 1 }), 'node001', line);
   await expect(typing).rejects.toThrow(new UnknownCommand('node001', ['sh', '-c', line]));
 });

@@ -27,7 +27,7 @@ test('a killed run changes nothing more, and its resume does the rest', async ()
   expect([(await killed.resume()).outcome, disk.names('/tmp')]).toEqual(['done', ['one', 'two']]);
 });
 
-test('BCM acts only while time is let pass', async () => {
+test('the simulated BCM acts only while the test advances the clock', async () => {
   const cluster = await clusterOf('three');
   cluster.machine('node003').stop(ETCD_UNIT);
   // Real work, during which a clock that ran by itself would get far.

@@ -8,7 +8,7 @@ import { playCase } from '../../src/sdk/testing/play-case.ts';
 const directory = new URL('../cases/modules/', import.meta.url);
 const files = readdirSync(directory).filter(file => file.endsWith('.ts'));
 
-test('every file of cases is of a module', () => {
+test('every file in test/cases/modules belongs to a module', () => {
   expect(files.map(file => file.slice(0, -3)).filter(name => !modules.some(m => m.name === name))).toEqual([]);
 });
 

@@ -33,6 +33,6 @@ test.each([
   ['gains one entry a minute', second => 500 - Math.floor(second / 60)],
   ['works through its first backlog, more slowly than clients write', second => 900_000 + 50 * second],
   ['recovers slowly from a burst of writes', second => (second < 100 ? 50 + 80 * second : 8000 - second)],
-])('a learner that %s keeps its time', (_, lagAt) => {
+])('a learner that %s does not count as stalled', (_, lagAt) => {
   expect(stalls(lagAt)).toBe(false);
 });

@@ -61,7 +61,7 @@ describe('script', () => {
     }
   };
 
-  it('runs what its first line names; the file is private while it runs, and gone afterwards', async () => {
+  it('uses the interpreter of the shebang line, and keeps the file private while it runs', async () => {
     const text = '#!/bin/bash -e\nstat -c %a "$0"; printf "%s|" "$@" "$SECRET"; wc -c\n';
     const given = { cmd: "x.sh 'two words' '$HOME' '*'", environment: { SECRET: 'a b' } };
     const result = await script(text, given);
@@ -69,7 +69,7 @@ describe('script', () => {
     expect(result).toMatchObject({ stdout: `600\ntwo words|${process.env.HOME}|*|a b|0` });
   });
 
-  it('ends with its status, and its file is gone then too', async () => {
+  it("fails with the script's exit code, and still removes its file", async () => {
     const where = join(root, 'where');
     const failed = script('printf %s "$0" > "$1"\nexit 7\n', { cmd: `x.sh ${where}` });
     await expect(failed).rejects.toMatchObject({ code: 'command-failed', result: { rc: 7 } });
@@ -78,7 +78,7 @@ describe('script', () => {
 });
 
 describe('stat', () => {
-  it('sees what the system sees', async () => {
+  it("returns a file's real mode, size, inode, time and checksum", async () => {
     const path = join(root, 'two words');
     await writeFile(path, 'hello\n');
     await chmod(path, 0o640);
@@ -96,7 +96,7 @@ describe('stat', () => {
     });
   });
 
-  it('tells a link from what it leads to, and nothing from something', async () => {
+  it('distinguishes a link from its target, and reports a missing path', async () => {
     const path = join(root, 'link');
     await symlink('two words', path);
     expect((await play('stat', { path })).result).toMatchObject({

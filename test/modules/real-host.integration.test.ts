@@ -82,7 +82,7 @@ describe('directory', () => {
     expect((await stat(moved)).mode & 0o7777).toBe(0o700);
   });
 
-  it('follows a link, as where the spool lies on another disk', async () => {
+  it('follows a link, such as a data directory on another disk', async () => {
     const path = join(root, 'link');
     await mkdir(join(root, 'disk/old'), { recursive: true });
     await symlink(join(root, 'disk'), path);
@@ -103,7 +103,7 @@ describe('command', () => {
   const run = (params: object) =>
     command.apply(host, { stdin_add_newline: true, strip_empty_ends: true, repeatable: false, ...params } as never);
 
-  it('passes words on as they are', async () => {
+  it('passes its arguments on unchanged', async () => {
     const argv = ['printf', '%s|', '$HOME', '*', 'a b', '`id`', "'", '"', ''];
     expect(await run({ argv })).toMatchObject({ rc: 0, stdout: `$HOME|*|a b|\`id\`|'|"||` });
     expect(await run({ cmd: `printf '%s|' $HOME "a b"` })).toMatchObject({ stdout: '$HOME|a b|' });
@@ -116,7 +116,7 @@ describe('command', () => {
     });
   });
 
-  it('fails with the status and the last words', async () => {
+  it('fails with the exit code and the end of the output', async () => {
     await expect(run({ argv: ['sh', '-c', 'echo out; echo why >&2; exit 3'] })).rejects.toMatchObject({
       code: 'command-failed',
       message: 'sh ended with status 3: why',
@@ -125,7 +125,7 @@ describe('command', () => {
     await expect(run({ argv: ['/no/such/program'] })).rejects.toMatchObject({ result: { rc: 2 } });
   });
 
-  it('is left out where what it creates is there', async () => {
+  it('is skipped if the path in `creates` exists', async () => {
     const params = { argv: ['false'], creates: root } as never;
     expect(await command.done?.(host, params)).toMatchObject({ rc: 0, stdout: `skipped, since ${root} exists` });
     expect(await command.done?.(host, { argv: ['false'], creates: join(root, 'none') } as never)).toBeUndefined();

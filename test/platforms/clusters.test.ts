@@ -27,7 +27,7 @@ test.each([
   ['a file with two', file({ etcd: ['a'], etcd_second: ['b'] }), { hosts: ['b'] }, 'kube-default in etcd; second'],
   ['a part of the cluster', file({ etcd: ['a', 'b'], etcd_new: ['b'] }), { hosts: ['b'] }, 'kube-default in etcd'],
   ['a large group', file({ etcd: ['a'], etcd_clients: many }), { hosts: many }, 'kube-default in etcd'],
-])('the clusters of %s', (_, site, wanted, expected) => {
+])("clustersOf selects the run's cluster and lists the others for %s", (_, site, wanted, expected) => {
   const [own, ...others] = clustersOf(site, wanted);
   expect([`${own.name} in ${own.group}`, ...others.map(({ name }) => name)].join('; ')).toBe(expected);
 });

@@ -29,7 +29,7 @@ test.each([
   ['activating', {}],
   ['deactivating', { pid: 9, path: STOPPED_ETCD_MANIFEST }],
   ['inactive', { path: STOPPED_ETCD_MANIFEST }],
-])('the state is %s', (state, node) => {
+])("the state of etcd's static pod is read as %s", (state, node) => {
   expect(settingsIn(podOutput(node)).unit.state).toBe(state);
 });
 
@@ -104,7 +104,7 @@ test.each([
   ['another image', 'etcdctl', { text: manifest().replace(/image: .*/, 'image: other/etcd:3.6.0') }],
   ['a member that has started', 'etcdctl', { pid: 9 }],
   ['etcd itself', 'etcd', {}],
-])('the search is repeated for %s', async (_, name, pod) => {
+])('the image is searched for etcdctl again for %s', async (_, name, pod) => {
   const { node, probe } = stoppedNode();
   await imagePrograms.find(probe, name);
   node.pod = { ...node.pod, ...pod };

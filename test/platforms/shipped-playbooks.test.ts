@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { platformOf, supports, whyUnsupported } from '../../src/platforms/registry.ts';
 import { EVERYWHERE, playbookNames, shippedPlaybooks } from '../../src/platforms/shipped-playbooks.ts';
 
-test('the table has every file in playbooks, and no other name', () => {
+test('the table of shipped playbooks matches the files in playbooks/', () => {
   const files = readdirSync('playbooks').filter(file => file.endsWith('.yml'));
   expect(playbookNames.map(name => `${name}.yml`).toSorted()).toEqual(files.toSorted());
 });

@@ -82,7 +82,7 @@ test('the value of a setting is not shown, because it may be a secret', async ()
   expect(said).not.toContain('hunter2');
 });
 
-test('a pass without assumptions is one line, and a play that the run never reached is none', async () => {
+test('a pass without assumptions is one line, and an unreached play does not count as an assumption', async () => {
   const playbook = playOf('node001', 'fail: { msg: stop }') + playOf('node001', 'ping:');
   const { stdout } = await (await projectWith(playbook, 'expect: { message: stop }')).quorate('test', '--strict');
   expect(stdout).toMatch(/^site.test.yml\n {2}✔ .*\n1 test: 1 passed/);

@@ -45,7 +45,7 @@ async function outputOf(module: Module, forms: readonly object[], answers: reado
 describe.each(modules.filter(({ kind }) => kind !== 'control'))('$name', async module => {
   const forms = await formsOf(module);
 
-  test('asks only for answers in the terms of the task', async () => {
+  test('asks only for stubs that are phrased in terms of the task', async () => {
     const output = await outputOf(module, forms, []);
     expect(output).toContain(`${forms.length} test`);
     expect(output).not.toMatch(INNER_WORDS);
@@ -60,7 +60,7 @@ describe.each(modules.filter(({ kind }) => kind !== 'control'))('$name', async m
     ).toEqual([]);
   });
 
-  test('takes an answer', async () => {
+  test('can be stubbed', async () => {
     const output = await outputOf(module, forms.slice(0, 1), [{ module: module.name }]);
     expect(output).not.toMatch(INNER_WORDS);
     // The guards still judge an answered action.

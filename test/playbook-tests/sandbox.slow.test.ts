@@ -105,7 +105,7 @@ test.each([
   ],
   ['a lookup of the project', show("lookup('own_lookup', 'x')"), 'the lookup own_lookup'],
   ['a lookup of a collection', show("lookup('community.general.passwordstore', 'x')"), 'the lookup community'],
-])('%s needs an answer', async (_, task, question) => {
+])('%s is not executed, and needs a stub', async (_, task, question) => {
   const said = await outputOf(playOf('localhost', task));
   expect(said).toContain('the test has no answer for');
   expect(said).toContain(question);

@@ -19,7 +19,7 @@ describe('the first example of the manual', () => {
   const own = (commands: readonly string[]): readonly string[] =>
     commands.flatMap(command => /\b(kubectl drain|wall)\b/.exec(command)?.[1] ?? []);
 
-  test('drains, adds and tells', async () => {
+  test('drains the node, adds the member and sends the notification', async () => {
     const cluster = await clusterOf('two');
     const { error, commands } = await runOn(cluster, example, { node: 'node003' });
     expect({ error, voters: voters(cluster).length }).toEqual({ error: undefined, voters: 3 });
@@ -47,7 +47,7 @@ describe('the first example of the manual', () => {
 });
 
 describe('a procedure', () => {
-  test('shares no names with its caller, and its conditions are decided once', async () => {
+  test('shares no variables with its caller, and its conditions are evaluated once', async () => {
     const cluster = await clusterOf('three');
     const head = '  params: { site: { type: string, default: mine }, to: { type: string, default: nowhere } }\n';
     const tasks = `
@@ -122,7 +122,7 @@ describe('lint, outside the installation', async () => {
     ['include_procedure: add-member, inputs: { node: "{{ nod }}" }', '[undefined-name]'],
     ['include_procedure: verify, inputs: { etcd_cluster: second }', 'common_params: [etcd_cluster]'],
     ['include_procedure: verify, register: result', '[unknown-keyword]'],
-  ])('%s', async (call, finding) => {
+  ])('reports a wrong call: %s', async (call, finding) => {
     const { exitCode, said } = await lint(play(`    - { ${call} }`, '  common_params: [etcd_cluster]\n'));
     expect({ exitCode, said }).toEqual({ exitCode: 3, said: expect.stringContaining(finding) });
   });

@@ -28,7 +28,7 @@ describe('etcd_postconditions', () => {
     ],
     ['compacted: 15', 'compacted: 16', 'etcd2 still has the history before revision 16'],
     ['defragmented: { etcd3: 99000000 }', 'defragmented: { etcd3: 20000000 }', 'the database of etcd3 still takes'],
-  ])('passes with %s, and fails with %s', async (reached, missed, message) => {
+  ])('passes with the reached goal %s, and fails with the missed goal %s', async (reached, missed, message) => {
     const cluster = await three();
     await stageOn(cluster).fillHistory();
     cluster.etcd.write(leadingServer(cluster), database => compacted(database, 15));

@@ -57,24 +57,27 @@ describe('an interrupted restore is finished by running it again', () => {
   });
 });
 
-test.each(['its own record', 'a record of format 1'])('the same snapshot twice, after %s', async kind => {
-  const { cluster, snapshot } = await withSnapshot();
-  const restore = (despite_quorum: boolean) =>
-    runOn(cluster, 'restore-cluster', { nodes, snapshot, despite_quorum }, FORCED);
-  expect(endOf(await restore(true))).toBe('done');
-  const { disk } = cluster.machine('headnode');
-  const { cluster_id, sha256 } = JSON.parse(disk.text(RECORD) ?? '');
-  const text = JSON.stringify({ cluster_id, snapshot, sha256, nodes, fenced: [] });
-  if (kind !== 'its own record') disk.write(RECORD, { kind: 'text', text });
-  cluster.write();
-  const { revision } = databaseOf(cluster);
+test.each(['its own record', 'a record of format 1'])(
+  'the same snapshot can be restored a second time after %s',
+  async kind => {
+    const { cluster, snapshot } = await withSnapshot();
+    const restore = (despite_quorum: boolean) =>
+      runOn(cluster, 'restore-cluster', { nodes, snapshot, despite_quorum }, FORCED);
+    expect(endOf(await restore(true))).toBe('done');
+    const { disk } = cluster.machine('headnode');
+    const { cluster_id, sha256 } = JSON.parse(disk.text(RECORD) ?? '');
+    const text = JSON.stringify({ cluster_id, snapshot, sha256, nodes, fenced: [] });
+    if (kind !== 'its own record') disk.write(RECORD, { kind: 'text', text });
+    cluster.write();
+    const { revision } = databaseOf(cluster);
 
-  expect(endOf(await restore(false))).toMatch(/^nothing was restored/);
-  expect(keysOf(cluster)).toHaveLength(2);
-  expect(endOf(await restore(true))).toBe('done');
-  expect(keysOf(cluster)).toEqual(['/registry/0']);
-  expect(databaseOf(cluster).compactedAt).toBeGreaterThan(revision);
-});
+    expect(endOf(await restore(false))).toMatch(/^nothing was restored/);
+    expect(keysOf(cluster)).toHaveLength(2);
+    expect(endOf(await restore(true))).toBe('done');
+    expect(keysOf(cluster)).toEqual(['/registry/0']);
+    expect(databaseOf(cluster).compactedAt).toBeGreaterThan(revision);
+  },
+);
 
 test("the run's own lock does not make the data newer than a fresh snapshot", async () => {
   const { cluster, snapshot } = await withSnapshot();

@@ -137,7 +137,7 @@ test('the script fails if the member does not answer', async () => {
 test.each([
   ['this cluster', '11', 'another member has just taken'],
   ['another cluster of the same name', '12', 'is a complete snapshot'],
-])('beside a fresh snapshot that another host took of %s', async (_, id, said) => {
+])('the script checks the cluster of a fresh snapshot that another host took of %s', async (_, id, said) => {
   const fresh = await leave('etcd-etcd-20200101000000', `${historyOf({ ...CLUSTER, CLUSTER_ID: id })}host=elsewhere\n`);
   await utimes(join(directory, fresh), new Date(), new Date());
   expect(await runScript()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(said) });
@@ -191,7 +191,7 @@ describe.skipIf(process.getuid?.() !== 0)("as root, when the host's etcdctl is g
     await writeFile(join(folder, 'script.env'), `etcdctl=/gone/etcdctl\nexport ETCDCTL_KEY=${join(folder, 'key')}\n`);
   });
 
-  test('the one beside the member is used', async () => {
+  test("the script uses the etcdctl beside the member's binary", async () => {
     await startNamesake(...onHost);
     expect((await runScript({}, onHost)).exitCode).toBe(0);
   });
@@ -203,7 +203,7 @@ describe.skipIf(process.getuid?.() !== 0)("as root, when the host's etcdctl is g
       "does not see the host's key",
       ['unshare', '--mount', 'sh', '-c', 'mount --bind /dev/null "$(dirname "$1")/../key" && exec "$@"', 'sh'],
     ],
-  ])('the one beside an etcd that %s is not', async (_, wrapper) => {
+  ])('the script does not use the etcdctl beside an etcd that %s', async (_, wrapper) => {
     await startNamesake(...onHost, ...wrapper);
     expect(await runScript({}, onHost)).toMatchObject({
       exitCode: 1,

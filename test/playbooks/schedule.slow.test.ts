@@ -32,15 +32,18 @@ function scheduleOn(cluster: MemoryCluster, node: string) {
   return { isActive: pids.has(`${UNIT}.timer`), files: FILES.map(path => disk.text(path)) };
 }
 
-test.each(['systemd', 'kubeadm'] as const)('on %s, the only member takes it along when it moves', async platform => {
-  const cluster = await scheduledCluster({ voters: 1, platform });
-  const run = await runOn(cluster, 'migrate-member', { from: 'node001', to: 'node002', keep: 2 });
-  expect(run.error).toBeUndefined();
-  expect(scheduleOn(cluster, 'node002')).toEqual({ ...scheduleOn(cluster, 'node001'), isActive: true });
-  expect(JSON.stringify(run.events)).toContain('make sure that /opt/offsite works on node002');
-});
+test.each(['systemd', 'kubeadm'] as const)(
+  'on %s, the snapshot schedule moves with the only member',
+  async platform => {
+    const cluster = await scheduledCluster({ voters: 1, platform });
+    const run = await runOn(cluster, 'migrate-member', { from: 'node001', to: 'node002', keep: 2 });
+    expect(run.error).toBeUndefined();
+    expect(scheduleOn(cluster, 'node002')).toEqual({ ...scheduleOn(cluster, 'node001'), isActive: true });
+    expect(JSON.stringify(run.events)).toContain('make sure that /opt/offsite works on node002');
+  },
+);
 
-test('the new hosts of a restored cluster get it', async () => {
+test('the new hosts of a restored cluster get the snapshot schedule', async () => {
   const cluster = await scheduledCluster({ voters: 3, platform: 'systemd' });
   const inputs = { nodes: 'node001,node004,node005', lost: 'node002,node003', snapshot: saveSnapshot(cluster) };
   takeAway(cluster, 'node002', 'node003');
@@ -67,7 +70,7 @@ describe('on a head node', () => {
   const findingIn = async (cluster: MemoryCluster) =>
     (await statusOn(cluster)).causes.find(({ kind }) => kind === 'schedule-outdated');
 
-  test('it follows a restore onto another node', async () => {
+  test('the snapshot schedule follows a restore onto another node', async () => {
     const cluster = await singleMember();
     const inputs = { nodes: 'node002', lost: 'node001', snapshot: saveSnapshot(cluster) };
     takeAway(cluster, 'node001');

@@ -8,7 +8,7 @@ import { isWideSweep } from '../support/sweeps.ts';
 
 const FOLDER = resolve('docs/playbook-tests');
 
-test.each(readdirSync(FOLDER))('%s', async file => {
+test.each(readdirSync(FOLDER))('`quorate test` passes %s', async file => {
   const selection = isWideSweep ? [] : ['--trial', 'systemd/3'];
   const { exitCode, said } = await (await project({})).quorate('test', resolve(FOLDER, file), ...selection);
   expect(said).toMatch(/[1-9]\d* passed, 0 failed/);

@@ -1,4 +1,4 @@
-// Waits count the stability that is proven, and nothing else.
+// Only time in which the cluster is proven to have been stable counts toward `stable_for`.
 import { expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
@@ -26,30 +26,30 @@ async function settled(voters: number): Promise<MemoryCluster> {
 const follower = (cluster: MemoryCluster) => cluster.healthyVoters.find(one => one !== leadingServer(cluster));
 const elect = (cluster: MemoryCluster) => cluster.etcd.moveLeader(leadingServer(cluster), idOf(follower(cluster)));
 
-test('the age of a single member proves its stability', async () => {
+test('the uptime of a single member counts toward `stable_for`', async () => {
   expect(await secondsOf(await settled(1), WAIT)).toBe(0);
 });
 
-test('the age of three members does not rule out an election before the first look', async () => {
+test('the uptime of three members does not count as stable, because there may have been an election', async () => {
   expect(await secondsOf(await settled(3), WAIT)).toBe(6);
 });
 
-test('the time since an earlier look counts, but only on request', async () => {
+test('the time since an earlier check counts toward `stable_for` only on request', async () => {
   expect(await secondsOf(await settled(3), `${LOOK_AND_PAUSE}, ${WAIT}`)).toBe(0);
   expect(await secondsOf(await settled(3), `${LOOK_AND_PAUSE}, etcd_health: { stable_for: 6 }`)).toBe(6);
 });
 
-test('an election during another task begins the time anew', async () => {
+test('an election during another task restarts the stability period', async () => {
   const cluster = await settled(3);
   expect(await secondsOf(cluster, `${LOOK_AND_PAUSE}, ${WAIT}`, () => elect(cluster))).toBeOneOf([4, 5]);
 });
 
-test('so does one during the wait', async () => {
+test('an election during the wait restarts the stability period', async () => {
   const cluster = await settled(3);
   expect(await secondsOf(cluster, 'etcd_health: { stable_for: 10 }', () => elect(cluster))).toBeGreaterThan(15);
 });
 
-test('after a restart between two looks, only the age of the new process counts', async () => {
+test('after a restart between two checks, only the uptime of the new process counts as stable', async () => {
   const cluster = await settled(3);
   const restart = () => {
     const machine = cluster.machine(follower(cluster).host.name);

@@ -41,7 +41,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(Math.max(...lookedAtMs.slice(1).map((ms, i) => ms - lookedAtMs[i]))).toBeLessThanOrEqual(1000);
   });
 
-  test('a member that is cut off for a moment begins the time anew, although it neither restarts nor calls an election', async () => {
+  test('a member that is cut off briefly restarts the stability period, even without a restart or an election', async () => {
     const cluster = await settled();
     const follower = cluster.healthyVoters.findLast(one => one !== leadingServer(cluster));
     const machine = cluster.machine(follower.host.name);
@@ -129,7 +129,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
   });
 });
 
-test('a change of a member begins the time anew, even if its process stays', async () => {
+test('a change to a member restarts the stability period, even if its process keeps running', async () => {
   const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
   await cluster.pass(60);
   const change = 'etcd_unit: { options: { snapshot-count: 5000 } }';

@@ -17,7 +17,7 @@ test.each([
   ['a keyword', 'with_items', false],
   ['a module that changes the inventory', 'add_host', false],
   ['a module that is a step', 'include_role', false],
-])('finds %s: %s', async (_, name, isFound) => {
+])('decides whether %s is run through Ansible: %s', async (_, name, isFound) => {
   const found = await withAnsibleModules(io, async () => undefined)(name, 'a.yml');
   expect(found && 'name' in found ? found.name : undefined).toBe(isFound ? name : undefined);
 });
@@ -40,6 +40,6 @@ test.each([
   ['ID="rocky"\nID_LIKE="rhel centos fedora"\n', 'dnf install ansible-core'],
   ['ID="sles"\nID_LIKE="suse"\n', 'zypper install ansible-core'],
   ['', 'pip install ansible-core'],
-])('on %j, %s', (release, command) => {
+])('on the system %j, the command to install Ansible is %s', (release, command) => {
   expect(installCommand(release)).toBe(command);
 });

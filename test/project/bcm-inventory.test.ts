@@ -85,13 +85,13 @@ describe('two head nodes', () => {
     ['on the passive one', 'headnode2', onFirst.replace('active', 'passive'), 'headnode', 'passive-head-node'],
     ['after a failover', 'headnode2', 'Node Status: running in active master mode\n', 'headnode2', undefined],
     ['where cmha tells nothing', 'headnode.cm.cluster', '', 'headnode', undefined],
-  ])('%s', async (_, local, cmha, active, code) => {
+  ])('the group headnode has the active one: %s', async (_, local, cmha, active, code) => {
     const { inventory, diagnostics } = await inventoryOf(state(), { cmha, local });
     expect(inventory?.groups.get('headnode')).toEqual([active]);
     expect(diagnostics.map(one => one.code)).toEqual(code === undefined ? [] : [code]);
   });
 
-  test('whoever only looks is told, and may go on', async () => {
+  test('a read-only command on the passive one gets only a warning', async () => {
     const { diagnostics } = await inventoryOf(state(), {
       cmha: 'running in passive mode',
       local: 'headnode2',

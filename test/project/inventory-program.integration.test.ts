@@ -32,7 +32,7 @@ async function quorate(words: readonly string[], script: string, given = invento
 
 const prints = `test "$1" = --list && cat <<'END'\n${JSON.stringify(LISTED)}\nEND`;
 
-test('a run uses the hosts, groups and variables that it prints', async () => {
+test('a run uses the hosts, groups and variables that an inventory script prints', async () => {
   expect(await quorate(['run', 'site.yml'], prints)).toMatchObject({
     exitCode: 0,
     all: expect.stringContaining('b 2379'),
@@ -45,7 +45,7 @@ test.each([
   ['fails', 'echo no database >&2; exit 3', 'no database'],
   ['fails silently', 'exit 3', 'Command failed with exit code 3'],
   ['prints no variables', 'echo "{}"', 'it prints no `_meta`'],
-])('one that %s is one clear error', async (_what, script, why) => {
+])('an inventory script that %s gets one clear error', async (_what, script, why) => {
   const { exitCode, all } = await quorate(['run', 'site.yml'], script);
   expect(exitCode).toBe(4);
   expect(all).toContain(`can't be used: ${why}`);
@@ -55,7 +55,7 @@ test.each([
   ['named itself', inventory],
   ['in a folder', folder],
   ['in a list', `n1,${inventory}`],
-])('lint does not run one that is %s', async (_where, given) => {
+])('lint does not run an inventory script that is %s', async (_where, given) => {
   const { exitCode, all } = await quorate(['lint', 'site.yml'], `touch ${folder}/ran`, given);
   expect({ exitCode, all }).toMatchObject({ exitCode: 0, all: expect.stringContaining('lint runs none') });
   await expect(rm(join(folder, 'ran'))).rejects.toThrow('ENOENT');

@@ -37,4 +37,4 @@ test.each([
   ['one.ini,node009', ['node001 {"port":1}', 'node009 {}']],
   ['one.ini,three.yml', ['there is no inventory three.yml that can be read']],
   ['node001', ['there is no inventory node001 that can be read']],
-])('-i %s', async (given, hosts) => expect(await hostsOf(given)).toEqual(hosts));
+])('-i %s yields the expected hosts', async (given, hosts) => expect(await hostsOf(given)).toEqual(hosts));

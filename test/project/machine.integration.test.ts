@@ -1,4 +1,4 @@
-// What lookups reach of this machine, and that a secret from there is masked where its param says that it is one.
+// What lookups can read on the control machine, and that a value is masked if its param is declared secret.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ async function run(playbook: string) {
   return { exitCode, all };
 }
 
-test('the environment and files; a secret is in neither output nor journal', async () => {
+test('lookups read the environment and files, and a secret from there is in neither output nor journal', async () => {
   const { exitCode, all } = await run(`
 - hosts: all
   params:

@@ -1,4 +1,4 @@
-// What nobody gave is asked for, with the program as it is built and a terminal of its own: what is echoed can only be seen there.
+// Prompts for missing inputs. The built program runs in a pseudo-terminal, because only that shows what is echoed.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -55,7 +55,7 @@ const typed = (answers: Answers, more: readonly string[] = [], words = sound) =>
   answering(site, ['run', ...words, ...more], answers);
 
 describe('at a terminal', () => {
-  test('an input is asked for until it fits; a secret one is not shown', async () => {
+  test('prompts until an input is valid, and does not echo a secret', async () => {
     const { exitCode, shown } = await typed([
       [/^nodes \(How many there are\): $/, '0\n'],
       [/^nodes \(How many there are\): $/, '3\n'],
@@ -78,13 +78,13 @@ describe('at a terminal', () => {
     expect(exitCode).toBe(0);
   });
 
-  test('what is given is not asked for', async () => {
+  test('does not prompt for an input that was passed with `-e`', async () => {
     const { exitCode, shown } = await typed([[/^token /, 'opensesame\n']], ['-e', 'nodes=1']);
     expect(shown).toContain('2 nodes, 10 characters');
     expect(exitCode).toBe(0);
   });
 
-  test('what is asked for may name a file of vars', async () => {
+  test('an input from a prompt can select a file in vars_files', async () => {
     const { exitCode, shown } = await typed([[/^site: $/, 'north\n']], [], ['vars.yml', '-i', 'hosts.yml']);
     expect(shown).toContain('it listens on 2379');
     expect(exitCode).toBe(0);
@@ -93,7 +93,7 @@ describe('at a terminal', () => {
   test.each([
     ['Ctrl-C', '\u0003'],
     ['Ctrl-D', '\u0004'],
-  ])('%s at a question ends it with 130, and nothing was begun', async (_key, key) => {
+  ])('%s at a prompt exits with 130 before the run starts', async (_key, key) => {
     const { exitCode, shown } = await typed([[/^token /, key]], ['-e', 'nodes=1']);
     expect(shown).toContain('Interrupted. Nothing was changed.');
     expect(shown).not.toContain('run-started');
@@ -101,7 +101,7 @@ describe('at a terminal', () => {
   });
 });
 
-test('without a terminal each is an error', async () => {
+test('without a terminal, each missing input is an error', async () => {
   const { exitCode, stderr } = await execa(join(root, 'bin/quorate'), ['run', ...sound], {
     cwd: site,
     reject: false,

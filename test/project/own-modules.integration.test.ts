@@ -1,5 +1,5 @@
-// Modules of the user's own, from `quorate new module` to a run, with the program as it is built: how `quorate` is found in a file
-// that lies anywhere can only be seen there.
+// Custom modules, from `quorate new module` to a run. The built program is used, because only it shows how their
+// imports of `quorate` resolve.
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -38,7 +38,7 @@ describe('a new module', () => {
     expect(await quorate('new', 'module', 'greeting')).toMatchObject({ exitCode: 0 });
   });
 
-  test('passes its own test, which fails where it does another thing', async () => {
+  test('passes its generated cases, and fails one with a wrong expectation', async () => {
     expect(await quorate('test')).toMatchObject({ exitCode: 0, said: expect.stringContaining('3 tests: 3 passed') });
     const cases = await readFile(join(site, 'modules/greeting.cases.ts'), 'utf8');
     await write('other/greeting.cases.ts', cases.replace("text: 'welcome'", "text: 'farewell'"));
@@ -52,7 +52,7 @@ describe('a new module', () => {
     expect(again).toMatchObject({ exitCode: 2, said: expect.stringContaining('modules/greeting.ts already exists') });
   });
 
-  test('is foreseen, run, and changes nothing the second time', async () => {
+  test('predicts its change in check mode, makes it, and is idempotent', async () => {
     expect(await quorate('lint', 'play.yml')).toMatchObject({ exitCode: 0 });
     expect(await run('--check')).toMatchObject({ exitCode: 0, said: expect.stringContaining('absent → welcome') });
     expect(await run()).toMatchObject({ exitCode: 0, said: expect.stringContaining('1 change was made') });
@@ -70,7 +70,7 @@ describe('a new module', () => {
     for (const code of ['missing-parameter', 'invalid-value', 'unknown-attribute']) expect(said).toContain(`[${code}]`);
   });
 
-  test('stands in the schema for editors', async () => {
+  test('appears in the schema for editors', async () => {
     const { exitCode, said } = await quorate('schema');
     expect(exitCode).toBe(0);
     const schema = JSON.parse(said);
@@ -86,7 +86,7 @@ describe('a new module', () => {
   });
 });
 
-describe('where it lies', () => {
+describe('loading custom modules', () => {
   const greeter = (name: string) =>
     `import { defineModule, Type } from 'quorate';
 const schema = Type.Object({}, { additionalProperties: false });
@@ -94,7 +94,7 @@ export default defineModule({ kind: 'observe', name: '${name}', summary: 'Looks.
   returns: Type.Object({ path: Type.String() }), examples: [], foresees: true, observe: async () => ({ path: 'found by ${name}' }) });
 `;
 
-  test('in JavaScript; in a folder that --modules names; above a tasks file', async () => {
+  test('finds JavaScript modules, those in the folder of --modules, and those above a file of tasks', async () => {
     await write('shared/looker.mjs', greeter('looker'));
     await write('modules/peeker.js', greeter('peeker'));
     await write('play.yml', playbook('looker', '').replace(/\n +\n/, '\n'));
@@ -108,12 +108,16 @@ export default defineModule({ kind: 'observe', name: '${name}', summary: 'Looks.
   });
 
   test.each([
-    ['of a wrong syntax', 'export default {\n  kind: "act",,\n}', /modules\/broken\.ts cannot be loaded: .*\(line 2\)/],
+    [
+      'with a syntax error',
+      'export default {\n  kind: "act",,\n}',
+      /modules\/broken\.ts cannot be loaded: .*\(line 2\)/,
+    ],
     ['that throws', '\nthrow new Error("no luck")', /cannot be loaded: Error: no luck \(line 2\)/],
     ['without a default export', 'export const broken = 1', /no default export that is a module/],
     ['that imports what is not there', 'import "typebax"', /cannot be loaded: .*typebax/],
     ['with an enum', 'enum Colour { Red }\nexport default Colour', /cannot be loaded: .*enum/],
-  ])('a file %s is one finding where it is named', async (_what, text, why) => {
+  ])('a file %s gets one error, at the first task that uses it', async (_what, text, why) => {
     await write('modules/broken.ts', text);
     await write('broken.yml', '- hosts: localhost\n  tasks:\n    - broken:\n    - broken:\n');
     const { exitCode, said } = await quorate('lint', 'broken.yml', '--modules', 'modules');
@@ -124,7 +128,7 @@ export default defineModule({ kind: 'observe', name: '${name}', summary: 'Looks.
     expect(said).not.toMatch(/^\s+at /m);
   });
 
-  test('what no playbook names is not run', async () => {
+  test('does not load a module that no playbook uses', async () => {
     await write('modules/unnamed.ts', 'throw new Error("it was run")');
     await write('calm.yml', '- hosts: localhost\n  tasks:\n    - debug:\n        msg: all is well\n');
     expect(await quorate('lint', 'calm.yml')).toMatchObject({ exitCode: 0 });

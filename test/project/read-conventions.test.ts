@@ -5,7 +5,7 @@ import { ioIn } from '../support/lint-command.ts';
 test.each([
   ['site.yml', 'ansible'],
   ['add-member', 'quorate'],
-])("if the user has chosen Ansible's meanings, %s gets those of %s", async (playbook, semantics) => {
+])('with QUORATE_SEMANTICS=ansible, %s runs with the semantics of %s', async (playbook, semantics) => {
   const { io } = ioIn(process.cwd(), { QUORATE_SEMANTICS: 'ansible' });
 
   const prepared = await prepareRun(io, playbook, {});

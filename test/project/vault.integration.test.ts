@@ -66,7 +66,7 @@ test.each([
     {},
   ],
   ["Ansible's variable", [], { ANSIBLE_VAULT_PASSWORD_FILE: 'password' }],
-])('opened by %s, and shown and recorded nowhere', async (_what, words, env) => {
+])('vault values are decrypted with %s, and are neither shown nor recorded', async (_what, words, env) => {
   const { exitCode, all } = await quorate(['run', 'site.yml', '-i', 'hosts.yml', '-vv', ...words], env);
   expect({ exitCode, all }).toMatchObject({
     exitCode: 0,
@@ -92,7 +92,7 @@ test('without the password a run does not begin, and lint warns once', async () 
   expect(await quorate(['lint', 'site.yml'])).toMatchObject({ exitCode: 0 });
 });
 
-test('copies of encrypted files, and inputs from one', async () => {
+test('encrypted files can be copied and used as inputs, and their contents are not recorded', async () => {
   await writeFile(join(folder, 'key.pem'), await readFile(join(folder, 'group_vars/all/vault.yml')));
   const text = `- hosts: here
   params: { secret_token: { type: string }, port: { type: integer }, url: { type: string } }
@@ -112,7 +112,7 @@ test('copies of encrypted files, and inputs from one', async () => {
   expect(recorded.stdout).toBe('');
 });
 
-test('a resume opens them again, from any folder', async () => {
+test('a resume decrypts vault values again, from any working directory', async () => {
   const text = `- hosts: here
   tasks:
     - command: test -e ${folder}/go
@@ -133,7 +133,7 @@ test('a resume opens them again, from any folder', async () => {
   expect(await readFile(join(folder, 'late'), 'utf8')).toBe(IN_FILE);
 });
 
-test('a password file that is not there', async () => {
+test('a missing vault password file is an error that names it', async () => {
   const { exitCode, all } = await quorate(['run', 'site.yml', '-i', 'hosts.yml', '--vault-password-file', 'nowhere']);
   expect(exitCode).toBe(4);
   expect(all).toContain("the password file nowhere can't be used");

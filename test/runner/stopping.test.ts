@@ -26,8 +26,8 @@ const untilAborted = (signal: AbortSignal) =>
     signal.addEventListener('abort', cancel, { once: true });
   });
 
-describe('stop', () => {
-  test('the step that is under way is finished, always sections run, nothing else begins', async () => {
+describe('a graceful stop', () => {
+  test('finishes the current task and runs `always` sections, but starts nothing else', async () => {
     const log: string[] = [];
     const outside = world({ hosts: ['a', 'b'], options: { forks: 1 } });
     const module = acts(async host => {
@@ -62,7 +62,7 @@ describe('stop', () => {
     });
   });
 
-  test('what only looks is stopped at once; so are waits between tries and items', async () => {
+  test('cancels reads, and waits between retries or loop items, at once', async () => {
     const outside = world();
     const waits = looks(async probe => {
       outside.stop.abort();
@@ -90,7 +90,7 @@ describe('stop', () => {
     expect(eventsOf(third.events, 'run-ended')[0]?.outcome).toBe('interrupted');
   });
 
-  test('an always section may look, wait and try again as ever', async () => {
+  test('still lets an `always` section read, wait and retry', async () => {
     const outside = world();
     const stops = acts(async () => {
       outside.stop.abort();
@@ -113,7 +113,7 @@ describe('stop', () => {
     ]);
   });
 
-  test('in the dry run: nothing was done, nobody is asked', async () => {
+  test('during the dry run ends the run without a change or a prompt', async () => {
     const outside = world({ answer: () => true });
     const stops = looks(async () => {
       outside.stop.abort();
@@ -126,7 +126,7 @@ describe('stop', () => {
 });
 
 describe('abort', () => {
-  test('jobs are ended, not even always sections run, and what was under way is named', async () => {
+  test('kills running jobs, skips `always` sections, and names the interrupted task', async () => {
     const log: string[] = [];
     const outside = world({
       execute: async (_host, job) => {
@@ -148,7 +148,7 @@ describe('abort', () => {
   });
 });
 
-test('what was lost sight of is under way, too', async () => {
+test('an interrupted run lists a task whose response was lost as having an unknown outcome', async () => {
   const outside = world({ hosts: ['a', 'b'], options: { forks: 1 } });
   const module = acts(async host => {
     if (host.name === 'a') throw new AnswerLost('a', 'sleep', 'the channel closed');
@@ -161,7 +161,7 @@ test('what was lost sight of is under way, too', async () => {
   );
 });
 
-describe('settling', () => {
+describe('waiting for a change to take effect', () => {
   test('observes at growing intervals until the state is reached, and tolerates errors meanwhile', async () => {
     let looked = 0;
     const module = brings({ value: 'x' }, 'y', {
@@ -181,7 +181,7 @@ describe('settling', () => {
     expect(eventsOf(events, 'ended')[0]?.result).toMatchObject({ value: 'y', waited: 1, changed: true });
   });
 
-  test('not there in time: not-settled, with what is still to do', async () => {
+  test('fails with not-settled and the remaining differences when the time is up', async () => {
     const module = brings({ value: 'x' }, 'y', { settleMs: () => 3000, apply: async () => undefined });
     const { events, clock } = await runSteps([task(module)]);
     expect(clock.slept).toEqual([100, 200, 400, 800, 1000, 500]);
@@ -191,7 +191,7 @@ describe('settling', () => {
     });
   });
 
-  test('a lost answer: looking decides', async () => {
+  test('decides from the observed state whether a change with a lost response was made', async () => {
     const lost = () => new AnswerLost('node001', 'cmsh', 'the channel closed');
     const state = { value: 'x' };
     const arrived = brings(state, 'y', {
@@ -216,7 +216,7 @@ describe('settling', () => {
     expect(eventsOf(events, 'run-ended')[0]?.error).toMatchObject({ code: 'answer-lost' });
   });
 
-  test('what is there cannot be told: nothing is changed', async () => {
+  test('fails with unknown-state, and changes nothing, if the state cannot be read', async () => {
     const state = { value: 'x' };
     const module = brings(state, 'y', { observe: async () => ({ kind: 'unknown', why: 'etcd does not answer' }) });
     const { events } = await runSteps([task(module)]);
@@ -225,7 +225,7 @@ describe('settling', () => {
   });
 });
 
-describe('what is wrong with the machine that quorate runs on', () => {
+describe('a problem of the control machine, such as a full disk,', () => {
   const trouble = { why: 'the disk of headnode is full (/var)', hint: 'make room on headnode first: df -h /var' };
   const end = async (failure: Failure | undefined) => {
     const outside = world();
@@ -242,7 +242,7 @@ describe('what is wrong with the machine that quorate runs on', () => {
     return { asked, error: eventsOf(outside.events, 'run-ended')[0]?.error };
   };
 
-  test('is told with what failed, and what to type about it comes first', async () => {
+  test('is added to the error of a failed run, and its remedy comes first in the hint', async () => {
     const { error } = await end(new Failure('timed-out', 'etcd on node003 is not active', { hint: 'look there' }));
     expect(error).toMatchObject({
       message: 'etcd on node003 is not active; the disk of headnode is full (/var), which may be the cause',
@@ -250,7 +250,7 @@ describe('what is wrong with the machine that quorate runs on', () => {
     });
   });
 
-  test('is not told twice, and not asked about where nothing failed', async () => {
+  test('is not added if the error already says it, and is not checked if nothing failed', async () => {
     const message = 'node001: cannot write /x: No space left on device';
     expect((await end(new Failure('command-failed', message))).error).toEqual({ code: 'command-failed', message });
     expect(await end(undefined)).toEqual({ asked: 0, error: undefined });

@@ -1,5 +1,4 @@
-// Inputs that would cost a member, or mean something else than what was typed: refused before the first change, with the command that
-// is right instead.
+// Inputs that would cost a member or are ambiguous are refused before the first change, with the correct command.
 import { expect, test } from 'vitest';
 import type { Json } from '../../src/core/value.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
@@ -40,7 +39,7 @@ test.each<[playbook: string, inputs: Record<string, Json>, says: string, state: 
     '-e boot=00000000-0000-0000-0000-000000000003',
     'three',
   ],
-])('%s with %j: %s', async (playbook, inputs, says, state) => {
+])('%s with the wrong inputs %j fails before any change, and suggests %s', async (playbook, inputs, says, state) => {
   const { events } = await runOn(await clusterOf(state), playbook, inputs);
   expect(events.filter(({ type }) => type === 'judged')).toEqual([]);
   expect(events.at(-1)).toMatchObject({

@@ -48,7 +48,7 @@ function start(words: readonly string[] = [], o: { from?: string; path?: string 
   return execa(command, rest, { cwd: folder, env, extendEnv: false, reject: false, all: true });
 }
 
-test('it installs itself, once', async () => {
+test('the installer installs quorate, and is idempotent', async () => {
   const program = join(home, '.local/share/quorate/1.2.3');
   const installed = [
     `installed: quorate 1.2.3 in ${program}, and ${home}/.local/bin/quorate`,
@@ -62,7 +62,7 @@ test('it installs itself, once', async () => {
   expect(await readdir(dirname(program))).toEqual(['.lock', '1.2.3']);
 });
 
-test('with arguments it is quorate, also where several start at once', async () => {
+test('with arguments, the installer runs quorate, also if several start at once', async () => {
   const numbers = Array.from({ length: 20 }, (_, n) => `${n}`);
   const runs = await Promise.all(numbers.map(n => start(['status', n])));
   expect(runs.map(({ all }) => all)).toEqual(numbers.map(n => `quorate status ${n}`));
@@ -81,7 +81,7 @@ test('a copy that is cut off installs nothing', async () => {
   expect(await readdir(home)).toEqual([]);
 });
 
-test('the file for another kind of machine says so', async () => {
+test('the installer refuses to run on another architecture, and names both', async () => {
   const bin = join(folder, 'bin');
   await mkdir(bin);
   await writeFile(join(bin, 'uname'), '#!/bin/sh\necho riscv64\n', { mode: 0o755 });

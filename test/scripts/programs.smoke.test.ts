@@ -9,7 +9,7 @@ describe.runIf(existsSync('/usr/bin/apt-get'))('on Debian', () => {
     await expect(execa('apt-get', ['--version'])).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
-  test('a shell script cannot start it either', async () => {
+  test('a shell script cannot start an undeclared program either', async () => {
     await expect(execa('sh', ['-c', 'apt-get --version'])).rejects.toMatchObject({ exitCode: 127 });
   });
 

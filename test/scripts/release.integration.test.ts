@@ -44,7 +44,7 @@ test('the checksums of other files are not replaced', async () => {
   await expect(checkFolder(folder)).rejects.toThrow('name another folder');
 });
 
-test('what needs a tool that is not installed is left out, in one line', async () => {
+test('a release step whose tool is not installed is skipped with a one-line message', async () => {
   const said = vi.spyOn(console, 'error').mockReturnValue();
   const make = vi.fn(async () => {});
   await step('the package', ['tar', 'no-such-tool'], make);

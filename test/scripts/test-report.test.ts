@@ -26,7 +26,7 @@ test('a file that cannot be loaded fails as a whole', () => {
   ]);
 });
 
-test('of a long failure the assertion and the last 40 lines are told', () => {
+test('a long failure is shortened to its assertion and its last 40 lines', () => {
   const lines = Array.from({ length: 100 }, (_, i) => `line ${i}`);
   const text = failureText({ file: 'a.test.ts', test: 'works', text: ['expected 1 to be 2', ...lines].join('\n') });
   expect(text.split('\n')).toEqual([

@@ -17,8 +17,8 @@ const good = {
 };
 const without = (field: string) => Object.fromEntries(Object.entries(good).filter(([name]) => name !== field));
 
-describe('what a file exports', () => {
-  test('is a module where it has all that its kind needs', () => {
+describe('the export of a module file', () => {
+  test('is accepted if it has all properties that its kind needs', () => {
     expect(whyNoModule(good, 'greet')).toBeUndefined();
     expect(isModule(good, 'greet')).toBe(true);
     expect(isModule(good, 'greets')).toBe(false);
@@ -43,5 +43,5 @@ describe('what a file exports', () => {
     ['a converge that does not observe', { ...good, kind: 'converge' }, /lacks the function `observe`/],
     ['an observe without foresees', { ...good, kind: 'observe', observe: () => ({}) }, /`foresees`/],
     ['a control without control', { ...good, kind: 'control' }, /`control`/],
-  ])('%s is none', (_what, value, why) => expect(whyNoModule(value, 'greet')).toMatch(why));
+  ])('is rejected with a reason: %s', (_what, value, why) => expect(whyNoModule(value, 'greet')).toMatch(why));
 });

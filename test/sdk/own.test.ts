@@ -43,17 +43,17 @@ test('a parameter may have a `format`, which only describes it', () => {
   expect(validate({ url: 1 })).toMatchObject([{ keyword: 'type' }]);
 });
 
-describe("a module of the user's own", () => {
-  test('is opaque to guards, whatever else it says of itself', () => {
+describe('a custom module', () => {
+  test('gets the risk `opaque` in addition to the risks that it declares', () => {
     expect(greet([]).risks({}, 'node001', new Map())).toEqual([{ kind: 'opaque', command: 'greet' }]);
     expect(greet([stop]).risks({}, 'node001', new Map())).toEqual([stop, { kind: 'opaque', command: 'greet' }]);
   });
 
-  test('is looked after by its own words where they name a change of the membership', () => {
+  test('is not opaque if it declares a membership change', () => {
     expect(greet([remove]).risks({}, 'node001', new Map())).toEqual([remove]);
   });
 
-  test('fails by what it throws: its mistake, not a defect of quorate', async () => {
+  test('that throws fails its task, and is not reported as a defect of quorate', async () => {
     const mistake = greet([], new TypeError('text is undefined')).apply(host, {});
     await expect(mistake).rejects.toMatchObject({
       code: 'task-failed',
@@ -62,7 +62,7 @@ describe("a module of the user's own", () => {
   });
 
   test.each([new Failure('wrong-cluster', 'it is another one'), new Cancelled('stopped')])(
-    '%s stays as it is',
+    'that throws %s has it passed on unchanged',
     async failure => {
       await expect(greet([], failure).apply(host, {})).rejects.toBe(failure);
     },
@@ -114,7 +114,7 @@ describe('a function that returns a wrong value is named, with what it must retu
     [{ risks: () => undefined }, '`risks` returned undefined, but it must return a list of risks'],
     [{ apply: async () => true }, '`apply` returned true'],
     [{ settleMs: () => '5s' }, "`settleMs` returned '5s', but it must return a number of milliseconds"],
-  ])('%#', async (changed, message) => {
+  ])('wrong value %# fails with invalid-module', async (changed, message) => {
     await expect(callAll(changed)).rejects.toMatchObject({
       code: 'invalid-module',
       message: expect.stringContaining(`modules/flag.ts: ${message}`),

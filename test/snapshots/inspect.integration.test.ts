@@ -55,7 +55,7 @@ describeOnLab('inspect', () => {
     await place.remove();
   });
 
-  test('its figures are those of etcdctl', async () => {
+  test('the figures of `inspect` match those of etcdctl', async () => {
     const found = await json<Inspection>('after');
     expect(found).toMatchObject(await countByEtcdctl(''));
     expect(found.prefixes.map(({ prefix }) => prefix)).toEqual([
@@ -77,14 +77,14 @@ describeOnLab('inspect', () => {
     expect(found).toMatchObject({ revision: Status.header.revision, sizeBytes: Status.dbSize });
   });
 
-  test('it shows no value, and no key controls the terminal', async () => {
+  test('`inspect` shows no values, and no key can control the terminal', async () => {
     const { stdout, exitCode } = await place.quorate('inspect', 'after', '--top', '5000');
     expect(exitCode).toBe(0);
     expect(stdout).not.toContain(SECRET);
     expect(stdout).toContain(String.raw`/odd/\x1b[2J\xff\x0a`);
   });
 
-  test('it lists the keys that are gone, new or changed, but not one that got the same value again', async () => {
+  test('`inspect` lists deleted, new and changed keys, but not one that was rewritten with the same value', async () => {
     const gone = ['3', ...Array.from({ length: 10 }, (_, i) => `3${i}`)].map(n => `/app/jobs/${n}`);
     expect(await json<Comparison>('before', 'after')).toMatchObject({
       gone,
@@ -121,7 +121,7 @@ describeOnLab('inspect', () => {
   test.each([
     ['gzip', 'gzip -c after > packed'],
     ['a zip archive with a second file', 'echo state > state; python3 -m zipfile -c packed after state'],
-  ])('it reads a snapshot in %s', async (_, pack) => {
+  ])('`inspect` reads a snapshot in %s', async (_, pack) => {
     await execa('sh', ['-ec', pack], { cwd: place.folder });
     const { keys, revision } = await json<Inspection>('after');
     expect(await json<Inspection>('packed', '--scratch-dir', '.')).toMatchObject({ keys, revision, hasChecksum: true });
@@ -148,7 +148,7 @@ describeOnLab('inspect', () => {
     expect(await json<Inspection>('bare')).toMatchObject({ sizeBytes, freeBytes, hasChecksum: false });
   });
 
-  test('its advice frees what it says, and then it has no such advice', async () => {
+  test('following the advice of `inspect` frees the stated space, and the advice then disappears', async () => {
     const actions = ({ advice }: Inspection) => advice.map(({ action }) => action);
     const full = await json<Inspection>('after');
     expect(actions(full)).toEqual(['delete', 'compact', 'defragment']);

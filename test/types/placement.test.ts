@@ -1,7 +1,7 @@
 import { glob, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 
-test('assertions about types stand only where the type checker sees them', async () => {
+test('type assertions appear only in files that the type checker reads', async () => {
   const unchecked: string[] = [];
   for await (const file of glob('test/**/*.ts')) {
     if (/^test\/types\/([^/]+\.test-d|placement\.test)\.ts$/.test(file)) continue;

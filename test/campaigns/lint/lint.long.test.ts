@@ -18,13 +18,13 @@ const ONLY_UNSUPPORTED = ['binary', 'a set and an ordered map'];
 const watched = new Watched();
 afterAll(() => watched.close());
 
-describe('what would take a careless reader down ends in an error', () => {
+describe('lint reports an error instead of crashing on pathological input', () => {
   test.each(Object.entries(hostile))('%s', async (name, input) => {
     expect(await watched.judge({ ...input, isBroken: !ONLY_UNSUPPORTED.includes(name) })).toEqual([]);
   });
 });
 
-describe('what campaigns found stays mended', () => {
+describe('lint still handles the inputs that fuzzing once found', () => {
   const folder = new URL('./found/', import.meta.url);
   test.each(readdirSync(folder))('%s', async name => {
     const { files, paths } = JSON.parse(readFileSync(new URL(name, folder), 'utf8'));
@@ -32,14 +32,14 @@ describe('what campaigns found stays mended', () => {
   });
 });
 
-test(`a short campaign, seed ${SEED}`, async () => {
+test(`a short fuzzing campaign finds no fault in lint, with seed ${SEED}`, async () => {
   for (const input of fc.sample(inputsOf(corpus()), { seed: SEED, numRuns: 100 })) {
     const faults = await watched.judge(input);
     if (faults.length > 0) expect({ faults, input }).toEqual({ faults: [], input });
   }
 });
 
-describe('the judge', () => {
+describe('the oracle of the lint fuzzer', () => {
   const input = { files: { 'a.yml': '- hosts: all\n' }, paths: ['a.yml'] };
   const source = { name: 'a.yml', text: '- hosts: all\n' };
   const finding: Diagnostic = {
@@ -55,7 +55,7 @@ describe('the judge', () => {
       () => 0,
     );
 
-  test('passes what is sound', async () => expect(await judged({})).toEqual([]));
+  test('accepts a well-formed finding', async () => expect(await judged({})).toEqual([]));
 
   test.each<[string, Partial<Diagnostic>, RegExp]>([
     ['a place outside', { span: { source, start: 3, end: 99 } }, /stands at 3–99 of 13/],
@@ -68,7 +68,7 @@ describe('the judge', () => {
     ['far too much', { message: 'x'.repeat(5000) }, /far too much/],
   ])('finds %s', async (_what, one, wanted) => expect((await judged(one)).join('\n')).toMatch(wanted));
 
-  test('finds that nothing is said of what is broken', async () => {
+  test('reports invalid YAML for which lint has no error', async () => {
     const broken = { files: { 'a.yml': '- "\n' }, paths: ['a.yml'] };
     expect(
       await judge(
@@ -90,7 +90,7 @@ describe('the judge', () => {
     ).toEqual([]);
   });
 
-  test('finds what is thrown, what changes and what is slow', async () => {
+  test('reports exceptions, unstable findings and slow runs', async () => {
     const thrown = await judge(
       () => Promise.reject(new Error('oh')),
       input,
@@ -113,7 +113,7 @@ describe('the judge', () => {
     expect(slow).toEqual([`it took ${LONGEST_MS + 1} ms`]);
   });
 
-  test('is not stopped by what hangs', async () => {
+  test('reports a lint that hangs, after a timeout', async () => {
     const script =
       "import { parentPort as port } from 'node:worker_threads'; port.on('message', () => { for (;;); }); port.postMessage('ready');";
     const hanging = new Watched(new URL(`data:text/javascript,${encodeURIComponent(script)}`));
@@ -122,7 +122,7 @@ describe('the judge', () => {
   });
 });
 
-test('an input that fails is made small', async () => {
+test('the fuzzer shrinks a failing input to a minimal one', async () => {
   const text = '- hosts: all\n  tasks:\n    - debug: { msg: bad }\n    - debug: { msg: good }\n';
   const input = { files: { 'a.yml': text, 'b.yml': text }, paths: ['a.yml', 'b.yml'] };
   const small = await shrunk(input, async ({ files }) => Object.values(files).join().includes('bad'));

@@ -17,7 +17,7 @@ function drawn(seed: number, scenarios: number): readonly Drawn[] {
 }
 const seeds = Array.from({ length: 50 }, (_, seed) => seed);
 
-test.each([4, 6, 50])('every playbook comes within %i scenarios, first of all without a fault', scenarios => {
+test.each([4, 6, 50])('a soak draws every playbook within %i scenarios, the first time without a fault', scenarios => {
   for (const seed of seeds) {
     const all = drawn(seed, scenarios);
     expect(new Set(all.map(({ playbook }) => playbook)).size).toBe(4);
@@ -26,7 +26,7 @@ test.each([4, 6, 50])('every playbook comes within %i scenarios, first of all wi
   }
 });
 
-test('quick ones come more often, most of them with a fault', () => {
+test('a soak draws quick playbooks more often, and most scenarios with a fault', () => {
   const all = seeds.flatMap(seed => drawn(seed, 50));
   const share = (is: (one: Drawn) => boolean) => all.filter(is).length / all.length;
   expect(share(({ playbook }) => playbook === 'preflight')).toBeGreaterThan(0.5);

@@ -16,26 +16,26 @@ function soak(more: (index: number) => number, seed: number, left: (index: numbe
 }
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 
-describe('memory', () => {
-  test.each(seeds)('that is noisy and rises no more is flat (seed %i)', seed => {
+describe('memory use in a soak', () => {
+  test.each(seeds)('counts as flat if it is only noisy (seed %i)', seed => {
     expect(memoryOf(soak(() => 0, seed))).toMatchObject({ flat: true });
   });
 
-  test.each(seeds)('that rises by 0.15 MB in each scenario is not (seed %i)', seed => {
+  test.each(seeds)('counts as growing if it rises by 0.15 MB per scenario (seed %i)', seed => {
     expect(memoryOf(soak(index => index * 0.15, seed))).toMatchObject({ flat: false });
   });
 
-  test.each(seeds)('that jumps by 10 MB in the middle and stays there is not (seed %i)', seed => {
+  test.each(seeds)('counts as growing if it jumps by 10 MB and stays there (seed %i)', seed => {
     expect(memoryOf(soak(index => (index < 25 ? 0 : 10), seed))).toMatchObject({ flat: false });
   });
 
-  test('that falls is flat', () => {
+  test('counts as flat if it falls', () => {
     const { flat, riseMb } = memoryOf(soak(index => -index * 0.3, 1));
     expect(flat).toBe(true);
     expect(riseMb).toBeLessThan(-5);
   });
 
-  test('one scenario that takes twice as much is no rise, and one that died tells nothing', () => {
+  test('counts as flat despite one outlier and scenarios without a measurement', () => {
     const all = soak(() => 0, 3).map((one, index) => ({
       ...one,
       peakMb: index === 40 ? 180 : index < 5 ? 0 : one.peakMb,
@@ -43,7 +43,7 @@ describe('memory', () => {
     expect(memoryOf(all)).toMatchObject({ flat: true });
   });
 
-  test('a playbook that takes more is no rise because it came later', () => {
+  test('counts as flat if a larger playbook merely runs later', () => {
     const all = soak(() => 0, 3).filter(
       ({ playbook }, index) => playbook !== (index < 25 ? 'migrate-member' : 'preflight'),
     );
@@ -52,7 +52,7 @@ describe('memory', () => {
     expect(memoryOf(all.map(one => ({ ...one, playbook: 'any' }))).riseMb).toBeGreaterThan(memoryOf(all).riseMb + 3);
   });
 
-  test('a resume takes more, and is no rise where the later scenarios are those with faults', () => {
+  test('counts as flat if the later scenarios merely include resumes', () => {
     const all = soak(() => 0, 5).map((one, index) =>
       index >= 25 ? { ...one, end: 'resumed', peakMb: one.peakMb + 14 } : one,
     );
@@ -63,7 +63,7 @@ describe('memory', () => {
     expect(memoryOf(leaking)).toMatchObject({ flat: false });
   });
 
-  test('its rise is told in MB over all scenarios', () => {
+  test('has its growth reported in MB over all scenarios', () => {
     const all = Array.from({ length: 50 }, (_, index) => ({
       playbook: 'verify',
       end: 'goal',
@@ -74,13 +74,13 @@ describe('memory', () => {
     expect(memoryOf(all).medianMb).toBeCloseTo(84.9);
   });
 
-  test('a few scenarios tell nothing', () => {
+  test('is not judged with fewer than 20 scenarios', () => {
     expect(memoryOf(soak(index => index * 10, 1).slice(0, 19))).toMatchObject({ flat: true });
     expect(memoryOf(soak(index => index * 10, 1).slice(0, 20))).toMatchObject({ flat: false });
   });
 });
 
-describe('what is left', () => {
+describe('the check for leftovers that accumulate in a soak', () => {
   test.each([
     ['nothing', () => 0, []],
     ['always the same', () => 3, []],

@@ -15,9 +15,9 @@ const journal = (name: string, playbook: string, more: Partial<Journal> = {}): J
 const [header = '', started = ''] = journal('r1', 'verify').lines;
 
 test.each<[string, readonly Journal[], number, readonly string[]]>([
-  ['one of one run, which a resume went on with, is right', [journal('r1', 'verify')], 1, []],
-  ['so are two of two', [journal('r1', 'verify'), journal('r2', 'verify')], 2, []],
-  ['and those of other playbooks beside it', [journal('r1', 'verify'), journal('r2', 'snapshot')], 1, []],
+  ['one journal for a resumed run is right', [journal('r1', 'verify')], 1, []],
+  ['two journals for two runs are right', [journal('r1', 'verify'), journal('r2', 'verify')], 2, []],
+  ['journals of other playbooks are ignored', [journal('r1', 'verify'), journal('r2', 'snapshot')], 1, []],
   ['none', [], 1, ['1 runs of verify left 0 journals']],
   ['only one of another playbook', [journal('r1', 'snapshot')], 1, ['1 runs of verify left 0 journals']],
   ['one too many', [journal('r1', 'verify'), journal('r2', 'verify')], 1, ['1 runs of verify left 2 journals']],
@@ -41,6 +41,6 @@ test.each<[string, readonly Journal[], number, readonly string[]]>([
     1,
     ['r1 has lock', 'r1 has .tmp'],
   ],
-])('%s', (_, journals, runs, wrong) => {
+])('a soak checks that each run has exactly one journal: %s', (_, journals, runs, wrong) => {
   expect(wrongJournals(journals, 'verify', runs)).toEqual(wrong);
 });

@@ -36,7 +36,7 @@ test.each([
   'mount /mnt',
   'socket of ssh',
   'socket /tmp/quorate-ssh-a1b2c3/master',
-])('%s is left', async thing => {
+])('a soak counts %s as a leftover', async thing => {
   expect(await addedBy(thing)).toEqual([`node001: ${thing}`]);
 });
 
@@ -49,16 +49,16 @@ test.each([
   'file /root/.local/state/quorate/runs/r1/journal.jsonl',
   'file /cm/shared/backup/etcd/etcd-node001-2026-01-01.db',
   'file /cm/shared/etcd-backups/node003/etcd/member/snap/db',
-])('%s is meant', async thing => {
+])('a soak does not count %s as a leftover', async thing => {
   expect(await addedBy(thing)).toEqual([]);
 });
 
-test('what is gone is nothing, and a host that is off has nothing', async () => {
+test('things that have disappeared, and hosts that are off, yield no leftovers', async () => {
   const lab = labOf({ node001: [REST, ['process systemd']], node002: [REST, 'off'] });
   expect(added(await tallies(lab, ['node001', 'node002']), await tallies(lab, ['node001', 'node002']))).toEqual([]);
 });
 
-test('what ends within the time is not left; what may stay is not waited for, and counts', async () => {
+test('a soak waits for temporary leftovers to disappear, and counts permitted ones without waiting', async () => {
   const lab = labOf({ node001: [REST, [...REST, 'process ssh'], [...REST, 'file /run/quorate/r1']] });
   const before = await tallies(lab, ['node001']);
   const left = await addedAtRest(lab, before, thing => thing.endsWith('/r1'), 5000);

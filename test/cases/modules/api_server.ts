@@ -9,7 +9,7 @@ const silently = (command: string) => ({ [command]: '' });
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a unit that runs already',
+    name: 'leaves a running unit unchanged',
     params: { state: 'started' },
     hosts: { node001: { answers: seen(unit(OLD, 7)) } },
     expect: { changes: 'same', result: { running: true, runs_as: 'systemd unit', etcd_servers: [OLD] } },
@@ -74,7 +74,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'neither a unit nor a static pod',
+    name: 'reports an unknown state if there is neither a unit nor a static pod',
     params: { state: 'stopped' },
     hosts: { node001: { answers: seen(NO_API_SERVER) } },
     expect: { changes: 'unknown' },

@@ -17,19 +17,19 @@ const apiServer = 'API server on node001, which restarts: etcd servers';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'BCM 9 does it itself',
+    name: 'changes nothing under BCM 9, which updates the API server itself',
     params: { ...params, hosts: ['headnode'] },
     hosts: { headnode: { answers: seen(unit(one, 7)) } },
     expect: { changes: 'same', result: { hosts: [], unreachable: [] } },
   },
   {
-    name: 'all know the members',
+    name: 'changes nothing if all API servers list the members',
     params,
     hosts: { headnode: {}, node001: { answers: { ...seen(pod(both, 7)), ...configured } } },
     expect: { changes: 'same', result: { hosts: ['node001'] } },
   },
   {
-    name: 'a new member: first the configuration, then the API server, which is awaited',
+    name: 'for a new member, updates the configuration and then the API server, and waits for it',
     params,
     hosts: {
       headnode: {
@@ -67,7 +67,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a member that is gone, and a configuration that cannot be read',
+    name: 'drops a removed member even if the configuration cannot be read',
     params: { ...params, members: { node001: one } },
     hosts: {
       headnode: {
@@ -94,7 +94,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'only the configuration is old, as after a restore',
+    name: 'updates only the configuration if only that is outdated, as after a restore',
     params,
     hosts: {
       headnode: { answers: { ...hasScript, [`${MANAGE} update_configmap`]: '' } },
@@ -116,7 +116,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'only the list is edited',
+    name: 'with `manifests: edit`, changes only the list of etcd servers',
     params: { ...params, manifests: 'edit' },
     hosts: {
       headnode: { answers: { ...hasScript, [`${MANAGE} update_configmap`]: '' } },
@@ -140,7 +140,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an update was interrupted after it had dropped an option',
+    name: 'fails if an interrupted update has dropped an option from the manifest',
     params,
     hosts: {
       headnode: {},
@@ -154,7 +154,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a configuration that the API server may not read is read from etcd; the script is missing',
+    name: 'reads a forbidden configuration from etcd, and fails if cm-kubeadm-manage is missing',
     params,
     hosts: {
       headnode: { answers: { 'test -x /cm/local/apps/cmd/scripts/cm-kubeadm-manage': { code: 1 } } },
@@ -177,7 +177,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'invalid-value', message: /`members` is empty/ } },
   },
   {
-    name: 'the script fails',
+    name: 'fails with the error of cm-kubeadm-manage',
     params,
     hosts: {
       headnode: {
@@ -195,7 +195,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'no API server is ready to take the configuration',
+    name: 'times out if no API server is ready to store the configuration',
     params: { ...params, timeout: 2 },
     hosts: { headnode: { answers: hasScript }, node001: { answers: seen(pod(one)) } },
     expect: {

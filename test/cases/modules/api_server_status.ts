@@ -9,7 +9,7 @@ const unitReady =
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a unit that is ready, on one of two hosts',
+    name: 'reports a ready unit, and omits a host without an API server',
     params: { hosts: ['headnode', 'node001'], members: URLS },
     hosts: {
       headnode: { answers: { ...seen(unit(BOTH, 7)), [unitReady]: 'ok' } },
@@ -25,7 +25,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a static pod that does not know a member, and waits for etcd',
+    name: 'reports a static pod that lacks a member and waits for etcd as outdated and not ready',
     params: { hosts: ['node001'], members: URLS },
     hosts: { node001: { answers: { ...seen(pod(URLS.node001, 7)), [READYZ]: notReady } } },
     expect: { result: { hosts: ['node001'], not_ready: ['node001'], outdated: ['node001'] } },
@@ -41,7 +41,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /has no \S+cm-kubeadm-manage/, hint: /download/ } },
   },
   {
-    name: 'a unit needs no such script',
+    name: 'a unit can be updated without cm-kubeadm-manage',
     params: { hosts: ['headnode'], updatable: true },
     hosts: { headnode: { answers: { ...seen(unit(BOTH, 7)), [unitReady]: 'ok' } } },
     expect: { result: { not_ready: [] } },
@@ -53,7 +53,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { not_ready: [] }, sleptMs: 250, progress: [/the API server on node001 is not ready yet/] },
   },
   {
-    name: 'one that answers only those whom it knows',
+    name: 'retries the readiness check with a client certificate after a 401',
     params: { hosts: ['node001'] },
     hosts: {
       node001: {
@@ -77,13 +77,13 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { outdated: [] } },
   },
   {
-    name: 'one of another etcd cluster is left out',
+    name: 'omits an API server of another etcd cluster',
     params: { hosts: ['node001'], other_urls: ['https://10.141.0.2:'], required: true },
     hosts: { node001: { answers: seen(pod(BOTH, 7)) } },
     expect: { result: { servers: [], hosts: [] } },
   },
   {
-    name: 'none where there must be one',
+    name: 'fails if an API server is required and none is found',
     params: { hosts: ['node001'], required: true },
     hosts: { node001: { answers: seen(NO_API_SERVER) } },
     expect: {

@@ -7,20 +7,24 @@ const failed = (message: string, msg = 'Assertion failed') => ({
 });
 
 export const cases: readonly ModuleCase[] = [
-  { name: 'one that is true shows nothing', params: { that: true }, expect: { effects: [passed()] } },
+  { name: 'passes silently if the condition is true', params: { that: true }, expect: { effects: [passed()] } },
   {
-    name: 'all true, with a message',
+    name: 'shows success_msg if all conditions are true',
     params: { that: [true, true], success_msg: ['three', 'voters'] },
     expect: { effects: [{ kind: 'show', text: 'three\nvoters' }, passed('three\nvoters')] },
   },
   {
-    name: 'all true, with a message that is not shown',
+    name: 'does not show success_msg with `quiet`',
     params: { that: true, success_msg: 'enough', quiet: true },
     expect: { effects: [passed('enough')] },
   },
-  { name: 'one that is false', params: { that: false }, expect: { effects: [failed('the condition is false')] } },
   {
-    name: 'the second of three, with a message',
+    name: 'fails if the condition is false',
+    params: { that: false },
+    expect: { effects: [failed('the condition is false')] },
+  },
+  {
+    name: 'fails with `msg` and the number of the first false condition',
     params: { that: [true, false, false], msg: 'too few voters', success_msg: 'enough' },
     expect: { effects: [failed('too few voters (condition 2 of 3 is false)', 'too few voters')] },
   },

@@ -26,7 +26,7 @@ const FULL = { what: 'node003: provisioning', after: 'FULL install, which wipes 
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'only looks; a remark behind the status',
+    name: 'reads a node without changing it, and ignores a remark after its status',
     params: { node: 'node003' },
     hosts: {
       headnode: {
@@ -40,13 +40,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a node that the inventory does not have can be looked at all the same',
+    name: 'reads a node that is not in the inventory',
     params: { node: 'node003' },
     hosts: { headnode: { answers: { ...onPath, [PROPERTIES]: properties() + status('  DOWN  ') } } },
     expect: { changes: 'same', result: { status: 'DOWN', boot_id: '' } },
   },
   {
-    name: 'a node that BCM does not know',
+    name: 'fails for a node that BCM does not know',
     params: { node: 'node003' },
     hosts: {
       headnode: {
@@ -87,7 +87,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'provisions: mode, reboot, confirmation, up; a wipe to guards',
+    name: 'provisions by setting the mode, rebooting and confirming, and declares a wipe to the guards',
     params: PROVISION,
     hosts: {
       headnode: {
@@ -132,7 +132,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'never reboots where the mode was not taken',
+    name: 'does not reboot if BCM has not stored the install mode',
     params: PROVISION,
     hosts: {
       headnode: {
@@ -150,7 +150,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'provisioned already: another boot, the mode cleared, the files gone',
+    name: 'changes nothing if the node has rebooted, its mode is cleared and the files are gone',
     params: { ...PROVISION, gone: ['/var/lib/etcd/member'] },
     hosts: {
       headnode: { answers: { ...onPath, [PROPERTIES]: properties() + UP } },
@@ -159,7 +159,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { boot_id: SECOND } },
   },
   {
-    name: 'another boot that removed nothing was no provisioning',
+    name: 'provisions a node that has rebooted but still has the files',
     params: { ...PROVISION, gone: ['/var/lib/etcd/member'], confirm: false },
     hosts: {
       headnode: {
@@ -199,7 +199,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: [{ ...FULL, before: 'DOWN' }], runs: [], result: { boot_id: SECOND } },
   },
   {
-    name: 'goes on from a node that is being installed',
+    name: 'continues with a node that is already being installed, without a reboot',
     params: { ...PROVISION, timeout: 0 },
     hosts: {
       headnode: {
@@ -228,17 +228,17 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { status: 'UP' }, progress: [/node003 is DOWN/], sleptMs: 2000 },
   },
   {
-    name: 'a provisioning of which nothing tells whether it was done',
+    name: 'rejects `provision` without `gone` or `other_than_boot`',
     params: { node: 'node003', provision: 'FULL' },
     expect: { failure: { code: 'invalid-value', message: /gone or other_than_boot/ } },
   },
   {
-    name: 'gone without provision',
+    name: 'lint rejects `gone` without `provision`',
     params: { node: 'node003', gone: ['/x'] },
     expect: { lint: [{ at: ['gone'], severity: 'error' }] },
   },
   {
-    name: 'two who set the next mode',
+    name: 'lint rejects `next_install_mode` together with `provision`',
     params: { ...PROVISION, next_install_mode: 'FULL' },
     expect: { lint: [{ at: ['next_install_mode'], severity: 'error' }] },
   },

@@ -3,12 +3,12 @@ import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a flag that the role holds',
+    name: 'rejects a flag that belongs to the role',
     params: { options: { 'snapshot-count': 10 } },
     expect: { failure: { code: 'invalid-value', message: /does not keep --snapshot-count/ } },
   },
   {
-    name: 'a value with a unit',
+    name: 'rejects a value with a unit instead of a number of milliseconds',
     params: { options: { 'heartbeat-interval': '100ms' } },
     expect: { failure: { code: 'invalid-value', message: /number of milliseconds/ } },
   },

@@ -54,7 +54,7 @@ const wrong = (name: string, overlays: Json, at: readonly (string | number)[]): 
 
 export const cases: readonly ModuleCase[] = [
   looking(
-    'nodes as a range, colours, an event in between and one behind a value',
+    'parses a range of nodes despite colours and interleaved events',
     {
       [BOTH]: [
         'kube-default-etcd',
@@ -73,7 +73,7 @@ export const cases: readonly ModuleCase[] = [
     found(['node001', 'node002', 'node003', 'node007']),
   ),
   looking(
-    'a node that is called like the overlay: one process a property',
+    'reads each property separately if a node has the name of the overlay',
     {
       [together(enterOverlay, overlayReads)]: AMBIGUOUS,
       [BOTH]: AMBIGUOUS + ROLE_OUTPUT,
@@ -86,7 +86,7 @@ export const cases: readonly ModuleCase[] = [
     found(['node001', DEFAULT]),
   ),
   looking(
-    'an overlay that does not exist, complained of on standard output with status 0',
+    'recognizes a missing overlay from a message on stdout with exit code 0',
     {
       [together(enterOverlay, overlayReads)]: MISSING,
       [BOTH]: MISSING,
@@ -113,10 +113,14 @@ export const cases: readonly ModuleCase[] = [
     { [cmsh(LIST)]: '', [BOTH]: { code: 3 } },
     { changes: 'unknown' },
   ),
-  looking('a status without a word', { [BOTH]: { code: 3 } }, { changes: 'unknown' }),
-  looking('no cmsh', { [BOTH]: { code: 127, stderr: 'cmsh: command not found\n' } }, { changes: 'unknown' }),
+  looking('reports an unknown state if cmsh fails without output', { [BOTH]: { code: 3 } }, { changes: 'unknown' }),
+  looking(
+    'reports an unknown state if cmsh is not installed',
+    { [BOTH]: { code: 127, stderr: 'cmsh: command not found\n' } },
+    { changes: 'unknown' },
+  ),
   {
-    name: 'cmsh where BCM installs it, off the PATH',
+    name: "finds cmsh in BCM's directory if it is not on the PATH",
     params: { overlays: [{ name: 'gone' }] },
     hosts: {
       headnode: {
@@ -130,20 +134,28 @@ export const cases: readonly ModuleCase[] = [
     },
     expect: { changes: 'same', result: { overlays: [{ name: 'gone', exists: false }] } },
   },
-  wrong('one overlay twice', [{ name: 'a' }, { name: 'a', priority: 510 }], ['overlays', 1, 'name']),
-  wrong('a clone of itself', [{ name: 'a', clone_from: 'a' }], ['overlays', 0, 'clone_from']),
   wrong(
-    'exactly these nodes, and one more',
+    'rejects an overlay that is listed twice',
+    [{ name: 'a' }, { name: 'a', priority: 510 }],
+    ['overlays', 1, 'name'],
+  ),
+  wrong(
+    'rejects an overlay that is cloned from itself',
+    [{ name: 'a', clone_from: 'a' }],
+    ['overlays', 0, 'clone_from'],
+  ),
+  wrong(
+    'rejects `nodes` together with `nodes_present`',
     [{ name: 'a', nodes: [], nodes_present: ['b'] }],
     ['overlays', 0, 'nodes_present'],
   ),
   wrong(
-    'a node present and absent',
+    'rejects a node that is both present and absent',
     [{ name: 'a', nodes_present: ['b'], nodes_absent: ['b'] }],
     ['overlays', 0, 'nodes_absent'],
   ),
   wrong(
-    'an absent overlay with a priority',
+    'rejects a priority for an absent overlay',
     [{ name: 'a', state: 'absent', priority: 1 }],
     ['overlays', 0, 'priority'],
   ),

@@ -15,7 +15,7 @@ const onNode003 = (effect: 'stop' | 'restart' | 'wipe'): Risk => ({
 function risking(name: string, argv: readonly string[], risks: readonly Risk[]): ModuleCase {
   const text = argv.join(' ');
   return {
-    name: `risk: ${name}`,
+    name: `declares the right risks for: ${name}`,
     params: { argv: [...argv] },
     hosts: { node003: { answers: { [text]: '' } } },
     expect: {
@@ -30,7 +30,7 @@ const opaque = (command: string): Risk => ({ kind: 'opaque', command });
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a million blank lines are no work',
+    name: 'handles output with a million blank lines',
     params: { cmd: 'blank' },
     hosts: { node001: { answers: { blank: `${'\n'.repeat(1_000_000)}x\n` } } },
     expect: { runs: ['node001: blank'], repeat: 'never', result: { rc: 0, stderr: '' } },
@@ -65,7 +65,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a list of words is expanded too, unless that is not wanted; numbers are words',
+    name: 'does not expand argv with `expand_argument_vars: no`, and converts numbers to strings',
     params: { argv: ['echo', '$HOME', 5], expand_argument_vars: 'no', strip_empty_ends: false },
     hosts: { node001: { answers: { 'echo $HOME 5': 'x\n\n' } } },
     expect: {
@@ -74,13 +74,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: "a variable of the task's own",
+    name: "expands a variable from the task's environment",
     params: { cmd: 'echo ${NAME}s', environment: { NAME: 'word' } },
     hosts: { node001: { answers: { 'echo words': '' } } },
     expect: { runs: ['node001: echo words'] },
   },
   {
-    name: 'a shell expands its words itself',
+    name: 'leaves the variables in `sh -c` for the shell to expand',
     params: { argv: ['/bin/sh', '-c', 'echo $TOKEN'], environment: { TOKEN: 'hunter2' } },
     secrets: ['hunter2'],
     hosts: { node001: { answers: { '/bin/sh -c echo $TOKEN': '' } } },
@@ -93,7 +93,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'invalid-value', message: /^ann:\$TOKEN is a secret/, hint: /`shell`/ } },
   },
   {
-    name: 'the interpreter of a script is missing: nothing ran',
+    name: 'fails with "cannot be run" if the interpreter of a script is missing',
     params: { cmd: './script' },
     hosts: {
       node001: {
@@ -108,7 +108,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'there is no such program: nothing ran',
+    name: 'fails with "cannot be run" if the program does not exist',
     params: { cmd: 'no-such-command' },
     hosts: {
       node001: {
@@ -133,19 +133,19 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'input, directory and environment',
+    name: 'passes `stdin` with a final newline, and runs in `chdir`',
     params: { argv: ['patch'], stdin: 'text', chdir: '/srv' },
     hosts: { node001: { answers: { 'patch (in /srv) <<< text\n': '' } } },
     expect: { runs: ['node001: patch (in /srv) <<< text\n'], repeat: 'never' },
   },
   {
-    name: 'input as it is',
+    name: 'passes `stdin` unchanged with `stdin_add_newline: false`',
     params: { argv: ['patch'], stdin: 'text', stdin_add_newline: false },
     hosts: { node001: { answers: { 'patch <<< text': '' } } },
     expect: { runs: ['node001: patch <<< text'] },
   },
   {
-    name: 'another status is a failure that keeps the output',
+    name: 'fails on a non-zero exit code, and keeps the output',
     params: { argv: ['mount', '/srv'] },
     hosts: { node001: { answers: { 'mount /srv': { code: 32, stdout: 'x\n', stderr: 'mount: /srv: not there.\n' } } } },
     expect: {
@@ -155,7 +155,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'etcdctl that is not on the PATH: how to load its environment module',
+    name: 'says how to load the environment module if etcdctl is not on the PATH',
     params: { cmd: 'etcdctl check perf' },
     hosts: { node001: { answers: { 'etcdctl check perf': { code: 127, stderr: 'No such file or directory' } } } },
     expect: {
@@ -164,7 +164,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'not run where what it creates exists',
+    name: 'is skipped if the path in `creates` exists',
     params: { argv: ['tar', '-xf', 'a.tar'], creates: '/opt/a' },
     hosts: { node001: { answers: { 'test -e /opt/a': '' } } },
     expect: {
@@ -178,13 +178,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'not run where a pattern finds something',
+    name: 'is skipped if a glob in `creates` matches',
     params: { cmd: 'mkfs /dev/sdb1', creates: '/srv/*.done' },
     hosts: { node001: { answers: { [`sh -c ${PATTERN_MATCHES} sh /srv/*.done`]: '' } } },
     expect: { result: { stdout: 'skipped, since /srv/*.done exists' } },
   },
   {
-    name: 'not run where something exists in the home directory',
+    name: 'expands ~ in `creates`',
     params: { cmd: 'mkfs /dev/sdb1', creates: '~/formatted' },
     hosts: { node001: { answers: { 'printenv HOME': '/root\n', 'test -e /root/formatted': '' } } },
     expect: { result: { stdout: 'skipped, since ~/formatted exists' } },
@@ -204,25 +204,25 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { stdout: 'skipped, since out exists' } },
   },
   {
-    name: 'run where what it creates does not exist',
+    name: 'runs if the path in `creates` does not exist',
     params: { argv: ['tar', '-xf', 'a.tar'], creates: '/opt/a' },
     hosts: { node001: { answers: { 'test -e /opt/a': { code: 1 }, 'tar -xf a.tar': '' } } },
     expect: { runs: ['node001: tar -xf a.tar'], risks: [opaque('tar -xf a.tar')] },
   },
   {
-    name: 'not run where what it removes is gone',
+    name: 'is skipped if the path in `removes` does not exist',
     params: { argv: ['unlink', '/run/x'], removes: '/run/x' },
     hosts: { node001: { answers: { 'test -e /run/x': { code: 1 } } } },
     expect: { result: { stdout: 'skipped, since /run/x does not exist' } },
   },
   {
-    name: 'repeatable where the playbook failed on purpose',
+    name: 'is safe to repeat with `repeatable: true`',
     params: { cmd: 'curl -d x http://localhost/', repeatable: true },
     hosts: { node001: { answers: { 'curl -d x http://localhost/': 'ok' } } },
     expect: { repeat: 'safe', runs: ['node001: curl -d x http://localhost/'] },
   },
   {
-    name: 'neither words nor a line',
+    name: 'rejects a task with neither `cmd` nor `argv`',
     params: { chdir: '/srv' },
     expect: {
       lint: [{ at: [], severity: 'error', message: 'command needs `cmd` or `argv`' }],
@@ -230,12 +230,12 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'both words and a line',
+    name: 'lint rejects `cmd` together with `argv`',
     params: { cmd: 'true', argv: ['true'] },
     expect: { lint: [{ at: ['argv'], severity: 'error' }] },
   },
   {
-    name: 'a quote that is not closed',
+    name: 'rejects an unclosed quote',
     params: { cmd: "echo 'a" },
     expect: {
       lint: [{ at: ['cmd'], message: "the command line cannot be split: the quote ' at column 6 is not closed" }],
@@ -243,14 +243,14 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a word for a shell is warned of',
+    name: 'lint warns about a shell operator',
     params: { cmd: 'cat /etc/hosts | wc -l' },
     expect: { lint: [{ severity: 'warning', message: 'no shell runs, so `|` is passed to cat as an argument' }] },
   },
-  { name: 'a quoted one is not', params: { cmd: 'grep \'|\' "a ; b"' }, expect: { lint: [] } },
-  { name: 'an empty line', params: { cmd: '  ' }, expect: { lint: [{ severity: 'error' }] } },
+  { name: 'lint accepts a quoted shell operator', params: { cmd: 'grep \'|\' "a ; b"' }, expect: { lint: [] } },
+  { name: 'lint rejects an empty command', params: { cmd: '  ' }, expect: { lint: [{ severity: 'error' }] } },
 
-  risking('a command that only looks', ['etcdctl', 'member', 'list'], []),
+  risking('a read-only command', ['etcdctl', 'member', 'list'], []),
   risking('a harmless program', ['mkdir', '-p', '/cm/shared/backup/etcd'], []),
   risking('a program that is not known', ['/opt/site/prepare', 'node003'], [opaque('/opt/site/prepare node003')]),
   risking(
@@ -309,7 +309,7 @@ export const cases: readonly ModuleCase[] = [
   risking('etcd is restarted', ['systemctl', 'restart', 'etcd.service'], [onNode003('restart')]),
   risking('etcd is started', ['systemctl', 'start', 'etcd'], [{ kind: 'start', hosts: ['node003'] }]),
   risking('another unit is restarted', ['systemctl', 'restart', 'kubelet'], [opaque('systemctl restart kubelet')]),
-  risking('a name is set where one could only be asked for', ['hostname', 'node004'], [opaque('hostname node004')]),
+  risking('`hostname` with an argument', ['hostname', 'node004'], [opaque('hostname node004')]),
   risking('the time is set', ['date', '-s', '12:00'], [opaque('date -s 12:00')]),
   risking('etcd is killed', ['pkill', '-9', 'etcd'], [onNode003('stop')]),
   risking('the host is restarted', ['systemctl', 'reboot'], [{ ...onNode003('restart'), reboots: true }]),
@@ -319,23 +319,23 @@ export const cases: readonly ModuleCase[] = [
     ['shutdown', '-r', 'now'],
     [{ ...onNode003('restart'), reboots: true }],
   ),
-  risking('the spool is removed', ['rm', '-rf', '/var/lib/etcd/member'], [onNode003('wipe')]),
-  risking('all around the spool is removed', ['rm', '-rf', '/var/lib/*'], [onNode003('wipe')]),
+  risking('the data directory is removed', ['rm', '-rf', '/var/lib/etcd/member'], [onNode003('wipe')]),
+  risking('a glob removes the data directory', ['rm', '-rf', '/var/lib/*'], [onNode003('wipe')]),
   risking(
-    'what lies beside the spool is removed',
+    'a sibling of the data directory is removed',
     ['rm', '-rf', '/var/lib/etcd.old'],
     [opaque('rm -rf /var/lib/etcd.old')],
   ),
-  risking('the spool is moved', ['mv', '/var/lib/etcd/member', '/root/'], [onNode003('wipe')]),
+  risking('the data directory is moved', ['mv', '/var/lib/etcd/member', '/root/'], [onNode003('wipe')]),
   risking(
-    'something behind wrappers whose options have values',
+    'a stop behind wrappers whose options have values',
     ['sudo', '-n', 'timeout', '-k', '5', '30', 'systemctl', 'stop', 'etcd'],
     [onNode003('stop')],
   ),
-  risking('something behind env', ['env', 'A=b', 'sudo', 'systemctl', 'stop', 'etcd'], [onNode003('stop')]),
-  risking('something behind timeout', ['timeout', '30', 'systemctl', 'stop', 'etcd'], [onNode003('stop')]),
+  risking('a stop behind env', ['env', 'A=b', 'sudo', 'systemctl', 'stop', 'etcd'], [onNode003('stop')]),
+  risking('a stop behind timeout', ['timeout', '30', 'systemctl', 'stop', 'etcd'], [onNode003('stop')]),
   risking(
-    'what is plain in a script is named, the rest stays opaque',
+    'a script with a known and an unknown command',
     ['bash', '-lc', 'module load etcd && etcdctl member remove bd786940e5446229; /opt/x'],
     [
       { kind: 'membership', change: 'remove', member: { id: 'bd786940e5446229' }, access },

@@ -18,7 +18,7 @@ const on = (answers: Record<string, string | Answer>) => ({ node001: { answers }
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'there already',
+    name: 'changes nothing if the file has the content already',
     params: { dest: '/a', content: 'hello\n' },
     hosts: on({ [ask('/a')]: there(), [sum('/a')]: `${hello}  /a\n` }),
     expect: {
@@ -30,7 +30,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a new file',
+    name: 'creates a new file with mode 0644',
     params: { dest: '/a', content: 'hello\n' },
     hosts: on({
       [ask('/a')]: { ...gone, later: [{ stdout: there('644') }] },
@@ -65,7 +65,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'so is the copy of a file that not everybody can read',
+    name: 'the copy of a file that is not world-readable is for its owner only',
     params: { dest: '/a', src: '/s', remote_src: true },
     hosts: on({
       [ask('/a')]: { ...gone, later: [{ stdout: there('600') }] },
@@ -89,7 +89,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'another content: the old one is kept, and so are owner and mode',
+    name: 'replaces different content, makes a backup, and keeps the owner and mode',
     params: { dest: '/a', content: 'hello\n', backup: true },
     nowMs: Date.UTC(2026, 3, 1, 8, 30),
     hosts: on({
@@ -117,7 +117,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a copy on the host, into the spool',
+    name: 'declares a risk for a remote copy into the data directory of etcd',
     params: { dest: '/var/lib/etcd/x', src: '/s', remote_src: true },
     hosts: on({
       [ask('/var/lib/etcd/x')]: { ...gone, later: [{ stdout: there('644') }] },
@@ -153,7 +153,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a directory in its place',
+    name: 'fails if `dest` is a directory and `content` is given',
     params: { dest: '/d', content: '' },
     hosts: on({ [ask('/d')]: there().replace('81a4', '41ed') }),
     expect: { failure: { code: 'task-failed', message: /is not a regular file but a directory/ } },
@@ -161,7 +161,7 @@ export const cases: readonly ModuleCase[] = [
   { name: 'both', params: { dest: '/a', content: '', src: '/s' }, expect: { lint: [{ at: ['src'] }] } },
   { name: 'nothing', params: { dest: '/a' }, expect: { lint: [{ message: 'copy needs `content` or `src`' }] } },
   {
-    name: 'a file of this machine, and how many lines of the old one differ',
+    name: 'copies a local file, and reports how many lines differ',
     params: { dest: '/a', src: 'a.conf', mode: '0600' },
     localFiles: { src: 'hello\n' },
     hosts: {
@@ -186,7 +186,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'with --diff the texts, whole',
+    name: 'with --diff, reports the whole old and new text',
     params: { dest: '/a', content: 'hello\n' },
     diff: true,
     hosts: {
@@ -214,7 +214,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'with --diff no texts of what is none',
+    name: 'with --diff, reports no text for a file that is not text',
     params: { dest: '/a', src: '/s', remote_src: true },
     diff: true,
     hosts: {
@@ -238,7 +238,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'into a directory, under its own name; a relative path of the host begins where commands run',
+    name: 'copies into a directory under the name of the source, and resolves relative remote paths',
     params: { dest: '~/in', src: 'd/s', remote_src: true },
     hosts: on({
       'printenv HOME': '/root\n',
@@ -253,7 +253,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { dest: '/root/in/s', checksum: 'f572' } },
   },
   {
-    name: 'into a directory that does not exist yet',
+    name: 'creates a missing destination directory',
     params: { dest: '/d/', src: 'a.conf', mode: 'preserve' },
     localFiles: { src: 'hello\n' },
     hosts: on({
@@ -295,7 +295,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a content that its own program refuses is not put in place',
+    name: 'does not install content that fails `validate`',
     params: { dest: '/etc/sudoers.d/x', content: 'bad\n', validate: 'visudo -cf %s' },
     hosts: on({
       [ask('/etc/sudoers.d/x')]: gone,
@@ -309,13 +309,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'another file than expected',
+    name: 'fails if the source does not match `checksum`',
     params: { dest: '/a', src: 'a.conf', checksum: 'f00' },
     localFiles: { src: 'hello\n' },
     expect: { failure: { code: 'task-failed', message: /has the SHA-1 f572d396.*, not f00$/ } },
   },
   {
-    name: 'a directory of this machine, with everything in it',
+    name: 'copies a local directory recursively',
     params: { dest: '/srv', src: 'd', mode: '0600', directory_mode: '0700' },
     localFiles: { src: { sub: null, 'sub/a': 'hello\n' } },
     hosts: on({
@@ -342,14 +342,14 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'only its contents, which are there',
+    name: 'with a trailing slash, changes nothing if the contents of the directory are there',
     params: { dest: '/srv', src: 'd/' },
     localFiles: { src: { a: 'hello\n' } },
     hosts: on({ [look('/srv')]: folder, [ask('/srv/a')]: there(), [sum('/srv/a')]: `${hello}  a\n` }),
     expect: { changes: 'same', result: { dest: '/srv', state: 'directory' } },
   },
   {
-    name: 'a directory of the host',
+    name: 'copies a remote directory with its links',
     params: { dest: '/srv', src: '/d/', remote_src: true, mode: 'preserve' },
     hosts: on({
       [look('/d/')]: folder,

@@ -6,11 +6,11 @@ const shows = (text: string, msg?: Json): ModuleCase['expect'] => ({
 });
 
 export const cases: readonly ModuleCase[] = [
-  { name: 'a text', params: { msg: 'three voters' }, expect: shows('three voters', 'three voters') },
-  { name: 'a list of texts, a line each', params: { msg: ['a', 'b'] }, expect: shows('a\nb', ['a', 'b']) },
-  { name: 'a number', params: { msg: 3 }, expect: shows('3', 3) },
+  { name: 'prints a string', params: { msg: 'three voters' }, expect: shows('three voters', 'three voters') },
+  { name: 'prints a list of strings, one per line', params: { msg: ['a', 'b'] }, expect: shows('a\nb', ['a', 'b']) },
+  { name: 'prints a number', params: { msg: 3 }, expect: shows('3', 3) },
   {
-    name: 'a map as JSON',
+    name: 'prints a map as JSON',
     params: { var: { leader: 'node001' }, expression: 'health' },
     expect: {
       effects: [
@@ -20,7 +20,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a value that is null',
+    name: 'prints a null value as "null"',
     params: { var: null },
     expect: {
       effects: [
@@ -31,7 +31,7 @@ export const cases: readonly ModuleCase[] = [
   },
   { name: 'nothing', params: {}, expect: shows('Hello world!', 'Hello world!') },
   {
-    name: 'only with -vv',
+    name: 'with `verbosity: 2`, prints only with -vv',
     params: { msg: 'x', verbosity: '2' },
     expect: {
       effects: [
@@ -41,7 +41,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'both are one too many',
+    name: 'rejects `msg` together with `var`',
     params: { msg: 'x', var: 'y' },
     expect: {
       lint: [{ at: ['var'], severity: 'error' }],

@@ -16,13 +16,13 @@ const absent = (path: string) => ({ code: 1, stderr: `stat: cannot statx '${path
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'there already, as it is wanted',
+    name: 'changes nothing if the directory has the wanted mode and owner',
     params: { path: SPOOL, mode: '0700', owner: 'root', group: 'root' },
     hosts: on({ [stat(SPOOL)]: '700 root root directory\n', [list(SPOOL)]: 'member\n' }),
     expect: { changes: 'same', result: { path: SPOOL, moved_to: '' } },
   },
   {
-    name: 'made, with mode and owner',
+    name: 'creates a directory with its mode and owner',
     params: { path: '/opt/etcd', mode: '0750', owner: 'etcd', group: 'etcd' },
     hosts: on({
       [stat('/opt/etcd')]: { ...absent('/opt/etcd'), later: [{ stdout: '750 etcd etcd directory\n' }] },
@@ -47,7 +47,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'only the mode differs (the bug that 6.1 tells of)',
+    name: 'corrects only the mode if only that differs (the bug in section 6.1 of the article)',
     params: { path: SPOOL, state: 'empty', mode: '0700', unless_active: 'etcd' },
     hosts: on({
       [stat(SPOOL)]: { stdout: '755 root root directory\n', later: [{ stdout: '700 root root directory\n' }] },
@@ -60,7 +60,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'what was moved aside before goes, as far as it is not to be kept',
+    name: 'deletes older moved-aside contents beyond `keep`',
     params: { path: SPOOL, state: 'empty', keep: 1 },
     nowMs,
     hosts: on({
@@ -83,7 +83,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'emptied by moving aside, which wipes a member',
+    name: 'empties a directory by moving its contents aside, and declares a wipe for the data of a member',
     params: { path: `${SPOOL}/`, state: 'empty', unless_active: 'etcd' },
     nowMs,
     hosts: on({
@@ -113,7 +113,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'what is no data of a member wipes none; another place aside',
+    name: 'declares no wipe for other contents, and moves them to a custom `aside`',
     params: { path: SPOOL, state: 'empty', aside: '/cm/shared/aside' },
     nowMs,
     hosts: on({
@@ -132,7 +132,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'contents that are in use are left',
+    name: 'fails without a change while the unit in `unless_active` runs',
     params: { path: SPOOL, state: 'empty', unless_active: 'etcd' },
     hosts: on({
       [stat(SPOOL)]: '700 root root directory\n',
@@ -147,7 +147,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a move that fails',
+    name: 'fails if the contents cannot be moved aside',
     params: { path: SPOOL, state: 'empty' },
     nowMs,
     hosts: on({
@@ -165,13 +165,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a path that is a file',
+    name: 'fails if the path is a regular file',
     params: { path: '/etc/hosts' },
     hosts: on({ [stat('/etc/hosts')]: '644 root root regular file\n' }),
     expect: { failure: { code: 'task-failed', message: /is not a directory but a regular file$/ } },
   },
   {
-    name: 'a path that cannot be seen',
+    name: 'reports an unknown state if permission to read the path is denied',
     params: { path: '/root/x' },
     hosts: on({ [stat('/root/x')]: { code: 1, stderr: "stat: cannot statx '/root/x': Permission denied\n" } }),
     expect: { changes: 'unknown' },
@@ -187,12 +187,12 @@ export const cases: readonly ModuleCase[] = [
     }),
   ),
   {
-    name: 'nor is its mode changed',
+    name: 'refuses to change the mode of a system directory',
     params: { path: '/etc', mode: '0700' },
     expect: { failure: { code: 'invalid-value' } },
   },
   {
-    name: 'a way round is not taken',
+    name: 'rejects a path with ..',
     params: { path: '/var/lib/etcd/../..', state: 'empty' },
     expect: { lint: [{ at: ['path'] }], failure: { code: 'invalid-value', message: /without \. and \.\./ } },
   },

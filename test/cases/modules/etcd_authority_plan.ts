@@ -4,7 +4,7 @@ import { WITHOUT_TLS } from '../../support/without-tls.ts';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a cluster without TLS',
+    name: 'fails on a cluster without TLS',
     params: { members: ['node001'] },
     ...WITHOUT_TLS,
     expect: { failure: { code: 'task-failed', message: /trusts no certificate authority/ } },

@@ -30,7 +30,7 @@ const isBad = (name: string, problem: string, o: Partial<ModuleCase>): ModuleCas
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a good one',
+    name: 'reports a valid certificate with its expiry date and files',
     params: { ...params, days: 30 },
     hosts: node(good),
     nowMs: in2030,
@@ -38,48 +38,50 @@ export const cases: readonly ModuleCase[] = [
       result: { good: true, problem: '', expires: '2036-12-14', certificate: '/e/member.pem', key: '/e/member.key' },
     },
   },
-  isBad('of another authority', 'was issued by CN=wrong, not by CN=etcd CA', {
+  isBad('reports a certificate from another authority', 'was issued by CN=wrong, not by CN=etcd CA', {
     hosts: node({ ...good, certificate: other, publicKey: keyOf(other) }),
   }),
-  isBad('with the key of another', 'does not match its private key', {
+  isBad('reports a certificate that does not match its key', 'does not match its private key', {
     hosts: node({ ...good, publicKey: keyOf(other) }),
   }),
   isBad('expired', 'expired on 2036-12-14', { hosts: node(good, in2037), nowMs: in2037 }),
-  isBad('about to expire', 'expires on 2036-12-14', {
+  isBad('reports a certificate that is about to expire', 'expires on 2036-12-14', {
     params: { ...params, days: 30 },
     hosts: node(good, inLastMonth),
     nowMs: inLastMonth,
   }),
   {
-    name: 'on a node with a wrong clock, by which it has expired',
+    name: "blames the node's clock if the certificate has expired only by that clock",
     params,
     hosts: node(good, in2037),
     nowMs: in2030,
     expect: { failure: { code: 'task-failed', message: /^the clock of node002 is wrong, or that of this machine/ } },
   },
   {
-    name: 'for a host name in other case',
+    name: 'matches the host name regardless of case',
     params: { address: 'NODE002' },
     hosts: node(good),
     nowMs: in2030,
     expect: { result: { good: true } },
   },
-  isBad('for another address', 'is for 10.141.0.2, 127.0.0.1, node002, not for 10.141.0.3', {
+  isBad('reports a certificate for another address', 'is for 10.141.0.2, 127.0.0.1, node002, not for 10.141.0.3', {
     hosts: node({ ...good, settings: [...settings, 'initial-advertise-peer-urls=https://10.141.0.3:2380'] }),
   }),
   {
-    name: 'that for peers is wrong, and that for clients is not',
+    name: 'lists only the peer files if only the peer certificate is invalid',
     ...{ params, nowMs: in2030, hosts: node({ ...good, settings: twoPairs, peerCertificate: other }) },
     expect: { result: { good: false, certificate: '/e/peer.pem', files: ['/e/peer.pem', '/e/peer.key'] } },
   },
   {
-    name: 'both have expired',
+    name: 'lists all files if both certificates have expired',
     ...{ params, nowMs: in2037, hosts: node({ ...good, settings: twoPairs, peerCertificate: own }, in2037) },
     expect: { result: { good: false, files: ['/e/member.pem', '/e/member.key', '/e/peer.pem', '/e/peer.key'] } },
   },
-  isBad('not there', 'is missing, or cannot be read', { hosts: node({ ...good, certificate: '' }) }),
+  isBad('reports a missing certificate', 'is missing, or cannot be read', {
+    hosts: node({ ...good, certificate: '' }),
+  }),
   {
-    name: 'an etcd without TLS has none',
+    name: 'fails if etcd runs without a certificate',
     params,
     hosts: node({}),
     expect: { failure: { code: 'task-failed', message: /is started without a certificate/ } },

@@ -3,5 +3,10 @@ import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { WITHOUT_TLS } from '../../support/without-tls.ts';
 
 export const cases: readonly ModuleCase[] = [
-  { name: 'a cluster without TLS', params: {}, ...WITHOUT_TLS, expect: { changes: 'same', result: { left: [] } } },
+  {
+    name: 'changes nothing on a cluster without TLS',
+    params: {},
+    ...WITHOUT_TLS,
+    expect: { changes: 'same', result: { left: [] } },
+  },
 ];

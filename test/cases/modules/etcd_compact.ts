@@ -14,7 +14,7 @@ const changes = [{ what: 'history of the keys', after: 'none before revision 42'
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'all history goes, up to the newest revision',
+    name: 'compacts up to the newest revision',
     params: { history: 10 },
     groups,
     hosts: host({ [get(31)]: '{}', [compact]: '', [get(41)]: compacted }),
@@ -27,7 +27,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'up to a revision',
+    name: 'compacts up to the given revision',
     params: { revision: 20 },
     groups,
     hosts: host({ [get(19)]: { stdout: '{}', later: [compacted] }, [compact.replace('42', '20')]: '' }),
@@ -38,28 +38,28 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'up to a revision that is compacted already',
+    name: 'changes nothing if the given revision is compacted already',
     params: { revision: 20 },
     groups,
     hosts: host({ [get(19)]: compacted }),
     expect: { changes: 'same', result: { revision: 20 } },
   },
   {
-    name: 'little history stays',
+    name: 'changes nothing if the remaining history is within `history`',
     params: { history: 10 },
     groups,
     hosts: host({ [get(31)]: compacted }),
     expect: { changes: 'same', result: { revision: 42 } },
   },
   {
-    name: 'there are no more revisions than may stay',
+    name: 'changes nothing if there are fewer revisions than the default limit',
     params: {},
     groups,
     hosts: host({}),
     expect: { changes: 'same' },
   },
   {
-    name: 'a refusal',
+    name: 'fails if etcd denies the compaction',
     params: { history: 0 },
     groups,
     hosts: host({ [get(41)]: '{}', [compact]: { code: 1, stderr: 'Error: etcdserver: permission denied\n' } }),

@@ -26,43 +26,43 @@ const running = (members: FakeCluster['members'], lock: string | Answer) => ({
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a member that runs, without quorum',
+    name: 'reads the revision of a running member without a quorum',
     params: {},
     hosts: running([NODE1, { ...NODE2, down: true }], { code: 1 }),
     expect: { result: { host: 'node001', revision: 42, written_at: at } },
   },
   {
-    name: 'the lock of a run is no data',
+    name: "does not count the write of quorate's lock in the revision",
     params: {},
     hosts: running([NODE1], lockWrittenAt(42)),
     expect: { result: { revision: 41 } },
   },
   {
-    name: 'a write after the lock is',
+    name: 'counts a write that follows the lock',
     params: {},
     hosts: running([NODE1], lockWrittenAt(41)),
     expect: { result: { revision: 42 } },
   },
   {
-    name: 'one that is stopped, or waits for a quorum',
+    name: 'reads the revision of a stopped member from its database',
     params: {},
     hosts: stopped(databaseAnswers(DB, databaseAt(17))),
     expect: { result: { revision: 17, written_at: at } },
   },
   {
-    name: 'one that BCM began anew on an empty disk, and that waits for a quorum',
+    name: 'reports revision 0 for a member that started on an empty disk',
     params: {},
     hosts: stopped(databaseAnswers(DB, databaseAt(1))),
     expect: { result: { revision: 0, written_at: at } },
   },
   {
-    name: 'one whose database is damaged',
+    name: 'reports revision -1 for a damaged database',
     params: {},
     hosts: stopped(unreadableDatabase(DB)),
     expect: { result: { revision: -1, written_at: at } },
   },
   {
-    name: 'no data',
+    name: 'reports revision 0 if there is no database',
     params: {},
     hosts: { node001: { answers: { [`stat --format=%Y -- ${DB}`]: { code: 1 } } } },
     expect: { result: { revision: 0, written_at: '' } },

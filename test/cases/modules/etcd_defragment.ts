@@ -28,14 +28,14 @@ function metricsOf(cluster: FakeCluster) {
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'nothing to be gained',
+    name: 'changes nothing if little space would be freed',
     params: { member: 'node002' },
     groups,
     hosts: { headnode: {}, node001: { answers: answersOn('node001', withSpace(1000, 950)) } },
     expect: { changes: 'same', result: { member: 'node002', size: 1000 * MIB, size_before: 1000 * MIB } },
   },
   {
-    name: 'to guards it is a restart of that member',
+    name: 'defragments a member, and declares that to the guards as a restart',
     params: { member: 'node002' },
     groups,
     hosts: host(''),
@@ -63,7 +63,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a full disk',
+    name: 'fails with a hint if the disk is full',
     params: { member: 'node002' },
     groups,
     hosts: host({ code: 1, stderr: 'Failed to defragment etcd member: no space left on device\n' }),
@@ -74,7 +74,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a name that two members have',
+    name: 'fails for an ambiguous member name',
     params: { member: 'node002' },
     groups,
     hosts: {
@@ -86,7 +86,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'ambiguous-member', hint: /member: https:\/\/10\.141\.0\.3:2380/ } },
   },
   {
-    name: 'no member',
+    name: 'fails for a name that is not a member',
     params: { member: 'node009' },
     groups,
     hosts: { headnode: {}, node001: { answers: answersOn('node001', withSpace(1000, 950)) } },

@@ -9,14 +9,14 @@ const disarm = etcdctl(['node001'], 'alarm disarm', 10);
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'no alarm',
+    name: 'changes nothing if there is no alarm',
     params: {},
     groups,
     hosts: { headnode: {}, node001: { answers: answersOn('node001', { members }) } },
     expect: { changes: 'same', result: { alarms: 0 } },
   },
   {
-    name: 'disarmed through the leader',
+    name: 'clears a NOSPACE alarm through the leader',
     params: {},
     groups,
     hosts: {
@@ -36,7 +36,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'corrupt data are no matter of space',
+    name: 'refuses to clear a CORRUPT alarm',
     params: {},
     groups,
     hosts: { headnode: {}, node001: { answers: answersOn('node001', raised(2)) } },

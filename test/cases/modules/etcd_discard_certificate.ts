@@ -18,7 +18,7 @@ const runs = (...lines: readonly string[]): readonly string[] => lines.map(line 
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'one stop for the guards; the files go before it',
+    name: 'moves the certificate and key aside, then stops etcd, and declares one stop',
     params,
     hosts: on({}),
     expect: {
@@ -35,7 +35,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a list of files',
+    name: 'accepts the paths as a list in `files`',
     params: { files: Object.values(params) },
     hosts: on({}),
     expect: { runs: runs(move(params.certificate), move(params.key), STOP) },
@@ -47,7 +47,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { runs: [], failure: { code: 'invalid-value' } },
   },
   {
-    name: 'a certificate that is missing',
+    name: 'moves only the key if the certificate is missing',
     params,
     hosts: on({ [`test -e ${params.certificate}`]: { code: 1 } }),
     expect: { runs: runs(move(params.key), STOP), result: { moved: [params.key] } },

@@ -5,10 +5,15 @@ const exists = `test -e ${FRESH}`;
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'only the built data are removed',
+    name: 'removes only the data that a restore has prepared',
     params: {},
     ...on({ [exists]: { code: 0, later: [{ code: 1 }] } }),
     expect: { changes: [{ what: FRESH, after: 'absent' }], risks: [], runs: [`node001: ${clean}`] },
   },
-  { name: 'there are none', params: {}, ...on({ [exists]: { code: 1 } }), expect: { changes: 'same' } },
+  {
+    name: 'changes nothing if there are no prepared data',
+    params: {},
+    ...on({ [exists]: { code: 1 } }),
+    expect: { changes: 'same' },
+  },
 ];

@@ -12,7 +12,7 @@ const groups = { etcd: ['node001'] };
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'healthy for six seconds',
+    name: 'succeeds once the cluster has been healthy for six seconds',
     params: {},
     groups,
     hosts: hosts([1, three]),
@@ -30,14 +30,14 @@ export const cases: readonly ModuleCase[] = [
     expect: { sleptMs: 1200, result: { voters: 3 } },
   },
   {
-    name: 'a break starts the six seconds anew',
+    name: 'an unhealthy moment restarts the six seconds',
     params: {},
     groups,
     hosts: hosts([3, three], [2, oneDown], [1, three]),
     expect: { sleptMs: 9300, progress: [/^node003 does not answer$/], result: { voters: 3 } },
   },
   {
-    name: 'a voter that stays down',
+    name: 'fails after the timeout if a voter stays down',
     params: { timeout: 20 },
     groups,
     hosts: hosts([1, oneDown]),
@@ -47,14 +47,14 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a look without waiting',
+    name: 'checks once without waiting if timeout and stable_for are 0',
     params: { timeout: 0, stable_for: 0 },
     groups,
     hosts: hosts([1, three]),
     expect: { sleptMs: 0, result: { voter_names: ['node001', 'node002', 'node003'] } },
   },
   {
-    name: 'no quorum',
+    name: 'fails with no-quorum, and names the voters that do not answer',
     params: { timeout: 0 },
     groups,
     hosts: hosts([1, { members: [NODE1, { ...NODE2, down: true }] }]),
@@ -63,21 +63,21 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an alarm that was raised before',
+    name: 'tolerates an alarm that is listed in known_alarms',
     params: { timeout: 0, stable_for: 0, known_alarms: [{ member_id: NODE2.id, alarm: 'CORRUPT' }] },
     groups,
     hosts: hosts([1, { ...three, alarms: [{ member: 'node002', kind: 2 }] }]),
     expect: { result: { voters: 3 } },
   },
   {
-    name: 'an alarm is final',
+    name: 'fails at once on an alarm',
     params: {},
     groups,
     hosts: hosts([1, { ...three, alarms: [{ member: 'node002', kind: 2 }] }]),
     expect: { sleptMs: 0, failure: { code: 'task-failed', message: /node002 has raised the alarm CORRUPT/ } },
   },
   {
-    name: 'a stranger at the URL of a member is final',
+    name: 'fails if a member of another cluster answers at the URL of a member',
     params: {},
     groups,
     hosts: hosts([1, { members: [NODE1, NODE2, { ...NODE3, clusterId: 'abc' }] }]),
@@ -89,7 +89,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an old version',
+    name: 'fails at once if etcd is older than min_version',
     params: { min_version: '3.5.0' },
     groups,
     hosts: hosts([1, { members: [{ ...NODE1, version: '3.4.23' }] }]),
@@ -122,21 +122,21 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'another number of voters than wanted',
+    name: 'fails if the number of voters differs from `voters`',
     params: { voters: 3, timeout: 0 },
     groups,
     hosts: hosts([1, { members: [NODE1, NODE2] }]),
     expect: { failure: { code: 'task-failed', message: /there are 2 voters, not 3/ } },
   },
   {
-    name: 'a learner that nobody wants any more',
+    name: 'fails if there are more learners than `learners`',
     params: { learners: 0, timeout: 0 },
     groups,
     hosts: hosts([1, { members: [NODE1, NODE2, { ...NODE3, learner: true }] }]),
     expect: { failure: { code: 'task-failed', message: /^there are 1 learners, not 0: node003$/ } },
   },
   {
-    name: 'equal hashes',
+    name: 'returns the hash if all voters have the same data',
     params: { equal_hashes: true, stable_for: 0 },
     groups,
     hosts: hosts([1, three]),
@@ -168,7 +168,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { sleptMs: 0, result: { voters: 2, voter_names: ['node001', 'node002'], unstarted: false } },
   },
   {
-    name: 'an idle cluster that was compacted at its newest revision',
+    name: 'compares the hashes of an idle cluster that was compacted at its newest revision',
     params: { stable_for: 0, equal_hashes: true },
     groups,
     hosts: {
@@ -216,7 +216,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { voters: 2, hash: 'deadbeef' } },
   },
   {
-    name: 'in check mode, nor are those of a voter that is down and would be started',
+    name: 'in check mode, the data of a voter that is down and would be started are not compared',
     params: { voters: 3, equal_hashes: true },
     groups,
     hosts: { ...hosts([1, { members: [NODE1, NODE2, { ...NODE3, down: true }] }]), node003: {} },
@@ -241,7 +241,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { voters: 3, fault_tolerance: 1 } },
   },
   {
-    name: 'in check mode, where all voters of now would be gone, nobody can be compared',
+    name: 'in check mode, no hashes are compared if all current voters would be removed',
     params: { equal_hashes: true, stable_for: 0 },
     groups,
     hosts: hosts([1, { members: [NODE1] }]),
@@ -257,7 +257,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { voters: 1, voter_names: ['node002'], hash: '' } },
   },
   {
-    name: 'in check mode, nor those of one that has not even started',
+    name: 'in check mode, the data of a learner that has not started are not compared',
     params: { voters: 2, equal_hashes: true },
     groups,
     hosts: hosts([1, { members: [NODE1, { id: 'abc', name: '', learner: true }] }]),
@@ -272,7 +272,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { voters: 2, voter_names: ['node001', 'node003'], hash: 'deadbeef' } },
   },
   {
-    name: 'a permission that is missing for the key is an answer all the same',
+    name: 'counts "permission denied" for the health key as a healthy response',
     params: { stable_for: 0 },
     groups,
     hosts: {

@@ -6,7 +6,7 @@ const TLS = ['--peer-cert-file=/pki/peer.pem', '--peer-key-file=/pki/peer.key', 
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a member without TLS needs none',
+    name: 'issues nothing for a member without TLS',
     params: {},
     hosts: { node001: systemdHost(1, { flags: memberFlags(1) }) },
     expect: { changes: 'same', result: { certificates: [] } },

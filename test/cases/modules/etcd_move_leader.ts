@@ -24,7 +24,7 @@ const sameName: FakeCluster = { members: [NODE1, NODE2, { ...NODE3, name: 'node0
 
 export const cases: readonly ModuleCase[] = [
   ...['to', 'away_from'].map(parameter => ({
-    name: `${parameter}: a name that two members have`,
+    name: `fails for an ambiguous member name in ${parameter}`,
     params: { [parameter]: 'node002' },
     groups,
     hosts: hosts([1, sameName]),
@@ -33,28 +33,28 @@ export const cases: readonly ModuleCase[] = [
     },
   })),
   {
-    name: 'to a member that is named by its peer URL',
+    name: 'accepts a peer URL in `to`',
     params: { to: 'https://10.141.0.1:2380' },
     groups,
     hosts: hosts([1, sameName]),
     expect: { changes: 'same', result: { leader_id: NODE1.id } },
   },
   {
-    name: 'nothing to do where another member leads',
+    name: 'changes nothing if the member in `away_from` is not the leader',
     params: { away_from: 'node003' },
     groups,
     hosts: hosts([1, three]),
     expect: { changes: 'same', result: { leader: 'node001', leader_id: NODE1.id } },
   },
   {
-    name: 'nothing to do where it leads already',
+    name: 'changes nothing if the member in `to` is the leader already',
     params: { to: 'node002' },
     groups,
     hosts: hosts([1, led]),
     expect: { changes: 'same', result: { leader: 'node002', leader_id: NODE2.id } },
   },
   {
-    name: 'sent to the leader itself',
+    name: 'sends move-leader to the current leader',
     params: { to: 'node002' },
     groups,
     hosts: moving(NODE2.id, ''),
@@ -71,7 +71,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'by hand, from another host than the one of the leader',
+    name: "the manual command names the leader's endpoint if it is typed on another host",
     params: { away_from: 'node001' },
     groups: { etcd: ['node003'] },
     hosts: {
@@ -124,7 +124,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /cannot lead: it is a learner/ } },
   },
   {
-    name: 'nobody else is there',
+    name: 'fails if there is no other healthy voter',
     params: { away_from: 'node001' },
     groups,
     hosts: hosts([1, alone]),

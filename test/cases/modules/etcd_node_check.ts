@@ -39,7 +39,7 @@ const refused = (name: string, member: string, message: RegExp, more: Partial<Mo
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a node without etcd; its data directory is yet to be made',
+    name: 'accepts a new node whose data directory does not exist yet',
     params: { ...params, data_dir: '/data/etcd' },
     hosts: {
       node004: {
@@ -55,7 +55,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { state: 'inactive', free_mb: 4000, startable: false } },
   },
   {
-    name: 'a node without the package cm-etcd',
+    name: 'fails on a node without the package cm-etcd',
     params,
     hosts: node('inactive', {
       ...program('/cm/local/apps/etcd/current/bin/etcd', 1),
@@ -68,7 +68,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a certificate for clients that has expired',
+    name: 'fails if the client certificate has expired',
     ...{ params, nowMs },
     hosts: node(
       'failed',
@@ -78,18 +78,18 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /expired/ } },
   },
   {
-    name: 'a member that was stopped',
+    name: 'a member that was stopped cleanly is startable',
     ...{ params, nowMs, hosts: node('inactive', { ...data(true), ...log('received signal; shutting down\n') }) },
     expect: { result: { state: 'inactive', startable: true } },
   },
   {
-    name: 'a member that was stopped after it had turned away a member of another cluster',
+    name: 'a stopped member is startable although it has logged a cluster ID mismatch',
     ...{ params, nowMs },
     hosts: node('inactive', { ...data(true), ...log('request cluster ID mismatch\nreceived signal; shutting down\n') }),
     expect: { result: { startable: true } },
   },
   {
-    name: 'data that etcd creates at this moment, on an empty disk',
+    name: 'a member whose etcd is just creating its data is not startable',
     ...{ params, nowMs },
     hosts: node('inactive', {
       [SETTINGS_COMMAND]: {
@@ -102,22 +102,22 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { startable: false } },
   },
   {
-    name: 'a member whose disk was full',
+    name: 'a member that failed on a full disk is startable once there is room',
     ...{ params, nowMs, hosts: node('failed', { ...data(true), ...log('write: no space left on device\n') }) },
     expect: { result: { startable: true } },
   },
   {
-    name: 'a member that failed for a reason that nobody knows',
+    name: 'a member that failed for an unknown reason is not startable',
     ...{ params, nowMs, hosts: node('failed', { ...data(true), ...log('exit status 1\n') }) },
     expect: { result: { startable: false } },
   },
   {
-    name: 'a member whose log is damaged',
+    name: 'a member with a damaged log is not startable',
     ...{ params, nowMs, hosts: node('failed', { ...data(true), ...log('panic: wal: crc mismatch\n') }) },
     expect: { result: { state: 'failed', startable: false } },
   },
   {
-    name: 'a member whose log was damaged before its last start, and has been repaired',
+    name: 'a member is startable if its log was damaged only before its last start',
     ...{ params, nowMs },
     hosts: node('inactive', {
       ...data(true),
@@ -126,7 +126,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { startable: true } },
   },
   {
-    name: 'a disk that is full',
+    name: 'fails if the disk has too little room for the database',
     params: { ...params, db_size: 100 * 2 ** 20 },
     hosts: { node004: { answers: room(60) } },
     expect: {
@@ -149,7 +149,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a certificate of another etcd cluster, of which the node was a member',
+    name: 'fails if the node has a certificate from another etcd cluster',
     ...{ params, nowMs, hosts: { node004: { ...node('failed', {}).node004, files: { '/etc/member.pem': MEMBER } } } },
     expect: {
       failure: {
@@ -159,13 +159,17 @@ export const cases: readonly ModuleCase[] = [
       },
     },
   },
-  refused('a certificate that has expired', EXPIRED, /expired on 20/),
-  refused('a certificate of nobody that members trust', EXPIRED.replace(/[A-Za-z]{9}/, 'AAAAAAAAA'), /cannot be read$/),
-  refused('a certificate of another node', MEMBER, /not for 10\.141\.0\.5$/, {
+  refused('fails for an expired certificate', EXPIRED, /expired on 20/),
+  refused(
+    'fails for a certificate that cannot be parsed',
+    EXPIRED.replace(/[A-Za-z]{9}/, 'AAAAAAAAA'),
+    /cannot be read$/,
+  ),
+  refused('fails for a certificate of another node', MEMBER, /not for 10\.141\.0\.5$/, {
     params: { peer_url: 'https://10.141.0.5:2380' },
   }),
   refused(
-    'an authority as its own member',
+    'fails if the CA certificate is used as that of the member',
     AUTHORITY,
     /has no subject alternative names, so it is not valid for 10\.141\.0\.4$/,
   ),

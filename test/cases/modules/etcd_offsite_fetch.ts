@@ -27,7 +27,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { runs: [], result: { path: `/backups/offsite/${NEWER}` } },
   },
   {
-    name: 'the cluster has got its identity key between two copies',
+    name: 'chooses the newer copy if the cluster got its identity key between two copies',
     params,
     hosts: remoteWith(sideFile(OLDER, '') + sideFile(NEWER, 'a'), fetched(NEWER)),
     expect: { runs: [], result: { path: `/backups/offsite/${NEWER}` } },

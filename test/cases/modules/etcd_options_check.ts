@@ -17,7 +17,7 @@ const LOGS = [
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'one option is set and one removed, in a role that has a value as an entry of its own',
+    name: 'computes the options of the role if one is set, and one with a separate value is removed',
     params: { options: { 'pre-vote': true, 'max-wals': null }, role_options: ['--max-wals', '5', '--metrics basic'] },
     hosts: on({ [`${PROGRAM} --version --pre-vote=true`]: '', [scratch('--pre-vote=true')]: '' }),
     expect: {
@@ -31,7 +31,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   ...LOGS.map(log => ({
-    name: `a value that only a start rejects: ${log.slice(0, 10)}`,
+    name: `rejects a value with which a trial start fails: ${log.slice(0, 10)}`,
     params: { options: { 'auto-compaction-retention': 'xx' } },
     hosts: on({
       [`${PROGRAM} --version --auto-compaction-retention=xx`]: '',
@@ -42,7 +42,7 @@ export const cases: readonly ModuleCase[] = [
     },
   })),
   {
-    name: 'a flag that is still experimental in this version',
+    name: 'suggests the experimental- prefix if this version needs it',
     params: { options: { 'corrupt-check-time': '1h' } },
     hosts: on({
       [`${PROGRAM} --version --corrupt-check-time=1h`]: {
@@ -54,7 +54,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'invalid-value', hint: /^did you mean experimental-corrupt-check-time\?$/ } },
   },
   {
-    name: 'an etcd in a container is not tried',
+    name: 'makes no trial start if etcd runs in a container',
     params: { options: { 'max-wals': 5 } },
     hosts: on({ [SETTINGS_COMMAND]: `== container\n|${PROGRAM}\n${settings}` }),
     expect: { result: { differs: false, tried: false } },

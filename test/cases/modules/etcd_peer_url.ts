@@ -36,11 +36,11 @@ const refused = (
 
 export const cases: readonly ModuleCase[] = [
   {
-    ...{ ...base, name: 'is listed there already', hosts: hosts({}, [1, three({})]) },
+    ...{ ...base, name: 'changes nothing if the member has that peer URL already', hosts: hosts({}, [1, three({})]) },
     expect: { changes: 'same', result: { member_id: NODE3.id, peer_url: params.peer_url } },
   },
   {
-    ...{ ...base, name: 'is listed elsewhere, and answers there' },
+    ...{ ...base, name: 'updates the peer URL if the member answers at the new one' },
     hosts: hosts({ [ask]: '{}', [update]: 'Member updated' }, [2, three({ peerUrl: WRONG })], [1, three({})]),
     expect: {
       changes: [{ what: 'peer URL of node003', before: WRONG, after: params.peer_url }],
@@ -57,14 +57,19 @@ export const cases: readonly ModuleCase[] = [
       result: { member_id: NODE3.id, peer_url: params.peer_url },
     },
   },
-  refused('nobody answers there', three({ peerUrl: WRONG }), /^no member answers at .*: .*Connection refused$/, {
-    [ask]: { code: 7, stderr: 'curl: (7) Connection refused\n' },
-  }),
   refused(
-    'another member is there',
+    'fails if no member answers at the new URL',
+    three({ peerUrl: WRONG }),
+    /^no member answers at .*: .*Connection refused$/,
+    {
+      [ask]: { code: 7, stderr: 'curl: (7) Connection refused\n' },
+    },
+  ),
+  refused(
+    'fails if the URL belongs to another member',
     { members: [NODE1, { ...NODE2, peerUrl: params.peer_url }, { ...NODE3, peerUrl: WRONG }] },
     /is the peer URL of node002$/,
   ),
-  refused('a learner', three({ peerUrl: WRONG, learner: true }), /^node003 is a learner/),
-  refused('no member', { members: [NODE1, NODE2] }, /^node003 is not a member$/),
+  refused('fails for a learner', three({ peerUrl: WRONG, learner: true }), /^node003 is a learner/),
+  refused('fails for a name that is not a member', { members: [NODE1, NODE2] }, /^node003 is not a member$/),
 ];

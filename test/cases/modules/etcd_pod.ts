@@ -35,7 +35,7 @@ const WRITE_MARKED = `${installFilesArgv([{ path: STOPPED_ETCD_MANIFEST }], 'no-
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'it runs already',
+    name: 'changes nothing if the pod runs already',
     params: { state: 'started' },
     hosts: node(running),
     expect: { changes: 'same', result: { running: true, manifest: ETCD_MANIFEST } },
@@ -52,7 +52,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a kubelet that has never reached an API server would leave etcd running',
+    name: 'terminates etcd itself if the kubelet leaves it running',
     params: { state: 'stopped' },
     hosts: {
       node001: {
@@ -87,19 +87,19 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a copy of the manifest would keep etcd running',
+    name: 'refuses a stop if a copy of the manifest would keep etcd running',
     params: { state: 'stopped' },
     hosts: node(podOutput({ pid: 40, copies: `${ETCD_MANIFEST}.bak` })),
     expect: { failure: { code: 'task-failed', message: /etcd\.yaml\.bak, which is a copy/, hint: /ssh node001 mv / } },
   },
   {
-    name: 'without the kubelet, nothing would stop etcd',
+    name: 'refuses a restart if the kubelet does not run',
     params: { state: 'restarted' },
     hosts: node(podOutput({ pid: 40, hasKubelet: false })),
     expect: { failure: { code: 'task-failed', hint: /systemctl start kubelet/ } },
   },
   {
-    name: 'a host that is not a control-plane node',
+    name: 'fails on a host that is not a control-plane node',
     params: { state: 'started' },
     hosts: node('== end\n'),
     expect: { failure: { code: 'task-failed', message: /node001 is not a control-plane node/ } },

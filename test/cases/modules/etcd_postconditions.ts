@@ -5,5 +5,5 @@ import { cases as ofSite } from './etcd_site.ts';
 
 /** A platform that cannot be asked proves nothing, whatever it said before. */
 export const cases: readonly ModuleCase[] = ofSite
-  .filter(({ name }) => name === 'cmsh does not reach CMDaemon')
+  .filter(({ name }) => name === 'fails if cmsh cannot reach CMDaemon')
   .map(one => ({ ...one, params: { voters: ['node001'], site: siteOf(['node001']) } }));

@@ -16,7 +16,7 @@ const site = {
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'what is left to do',
+    name: 'returns the nodes that still have to be added or removed',
     params: { of: 'add-member', node: 'node004', even: true, site },
     ...{ groups, hosts },
     expect: { result: { to_add: ['node004'], to_fill: ['node004'], unlisted: ['node004'], to_remove: [] } },
@@ -34,13 +34,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a platform that lacks the steps',
+    name: 'fails if the platform does not support the procedure',
     params: { of: 'add-member', node: 'node004', site: { ...site, platform: 'external' } },
     ...{ groups, hosts },
     expect: { failure: { code: 'condition-not-met', message: /cannot be run on the platform external/ } },
   },
   {
-    name: 'without a site',
+    name: 'returns the members with the leader last, even without `site`',
     params: { of: 'update-etcd' },
     ...{ groups, hosts },
     expect: { result: { leader_last: ['node001', 'node003', 'node002'], all_healthy: true, alarm_advice: '' } },

@@ -27,25 +27,25 @@ const becoming = (stdout: string) => ({ [list(SPOOL)]: { stdout, later: [{ stdou
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'beside the data of a running member',
+    name: 'builds the restored data beside those of a running member',
     params,
     ...on({ ...becoming(tree(SPOOL)), [active]: 'ActiveState=active\n' }, { [MARKER]: markerText() }),
     expect: builds,
   },
   {
-    name: 'prepared already',
+    name: 'changes nothing if the data are prepared already',
     params,
     ...on({ [list(SPOOL)]: preparedTree }, { [MARKER]: markerText() }),
     expect: { changes: 'same', result: { path: FRESH } },
   },
   {
-    name: 'an interrupted restore has moved the log away',
+    name: 'builds the data again if an interrupted restore has moved their log away',
     params,
     ...on(becoming(preparedTree.replace('snap/\nwal/\n', 'snap/\n')), { [MARKER]: markerText() }),
     expect: builds,
   },
   {
-    name: 'a system directory',
+    name: 'rejects a system directory as `dest`',
     params: { ...params, dest: '/var/lib' },
     expect: { lint: [{ at: ['dest'] }], failure: { code: 'invalid-value', message: /system directory/ } },
   },

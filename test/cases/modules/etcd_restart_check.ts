@@ -22,19 +22,19 @@ const node002 = (scratch: Answer) => ({
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'settings with which etcd does not start',
+    name: 'fails if etcd would not start with its current settings',
     params: {},
     hosts: { node002: node002({ code: 3, stdout: 'panic: unknown level "loud"\n\ngoroutine 1\n' }) },
     expect: { failure: { code: 'task-failed', message: /would not start again: unknown level "loud"$/ } },
   },
   {
-    name: 'an etcd in a container is not tried',
+    name: 'makes no trial start if etcd runs in a container',
     params: { running: '3.5.16' },
     hosts: { node002: { answers: { ...PROCESS, [SETTINGS_COMMAND]: `== container\n|${PROGRAM}\n${settings}` } } },
     expect: { result: { boot: '', process: 'a 7 812', is_this_machine: false } },
   },
   ...['a', 'b'].map(id => ({
-    name: `a reboot, while this machine has the boot ${id}`,
+    name: `before a reboot, recognizes the control machine by its boot ID (${id})`,
     params: { reboot: true },
     hosts: { node002: node002({}), localhost: { answers: { [BOOT]: boot(id) } } },
     expect: { result: { boot: 'a 7', is_this_machine: id === 'a' } },

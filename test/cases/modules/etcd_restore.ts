@@ -48,7 +48,7 @@ const bare = { [sums]: `20480 ${SHA} 00\n`, [`sha256sum -- ${snapshot}`]: `${SHA
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'into an empty directory',
+    name: 'restores a snapshot into an empty directory',
     params,
     ...on({ [list(SPOOL)]: { ...absent, later: [{ stdout: tree(SPOOL), code: 0 }] } }),
     expect: {
@@ -60,7 +60,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'there already, and not started since',
+    name: 'changes nothing if the data are restored and have not been started since',
     params: { ...params, dest: `${SPOOL}/` },
     ...on({ [list(SPOOL)]: tree(SPOOL) }),
     expect: { changes: 'same', result: { cluster_id: CLUSTER, member_id: MEMBER } },
@@ -78,7 +78,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: intoEmpty, runs: runs('/cm/etcdctl') },
   },
   {
-    name: 'from 3.6 on etcdutl does it; what an interrupted run left behind is made anew',
+    name: 'uses etcdutl from 3.6 on, and rebuilds the leftovers of an interrupted run',
     params,
     ...on({
       '/cm/etcdctl version': 'etcdctl version: 3.6.14\n',
@@ -111,7 +111,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'the very member, but it has run since: it is not what the snapshot holds',
+    name: 'restores again if the restored member has run since',
     params,
     ...on({ [list(SPOOL)]: tree(SPOOL) }, { [wal(SPOOL)]: log(MEMBER, CLUSTER, 4) }),
     expect: {
@@ -130,13 +130,13 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: intoEmpty, runs: runs('/cm/etcdctl', BUMP) },
   })),
   ...['3.4.26', '3.5.9'].map(installed => ({
-    name: `etcd ${installed} cannot`,
+    name: `fails if etcd ${installed} is asked to bump the revision`,
     params: { ...params, bump_revision: 1_000_000_000 },
     ...on({ ...filled, ...version(installed) }),
     expect: { failure: { code: 'task-failed', message: /cannot bump the revision$/ } },
   })),
   {
-    name: 'a log in a directory of its own, which only the settings name',
+    name: 'restores the log into the separate directory that the settings name',
     params,
     ...on(
       {
@@ -157,32 +157,32 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a directory for the log that holds something else',
+    name: 'fails if `wal_dir` holds unrelated files',
     params: { ...params, wal_dir: WAL_DIR },
     ...on({ ...filled, [list(WAL_DIR)]: `${WAL_DIR}/:\nmysql/\n` }),
     expect: { failure: { code: 'task-failed', message: /does not contain a write-ahead log, but mysql/ } },
   },
   {
-    name: 'a bare copy of a database',
+    name: 'refuses a database copy without a checksum',
     params,
     ...on({ ...filled, ...bare }),
     expect: { failure: { code: 'task-failed', message: /has no checksum/, hint: /without_checksum=true$/ } },
   },
   {
-    name: 'a bare copy of a database that is accepted',
+    name: 'restores a database copy with without_checksum=true',
     params: { ...params, without_checksum: true, sha256: SHA },
     ...on({ ...filled, ...bare, [`${restore('/cm/etcdctl')} --skip-hash-check`]: '' }),
     expect: { changes: intoEmpty, runs: runs('/cm/etcdctl', ' --skip-hash-check') },
   },
   {
-    name: 'a dry run predicts it where an earlier task would have stopped etcd',
+    name: 'a dry run predicts the restore if an earlier task would have stopped etcd',
     params,
     assumed: [{ ...risk, effect: 'stop' }],
     ...on({ ...filled, [active]: 'ActiveState=active\n' }),
     expect: { changes: intoEmpty, risks: [risk], runs: runs('/cm/etcdctl') },
   },
   {
-    name: 'while etcd runs',
+    name: 'fails while etcd runs',
     params,
     ...on({ [list(SPOOL)]: tree(SPOOL), [active]: 'ActiveState=active\n' }),
     expect: {
@@ -190,7 +190,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'while a process has the database open',
+    name: 'fails while a process has the database open',
     params,
     ...on({
       [list(SPOOL)]: tree(SPOOL),
@@ -199,19 +199,19 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /a process on node001 has .*db open/ } },
   },
   {
-    name: 'a snapshot that was changed',
+    name: 'fails if the snapshot does not match its own checksum',
     params,
     ...on({ [list(SPOOL)]: absent, [sums]: `20512 ${SHA} ${SHA.replace('e3', 'e4')}\n` }),
     expect: { failure: { code: 'task-failed', message: /is not a complete snapshot/ } },
   },
   {
-    name: 'another file than the one that was checked',
+    name: 'fails if the snapshot does not match `sha256`',
     params: { ...params, sha256: SHA.replace('e3', 'e4') },
     ...on({ [list(SPOOL)]: absent }),
     expect: { failure: { code: 'task-failed', message: /is a different file on node001: its SHA-256 is e3b0/ } },
   },
   {
-    name: 'a directory of something else',
+    name: 'fails if `dest` holds unrelated files',
     params,
     ...on({ [list(SPOOL)]: `${SPOOL}/:\nmysql/\n` }),
     expect: { failure: { code: 'task-failed', message: /does not contain the data of a member, but mysql/ } },
@@ -230,7 +230,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'etcdctl makes another member than the one that was meant',
+    name: 'fails if the restored data have an unexpected identity',
     params,
     ...on({ [list(SPOOL)]: absent }, { [wal(FRESH)]: log('11', '22', 3) }),
     expect: {
@@ -240,7 +240,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a host that is no member',
+    name: 'rejects a name that is not among `members`',
     params: { ...params, name: 'node009' },
     expect: {
       lint: [{ at: ['members'], severity: 'error', message: 'node009 is not among the members' }],
@@ -248,7 +248,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a member twice',
+    name: 'rejects a member that is listed twice',
     params: { ...params, members: [...members, members[0] ?? ''] },
     expect: {
       lint: [{ at: ['members'], message: 'https://10.141.0.1:2380 is named twice' }],
@@ -256,7 +256,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a system directory',
+    name: 'rejects a system directory as `dest`',
     params: { ...params, dest: '/var/lib' },
     expect: { lint: [{ at: ['dest'] }], failure: { code: 'invalid-value', message: /system directory/ } },
   },

@@ -28,13 +28,13 @@ const holding = (revision?: number) => ({
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'nothing was written',
+    name: 'finds no newer data if nothing was written since the snapshot',
     params,
     hosts: { node001: holding(40), node002: holding(40) },
     expect: { result: { newer_node: '', conflict: '', old_nodes: hosts } },
   },
   {
-    name: 'only one member has the last write',
+    name: 'names the only member that has a newer write',
     params,
     hosts: { node001: holding(40), node002: holding(41) },
     expect: { result: { newer_node: 'node002', newer_data: 'revision 41, written 2026-04-01 08:30:00 UTC' } },

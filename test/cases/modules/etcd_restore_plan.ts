@@ -64,7 +64,11 @@ const fails = (message: RegExp, hint = /./) => ({ failure: { code: 'task-failed'
 const healthy = { cluster: cluster(3), data: dataAt(50, 50, 50) };
 
 export const cases: readonly ModuleCase[] = [
-  planning('a lost majority', {}, { result: { restores: true, bump_revision: BILLION, newer_node: '', watchers: '' } }),
+  planning(
+    'plans a restore with a bumped revision after the majority is lost',
+    {},
+    { result: { restores: true, bump_revision: BILLION, newer_node: '', watchers: '' } },
+  ),
   planning(
     'without a quorum, nothing is gained by building first',
     {},
@@ -76,7 +80,7 @@ export const cases: readonly ModuleCase[] = [
     { result: { builds_ahead: true } },
   ),
   planning(
-    'a disk without room for both members',
+    'stops etcd first if a disk has no room for both the old and the new data',
     { ...healthy, despite_quorum: true },
     {
       result: {
@@ -87,7 +91,7 @@ export const cases: readonly ModuleCase[] = [
     { [ROOM]: 'Avail\n200\n' },
   ),
   planning(
-    'one node that cannot bump the revision keeps all from it',
+    'does not bump the revision if any node cannot',
     {},
     {
       result: {
@@ -117,7 +121,7 @@ export const cases: readonly ModuleCase[] = [
     unreadableDatabase(DATABASE),
   ),
   planning(
-    'older data of another history',
+    'treats data of another history as newer, despite a lower revision',
     { data: dataAt(40, 0, 20) },
     { result: { newer_node: 'node003', newer_data: `revision 20, written ${written_at}` } },
     databaseAnswers(DATABASE, databaseAt(20, 'after an empty start')),
@@ -137,14 +141,18 @@ export const cases: readonly ModuleCase[] = [
     { earlier: earlier({ revision: BILLION + 40 }), data: [] },
     { result: { bump_revision: 2 * BILLION } },
   ),
-  planning('a quorum', healthy, fails(/^3 of 3 voters are healthy/, /^To see what is wrong/)),
   planning(
-    'a quorum, and an API server that was left stopped',
+    'refuses to restore a cluster that has a quorum',
+    healthy,
+    fails(/^3 of 3 voters are healthy/, /^To see what is wrong/),
+  ),
+  planning(
+    'with a quorum, advises starting an API server that was left stopped',
     { ...healthy, api_servers: apiServer(false) },
     fails(/has a quorum/, /To undo that: quorate run start-api-servers\./),
   ),
   planning(
-    'a quorum, and a member that was left outside the overlay',
+    'with a quorum, advises start-cluster for a member that was left outside the overlay',
     { ...healthy, site: { ...site, nodes: ['node002', 'node003'] } },
     fails(/has a quorum/, /quorate run start-cluster -e nodes=node001,node002,node003 --allow voters-down/),
   ),
@@ -154,43 +162,43 @@ export const cases: readonly ModuleCase[] = [
     { result: { restores: false } },
   ),
   planning(
-    'but not one of last month',
+    'a restore that was interrupted a month ago starts from scratch',
     { ...healthy, despite_quorum: true, earlier: earlier({ ...INTERRUPTED, started_at: '2026-03-01T00:00:00Z' }) },
     { result: { restores: true } },
   ),
   planning(
-    'the same snapshot twice',
+    'restores the same snapshot again with despite_quorum',
     { ...healthy, despite_quorum: true, earlier: earlier({}) },
     { result: { restores: true, newer_node: 'node001' } },
   ),
   planning(
-    'the same snapshot twice, without being told to',
+    'refuses to restore the same snapshot again without despite_quorum',
     { ...healthy, earlier: earlier({}) },
     fails(/^nothing was restored/, /despite_quorum=true$/),
   ),
   planning(
-    'nothing was written since the restore',
+    'does not restore again if nothing was written since the last restore',
     { ...healthy, earlier: earlier({ revision: 50 }) },
     { result: { restores: false } },
   ),
   planning(
-    'a fenced node is back with its data',
+    'does not restore again if a fenced node is back with its old data',
     { ...healthy, data: dataAt(50, 50, 50, 30), earlier: earlier({ fenced: ['node004'] }) },
     { result: { restores: false } },
   ),
   planning(
-    'a role that the overlays do not take away',
+    'fails if a node has the etcd role from outside the overlays',
     { site: { ...site, other_role_nodes: ['node002'] } },
     { failure: { code: 'bcm-refused', message: /^BCM would not stop etcd on node002/ } },
   ),
-  planning('another file on one node', {}, fails(/different file on node003/), {
+  planning('fails if one node sees a different snapshot file', {}, fails(/different file on node003/), {
     [`sh -c ${SNAPSHOT_SUMS} sh /s.db`]: '20512 11 11\n',
   }),
-  planning('etcd 3.6 without etcdutl', {}, fails(/^node003 has no \/cm\/etcdutl/), {
+  planning('fails under etcd 3.6 without etcdutl', {}, fails(/^node003 has no \/cm\/etcdutl/), {
     ...version('3.6.14'),
     'test -x /cm/etcdutl': { code: 1 },
   }),
-  planning('a drop-in with another data directory', {}, fails(/would start with \/data/, /recovery\.conf/), {
+  planning('fails if a drop-in sets another data directory', {}, fails(/would start with \/data/, /recovery\.conf/), {
     [SETTINGS_COMMAND]: settingsPrinted({ flags: [], variables: ['ETCD_DATA_DIR=/data'] }),
   }),
   planning(
@@ -205,7 +213,7 @@ export const cases: readonly ModuleCase[] = [
     },
   ),
   planning(
-    'other members for a static pod, without cm-kubeadm-manage',
+    'fails if a static pod needs other members and cm-kubeadm-manage is missing',
     { nodes: ['node001'], api_servers: [{ host: 'headnode', runs_as: 'static pod', running: true }] },
     fails(/has no \S+cm-kubeadm-manage/),
   ),
@@ -218,5 +226,7 @@ export const cases: readonly ModuleCase[] = [
     },
     { result: { restores: true } },
   ),
-  planning('something else in the data directory', {}, fails(/but mysql/), { [list(SPOOL)]: `${SPOOL}/:\nmysql/\n` }),
+  planning('fails if the data directory holds unrelated files', {}, fails(/but mysql/), {
+    [list(SPOOL)]: `${SPOOL}/:\nmysql/\n`,
+  }),
 ];

@@ -10,13 +10,13 @@ const interrupted = (more: Readonly<Record<string, Json>>) =>
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'no restore so far',
+    name: 'returns an empty record if there has been no restore',
     params: { path },
     hosts: { headnode: {} },
     expect: { result: { record: NO_RECORD } },
   },
   {
-    name: 'format 1',
+    name: 'reads a record of format 1',
     ...holding(
       '{"cluster_id": "695248fe16fca988", "snapshot": "/a", "sha256": "e3", "nodes": ["node001"], "fenced": ["node003"]}\n',
     ),
@@ -30,7 +30,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'format 1, before the data were restored',
+    name: 'reads a record of format 1 from before the data were restored',
     ...holding('{"fenced": ["node003"]}\n'),
     expect: { result: { record: { ...NO_RECORD, fenced: ['node003'] } } },
   },
@@ -40,17 +40,17 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { refill: { categories: ['control'], all_head_nodes: false, nodes_present: ['node004'] } } },
   },
   {
-    name: 'a category that would start an old member does not',
+    name: 'a category does not come back if it would start an old member',
     ...interrupted({ old_nodes: ['node001', 'node003'], bound_nodes: ['node001'] }),
     expect: { result: { refill: { nodes_present: nodes } } },
   },
   {
-    name: 'a later format',
+    name: 'fails for a record of a later format',
     ...holding('{"format": 3}'),
     expect: { failure: { code: 'task-failed', message: /has format 3, which a later quorate wrote$/ } },
   },
   {
-    name: 'a damaged file',
+    name: 'fails with a hint for a damaged record',
     ...holding('{"fenced": ['),
     expect: { failure: { code: 'task-failed', message: /is not the record of a restore$/, hint: /mv / } },
   },

@@ -33,7 +33,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a backup that somebody has deleted',
+    name: 'reports a certificate whose backup is gone, and leaves it in place',
     params,
     hosts: { node001: { answers: { ...present, [backups]: '' } } },
     expect: { changes: 'same', result: { left: ['/e/a.pem on node001 is not put back, because its backup is gone'] } },

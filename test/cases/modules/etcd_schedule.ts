@@ -11,19 +11,19 @@ const params = { hosts: ['node001'] };
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'an active schedule',
+    name: 'returns the settings of an active schedule',
     params,
     hosts: hostWith('/srv/etcd'),
     expect: { result: { hosts: ['node001'], every: '12', keep: 14, backup_dir: '/srv/etcd', command: 'none' } },
   },
   {
-    name: 'a timer that was stopped',
+    name: 'reports a stopped timer as no schedule',
     params,
     hosts: hostWith('/srv/etcd', 'inactive'),
     expect: { result: { hosts: [], every: 'never' } },
   },
   {
-    name: 'a directory that would be more than a path in a unit',
+    name: 'fails for a directory with characters that are special in a unit file',
     params,
     hosts: hostWith('/srv/%H;x'),
     expect: { failure: { code: 'task-failed', message: /on node001 has settings that quorate does not write/ } },

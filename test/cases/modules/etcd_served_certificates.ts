@@ -3,5 +3,10 @@ import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { WITHOUT_TLS } from '../../support/without-tls.ts';
 
 export const cases: readonly ModuleCase[] = [
-  { name: 'a member without TLS presents none', params: {}, ...WITHOUT_TLS, expect: { result: { expires: '' } } },
+  {
+    name: 'returns no expiry date for a member without TLS',
+    params: {},
+    ...WITHOUT_TLS,
+    expect: { result: { expires: '' } },
+  },
 ];

@@ -5,7 +5,7 @@ const on = (etcd: EtcdOnHost) => ({ node001: { answers: { [SETTINGS_COMMAND]: se
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'options count in any form',
+    name: 'recognizes options in any spelling, and lists the missing ones',
     params: { options: ['--data-dir /data', '--debug', '--quota-backend-bytes=8', '--snapshot-count=5'] },
     hosts: on({
       flags: ['--name=one', '--debug=true', '--quota-backend-bytes=80'],
@@ -19,13 +19,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a stopped member with a log of its own',
+    name: 'returns the separate log directory of a stopped member',
     params: {},
     hosts: on({ state: 'inactive', flags: ['--data-dir=/data', '--wal-dir=/wal'] }),
     expect: { result: { running: false, wal_dir: '/wal' } },
   },
   {
-    name: 'no etcd',
+    name: 'returns empty settings on a host without etcd',
     params: {},
     hosts: on({}),
     expect: { result: { running: false, data_dir: '', wal_dir: '' } },

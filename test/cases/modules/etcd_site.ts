@@ -10,7 +10,7 @@ const cannot = { code: 1, stdout: 'Not connected!\n' };
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'cmsh does not reach CMDaemon',
+    name: 'fails if cmsh cannot reach CMDaemon',
     params: {},
     hosts: {
       headnode: {

@@ -31,7 +31,7 @@ const on = (node: string, list: readonly (keyof ReturnType<typeof steps>)[]) =>
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'from a follower, on its own host',
+    name: 'takes the snapshot from a follower, on that host',
     params: {},
     nowMs,
     groups: { etcd: ['node001', 'node002'] },
@@ -60,7 +60,7 @@ export const cases: readonly ModuleCase[] = [
     { where: 'on a node', headnode: [], unmounted: '/cm/shared' },
     { where: 'on the head node that exports it', headnode: ['node001'], unmounted: '' },
   ].map(({ where, headnode, unmounted }) => ({
-    name: `shared storage is no mount ${where}`,
+    name: `checks for shared storage that is not mounted ${where}`,
     params: {},
     nowMs,
     groups: { etcd: ['node001'], headnode },
@@ -75,9 +75,9 @@ export const cases: readonly ModuleCase[] = [
     expect: { runs: on('node001', ['save', 'status']), result: { path: pathOf('node001'), unmounted } },
   })),
   ...[
-    { name: 'not from a follower that is about to be removed', params: { not_from: 'node002' }, alarms: [] },
+    { name: 'avoids the follower in `not_from`', params: { not_from: 'node002' }, alarms: [] },
     {
-      name: 'under the alarm CORRUPT, not from the member that differs, whomever the alarm names',
+      name: 'under a CORRUPT alarm, avoids the member whose data differ, whichever the alarm names',
       params: {},
       alarms: [{ member: 'node003', kind: 2 }],
     },
@@ -94,7 +94,7 @@ export const cases: readonly ModuleCase[] = [
     };
   }),
   {
-    name: 'proves what guards rely on',
+    name: 'gives the guards evidence of a fresh snapshot',
     params: { member: 'node001' },
     nowMs,
     groups: { etcd: ['node001'] },
@@ -108,7 +108,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'older ones of the same member go once the new one is whole; the newest never does, nor that of another member',
+    name: '`keep` deletes only older snapshots of the same member, once the new one is complete',
     params: { member: 'node001', keep: 2 },
     nowMs,
     groups: { etcd: ['node001'] },
@@ -145,7 +145,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a member whose host is not asked is asked from another',
+    name: "takes the snapshot from another host if the member's host is not in the group",
     params: { member: 'node002' },
     nowMs,
     groups: { etcd: ['node001'] },
@@ -161,7 +161,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'etcdctl 3.6 prints its usage: etcdutl tells the revision',
+    name: 'reads the revision with etcdutl if etcdctl 3.6 only prints its usage',
     params: {},
     nowMs,
     groups: { etcd: ['node001'] },
@@ -183,7 +183,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a truncated file',
+    name: 'fails if the saved file is truncated',
     params: {},
     nowMs,
     groups: { etcd: ['node001'] },
@@ -202,7 +202,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a file with another checksum',
+    name: 'fails if the saved file does not match its checksum',
     params: {},
     nowMs,
     groups: { etcd: ['node001'] },
@@ -221,7 +221,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a node that goes down under it: another one is asked',
+    name: 'tries another member if the node goes down during the snapshot',
     params: {},
     nowMs,
     groups: { etcd: ['node001', 'node002'] },
@@ -260,7 +260,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a node that goes down under it, which was named',
+    name: 'fails if the explicitly named member goes down during the snapshot',
     params: { member: 'node002' },
     nowMs,
     groups: { etcd: ['node001', 'node002'] },
@@ -277,7 +277,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a directory that cannot be written',
+    name: 'fails with a hint if the directory cannot be written',
     params: {},
     nowMs,
     groups: { etcd: ['node001'] },
@@ -302,7 +302,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'without quorum, what one member holds; it proves nothing',
+    name: 'with without_quorum, saves one member, and gives the guards no evidence',
     params: { member: 'node001', without_quorum: true },
     nowMs,
     hosts: {
@@ -322,7 +322,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'without quorum, the database of a member that does not answer',
+    name: 'with without_quorum, copies the database of a member that does not answer',
     params: { member: 'node001', without_quorum: true, data_dir: '/data/etcd' },
     nowMs,
     hosts: {
@@ -338,7 +338,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { runs: [`node001: ${COPY}`, ...on('node001', ['status'])], result: { member_id: '' } },
   },
   {
-    name: 'a voter that is down is not asked',
+    name: 'fails if the named member is not a healthy voter',
     params: { member: 'node003' },
     nowMs,
     groups: { etcd: ['node001'] },

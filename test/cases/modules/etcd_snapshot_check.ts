@@ -20,7 +20,7 @@ const on = (answers: Record<string, string | Answer>): Partial<ModuleCase> => ({
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a host of `also_on` sees another file',
+    name: 'fails if a host in `also_on` sees a different file',
     params: { path, also_on: ['node001', 'node002'] },
     hosts: {
       node001: { answers: { ...fileStateAnswer(path), [there]: '', [sums]: `20512 ${SHA} ${SHA}\n` } },
@@ -29,7 +29,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /is a different file on node002/ } },
   },
   {
-    name: 'a whole one',
+    name: 'returns the size, checksum, revision and keys of a complete snapshot',
     params: { path },
     ...on({
       [there]: '',
@@ -50,7 +50,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: "an empty one, in which etcdctl counts etcd's own entries",
+    name: 'reports an empty snapshot as empty, although etcdctl counts internal entries',
     params: { path },
     ...on({
       [there]: '',
@@ -61,7 +61,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { keys: 0, is_empty: true } },
   },
   {
-    name: 'etcdctl 3.6 tells nothing of it, and etcdutl does',
+    name: 'falls back on etcdutl under etcd 3.6',
     params: { path },
     ...on({
       [there]: '',
@@ -79,7 +79,7 @@ export const cases: readonly ModuleCase[] = [
       expect: { failure: { code: 'task-failed', message: /is truncated, damaged, or not an etcd database/ } },
     },
   ].map(({ needs, expect }) => ({
-    name: `a bare copy of 20480 bytes, of a database of ${needs}`,
+    name: `checks the size of a 20480-byte copy of a database that needs ${needs}`,
     params: { path, without_checksum: true },
     ...on({
       [there]: '',
@@ -91,25 +91,25 @@ export const cases: readonly ModuleCase[] = [
     expect,
   })),
   {
-    name: 'one that was cut off',
+    name: 'fails for a truncated snapshot',
     params: { path },
     ...on({ [there]: '', [sums]: `20001 ${SHA} ${SHA}\n` }),
     expect: { failure: { code: 'task-failed', message: /is not a complete snapshot: its size, 20001 bytes/ } },
   },
   {
-    name: 'one that was changed',
+    name: 'fails for a snapshot that does not match its checksum',
     params: { path },
     ...on({ [there]: '', [sums]: `20512 ${SHA} ${SHA.replace('e3', 'e4')}\n` }),
     expect: { failure: { code: 'task-failed', message: /the checksum at its end, e4b0.*is not that of its content/ } },
   },
   {
-    name: 'one that cannot be read',
+    name: 'fails for a snapshot that cannot be read',
     params: { path },
     ...on({ [there]: '', [sums]: { code: 1, stderr: 'head: error reading: Input/output error\n' } }),
     expect: { failure: { code: 'task-failed', message: /cannot be read on node001: head: error reading/ } },
   },
   {
-    name: 'one that is not there; the newest are named',
+    name: 'fails for a missing snapshot, and lists the newest ones',
     params: { path },
     ...on({ [there]: { code: 1 }, [newest]: `${listed.join('\n')}\n` }),
     expect: {
@@ -121,7 +121,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'none was chosen, and there is none',
+    name: 'fails if no snapshot is given, and says that the directory has none',
     params: { path: '', directory },
     ...on({ [newest]: { code: 2, stderr: 'ls: cannot access' } }),
     expect: { failure: { code: 'invalid-value', message: /^no snapshot is given$/, hint: /has no snapshots/ } },

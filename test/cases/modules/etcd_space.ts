@@ -10,7 +10,7 @@ const groups = { etcd: ['node001'] };
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'the leader comes last, and who is down is left out',
+    name: 'lists the leader last, and omits members that are down',
     params: {},
     groups,
     hosts: {
@@ -43,7 +43,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a tenth of a file that is not used is worth a defragmentation',
+    name: 'reports a database as fragmented if more than a tenth of it is unused',
     params: {},
     groups,
     hosts: {

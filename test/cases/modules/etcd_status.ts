@@ -10,7 +10,7 @@ const groups = { etcd: ['node001'] };
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'three voters, one of them down',
+    name: 'reports no spare voter if one of three is down',
     params: {},
     groups,
     hosts: hosts({ members: [NODE1, NODE2, { ...NODE3, down: true }], leader: 'node002' }),
@@ -42,7 +42,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'without quorum, the picture all the same (etcd 3.4 lists without it)',
+    name: 'reports the members without a quorum, as etcd 3.4 still lists them',
     params: {},
     groups,
     hosts: hosts({ members: [NODE1, { ...NODE2, down: true }] }),
@@ -53,7 +53,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an alarm, an unstarted learner and known faults',
+    name: 'reports an alarm, an unstarted learner and known faults',
     params: {},
     groups,
     hosts: hosts({
@@ -76,7 +76,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'hosts that belong to two clusters',
+    name: 'fails if the hosts belong to two clusters',
     params: { via: ['node001', 'node002'] },
     hosts: {
       headnode: {},

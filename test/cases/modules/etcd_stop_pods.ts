@@ -24,7 +24,7 @@ const host = (stdout = podOutput({ pid: 40 })) => ({
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'one risk for all that run, and the leader stops last',
+    name: 'declares one risk for all running members, and stops the leader last',
     params: { nodes: ['node001', 'node002', 'node003'], last: ['node001'] },
     hosts: { node001: host(), node002: host(), node003: host(stopped) },
     expect: {

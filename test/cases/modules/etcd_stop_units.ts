@@ -16,7 +16,7 @@ const disabled = (node: string) => ({ what: `etcd on ${node}: start at boot`, be
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'one risk for all that run, and the leader stops last',
+    name: 'declares one risk for all running members, and stops the leader last',
     params: { nodes: ['node001', 'node002', 'node003'], last: ['node001'] },
     hosts: {
       node001: host('active', 'enabled'),
@@ -35,7 +35,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'stopped already',
+    name: 'changes nothing if the unit is stopped and disabled already',
     params: { nodes: ['node001'] },
     hosts: { node001: host('inactive', 'disabled') },
     expect: { changes: 'same' },

@@ -57,7 +57,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /is not a complete snapshot/, hint: /quorate snapshots/ } },
   },
   {
-    name: 'etcd does not start with it',
+    name: 'fails if etcd does not start with the restored data',
     params: named,
     ...failing(SNAPSHOT_FAILS, 'etcd does not start with it: panic: page 7 already freed\n'),
     expect: {
@@ -66,25 +66,25 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'it needs a password',
+    name: 'suggests etcdctl_password if the restored data need a login',
     params: named,
     ...failing(1, 'etcd does not let it be read: Error: etcdserver: user name is empty\n'),
     expect: { runs, failure: { code: 'task-failed', hint: /etcdctl_password/ } },
   },
   {
-    name: 'no host has the named file',
+    name: 'fails if no host has the named file',
     params: named,
     ...site({ [`test -f ${PATH}`]: { code: 1 } }),
     expect: { failure: { code: 'task-failed', message: /there is no file \/backups\/etcd-\S+ on node001, node002/ } },
   },
   {
-    name: 'there is no snapshot',
+    name: 'fails if there is no snapshot of this cluster',
     params: { directory },
     ...site({ [FIND]: { code: 1, stderr: "find: '/backups/': No such file or directory\n" } }),
     expect: { failure: { code: 'task-failed', message: /no snapshot of this cluster/, hint: /quorate run snapshot/ } },
   },
   {
-    name: 'the newest is empty',
+    name: 'fails if the newest snapshot is an empty file',
     params: { directory },
     ...site({ [FIND]: `0 1649162233.5 ${PATH}\0` }),
     expect: { failure: { code: 'task-failed', message: /the newest snapshot, \S+, cannot be restored: it is empty/ } },

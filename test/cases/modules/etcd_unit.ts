@@ -14,7 +14,7 @@ const readOnly = systemdHost(2, { answers: { [INSTALL]: { code: 1, stderr: 'Read
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a member keeps its files',
+    name: 'leaves the unit files of a running member unchanged',
     params: { started: true },
     hosts: { node001: member },
     expect: { changes: 'same', result: { name: 'node001', files: [UNIT_FILE] } },
@@ -48,21 +48,21 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'the program is missing',
+    name: 'fails if etcd is not installed on the new host',
     params: {},
     groups,
     hosts: { node002: systemdHost(2, { answers: { [`test -x ${PROGRAM}`]: { code: 1 } } }), node001: member },
     expect: { failure: { code: 'task-failed', message: /etcd is not installed on node002/, hint: /as on node001/ } },
   },
   {
-    name: 'a host without an address in the network of the members',
+    name: 'fails if the host has no address in the network of the members',
     params: {},
     groups,
     hosts: { node002: systemdHost(2, { answers: { 'hostname -I': '172.16.0.2\n' } }), node001: member },
     expect: { failure: { code: 'task-failed', message: /which address of node002/, hint: /etcd_address=/ } },
   },
   {
-    name: 'no other host has a member',
+    name: 'fails if no other host has a unit to copy',
     params: {},
     groups,
     hosts: { node002: systemdHost(2), node001: systemdHost(1) },

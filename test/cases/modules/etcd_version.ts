@@ -39,7 +39,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /starts etcd in a container/, hint: /such as kubespray/ } },
   },
   {
-    name: 'it does not know a flag of the member',
+    name: 'reports a flag of the member that the installed version does not know',
     params: { running: '3.6.14' },
     hosts: node(PROGRAM, version('3.7.1'), {
       flag: '--experimental-initial-corrupt-check=true',
@@ -58,13 +58,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'to 3.6, with writes of the v2 API only before the last snapshot',
+    name: 'allows 3.6 if all v2 writes precede the last raft snapshot',
     params: { running: '3.5.33' },
     hosts: to36('snapshot 0000000000000002-0000000000000100.snap\nv2-write 5 0 128 2 0\n'),
     expect: { result: { problem: '', warnings: [] } },
   },
   {
-    name: 'to 3.6, with one after it',
+    name: 'reports a problem for 3.6 if a v2 write follows the last raft snapshot',
     params: { running: '3.5.33' },
     hosts: to36('snapshot 0000000000000002-0000000000000100.snap\nv2-write 5 0 129 2 0\n'),
     expect: {
@@ -75,25 +75,25 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'back, while another member has not been updated',
+    name: 'allows a downgrade while another member has not been updated',
     params: { running: '3.6.14' },
     hosts: node(PROGRAM, version('3.5.33'), { versions: ['3.5.33', '3.6.14'] }),
     expect: { result: { differs: true, problem: '' } },
   },
   {
-    name: 'another one is installed',
+    name: 'reports that a newer version is installed than is running',
     params: { running: '3.4.23' },
     hosts: node(PROGRAM, version('3.5.16')),
     expect: { result: { installed: '3.5.16', differs: true, problem: '' } },
   },
   {
-    name: 'the same',
+    name: 'reports no difference if the installed version is running',
     params: { running: '3.5.16' },
     hosts: node(PROGRAM, version('3.5.16')),
     expect: { result: { installed: '3.5.16', differs: false, problem: '' } },
   },
   {
-    name: 'an older one',
+    name: 'reports a problem if the installed version is older',
     params: { running: '3.5.16' },
     hosts: node(PROGRAM, version('3.4.23'), { versions: ['3.5.16', '3.5.16'] }),
     expect: {
@@ -105,13 +105,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a unit that starts something else',
+    name: 'fails if the unit does not start etcd',
     params: { running: '3.4.23' },
     hosts: node('/bin/true'),
     expect: { failure: { code: 'task-failed', message: /^node002 has no unit that starts etcd$/ } },
   },
   {
-    name: 'a program that says nothing',
+    name: 'fails if the program does not print its version',
     params: { running: '3.4.23' },
     hosts: node(PROGRAM),
     expect: { failure: { code: 'task-failed', message: /does not report its version/ } },

@@ -3,7 +3,7 @@ import { environment } from '../../support/etcd-answers.ts';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a host on which etcdctl cannot be used',
+    name: 'fails if the environment module of etcdctl cannot be used',
     params: { dest: '/root/etcdctl.env' },
     hosts: {
       node001: { answers: Object.fromEntries(Object.keys(environment('node001')).map(line => [line, { code: 1 }])) },

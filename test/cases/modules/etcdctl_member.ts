@@ -76,7 +76,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'with --diff the members, before and after',
+    name: 'with --diff, shows the members before and after',
     params: { ...node003, state: 'learner' },
     groups,
     diff: true,
@@ -110,7 +110,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { member_id: NODE3.id, name: 'node003', role: 'learner', started: false } },
   },
   {
-    name: 'a voter is a member already',
+    name: 'leaves a voter unchanged if a learner is requested',
     params: { ...node003, state: 'learner' },
     groups,
     hosts: hosts([1, three]),
@@ -124,7 +124,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: toLearner, runs: [`node001: ${add}`], result: { role: 'learner' }, sleptMs: 0 },
   },
   {
-    name: 'an add that another run was quicker with is a success',
+    name: 'succeeds if another run has just added the same learner',
     params: { ...node003, state: 'learner' },
     groups,
     hosts: changing(
@@ -175,7 +175,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'another learner stands in the way',
+    name: 'refuses to add a second learner',
     params: { name: 'node004', peer_url: 'https://10.141.0.4:2380', state: 'learner' },
     groups,
     hosts: hosts([1, withLearner]),
@@ -184,14 +184,14 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'another name at the peer URL',
+    name: 'fails if the peer URL belongs to a member with another name',
     params: { name: 'node009', peer_url: peerUrlOf('node003'), state: 'learner' },
     groups,
     hosts: hosts([1, three]),
     expect: { failure: { code: 'wrong-cluster', message: /belongs to the member node003/, hint: /quorate status/ } },
   },
   {
-    name: 'a learner on the node that has the name of another host',
+    name: "fails if the node's learner has the name of another host",
     params: { name: 'node003', peer_url: peerUrlOf('node003'), state: 'voter' },
     groups: { ...groups, all: ['node001', 'node003', 'node005'] },
     hosts: {
@@ -202,7 +202,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'wrong-cluster', message: /belongs to the member node005/ } },
   },
   ...(['voter', 'absent'] as const).map(state => ({
-    name: `a name that two members have, to be ${state}`,
+    name: `fails for an ambiguous name with the state ${state}`,
     params: { name: 'node002', state },
     groups,
     hosts: hosts([1, sameName]),
@@ -215,28 +215,28 @@ export const cases: readonly ModuleCase[] = [
     },
   })),
   {
-    name: 'a name that two members have, told apart by the peer URL',
+    name: 'resolves an ambiguous name by the peer URL',
     params: { name: 'node002', peer_url: peerUrlOf('node003'), state: 'voter' },
     groups,
     hosts: hosts([1, sameName]),
     expect: { changes: 'same', result: { member_id: NODE3.id } },
   },
   {
-    name: 'the name at another peer URL',
+    name: 'fails if the named member has another peer URL',
     params: { name: 'node003', peer_url: 'https://10.141.0.33:2380', state: 'learner' },
     groups,
     hosts: hosts([1, three]),
     expect: { failure: { code: 'wrong-cluster', message: /node003 \(bd786940e5446229\) is at/ } },
   },
   {
-    name: 'an old etcd is not added to',
+    name: 'refuses to add a member to an etcd that is too old',
     params: { ...node003, state: 'learner' },
     groups,
     hosts: hosts([1, { members: [{ ...NODE1, version: '3.4.3' }] }]),
     expect: { failure: { code: 'version-refused', message: /etcd 3\.4\.3 is running/ } },
   },
   {
-    name: 'to add one takes its name and its URL',
+    name: 'needs both a name and a peer URL to add a member',
     params: { name: 'node003', state: 'learner' },
     groups,
     hosts: hosts([1, two]),
@@ -281,7 +281,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a promotion after which etcdctl crashed was made',
+    name: 'succeeds if etcdctl crashes after the promotion was made',
     params: { ...node003, state: 'voter' },
     groups,
     hosts: changing(promote, { code: 2, stderr: 'panic: SIGSEGV' }, [2, withLearner], [3, three]),
@@ -312,14 +312,14 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'what is no member cannot be promoted',
+    name: 'fails to promote a node that is not a member',
     params: { ...node003, state: 'voter' },
     groups,
     hosts: hosts([1, two]),
     expect: { failure: { code: 'task-failed', message: /node003 is not a member/, hint: /add it as a learner first/ } },
   },
   {
-    name: 'says by the name that it will have what is promoted',
+    name: 'refers to an unstarted learner by its future name, and does not promote it',
     params: { ...node003, state: 'voter' },
     groups,
     hosts: hosts([9, withUnstarted]),
@@ -361,7 +361,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'removes by its URL what never started',
+    name: 'removes an unstarted member by its peer URL',
     params: { peer_url: peerUrlOf('node003'), state: 'absent' },
     groups,
     hosts: changing(
@@ -377,14 +377,14 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'what is not there is absent',
+    name: 'changes nothing if the member is absent already',
     params: { name: 'node003', state: 'absent' },
     groups,
     hosts: hosts([1, two]),
     expect: { changes: 'same', result: { role: 'absent', member_id: '' } },
   },
   {
-    name: 'without quorum it says so',
+    name: 'fails with no-quorum if the member list times out',
     params: { name: 'node003', state: 'absent' },
     groups,
     hosts: {
@@ -402,7 +402,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'no-quorum', message: /node001: context deadline exceeded/ } },
   },
   {
-    name: 'without quorum nothing is tried, where the members are known all the same',
+    name: 'attempts no change without a quorum, even if the members can be listed',
     params: { name: 'node002', state: 'absent' },
     groups,
     hosts: hosts([1, { members: [NODE1, { ...NODE2, down: true }] }]),
@@ -414,7 +414,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'by explicit endpoints, on the host itself',
+    name: 'uses explicit endpoints on the host of the task',
     params: { name: 'node001', state: 'voter', endpoints: [clientUrlOf('node001')], etcdctl: '/opt/etcdctl' },
     hosts: {
       headnode: {
@@ -429,7 +429,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { role: 'voter', name: 'node001' } },
   },
   {
-    name: 'an environment module that is not there',
+    name: 'fails with a hint if the environment module does not exist',
     params: { name: 'node001', state: 'voter', environment_module: 'etcd/nonesuch' },
     groups,
     hosts: {
@@ -450,7 +450,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'lint: which member?',
+    name: 'lint requires `name` or `peer_url`',
     params: { state: 'absent' },
     expect: { lint: [{ severity: 'error', message: 'etcdctl_member needs `name` or `peer_url`' }] },
   },

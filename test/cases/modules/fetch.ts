@@ -8,7 +8,7 @@ const result = { dest: '/play/got/node001/etc/a', file: '/etc/a', checksum: sum(
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a file that is not here yet',
+    name: 'copies a remote file into a local folder named after the host',
     params: { src: '/etc/a', dest: '/play/got' },
     hosts: {
       node001: {
@@ -30,7 +30,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an equal copy',
+    name: 'changes nothing if the local copy is identical',
     params: { src: '/etc/a', dest: '/play/', flat: true },
     hosts: {
       node001: { answers: { [ask]: status('600'), 'sha1sum -- /etc/a': `${sum('a')}  /etc/a` } },
@@ -39,13 +39,13 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { ...result, dest: '/play/a' } },
   },
   {
-    name: 'no such file',
+    name: 'fails if the remote file is missing',
     params: { src: '/etc/a', dest: '/play' },
     hosts: { node001: { answers: { [ask]: gone } } },
     expect: { failure: { code: 'task-failed', message: /^node001 has no file \/etc\/a$/ } },
   },
   {
-    name: 'no such file, which is accepted',
+    name: 'accepts a missing file with `fail_on_missing: false`',
     params: { src: '/etc/a', dest: '/play', fail_on_missing: false },
     hosts: { node001: { answers: { [ask]: gone } } },
     expect: { changes: 'same', result: { dest: '', file: '/etc/a' } },

@@ -47,13 +47,13 @@ const within = [
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'as it is wanted already',
+    name: 'changes nothing if the mode and owner are right',
     params: { path: '/a', mode: '0644', owner: 'root' },
     hosts: on({ [ask('/a', '-L ')]: regular }),
     expect: { changes: 'same', result: { path: '/a', state: 'file', mode: '0644', owner: 'root', group: 'root' } },
   },
   {
-    name: 'owner, then mode',
+    name: 'sets the owner before the mode',
     params: { path: '/a', state: 'file', mode: '4600', owner: 'etcd', group: 'etcd' },
     hosts: on({
       [ask('/a', '-L ')]: { stdout: regular, later: [{ stdout: `89a4 4600 etcd etcd ${numbers}` }] },
@@ -88,7 +88,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /is not a directory but a file/ } },
   },
   {
-    name: 'what is not there has no mode',
+    name: 'fails to set the mode of a missing path',
     params: { path: '/a', mode: '0600' },
     hosts: on({ [ask('/a', '-L ')]: gone('/a') }),
     expect: { failure: { code: 'task-failed', message: /does not exist/ } },
@@ -113,7 +113,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a link is led elsewhere',
+    name: 'points an existing link to a new target',
     params: { path: '/opt/etcd', state: 'link', src: 'etcd-3.5' },
     hosts: on({
       [ask('/opt/etcd')]: link,
@@ -128,7 +128,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: '`src` alone leads a link elsewhere',
+    name: '`src` without `state` retargets an existing link',
     params: { path: '/a', src: '/c' },
     hosts: on({
       [ask('/a')]: link,
@@ -154,23 +154,32 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /is a directory, which a link does not replace$/ } },
   },
   {
-    name: 'nor a file without force',
+    name: 'a file is not replaced by a link without `force`',
     params: { path: '/a', state: 'link', src: '/e' },
     hosts: on({ [ask('/a')]: regular }),
     expect: { failure: { code: 'task-failed', message: /without `force`$/ } },
   },
   {
-    name: 'gone already',
+    name: 'changes nothing if the path is absent already',
     params: { path: '/srv/x', state: 'absent' },
     hosts: on({ [ask('/srv/x')]: gone('/srv/x') }),
     expect: { changes: 'same', result: { state: 'absent', owner: '' } },
   },
   { name: 'a directory is deleted', ...deleted('/srv/x', 'a\nb\n', [fileRisk('node001', ['/srv/x'])]) },
-  { name: 'deleting what holds a member wipes it', ...deleted('/data/etcd', 'member\n', [wipe('/data/etcd')]) },
-  { name: 'so does deleting the data themselves', ...deleted('/data/etcd/m', 'snap\nwal\n', [wipe('/data/etcd/m')]) },
-  { name: 'and anything in the spool', ...deleted('/var/lib/etcd', '', [wipe('/var/lib/etcd')]) },
   {
-    name: 'also through a link on the way to it',
+    name: 'deleting a directory that contains `member` declares a wipe',
+    ...deleted('/data/etcd', 'member\n', [wipe('/data/etcd')]),
+  },
+  {
+    name: 'deleting a directory that contains `snap` and `wal` declares a wipe',
+    ...deleted('/data/etcd/m', 'snap\nwal\n', [wipe('/data/etcd/m')]),
+  },
+  {
+    name: 'deleting the default data directory declares a wipe',
+    ...deleted('/var/lib/etcd', '', [wipe('/var/lib/etcd')]),
+  },
+  {
+    name: 'deleting the data of a member through a link declares a wipe',
     params: { path: '/spool/member', state: 'absent' },
     hosts: on({
       [ask('/spool/member')]: { stdout: folder, later: [gone('/spool/member')] },
@@ -184,14 +193,17 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'what is not there below /dev is no system directory',
+    name: 'a missing path below /dev is not refused as a system directory',
     params: { path: '/dev/.rhosts', state: 'absent' },
     hosts: on({ [ask('/dev/.rhosts')]: gone('/dev/.rhosts') }),
     expect: { changes: 'same' },
   },
-  { name: 'nor is a folder in /dev/shm', ...deleted('/dev/shm/work', '', [fileRisk('node001', ['/dev/shm/work'])]) },
   {
-    name: 'but one in /boot is',
+    name: 'a folder in /dev/shm can be deleted',
+    ...deleted('/dev/shm/work', '', [fileRisk('node001', ['/dev/shm/work'])]),
+  },
+  {
+    name: 'a folder in /boot is refused as a system directory',
     params: { path: '/boot/efi', state: 'absent' },
     hosts: on({ [ask('/boot/efi')]: folder, 'readlink -n -f -- /boot': '/boot' }),
     expect: { failure: { code: 'invalid-value', message: /\/boot\/efi is a system directory/ } },
@@ -203,23 +215,23 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'invalid-value', message: /is \/var\/lib: \/var\/lib is a system directory/ } },
   },
   {
-    name: 'what may not be looked at is unknown',
+    name: 'reports an unknown state if permission to read the path is denied',
     params: { path: '/root/x', state: 'absent' },
     hosts: on({ [ask('/root/x')]: { code: 1, stderr: 'stat: Permission denied\n' } }),
     expect: { changes: 'unknown' },
   },
   {
-    name: 'system directories, before anything is asked',
+    name: 'lint rejects the deletion of a system directory',
     params: { path: '/etc//', state: 'absent' },
     expect: { lint: [{ at: ['path'], severity: 'error', message: '/etc// is a system directory' }] },
   },
   {
-    name: 'nor does `recurse` enter one',
+    name: 'lint rejects `recurse` on a system directory',
     params: { path: '/usr/bin', state: 'directory', recurse: true, mode: '0755' },
     expect: { lint: [{ at: ['path'], severity: 'error', message: '/usr/bin is a system directory' }] },
   },
   {
-    name: "but it enters the site's own programs",
+    name: 'allows `recurse` on /usr/local/bin',
     params: { path: '/usr/local/bin', state: 'directory', recurse: true, owner: 'root' },
     hosts: on({
       [ask('/usr/local/bin', '-L ')]: folder,
@@ -228,30 +240,30 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same' },
   },
   {
-    name: 'a path that leads elsewhere than it says',
+    name: 'refuses a path that reaches a system directory through ..',
     params: { path: '/srv/../etc', state: 'absent' },
     hosts: on({ 'readlink -n -m -- /srv/..': '/' }),
     expect: { failure: { code: 'invalid-value', message: /^\/etc is a system directory/ } },
   },
   {
-    name: 'a link without a place to lead to',
+    name: 'lint requires `src` for a link',
     params: { path: '/a', state: 'link' },
     expect: { lint: [{ at: [], message: 'a link needs `src`' }] },
   },
   {
-    name: 'src without a link',
+    name: 'lint rejects `src` with a state other than link or hard',
     params: { path: '/a', src: '/b', state: 'touch' },
     expect: { lint: [{ at: ['src'], message: '`src` needs `state: link` or `state: hard`' }] },
   },
   {
-    name: 'the mode of a link that is not followed',
+    name: 'lint warns that `mode` has no effect on a link that is not followed',
     params: { path: '/a', state: 'link', src: '/b', mode: '0600', follow: false },
     expect: {
       lint: [{ at: ['mode'], severity: 'warning', message: '`mode` has no effect: a link has no mode of its own' }],
     },
   },
   {
-    name: 'other names of the path, a number as mode, and owners by number',
+    name: 'accepts the alias `dest`, a numeric mode and numeric owners',
     params: { dest: '/a', mode: 750, owner: 0, group: 0 },
     hosts: on({
       [ask('/a', '-L ')]: { stdout: regular, later: [{ stdout: `81e8 750 root root ${numbers}` }] },
@@ -265,13 +277,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a symbolic mode that the file has already',
+    name: 'changes nothing if the file has the symbolic mode already',
     params: { name: '/a', mode: 'u=rwX,go=r' },
     hosts: on({ [ask('/a', '-L ')]: regular }),
     expect: { changes: 'same' },
   },
   {
-    name: 'a symbolic mode',
+    name: 'applies a symbolic mode',
     params: { path: '/a', mode: 'u+x,o=' },
     hosts: on({
       [ask('/a', '-L ')]: { stdout: regular, later: [{ stdout: `81e0 740 root root ${numbers}` }] },
@@ -304,7 +316,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'everything in a directory, where something differs',
+    name: '`recurse` corrects the mode and owner of the entries in a directory',
     params: { path: '/d', state: 'directory', recurse: true, mode: 'u=rwX,go=rX', owner: 'root' },
     hosts: on({
       [ask('/d', '-L ')]: folder,
@@ -328,7 +340,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same' },
   },
   {
-    name: 'a link to nothing',
+    name: 'refuses a dangling link without `force`',
     params: { path: '/opt/etcd', state: 'link', src: 'etcd-3.5' },
     hosts: on({ [ask('/opt/etcd')]: gone('/opt/etcd'), 'test -e /opt/etcd-3.5': { code: 1 } }),
     expect: {
@@ -336,7 +348,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a hard link',
+    name: 'creates a hard link',
     params: { path: '/b', state: 'hard', src: '/a' },
     hosts: on({
       [ask('/b', '-L ')]: { ...gone('/b'), later: [{ stdout: regular }] },
@@ -350,7 +362,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'parameters without effect',
+    name: 'lint warns about parameters that have no effect',
     params: { path: '/a', attr: 'i', setype: 'etc_t', unsafe_writes: false },
     expect: {
       lint: [

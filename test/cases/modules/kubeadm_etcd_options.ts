@@ -19,13 +19,13 @@ const common = { params: { options: { 'max-wals': 9 } }, groups: { etcd: ['node0
 export const cases: readonly ModuleCase[] = [
   {
     ...common,
-    name: 'the configuration has the flag',
+    name: 'changes nothing if the configuration has the flag',
     hosts: { node001: serving(withFlag) },
     expect: { changes: 'same', result: { options: { 'max-wals': '9' } } },
   },
   {
     ...common,
-    name: 'the flag is added',
+    name: 'adds a missing flag to kubeadm-config',
     hosts: {
       node001: {
         answers: {
@@ -42,7 +42,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     ...common,
-    name: 'no API server runs',
+    name: 'fails if no API server runs',
     hosts: { node001: { answers: { [READ_API_SERVER]: 'pid=\n' } } },
     expect: { failure: { code: 'task-failed', message: /no API server returns the configuration of kubeadm/ } },
   },

@@ -23,15 +23,15 @@ export const cases: readonly ModuleCase[] = [
     hosts: { node004: { answers: { [READ_POD]: podOutput() } } },
     expect: { result: { joins: false }, runs: [] },
   },
-  refused('a cluster without an endpoint', /has no controlPlaneEndpoint/, { more: '' }),
+  refused('fails if the cluster has no controlPlaneEndpoint', /has no controlPlaneEndpoint/, { more: '' }),
   refused(
-    'kubeadm of another minor version',
+    'fails if kubeadm has another minor version than the cluster',
     /node004 has kubeadm v1\.33\.1, and the cluster runs Kubernetes v1\.34\.3/,
   ),
-  refused('a configuration of another kind', /its `kind` is not JoinConfiguration/, {
+  refused('fails if the configuration is not a JoinConfiguration', /its `kind` is not JoinConfiguration/, {
     config: 'kind: InitConfiguration',
   }),
-  refused('a configuration for another node', /gives node004 the address 10\.141\.0\.9/, {
+  refused('fails if the configuration has the address of another node', /gives node004 the address 10\.141\.0\.9/, {
     config: 'kind: JoinConfiguration\ncontrolPlane: { localAPIEndpoint: { advertiseAddress: 10.141.0.9 } }',
   }),
 ];

@@ -12,7 +12,7 @@ const siteWith = (exists: boolean, apiServer = '') => ({
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'nothing is chosen',
+    name: 'fails if nothing is selected for export',
     params: { ...params, namespace: '' },
     expect: { failure: { code: 'invalid-value', hint: /-e namespace=/ } },
   },
@@ -23,13 +23,13 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /\/root\/shop exists already/ } },
   },
   {
-    name: 'a host without an API server',
+    name: 'fails on a host without an API server',
     params,
     ...siteWith(false),
     expect: { failure: { code: 'task-failed', message: /node001: it has no API server/, hint: /restore-keys/ } },
   },
   {
-    name: 'a unit that is stopped does not show its program',
+    name: 'fails if the unit of the API server is stopped',
     params,
     ...siteWith(false, 'pid=\nLoadState=loaded\n'),
     expect: { failure: { code: 'task-failed', message: /node001: its API server does not run/ } },

@@ -13,19 +13,19 @@ const asking = (text: string): ModuleCase['expect'] => ({
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a time; a text is a number too',
+    name: 'waits for the sum of minutes and seconds, also given as strings',
     params: { seconds: '1.5', minutes: 2 },
     expect: { effects: [{ kind: 'wait', ms: 121_500 }, waited(121.5)] },
   },
   {
-    name: 'a time, and a text that is only shown',
+    name: 'with a duration, shows the prompt without waiting for input',
     params: { seconds: 1, prompt: 'Look' },
     expect: { effects: [{ kind: 'show', text: 'Look' }, { kind: 'wait', ms: 1000 }, waited(1)] },
   },
-  { name: 'somebody is asked', params: { prompt: 'Look' }, expect: asking('Look') },
-  { name: 'without words', params: {}, expect: asking('The run is paused') },
+  { name: 'without a duration, prompts the user', params: { prompt: 'Look' }, expect: asking('Look') },
+  { name: 'without parameters, shows a default prompt', params: {}, expect: asking('The run is paused') },
   {
-    name: 'what is typed is shown',
+    name: 'lint warns about `echo: false`',
     params: { echo: false },
     expect: { lint: [{ at: ['echo'], severity: 'warning' }] },
   },

@@ -2,7 +2,7 @@ import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a line in a shell, with its last newline',
+    name: 'runs a line in a shell, and keeps the final newline of its output',
     params: { cmd: 'uptime | cut -c 1-9', executable: '/bin/bash' },
     hosts: { node001: { answers: { '/bin/bash -c uptime | cut -c 1-9': 'up\n' } } },
     expect: {
@@ -12,7 +12,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a failure',
+    name: 'fails on a non-zero exit code',
     params: { cmd: 'exit 2' },
     hosts: { node001: { answers: { '/bin/sh -c exit 2': { code: 2 } } } },
     expect: {

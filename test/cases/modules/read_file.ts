@@ -5,20 +5,25 @@ const on = (files: Record<string, string | Uint8Array>) => ({ hosts: { node001: 
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'what stands in it',
+    name: 'returns the text of a file',
     params: { path },
     ...on({ [path]: '{"a": 1}\n' }),
     expect: { result: { path, exists: true, text: '{"a": 1}\n' } },
   },
-  { name: 'one that is not there', params: { path }, ...on({}), expect: { result: { path, exists: false, text: '' } } },
   {
-    name: 'one that is no text',
+    name: 'returns `exists: false` for a missing file',
+    params: { path },
+    ...on({}),
+    expect: { result: { path, exists: false, text: '' } },
+  },
+  {
+    name: 'fails for a binary file',
     params: { path },
     ...on({ [path]: Uint8Array.from([0xff, 0xfe, 0x00]) }),
     expect: { failure: { code: 'task-failed', message: /note\.json on node001 is not a text file$/ } },
   },
   {
-    name: 'a way round is not taken',
+    name: 'rejects a path with ..',
     params: { path: '/cm/../etc/shadow' },
     expect: { failure: { code: 'invalid-value' } },
   },

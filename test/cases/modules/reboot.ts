@@ -6,7 +6,7 @@ const access = {};
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a host that comes back with another boot',
+    name: 'reboots, and waits until the host has a new boot ID',
     params: {},
     hosts: {
       node001: {
@@ -25,7 +25,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a container, whose kernel stays',
+    name: 'detects the reboot of a container, whose kernel keeps its boot ID',
     params: { reboot_command: 'reboot now' },
     hosts: {
       node001: {
@@ -39,13 +39,13 @@ export const cases: readonly ModuleCase[] = [
     expect: { runs: ['node001: reboot now', 'node001: whoami'], result: { rebooted: true, elapsed: 0 } },
   },
   {
-    name: 'a host that has rebooted since the given boot',
+    name: 'does not reboot a host that has rebooted since the given boot',
     params: { boot: 'a 1' },
     hosts: { node001: { answers: { [BOOT]: boot('b', 1) } } },
     expect: { runs: [], result: { rebooted: true, elapsed: 0 } },
   },
   {
-    name: 'a host that does not restart',
+    name: 'times out if the host does not restart',
     params: { reboot_timeout: 4 },
     hosts: { node001: { answers: { [BOOT]: boot('a', 1), 'systemctl reboot': '' } } },
     expect: {
@@ -54,7 +54,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a command that fails',
+    name: 'fails if the reboot command fails',
     params: {},
     hosts: {
       node001: { answers: { [BOOT]: boot('a', 1), 'systemctl reboot': { code: 1, stderr: 'Access denied\n' } } },

@@ -82,7 +82,7 @@ const stale = (
   message: RegExp,
   given: { files?: Record<string, string>; cluster?: FakeCluster },
 ): ModuleCase => ({
-  name: `not put back: ${name}`,
+  name: `refuses to restore the copy of a member: ${name}`,
   params: putBack,
   ...on(
     { [list(COPY)]: tree(COPY), [list(SPOOL)]: absent },
@@ -161,7 +161,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a member backed up: copied beside, compared, named, marked',
+    name: 'backs a member up to a partial folder, verifies and renames it, and writes the marker',
     params: backUp,
     ...on(
       {
@@ -193,7 +193,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'backed up already',
+    name: 'changes nothing if the backup is up to date',
     params: backUp,
     ...on(
       { [list(SPOOL)]: tree(SPOOL), [list(COPY)]: tree(COPY), [compare(SPOOL, COPY)]: '' },
@@ -202,7 +202,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { member_id: '11', last_index: 100 } },
   },
   {
-    name: 'copied by a run that was killed before the marker',
+    name: 'writes only the marker if a killed run has completed the copy',
     params: backUp,
     ...on(
       { [list(SPOOL)]: tree(SPOOL), [list(COPY)]: tree(COPY), [compare(SPOOL, COPY)]: '' },
@@ -215,7 +215,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a source that changes while it is copied gets no name',
+    name: 'fails, and does not finalize the copy, if the source changes meanwhile',
     params: backUp,
     ...on({
       [list(SPOOL)]: tree(SPOOL),
@@ -238,7 +238,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'put back: the leader knows of nothing that the copy lacks',
+    name: 'restores the copy of a member if it has all that the leader expects',
     params: putBack,
     ...on(
       {
@@ -260,7 +260,7 @@ export const cases: readonly ModuleCase[] = [
       result: { stale: '', member_id: '11', last_index: 100 },
     },
   },
-  stale('the member ran after it', /acknowledged entry 101, the copy ends at 100/, {
+  stale('the member has run since the copy', /acknowledged entry 101, the copy ends at 100/, {
     cluster: { ...cluster, progress: { node003: { match: 101, state: 'StateProbe' } } },
   }),
   stale('the leader has changed, and knows nothing', /the leader has changed since it was taken \(term 9, now 10\)/, {
@@ -270,13 +270,13 @@ export const cases: readonly ModuleCase[] = [
   stale('a marker that cannot be read', /it has no valid marker/, {
     files: { [`${COPY}.marker.json`]: '{"format": 1}' },
   }),
-  stale('of another host', /it is a copy of node007/, {
+  stale('the copy is from another host', /it is a copy of node007/, {
     files: { [`${COPY}.marker.json`]: text({ ...marker, host: 'node007' }) },
   }),
-  stale('changed since', /do not match its marker/, {
+  stale('the copy was modified', /do not match its marker/, {
     files: { [`${COPY}.marker.json`]: text({ ...marker, files_sha256: '00' }) },
   }),
-  stale('of another cluster', /another cluster, 23, not 22/, {
+  stale('the copy is from another cluster', /another cluster, 23, not 22/, {
     files: { [`${COPY}.marker.json`]: text({ ...marker, cluster_id: '23' }) },
   }),
   stale('a member that was removed', /12, is no longer in the cluster/, {
@@ -286,7 +286,7 @@ export const cases: readonly ModuleCase[] = [
     cluster: { ...cluster, members: [NODE1, NODE2, { ...node003, down: false }] },
   }),
   {
-    name: 'not put back without a quorum, which says nothing of the copy',
+    name: 'fails with no-quorum instead of restoring a copy that it cannot verify',
     params: putBack,
     ...on(
       { [list(COPY)]: tree(COPY), [list(SPOOL)]: absent },
@@ -302,7 +302,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'left, where the playbook has another way for a stale copy',
+    name: 'reports a stale copy without failing with `on_stale: leave`',
     params: { ...putBack, on_stale: 'leave' },
     ...on({ [list(COPY)]: tree(COPY), [list(SPOOL)]: absent }),
     expect: {
@@ -358,7 +358,7 @@ export const cases: readonly ModuleCase[] = [
     /contains something else: passwd/,
   ),
   {
-    name: 'other files, whether etcd runs or not',
+    name: 'copies ordinary files whether or not etcd runs',
     params: { src: `${CONFIG}/`, dest: '/backup/etc', delete: false },
     ...on({
       [`readlink -m -- ${CONFIG}/`]: `${CONFIG}\n`,
@@ -410,7 +410,7 @@ export const cases: readonly ModuleCase[] = [
     /etcd.previous on node003 contains something else: notes/,
   ),
   {
-    name: 'one inside the other, through a link',
+    name: 'refuses a `dest` that is inside `src` through a link',
     params: { src: SPOOL, dest: '/backup/etc' },
     ...on({ 'readlink -m -- /backup/etc': `${SPOOL}/backup\n` }),
     expect: { failure: { code: 'invalid-value', message: /\/var\/lib\/etcd\/backup is inside \/var\/lib\/etcd/ } },

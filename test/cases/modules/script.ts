@@ -5,7 +5,7 @@ const text = '#!/bin/bash -eu\nsystemctl status etcd\n';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'goes to the host as a file, and is run by what its first line names; arguments stay words',
+    name: 'uploads the script, and runs it with its shebang interpreter and separate arguments',
     params: { cmd: "files/look.sh 'two words' $HOME" },
     localFiles: { cmd: text },
     hosts: {
@@ -24,7 +24,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'what is plain in it is guarded',
+    name: 'declares the risks of the commands that it recognizes in the script',
     params: { cmd: 'stop.sh' },
     localFiles: {
       cmd: '# systemctl restart etcd\nif systemctl stop etcd; then\n  etcdctl member remove 8e9e05c52164694d\nfi',
@@ -49,7 +49,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'by another interpreter, in a directory, and that it may be repeated',
+    name: 'honours `executable`, `chdir` and `repeatable`',
     params: { cmd: 'r.py', executable: '/usr/bin/python3', chdir: '/srv', repeatable: true },
     localFiles: { cmd: 'print(1)\n' },
     hosts: { node001: { answers: { '/usr/bin/python3 @input (in /srv) <<< print(1)\n': '1\n' } } },
@@ -60,14 +60,14 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'left out where what it creates is there',
+    name: 'is skipped if the path in `creates` exists',
     params: { cmd: 'x.sh', creates: '/a' },
     localFiles: { cmd: text },
     hosts: { node001: { answers: { 'test -e /a': '' } } },
     expect: { result: { stdout: 'skipped, since /a exists', cmd: ['x.sh'] } },
   },
   {
-    name: 'a failure is that of the script',
+    name: 'fails with the name, exit code and error of the script',
     params: { cmd: 'x.sh 1' },
     localFiles: { cmd: 'exit 3\n' },
     hosts: { node001: { answers: { '/bin/sh @input 1 <<< exit 3\n': { code: 3, stderr: 'no\n' } } } },
@@ -77,7 +77,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a program is no script',
+    name: 'rejects a binary file',
     params: { cmd: 'x' },
     localFiles: { cmd: '\u007fELF\u0000' },
     expect: {
@@ -89,7 +89,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an open quote',
+    name: 'lint rejects an unclosed quote',
     params: { cmd: "x 'y" },
     expect: {
       lint: [{ at: ['cmd'], message: "the command line cannot be split: the quote ' at column 3 is not closed" }],

@@ -5,7 +5,7 @@ import { cases as all } from './systemd_service.ts';
 export const cases: readonly ModuleCase[] = [
   ...all.slice(0, 1),
   {
-    name: 'parameters without effect',
+    name: 'lint warns about parameters that have no effect',
     params: { name: 'x', state: 'started', sleep: 3, use: 'auto', runlevel: 'default' },
     expect: {
       lint: [

@@ -2,7 +2,7 @@ import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'words that Ansible takes for booleans',
+    name: 'converts the strings that Ansible treats as booleans',
     params: { a: 'Yes', b: 'false', c: 'on' },
     expect: { effects: [{ kind: 'set-facts', facts: { a: true, b: false, c: 'on' } }] },
   },
@@ -14,7 +14,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'whether they are kept for later runs is no fact',
+    name: '`cacheable` gets a warning, and does not become a fact',
     params: { node: 'node002', cacheable: true },
     expect: {
       lint: [{ at: ['cacheable'], severity: 'warning' }],
@@ -22,7 +22,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a name that no expression could use',
+    name: 'lint rejects an invalid variable name',
     params: { 'two-words': 1, ok: 2 },
     expect: {
       lint: [{ at: ['two-words'], severity: 'error', message: '`two-words` is not a valid name for a variable' }],

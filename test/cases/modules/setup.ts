@@ -72,20 +72,24 @@ const selecting = (name: string, filter: string | string[], facts: Readonly<Reco
 });
 
 export const cases: readonly ModuleCase[] = [
-  selecting('the distribution, by a pattern', 'ansible_distribution*', {
+  selecting('selects the distribution facts by a pattern', 'ansible_distribution*', {
     distribution: 'Rocky',
     distribution_version: '9.5',
     distribution_major_version: '9',
     distribution_minor_version: '5',
     distribution_release: 'Blue Onyx',
   }),
-  selecting('several names, with and without the prefix', ['os_family', 'ansible_pkg_mgr', 'hostname', 'domain'], {
-    os_family: 'RedHat',
-    pkg_mgr: 'dnf',
-    hostname: 'node001',
-    domain: 'cluster',
-  }),
-  selecting('processors and memory', ['processor_*', 'mem*_mb'], {
+  selecting(
+    'selects facts by name, with and without the prefix ansible_',
+    ['os_family', 'ansible_pkg_mgr', 'hostname', 'domain'],
+    {
+      os_family: 'RedHat',
+      pkg_mgr: 'dnf',
+      hostname: 'node001',
+      domain: 'cluster',
+    },
+  ),
+  selecting('reports the processors and the memory', ['processor_*', 'mem*_mb'], {
     processor_count: 1,
     processor_cores: 2,
     processor_threads_per_core: 2,
@@ -94,7 +98,7 @@ export const cases: readonly ModuleCase[] = [
     memtotal_mb: 2000,
     memfree_mb: 1000,
   }),
-  selecting('the default interface, and one with a hyphen', ['default_ipv4', 'br_0'], {
+  selecting('reports the default interface, and one with a hyphen in its name', ['default_ipv4', 'br_0'], {
     default_ipv4: {
       address: '10.141.0.1',
       netmask: '255.255.0.0',
@@ -110,8 +114,8 @@ export const cases: readonly ModuleCase[] = [
     },
     br_0: { device: 'br-0', active: false, type: 'ether', mtu: 1500, promisc: false, macaddress: '02:fc:00:00:00:02' },
   }),
-  selecting('lsb, from its file', 'lsb', { lsb: { id: 'Rocky', release: '9.5', major_release: '9' } }),
-  selecting('file systems, and the facts of the site', ['mounts', 'local'], {
+  selecting('reads the lsb facts from their file', 'lsb', { lsb: { id: 'Rocky', release: '9.5', major_release: '9' } }),
+  selecting('reports the mounts and the local facts', ['mounts', 'local'], {
     mounts: [
       {
         mount: '/a b',

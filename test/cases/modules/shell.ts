@@ -4,7 +4,7 @@ const access = {};
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a pipe that only looks',
+    name: 'runs a read-only pipeline in a shell',
     params: { cmd: 'echo $HOME | tr a b' },
     hosts: { node001: { answers: { '/bin/sh -c echo $HOME | tr a b': '/root\n' } } },
     expect: {
@@ -16,7 +16,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'what is plain in it is guarded',
+    name: 'declares the risks of the commands that it recognizes in the line',
     params: { cmd: 'cd /tmp && systemctl stop etcd; etcdctl member remove 8e9e05c52164694d', executable: '/bin/bash' },
     hosts: {
       node001: {
@@ -34,19 +34,19 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'input, directory, and that it may be repeated',
+    name: 'honours `stdin`, `chdir` and `repeatable`',
     params: { cmd: 'cat > x', stdin: 'text', chdir: '/srv', repeatable: true },
     hosts: { node001: { answers: { '/bin/sh -c cat > x (in /srv) <<< text\n': '' } } },
     expect: { repeat: 'safe', runs: ['node001: /bin/sh -c cat > x (in /srv) <<< text\n'] },
   },
   {
-    name: 'left out where what it creates is there',
+    name: 'is skipped if the path in `creates` exists',
     params: { cmd: 'x > /a', creates: '/a' },
     hosts: { node001: { answers: { 'test -e /a': '' } } },
     expect: { result: { stdout: 'skipped, since /a exists', cmd: 'x > /a' } },
   },
   {
-    name: 'a failure',
+    name: 'fails on a non-zero exit code',
     params: { cmd: 'exit 3' },
     hosts: { node001: { answers: { '/bin/sh -c exit 3': { code: 3 } } } },
     expect: {

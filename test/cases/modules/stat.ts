@@ -12,7 +12,7 @@ const sum = 'a'.repeat(64);
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a file, with its checksum',
+    name: 'returns the attributes and checksum of a file',
     params: { dest: '/a', checksum_algo: 'sha256' },
     hosts: on({
       [ask('/a')]: `81a4 644 root adm ${numbers}`,
@@ -63,7 +63,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { stat: { exists: true, isdir: true, isreg: false, mode: '0755' } } },
   },
   {
-    name: 'a link, and where it leads',
+    name: 'returns the target of a link',
     params: { path: '/l' },
     hosts: on({
       [ask('/l')]: `a1ff 777 root root ${numbers}`,
@@ -72,13 +72,13 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { stat: { islnk: true, lnk_target: '../b', lnk_source: '/b' } } },
   },
   {
-    name: 'nothing there',
+    name: 'returns `exists: false` for a missing path',
     params: { path: '/n' },
     hosts: on({ [ask('/n')]: { code: 1, stderr: "stat: cannot statx '/n': No such file or directory\n" } }),
     expect: { result: { stat: { exists: false } } },
   },
   {
-    name: 'what may not be looked at is not taken for absent',
+    name: 'fails if permission is denied, instead of reporting the path as missing',
     params: { path: '/root/x' },
     hosts: on({ [ask('/root/x')]: { code: 1, stderr: "stat: cannot statx '/root/x': Permission denied\n" } }),
     expect: { failure: { code: 'task-failed', message: /Permission denied/ } },

@@ -40,31 +40,31 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'active at once',
+    name: 'succeeds at once for an active unit',
     params: { unit: 'etcd' },
     hosts: polled(running(4242)),
     expect: { result: { state: 'active', sub_state: 'running', main_pid: 4242, restarts: 0, waited: 0 }, sleptMs: 0 },
   },
   {
-    name: 'stopped, looked at once',
+    name: 'checks an inactive unit once with `timeout: 0`',
     params: { unit: 'etcd', state: 'inactive', timeout: 0 },
     hosts: polled(shown('inactive', 'dead')),
     expect: { result: { state: 'inactive', exists: true, enabled: false } },
   },
   {
-    name: 'a unit that does not exist does not run',
+    name: 'a missing unit counts as inactive',
     params: { unit: 'etcd', state: 'inactive', timeout: 0 },
     hosts: polled(shown('inactive', 'dead', 0, { load: 'not-found', file: '' })),
     expect: { result: { state: 'inactive', exists: false } },
   },
   {
-    name: 'a failed one does not run either',
+    name: 'a failed unit counts as inactive',
     params: { unit: 'etcd', state: 'inactive', timeout: 0 },
     hosts: polled(failed),
     expect: { result: { state: 'failed' } },
   },
   {
-    name: 'one that systemd is about to start again is not stopped',
+    name: 'a unit that systemd is about to restart does not count as inactive',
     params: { unit: 'etcd', state: 'inactive', timeout: 0 },
     hosts: polled(shown('activating', 'auto-restart')),
     expect: {
@@ -77,7 +77,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'one that does not exist is waited for',
+    name: 'waits for a missing unit until the timeout',
     params: { unit: 'etcd', timeout: 2 },
     hosts: polled(shown('inactive', 'dead', 0, { load: 'not-found' })),
     expect: {
@@ -87,7 +87,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'steady for six seconds, shown while it is waited for',
+    name: 'waits for `stable_for`, and reports its progress',
     params: { unit: 'etcd', stable_for: 6, timeout: 10 },
     hosts: polled(shown('activating', 'start'), running(7)),
     expect: {
@@ -97,25 +97,25 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'another main process begins the time anew',
+    name: 'a new main process restarts the stability period',
     params: { unit: 'etcd', stable_for: 3 },
     hosts: polled(running(7), running(7), running(8)),
     expect: { result: { main_pid: 8 }, sleptMs: 5000 },
   },
   {
-    name: 'so does a restart by systemd',
+    name: 'a restart by systemd restarts the stability period',
     params: { unit: 'etcd', stable_for: 3 },
     hosts: polled(running(7), running(7, 1)),
     expect: { result: { restarts: 1 }, sleptMs: 4000 },
   },
   {
-    name: 'reached at the last moment, it may still prove itself',
+    name: 'a unit that becomes active just before the timeout still gets its stability period',
     params: { unit: 'etcd', stable_for: 3, timeout: 2 },
     hosts: polled(failed, ...times(4, failed), running(9)),
     expect: { result: { main_pid: 9 }, sleptMs: 5000 },
   },
   {
-    name: 'never steady',
+    name: 'times out if the unit keeps restarting',
     params: { unit: 'etcd', stable_for: 3, timeout: 2 },
     hosts: polled(running(1), running(2), running(3), running(4), running(5), running(6), running(7)),
     expect: {
@@ -124,7 +124,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'that it died means nothing in the first 90 s (6.3)',
+    name: 'tolerates a failed unit for the first 90 s (section 6.3 of the article)',
     params: { unit: 'etcd' },
     hosts: polled(failed, ...times(62, failed), running(9)),
     expect: {
@@ -150,7 +150,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /is not enabled$/ } },
   },
   {
-    name: 'after that it ends the wait',
+    name: 'fails if the unit is still failed after 90 s',
     params: { unit: 'etcd' },
     hosts: polled(failed),
     expect: { failure: { code: 'task-failed', message: /not active after 90 s: the unit is failed/ }, sleptMs: 90_000 },
@@ -162,13 +162,13 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { main_pid: 8 }, sleptMs: 700, progress: [/has not been restarted yet \(process 7\)/] },
   },
   {
-    name: 'enabled as wanted',
+    name: 'succeeds for an enabled unit with `enabled: true`',
     params: { unit: 'etcd', enabled: true },
     hosts: polled(shown('active', 'running', 5, { file: 'enabled' })),
     expect: { result: { enabled: true } },
   },
   {
-    name: 'not enabled where that is wanted',
+    name: 'fails for a disabled unit with `enabled: true`',
     params: { unit: 'etcd', enabled: true, timeout: 0 },
     hosts: polled(running(5)),
     expect: {
@@ -176,7 +176,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'systemctl that fails',
+    name: 'fails with the error of systemctl',
     params: { unit: 'etcd' },
     hosts: { node003: { answers: { [SHOW]: { code: 1, stderr: 'Failed to connect to bus\n' } } } },
     expect: { failure: { code: 'command-failed', message: /^systemctl on node003: Failed to connect to bus$/ } },

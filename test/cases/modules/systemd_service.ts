@@ -56,7 +56,7 @@ const risk = (effect: 'stop' | 'restart'): Risk => ({
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'runs already',
+    name: 'changes nothing if the unit is running and enabled',
     params: { name: 'kubelet', state: 'started', enabled: true },
     hosts: on('kubelet', {}, shown('active')),
     expect: {
@@ -68,7 +68,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'unmasked before it is started',
+    name: 'unmasks a unit before it starts it',
     params: { name: 'x', state: 'started', masked: false },
     hosts: on(
       'x',
@@ -86,7 +86,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a mask that lasts until the next boot',
+    name: 'removes a runtime mask with --runtime',
     params: { name: 'x', masked: false },
     hosts: on(
       'x',
@@ -101,7 +101,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'files read again, enabled, started, in this order',
+    name: 'reloads the unit files, enables and starts, in that order',
     params: { name: 'x', state: 'started', enabled: true, daemon_reload: true },
     hosts: on(
       'x',
@@ -124,7 +124,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'systemd does not notice a new directory of drop-ins',
+    name: 'reloads for a new drop-in directory that systemd has not noticed',
     params: { name: 'x', daemon_reload: true },
     hosts: on(
       'x',
@@ -138,7 +138,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an empty drop-in hides another one, and /lib is /usr/lib',
+    name: 'does not reload for a drop-in that an empty one hides, or for /lib in place of /usr/lib',
     params: { name: 'x', daemon_reload: true },
     hosts: on(
       'x',
@@ -166,7 +166,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'in check mode, one that was restarted, or stopped and started, runs',
+    name: 'in check mode, a unit counts as running after an assumed restart or start',
     params: { name: 'etcd', state: 'started' },
     hosts: on('etcd', {}, shown('active')),
     assumed: [risk('stop'), { kind: 'start', hosts: ['node001'] }, risk('restart')],
@@ -191,7 +191,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'so is restarting a unit of another name that runs etcd; it is done when its invocation is another one',
+    name: 'the restart of any unit that runs etcd is guarded, and ends with a new invocation ID',
     params: { name: 'store', state: 'restarted' },
     hosts: on(
       'store',
@@ -222,7 +222,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a program that only begins with its name is another one',
+    name: 'a unit that runs etcd-backup is not guarded as etcd',
     params: { name: 'backup', state: 'stopped' },
     hosts: on(
       'backup',
@@ -237,7 +237,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an etcd that stands is restarted, which is a start',
+    name: 'restarting a stopped etcd is declared as a start',
     params: { name: 'etcd', state: 'restarted' },
     hosts: on(
       'etcd',
@@ -252,7 +252,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a reload of what runs',
+    name: 'reloads a running unit',
     params: { name: 'x', state: 'reloaded' },
     hosts: on('x', { 'systemctl reload -- x': '' }, shown('active')),
     expect: {
@@ -261,7 +261,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'one that does not come up',
+    name: 'fails with a journalctl hint if the unit does not start',
     params: { name: 'x', state: 'started' },
     hosts: on('x', { 'systemctl start -- x': { code: 1, stderr: 'Job for x.service failed\nSee …' } }, shown('failed')),
     expect: {
@@ -271,7 +271,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'one that stays stopped counts as not settled',
+    name: 'fails with not-settled if the unit stays inactive after its start',
     params: { name: 'x', state: 'started' },
     hosts: on('x', { 'systemctl start -- x': '' }, shown('inactive')),
     expect: {
@@ -287,13 +287,13 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { enabled: true } },
   },
   {
-    name: 'no such unit',
+    name: 'fails for a unit that does not exist',
     params: { name: 'x', state: 'stopped' },
     hosts: on('x', {}, { stdout: 'LoadState=not-found\nActiveState=inactive\n' }),
     expect: { failure: { code: 'task-failed', message: /there is no unit x on node001/ } },
   },
   {
-    name: 'only unit files, without a unit',
+    name: 'runs daemon-reload without a unit name',
     params: { 'daemon-reload': true },
     hosts: { node001: { answers: { 'systemctl daemon-reload': '' } } },
     expect: {
@@ -304,7 +304,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: "a unit of the task's user",
+    name: 'passes --user with `scope: user`',
     params: { name: 'x', scope: 'user', enabled: true, force: true },
     hosts: {
       node001: {
@@ -323,12 +323,12 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a state without a unit',
+    name: 'lint rejects a state without a unit name',
     params: { state: 'started' },
     expect: { lint: [{ at: [], message: 'the task does not say which unit' }] },
   },
   {
-    name: 'nothing wanted',
+    name: 'lint rejects a task without any action',
     params: {},
     expect: { lint: [{ at: [], message: 'the task does not say what to do with the unit' }] },
   },

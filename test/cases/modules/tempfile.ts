@@ -4,7 +4,7 @@ const ask = (path: string): string => `stat --format=%f %a %U %G %u %g %s %i %d 
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a directory in another one',
+    name: 'creates a temporary directory in `path`, with a prefix and a suffix',
     params: { state: 'directory', path: '/srv', prefix: 'a.', suffix: '.b' },
     hosts: {
       node001: {
@@ -22,7 +22,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'no place for it',
+    name: 'fails if the disk is full',
     params: {},
     hosts: { node001: { answers: { 'mktemp --tmpdir -- ansible.XXXXXXXX': { code: 1, stderr: 'No space left\n' } } } },
     expect: {

@@ -13,7 +13,7 @@ const on = (answers: Record<string, string | Answer>) => ({ node001: { answers }
 // `content` is what the playbook's reader gives: what the template renders to.
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'there already',
+    name: 'changes nothing if the file has the rendered content',
     params: { src: 'a.j2', dest: '/a', content: 'hello\n' },
     hosts: on({ [ask('/a')]: there(), [sum('/a')]: `${hello}  /a\n` }),
     expect: {
@@ -22,7 +22,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a new file',
+    name: 'creates a new file with mode 0644',
     params: { src: 'a.j2', dest: '/a', content: 'hello\n' },
     hosts: on({
       [ask('/a')]: { ...gone, later: [{ stdout: there('644') }] },
@@ -39,7 +39,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'another content: the old one is kept, and so are owner and mode',
+    name: 'replaces different content, makes a backup, and keeps the owner and mode',
     params: { src: 'a.j2', dest: '/a', content: 'hello\n', backup: true },
     nowMs: Date.UTC(2026, 3, 1, 8, 30),
     hosts: on({
@@ -61,7 +61,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'into the spool: a member is wiped',
+    name: 'declares a wipe for a file in the data directory of etcd',
     params: { src: 'a.j2', dest: '/var/lib/etcd/x', content: 'hello\n' },
     hosts: on({
       [ask('/var/lib/etcd/x')]: { ...gone, later: [{ stdout: there('644') }] },
@@ -85,7 +85,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a directory in its place, with another below',
+    name: 'fails if the target inside `dest` is itself a directory',
     params: { src: 'a.j2', dest: '/d', content: '' },
     hosts: on({ [ask('/d')]: folder, [ask('/d/a.j2')]: folder }),
     expect: {
@@ -93,7 +93,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'lines that end as on Windows',
+    name: 'writes CRLF line endings with newline_sequence',
     params: { src: 'a.j2', dest: '/a', content: 'hello\n', newline_sequence: '\\r\\n' },
     hosts: on({
       [ask('/a')]: { ...gone, later: [{ stdout: there('644') }] },
@@ -107,7 +107,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'parameters without effect',
+    name: 'lint warns about parameters that have no effect',
     params: { src: 'a.j2', dest: '/a', variable_start_string: '{{', output_encoding: 'latin1' },
     expect: {
       lint: [

@@ -21,7 +21,7 @@ const problems = [
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'all is as it is to be',
+    name: 'passes valid arguments',
     params: {
       argument_spec,
       validate_args_context: { type: 'role' },
@@ -42,7 +42,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'what is missing, of another type or not among the choices, at any depth',
+    name: 'reports missing arguments, wrong types and invalid choices at any depth',
     params: {
       argument_spec,
       provided_arguments: { mode: 'leader', hosts: ['a', 'c'], peers: [{}, 'x'], tls: { on: 'perhaps' }, lag: 'x' },

@@ -12,13 +12,13 @@ const on = (answers: Record<string, string | Answer>, files: Record<string, stri
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'a port that is open',
+    name: 'returns at once if the port is open',
     params: { port: 2379 },
     hosts: on({ [PORT]: '' }),
     expect: { result: { state: 'started', elapsed: 0, match_groups: [] }, sleptMs: 0 },
   },
   {
-    name: 'one that opens, after a delay, looked at as often as it says',
+    name: 'waits for a port to open, honouring `delay` and `sleep`',
     params: { port: 2379, delay: 3, sleep: 2 },
     hosts: on({ [PORT]: { ...closed, later: [closed, { code: 0 }] } }),
     expect: {
@@ -28,13 +28,13 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'one that closes',
+    name: 'waits for a port to close',
     params: { port: 2379, state: 'stopped' },
     hosts: on({ [PORT]: { code: 0, later: [closed] } }),
     expect: { result: { state: 'stopped', elapsed: 1 } },
   },
   {
-    name: 'one that stays closed; the last wait is not longer than what is left',
+    name: 'times out on a closed port without sleeping past the timeout',
     params: { port: 2379, timeout: 3, sleep: 2 },
     hosts: on({ [PORT]: closed }),
     expect: {
@@ -46,54 +46,54 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'in words of its own, looked at once',
+    name: 'checks once with `timeout: 0`, and fails with `msg`',
     params: { port: 2379, timeout: 0, msg: 'etcd is not there' },
     hosts: on({ [PORT]: closed }),
     expect: { failure: { code: 'timed-out', message: /^etcd is not there$/ }, sleptMs: 0 },
   },
   {
-    name: 'a file that comes',
+    name: 'waits for a file to appear',
     params: { path: '/run/x' },
     hosts: on({ [FILE]: { ...gone, later: [{ stdout: there }] } }),
     expect: { result: { state: 'started', elapsed: 1 } },
   },
   {
-    name: 'a file that goes',
+    name: 'waits for a file to disappear',
     params: { path: '/run/x', state: 'absent' },
     hosts: on({ [FILE]: { stdout: there, later: [gone] } }),
     expect: { result: { state: 'absent', elapsed: 1 } },
   },
   {
-    name: 'a text, at the beginning of a line, with its groups',
+    name: 'matches search_regex line by line, and returns its groups',
     params: { path: '/var/log/x', search_regex: '^ready (\\w+) (?<who>\\w+)$' },
     hosts: on({}, { '/var/log/x': 'not ready yet\nready at node001\n' }),
     expect: { result: { match_groups: ['at', 'node001'], match_groupdict: { who: 'node001' } } },
   },
   {
-    name: 'a text that is not there counts as not there, as does a file',
+    name: 'a missing file satisfies `state: absent` with search_regex',
     params: { path: '/var/log/x', search_regex: 'ready', state: 'absent' },
     hosts: on({}),
     expect: { result: { state: 'absent' } },
   },
   {
-    name: 'a text that does not come',
+    name: 'times out if search_regex never matches',
     params: { path: '/var/log/x', search_regex: 'ready', timeout: 1 },
     hosts: on({}, { '/var/log/x': 'no' }),
     expect: { failure: { code: 'timed-out', message: /after 1 s, waiting until \/var\/log\/x contains ready/ } },
   },
   {
-    name: 'what may not be looked at',
+    name: 'fails if permission to read the path is denied',
     params: { path: '/run/x' },
     hosts: on({ [FILE]: { code: 1, stderr: 'stat: Permission denied' } }),
     expect: { failure: { code: 'task-failed', message: /Permission denied/ } },
   },
   {
-    name: 'only time',
+    name: 'only sleeps if there is neither a port nor a path',
     params: { timeout: '3' },
     expect: { result: { state: 'started', elapsed: 3, port: null, path: null }, sleptMs: 3000 },
   },
   {
-    name: 'what a port sends by itself, with a pattern as Python writes it',
+    name: 'matches a Python pattern against the banner of a port',
     params: { port: 2379, search_regex: '(?i)openssh_(?P<version>[\\d.]+)' },
     hosts: on({
       [`timeout 5 bash -c ${PORT_TEXT} port 127.0.0.1 2379`]: { code: 1, later: [{ stdout: 'SSH-2.0-OpenSSH_9.2\n' }] },
@@ -103,7 +103,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a port without connections, but from one host',
+    name: 'a port counts as drained if only excluded hosts are connected',
     params: { port: 2379, state: 'drained', exclude_hosts: '10.141.0.2' },
     hosts: on(
       {},
@@ -119,16 +119,24 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { state: 'drained', elapsed: 0 } },
   },
   {
-    name: 'a port with a connection',
+    name: 'a port with an active connection does not count as drained',
     params: { port: 2379, state: 'drained', timeout: 0 },
     hosts: on({}, { '/proc/net/tcp': 'head\n   1: 0100008D:094B 02008D0A:A001 01' }),
     expect: { failure: { code: 'timed-out', message: /waiting until port 2379 has no active connections/ } },
   },
   { name: 'both', params: { port: 1, path: '/x' }, expect: { lint: [{ at: ['path'] }] } },
-  { name: 'a text of nothing', params: { search_regex: 'x' }, expect: { lint: [{ at: [] }] } },
-  { name: 'drained without a port', params: { state: 'drained' }, expect: { lint: [{ at: [] }] } },
   {
-    name: 'no regular expression',
+    name: 'lint rejects search_regex without a path or a port',
+    params: { search_regex: 'x' },
+    expect: { lint: [{ at: [] }] },
+  },
+  {
+    name: 'lint rejects `state: drained` without a port',
+    params: { state: 'drained' },
+    expect: { lint: [{ at: [] }] },
+  },
+  {
+    name: 'lint rejects an invalid regular expression',
     params: { path: '/x', search_regex: '(' },
     expect: { lint: [{ message: '( is not a regular expression' }] },
   },

@@ -2,13 +2,13 @@ import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'at once',
+    name: 'returns at once if the host answers',
     params: {},
     hosts: { node001: { answers: { true: '' } } },
     expect: { result: { elapsed: 0 } },
   },
   {
-    name: 'a host that stays away',
+    name: 'times out if the host stays unreachable',
     params: { timeout: 3, delay: 1 },
     hosts: { node001: { answers: { true: { lost: true } } } },
     expect: {

@@ -6,13 +6,13 @@ const RUNNING = 'LoadState=loaded\nActiveState=active\nSubState=running\nMainPID
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'it starts, and keeps running for two seconds',
+    name: 'waits until etcd has started and has run for `stable_for`',
     params: { stable_for: 2 },
     hosts: { node001: { answers: { [SHOW]: { stdout: STOPPED, later: [{ stdout: RUNNING }] } } } },
     expect: { sleptMs: 2100, result: { state: 'active', main_pid: 4711 } },
   },
   {
-    name: 'it runs although it must be stopped',
+    name: 'fails if etcd runs although it should be inactive',
     params: { state: 'inactive', timeout: 0 },
     hosts: { node001: { answers: { [SHOW]: RUNNING } } },
     expect: {

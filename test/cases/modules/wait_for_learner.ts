@@ -18,7 +18,7 @@ const twice = (n: number): number => n * 2;
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'in sync: seen three times in a row',
+    name: 'succeeds once the learner is in sync in three consecutive polls',
     params: { name: 'node002' },
     groups,
     hosts: hosts([1, at(1000)]),
@@ -39,7 +39,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a learner that is looked for is not in sync, however near it was',
+    name: 'a learner that the leader is probing is not in sync, however small its lag',
     params: { name: 'node002', stall: 5 },
     groups,
     hosts: hosts([1, at(1000, 'StateProbe')]),
@@ -64,28 +64,28 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'stalled' }, sleptMs: 6500, progress: [/^node002 receives the database: 7 .*MB/] },
   },
   {
-    name: 'a dead learner that the leader still takes for a live one',
+    name: 'fails for a dead learner that the leader still reports as in sync',
     params: { name: 'node002', stall: 5 },
     groups,
     hosts: hosts([1, { members: [NODE1, { ...learner, down: true }] }]),
     expect: { failure: { code: 'stalled', message: /node002 does not answer/ } },
   },
   {
-    name: 'a break begins the count anew',
+    name: 'a poll that is out of sync restarts the count',
     params: { name: 'node002' },
     groups,
     hosts: hosts([2, at(1000)], [1, at(1000, 'StateProbe')], [1, at(1000)]),
     expect: { sleptMs: 4100, result: { lag: 0 } },
   },
   {
-    name: 'progress, however slow, is no stall; the time limit ends it',
+    name: 'slow progress does not count as a stall, but still hits the timeout',
     params: { name: 'node002', stall: 3, timeout: 8 },
     groups,
     hosts: hosts(...[10, 20, 30, 40, 50, 60, 70, 80, 90, 100, 110, 120].map(match => [1, at(match)] as const)),
     expect: { failure: { code: 'timed-out', message: /not in sync within 8 s/ } },
   },
   {
-    name: "without the leader's own account, the indexes that both report",
+    name: "compares the indexes from `endpoint status` if the leader's progress cannot be read",
     params: { peer_url: 'https://10.141.0.2:2380', polls: 1 },
     groups,
     hosts: {
@@ -100,7 +100,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { lag: 7, source: 'endpoint status' } },
   },
   {
-    name: 'what has not started yet is waited for',
+    name: 'waits for a learner that has not started, until it counts as stalled',
     params: { peer_url: 'https://10.141.0.3:2380', stall: 4 },
     groups,
     hosts: hosts([1, { members: [NODE1, { id: 'abc', name: '', learner: true }] }]),
@@ -110,7 +110,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a healthy voter fulfils it at once',
+    name: 'succeeds at once for a healthy voter',
     params: { name: 'node002' },
     groups,
     hosts: hosts([1, { members: [NODE1, NODE2] }]),
@@ -138,7 +138,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { progress: [/no member of etcd answers/], result: { lag: 0 } },
   },
   {
-    name: 'what is no member is not waited for',
+    name: 'fails at once for a name that is not a member',
     params: { name: 'node009' },
     groups,
     hosts: hosts([1, at(1000)]),
@@ -160,7 +160,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { sleptMs: 0, result: { role: 'learner', member_id: 'assumed', source: 'none' } },
   },
   {
-    name: 'in a simulation, one that a killed run added and nobody started is taken to start by itself',
+    name: 'in a simulation, assumes that an unstarted learner of a killed run will start',
     params: { name: 'node002' },
     groups,
     hosts: hosts([1, { members: [NODE1] }]),
@@ -176,7 +176,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { sleptMs: 0, result: { role: 'learner', name: 'node002', member_id: 'assumed' } },
   },
   {
-    name: 'lint: which learner?',
+    name: 'lint requires a name or a peer URL',
     params: {},
     expect: { lint: [{ severity: 'error' }] },
   },

@@ -14,7 +14,7 @@ const arrived = (megabytes: number): Answer => ({ stdout: `-rw------- 1 0 0 ${me
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'waited for beyond the time limit while the database arrives',
+    name: 'waits beyond the timeout while the member receives the database',
     params: { ...params, stable_for: 0, timeout: 1, data_dir: '/data' },
     groups: { etcd: ['node001'] },
     hosts: {
@@ -30,14 +30,14 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { healthy: true }, sleptMs: 4000, progress: [/^node002 receives the database: 3 MB/] },
   },
   {
-    name: 'healthy, and stays so',
+    name: 'succeeds once the member has stayed healthy',
     params,
     groups: { etcd: ['node001'] },
     hosts: { headnode: {}, node001: { answers: answersOn('node001', all) }, node002: {} },
     expect: { result: { healthy: true, role: 'voter', stopped: [] }, sleptMs: 2000 },
   },
   {
-    name: 'waited for while etcd starts',
+    name: 'waits while etcd is starting',
     params: { ...params, stable_for: 0 },
     groups: { etcd: ['node001'] },
     hosts: {
@@ -48,7 +48,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { healthy: true, role: 'voter' }, sleptMs: 1000, progress: [/runs, but is not healthy yet/] },
   },
   {
-    name: 'one that ends has its last error told',
+    name: 'fails with the last error of etcd if it exits',
     params: { ...params, tolerate_for: 1 },
     groups: { etcd: ['node001'] },
     hosts: {
@@ -83,7 +83,7 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { healthy: false, role: 'unknown', stopped: ['node001', 'node003'] } },
   },
   {
-    name: 'no member',
+    name: 'fails for a name that is not a member, and suggests add-member',
     params: { name: 'node009' },
     groups: { etcd: ['node001'] },
     hosts: { headnode: {}, node001: { answers: answersOn('node001', all) } },

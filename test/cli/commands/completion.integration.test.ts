@@ -73,7 +73,7 @@ test.each<[string[], string[]]>([
     ['start', 'stop'],
   ],
   [['nothing', ''], []],
-])('after %j comes %j', async (words, offered) => {
+])('the completion of %j offers %j', async (words, offered) => {
   const { exitCode, stdout } = await here.quorate('complete', '--', ...words);
   const lines = stdout.split('\n').filter(line => line !== '');
   expect(lines.map(line => line.split('\t')[0])).toEqual(offered);

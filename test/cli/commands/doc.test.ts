@@ -17,7 +17,7 @@ afterAll(() => here.remove());
 const doc = (...words: string[]) => here.quorate('doc', ...words);
 
 describe('quorate doc', () => {
-  test('alone lists all kinds, within 80 columns and without colour where it is no terminal', async () => {
+  test('without arguments lists all kinds of topic, within 80 columns and without colour in a pipe', async () => {
     const { exitCode, stdout } = await doc();
     const headings = stdout.match(/^[A-Z][a-z]+$/gm);
     expect(headings).toEqual([
@@ -72,7 +72,7 @@ describe('quorate doc', () => {
     for (const platform of PLATFORM_NAMES) expect(stdout.split('Get started:')[0]).toContain(platform);
   });
 
-  test('tells a module in the terminal and as Markdown', async () => {
+  test("shows a module's reference for the terminal and as Markdown", async () => {
     const terminal = (await doc('etcd_health')).stdout;
     expect(terminal).toMatch(/^etcd_health\n\nWaits until/);
     expect(terminal).toMatch(/^ {2}stable_for {2}number, default `6`\n {6}Seconds/m);
@@ -80,7 +80,7 @@ describe('quorate doc', () => {
     expect((await doc('etcd_health', '--format', 'markdown')).stdout).toMatch(/^\| `stable_for` \| number \| `6` \|/m);
   });
 
-  test('tells a code as what it means; one of lint with why it matters, and examples', async () => {
+  test('explains an error code, and adds the rationale and examples for a lint code', async () => {
     expect((await doc('code', 'no-quorum')).stdout).toContain(`no-quorum (code)\n\n${codes['no-quorum']}`);
     const { stdout } = await doc('voter-added');
     expect(stdout).toMatch(
@@ -89,7 +89,7 @@ describe('quorate doc', () => {
     expect(stdout).not.toContain('unwatched-promotion');
   });
 
-  test('of a name that several things have, tells all, and how to have one', async () => {
+  test('shows all entries for an ambiguous name, and how to select one', async () => {
     const { stdout } = await doc('default');
     expect(stdout).toMatch(/^default \(keyword\)\n[\s\S]*^default\(default_value.*\(filter\)\n/m);
     expect(stdout).toMatch(/`quorate doc keyword default`, `quorate doc filter default`/);
@@ -116,7 +116,7 @@ describe('quorate doc', () => {
     [['mine.yml', '--snippet'], /^# secret, asked for at the terminal: token\nquorate run mine\.yml -e node=NODE$/],
     [['rolling'], /No entry is called rolling.*rolling-restart/s],
     [['restarts'], /reboot .*Restarts the host/s],
-  ])('%j', async (words, says) => {
+  ])('%j prints the matching entry', async (words, says) => {
     const { exitCode, stdout, stderr } = await doc(...words);
     expect(stdout).toMatch(says);
     expect(stderr).toBe('');

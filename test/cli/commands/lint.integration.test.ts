@@ -1,4 +1,4 @@
-// `quorate lint` as a user runs it: what it takes for files, what it is told by a configuration, what it writes.
+// `quorate lint` on the command line: which files it selects, how it is configured, and what it writes.
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -37,7 +37,7 @@ async function checked(...words: string[]): Promise<readonly string[]> {
   return JSON.parse((await lint(['--format', 'json', ...words])).stdout).summary.files;
 }
 
-describe('what is checked', () => {
+describe('the files that lint selects', () => {
   const files = {
     'a.yml': SOUND,
     'deep/er/b.yaml': SOUND,
@@ -50,7 +50,7 @@ describe('what is checked', () => {
     'group_vars/all.yml': 'size: 1\n',
   };
 
-  test('in a folder, what is ours, and not what belongs to others', async () => {
+  test('in a folder, playbooks, inventories and variables are checked, and other YAML is skipped', async () => {
     await write(files);
     await symlink('..', join(folder, 'deep/up'));
     expect(await checked('.')).toEqual(['a.yml', 'deep/er/b.yaml', 'group_vars/all.yml', 'hosts.yml']);
@@ -61,7 +61,7 @@ describe('what is checked', () => {
     expect(exitCode).toBe(0);
   });
 
-  test('modules and plugins of a role in `roles_path` are known; where the role is left out, they are in doubt', async () => {
+  test('modules and plugins of a role in `roles_path` are known, and cause only warnings if the role is missing', async () => {
     await write({
       'ansible.cfg': '[defaults]\nroles_path = shared\n',
       'shared/tools/library/shout.py': '',
@@ -85,7 +85,7 @@ describe('what is checked', () => {
     }
   });
 
-  test('by globs that no shell expands', async () => {
+  test('lint expands globs itself', async () => {
     await write(files);
     expect(await checked('**/*.{yml,yaml}')).toEqual(await checked('.'));
     expect(await checked('d*/**/[ab].y*ml', 'a.yml')).toEqual(['deep/er/b.yaml', 'a.yml']);
@@ -96,21 +96,21 @@ describe('what is checked', () => {
     [['gone.yml'], 'there is no file or folder gone.yml'],
     [['empty'], 'there is no playbook in empty'],
     [['sound.yml', 'no*.yml'], 'no file matches no*.yml'],
-  ])('%j: nothing checked is an error', async (paths, says) => {
+  ])('%j is an error, because it selects no file', async (paths, says) => {
     await write({ 'empty/notes.txt': '', 'others/compose.yml': 'services: {}\n', 'sound.yml': SOUND });
     const { exitCode, stderr } = await lint(paths);
     expect(stderr).toContain(says);
     expect(exitCode).toBe(3);
   });
 
-  test('a folder with YAML of others alone is no mistake', async () => {
+  test('a folder with only unrelated YAML causes a warning, not an error', async () => {
     await write({ 'others/compose.yml': 'services: {}\n' });
     const { exitCode, stderr } = await lint(['others']);
     expect(stderr).toContain('warning: there is no playbook in others');
     expect(exitCode).toBe(0);
   });
 
-  test('stdin, by the name that it is given', async () => {
+  test('standard input is checked under the name from --stdin-filename', async () => {
     await write({ 'tasks.yml': SOUND });
     const { exitCode, stderr } = await lintInput(['-', '--stdin-filename', 'plays/site.yml'], BROKEN);
     expect(stderr).toContain('plays/site.yml:3:7');
@@ -128,7 +128,7 @@ describe('what is checked', () => {
 });
 
 describe('quorate.yml', () => {
-  test('holds for the folders below it, and its paths are its own', async () => {
+  test('applies to its subfolders, and its paths are relative to itself', async () => {
     await write({
       'quorate.yml':
         'rules:\n  unused-name: { severity: error, exclude: [plays/old/**] }\nexclude: [plays/vendor]\ninventory: hosts.yml\n',
@@ -172,7 +172,7 @@ describe('quorate.yml', () => {
   });
 });
 
-test('a baseline: begun, then only what is new counts, then what is mended is told', async () => {
+test('with a baseline, only new findings count, and fixed ones are reported as obsolete', async () => {
   await write({
     'plays/a.yml': UNUSED,
     'plays/b.yml': `${SOUND} - a: [`,
@@ -208,7 +208,7 @@ describe('--fix', () => {
   const before = `# why it is so\n${BROKEN}      retires: 3   # as it was\n\n`;
   const after = before.replace('debgu', 'debug').replace('retires', 'retries');
 
-  test('writes what it says, in one step, and keeps the mode; a link stays a link', async () => {
+  test("reports each fix, writes atomically, and keeps the file's mode and links", async () => {
     await write({ 'real.yml': before });
     await chmod(join(folder, 'real.yml'), 0o640);
     await symlink('real.yml', join(folder, 'a.yml'));
@@ -233,7 +233,7 @@ describe('--fix', () => {
     expect(await readFile(join(folder, 'a.yml'), 'utf8')).toBe(before);
   });
 
-  test('not what is ignored, not in files that are only included, not what is no UTF-8', async () => {
+  test('leaves ignored findings, files that are only included, and invalid UTF-8 alone', async () => {
     const ignored = SOUND.replace(
       '{ msg: hi }',
       '{ msg: hi }\n      no_log: no # quorate-ignore boolean-string: shared',
@@ -250,7 +250,7 @@ describe('--fix', () => {
     expect(await readFile(join(folder, 'a.yml'), 'utf8')).toBe(ignored);
   });
 
-  test('says why it cannot write, and leaves what lies there', async () => {
+  test('reports why a file cannot be written, and changes nothing', async () => {
     await write({ 'a.yml': before, '.a.yml.abababab': 'of another' });
     const { exitCode, stderr } = await lint(['--fix', 'a.yml']);
     expect(stderr).toMatch(/^quorate: a\.yml cannot be written: EEXIST/);
@@ -279,7 +279,7 @@ describe('--fix', () => {
     });
   });
 
-  test('what goes to stdout in another format stays that format', async () => {
+  test('reports its fixes on stderr, so that JSON on stdout stays valid', async () => {
     await write({ 'a.yml': before });
     const { stdout, stderr } = await lint(['--fix', '--format', 'json', 'a.yml']);
     expect(JSON.parse(stdout).findings).toEqual([]);
@@ -287,7 +287,7 @@ describe('--fix', () => {
   });
 });
 
-test('--output takes the format, and the terminal stays for people', async () => {
+test('--output writes the chosen format to the file, and the terminal still gets text', async () => {
   await write({ 'a.yml': BROKEN });
   const { stdout, stderr, exitCode } = await lint(['a.yml', '--format', 'sarif', '--output', 'lint.sarif']);
   expect(JSON.parse(await readFile(join(folder, 'lint.sarif'), 'utf8')).version).toBe('2.1.0');

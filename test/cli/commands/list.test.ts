@@ -76,7 +76,7 @@ describe('quorate run, instead of running,', () => {
     expect(exitCode).toBe(0);
   });
 
-  test('lists hosts, tasks and tags together, after what they are limited to; a secret is not shown', async () => {
+  test('lists hosts, tasks and tags together, respects --limit and --tags, and hides secrets', async () => {
     const given = ['-i', 'hosts.yml', '-e', 'node=node003', '--limit', 'node002', '--tags', 'look,inner'];
     const { exitCode, stdout } = await list('--list-hosts', '--list-tasks', '--list-tags', ...given);
     expect(stdout).toBe(`playbook: play.yml
@@ -98,7 +98,7 @@ describe('quorate run, instead of running,', () => {
     expect(stdout.match(/TASK TAGS: .*/g)).toEqual(['TASK TAGS: [look]', 'TASK TAGS: [base, look]']);
   });
 
-  test('checks the playbook, with what it is given', async () => {
+  test('only checks the playbook with --syntax-check', async () => {
     expect(await list('--syntax-check')).toMatchObject({ exitCode: 0, stdout: 'playbook: play.yml', stderr: '' });
     expect(await list('--syntax-check', '--list-tags')).toMatchObject({ stdout: expect.stringContaining('TASK TAGS') });
   });

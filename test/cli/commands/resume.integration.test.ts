@@ -144,8 +144,8 @@ describe('a command that has killed quorate', () => {
   });
 });
 
-describe('what must happen once, and was under way on a host that has lost its records', () => {
-  test('is asked about; without a terminal a word on the command line says it, and is kept', async () => {
+describe('a non-repeatable task that was interrupted on a host that has lost its job records', () => {
+  test('needs a decision, which can be given on the command line and is recorded', async () => {
     await once();
     // While it is under way on the host: its trace is there, and its end is not.
     const midway = (send: (signal: NodeJS.Signals) => void) => {
@@ -187,7 +187,7 @@ describe('what must happen once, and was under way on a host that has lost its r
     expect((await journal()).text).not.toContain(SECRET);
   });
 
-  test('is done again where that is said; what only its name knows is refused', async () => {
+  test('runs again with --repeat, but not if --repeat names another task', async () => {
     await once();
     await disturbed(/echo one/, kill, ...RUN);
     await loseRecords();
@@ -197,8 +197,8 @@ describe('what must happen once, and was under way on a host that has lost its r
   });
 });
 
-describe('stopping', () => {
-  test('once: the step is finished; the resume goes on after it', async () => {
+describe('stopping a run', () => {
+  test('with one Ctrl-C finishes the current task, and the resume continues after it', async () => {
     await once();
     const stopped = await disturbed(/echo one/, send => send('SIGINT'), ...RUN);
     expect(stopped.exitCode).toBe(130);
@@ -212,15 +212,15 @@ describe('stopping', () => {
 
   test.each<[string, Disturbance]>([
     [
-      'the end of its terminal, however often that is told',
+      'one or more hang-ups of its terminal',
       send => {
         send('SIGHUP');
         setTimeout(() => send('SIGHUP'), 100);
       },
     ],
     // Which it sees when it has something to write.
-    ['the end of what reads its output', (_, closeOutput) => closeOutput()],
-  ])('by %s: as by one Ctrl-C', async (_, disturbance) => {
+    ['a closed output pipe', (_, closeOutput) => closeOutput()],
+  ])('by %s acts like one Ctrl-C', async (_, disturbance) => {
     await once();
     expect(await disturbed(/echo one/, disturbance, ...RUN)).toMatchObject({ exitCode: 130 });
     expect(await logged()).toMatch(/^one\n(?:two\n)?$/);
@@ -229,7 +229,7 @@ describe('stopping', () => {
     expect(await logged()).toBe(`one\ntwo\nlast ${SECRET.length} me\n`);
   });
 
-  test('twice: its job is ended and said to be unknown; the resume asks', async () => {
+  test('with two Ctrl-C kills the job, and the resume asks about its unknown outcome', async () => {
     await once();
     const twice = (send: (signal: NodeJS.Signals) => void) => {
       send('SIGINT');
@@ -243,7 +243,7 @@ describe('stopping', () => {
   });
 });
 
-test('what failed is tried again, what was done before it is not; a playbook that has changed is shown first', async () => {
+test('a resume retries only the failed task, and needs --accept-changes if the playbook has changed', async () => {
   const text = (then: string) =>
     `- hosts: all\n  tasks:\n    - command: sh -c 'echo first >> ${folder}/log'\n    - name: then\n      command: ${then}\n`;
   await playbook(text('test -e /nowhere'));
@@ -272,7 +272,7 @@ test('what failed is tried again, what was done before it is not; a playbook tha
   expect(await quorate('resume')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('not-resumable') });
 });
 
-test('without a name it needs a terminal, to ask whether the newest run that is not done is meant', async () => {
+test('`resume` without a run name needs a terminal to confirm the newest unfinished run', async () => {
   await playbook('- hosts: all\n  tasks:\n    - name: then\n      command: test -e there\n');
   await quorate('run', 'site.yml', '-i', 'hosts.yml');
   const [{ run } = { run: '' }] = await runs();
@@ -290,7 +290,7 @@ test('without a name it needs a terminal, to ask whether the newest run that is 
   expect(await answering(folder, ['resume'], [[question, 'yes\n']])).toMatchObject({ exitCode: 0 });
 });
 
-test('hosts that are others than before are shown first; so are runs that go on, and damaged journals', async () => {
+test('`resume` reports changed hosts, a run that is still active, and a damaged journal', async () => {
   await playbook('- hosts: all\n  tasks:\n    - pause: { seconds: 100 }\n');
   const going = start('run', 'site.yml', '-i', 'hosts.yml');
   while ((await runs())[0]?.outcome !== 'running') await new Promise(resolve => setTimeout(resolve, 50));
@@ -317,7 +317,7 @@ test('hosts that are others than before are shown first; so are runs that go on,
   });
 });
 
-test('runs are listed, shown step by step, and deleted: those that are not done only when that is said', async () => {
+test('`runs` lists, shows and prunes runs, and prunes unfinished ones only with --unfinished', async () => {
   await playbook(`- hosts: all\n  tasks:\n    - name: count\n      command: sh -c 'echo x >> ${folder}/log'\n`);
   expect((await quorate('runs')).stdout).toContain('there are no runs in');
   await quorate('run', 'site.yml', '-i', 'hosts.yml');
@@ -345,7 +345,7 @@ test('runs are listed, shown step by step, and deleted: those that are not done 
   expect(await runs()).toEqual([]);
 });
 
-test('where nothing can be kept, nothing is begun, and it says where', async () => {
+test('a run does not start if the state directory cannot be written, and names that directory', async () => {
   await playbook('- hosts: here\n  tasks:\n    - shell: echo done >> log\n');
   await writeFile(join(folder, 'state'), 'a file, so that no directory can be made in its place');
   const { exitCode, stderr } = await quorate('run', 'site.yml', '-i', 'hosts.yml');
@@ -356,7 +356,7 @@ test('where nothing can be kept, nothing is begun, and it says where', async () 
   expect(await logged()).toBe('');
 });
 
-test('a new run names the handlers that an earlier one did not come to, until a resume has done them', async () => {
+test('a new run names the pending handlers of an earlier one, until a resume has run them', async () => {
   await playbook(`
 - hosts: here
   tasks:
@@ -411,7 +411,7 @@ test('the lock of a process that is stopped, and silent for long, is not taken f
   await journal();
 });
 
-test('the lock of a run from before this host was started anew is waited out', async () => {
+test("a resume waits for a run's lock from before a reboot to expire", async () => {
   await playbook('- hosts: here\n  tasks:\n    - name: waits\n      pause: { seconds: 2 }\n');
   await disturbed(/task +waits/, kill, 'run', 'site.yml', '-i', 'hosts.yml');
   const [{ run } = { run: '' }] = await runs();
@@ -425,7 +425,7 @@ test('the lock of a run from before this host was started anew is waited out', a
   expect(Date.now() - begunMs).toBeGreaterThan(6000);
 });
 
-test('what a killed run left on a host is removed by the next run there, once it is certain that nobody is at it', async () => {
+test('the next run removes the job records of a killed run once its lock is stale', async () => {
   await writeFile(join(folder, 'look.yml'), '- hosts: here\n  tasks:\n    - stat: { path: / }\n');
   await playbook('- hosts: here\n  tasks:\n    - stat: { path: / }\n    - name: waits\n      pause: { seconds: 2 }\n');
   await disturbed(/task +waits/, kill, 'run', 'site.yml', '-i', 'hosts.yml');
@@ -443,7 +443,7 @@ test('what a killed run left on a host is removed by the next run there, once it
   expect(await quorate('resume', run)).toMatchObject({ exitCode: 0 });
 });
 
-test('a run whose lock is taken away under it says so, and comes to its end', async () => {
+test('a run whose lock is deleted warns about it, and still finishes', async () => {
   await playbook('- hosts: here\n  tasks:\n    - name: waits\n      pause: { seconds: 7 }\n');
   const held = join(folder, 'state', 'runs');
   const takeAway = async () => {

@@ -68,7 +68,7 @@ test.each<[string, boolean, Ended[], string]>([
     [ended('a', 'changed'), ended('b', 'unknown', { item: '1' }), ended('b', 'unknown')],
     '1 change would be made; 1 step depends on what was not run',
   ],
-])('after %s', (_, check, events, text) => {
+])('the last line of a run describes its changes after %s', (_, check, events, text) => {
   const progress = new RunProgress();
   for (const event of stamped([begins(check), ...events])) progress.update(event);
   expect(describeChanges(progress)).toBe(text);
@@ -84,6 +84,9 @@ test.each<[string, string[], string | undefined, string]>([
   ['Add node0021 as a learner', ['node002'], undefined, 'Add node0021 as a learner (node002)'],
   ['Copy to node002', ['node002'], 'ca', 'Copy to node002 (ca)'],
   ['Say something', [], '', 'Say something'],
-])('“%s” in the rounds %j, item %j', (name, within, item, title) => {
-  expect(titleWithItem(name, within, item)).toBe(title);
-});
+])(
+  'the title of the task “%s” shows the enclosing items %j and its own item %j as needed',
+  (name, within, item, title) => {
+    expect(titleWithItem(name, within, item)).toBe(title);
+  },
+);

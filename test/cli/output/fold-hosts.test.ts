@@ -1,4 +1,4 @@
-// On many hosts, a log has one line for those that fare alike.
+// With many hosts, the log has one line for all hosts with the same result.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { plainView } from '../../../src/cli/output/plain.ts';
 import type { RunEvent } from '../../../src/core/event.ts';
@@ -28,7 +28,7 @@ function log(count: number): readonly string[] {
   return text.split('\n').map(line => line.slice(9));
 }
 
-test('of more than 20 hosts, those that are alike share a line, with the time of the slowest', () => {
+test('with more than 20 hosts, equal results share a log line, with the time of the slowest', () => {
   expect(log(200)).toEqual([
     'task        look [node001..node200]',
     'ok          node001..node006,node008..node200: look (299ms)',
@@ -38,7 +38,7 @@ test('of more than 20 hosts, those that are alike share a line, with the time of
   ]);
 });
 
-test('of fewer, each has its own', () => expect(log(20)).toHaveLength(23));
+test('with few hosts, each host has its own log line', () => expect(log(20)).toHaveLength(23));
 
 test('hosts that end one after the other share a line, which is written when no more follow', () => {
   vi.useFakeTimers();

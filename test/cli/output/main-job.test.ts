@@ -41,7 +41,7 @@ test("the phases and the summary fit, with the shell's prompt, and no line is to
   expect(lines.filter(line => [...line].length > 80)).toEqual([]);
 });
 
-test('its log leaves the demo 20 of its 80 lines, and has no conditions or places', () => {
+test('the log of the main job has fewer than 60 lines, and no conditions or file positions', () => {
   let log = '';
   const view = plainView(text => (log += text), { brief });
   for (const event of events) view.event(event);

@@ -1,4 +1,4 @@
-// What of a task's result is shown: what its command printed.
+// How much of a command's output is shown, by the task's status and the verbosity.
 import { expect, test } from 'vitest';
 import { outputOf } from '../../../src/cli/output/output.ts';
 import { conditionLine } from '../../../src/cli/output/text/format.ts';
@@ -16,7 +16,13 @@ test.each<[string, Status, number, Json, readonly string[]]>([
   ['a failure', 'failed', 0, printed, ['stdout:', '  a', '  b', 'stderr: c']],
   ['a failure that is ignored', 'ignored', 0, printed, ['stdout:', '  a', '  b', 'stderr: c']],
   ['a failure of which the message says all', 'failed', 0, { stdout: '', stderr: 'no such key' }, []],
-  ['the same with -v', 'failed', 1, { stdout: '', stderr: 'no such key' }, ['stderr: no such key']],
+  [
+    'a failure whose message says all, with -v',
+    'failed',
+    1,
+    { stdout: '', stderr: 'no such key' },
+    ['stderr: no such key'],
+  ],
   [
     'a failure that printed much',
     'failed',
@@ -32,9 +38,9 @@ test.each<[string, Status, number, Json, readonly string[]]>([
   ],
   ['control characters', 'failed', 0, { stdout: '\u001b[2Ja\u0007\nb\r' }, ['stdout:', '  a', '  b']],
   ['a task without a command', 'failed', 0, { exists: true }, []],
-  ['the same with -vv', 'ok', 2, { exists: true, message: '' }, ['exists: true']],
+  ['a task without a command, with -vv', 'ok', 2, { exists: true, message: '' }, ['exists: true']],
   ['a task with no_log', 'failed', 2, {}, []],
-])('%s', (_, status, verbose, result, lines) => {
+])("the expected part of a task's output is shown for %s", (_, status, verbose, result, lines) => {
   expect(outputOf({ status, result, error }, verbose)).toEqual(lines);
 });
 
@@ -44,6 +50,6 @@ test.each([
     { role: 'follower', count: 2 },
     '`when: role == \'leader\'` is false: role is "follower", count is 2 (site.yml:3:13)',
   ],
-])('a condition with the values %j', (values, text) => {
+])('a condition is printed with the values of its variables: %j', (values, text) => {
   expect(conditionLine({ text: "role == 'leader'", place: 'site.yml:3:13', values })).toBe(text);
 });

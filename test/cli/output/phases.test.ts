@@ -53,7 +53,7 @@ async function lastFrame(events: readonly RunEvent[], detail: Detail = {}): Prom
 }
 
 describe('at a terminal', () => {
-  test("a finished phase is one line with what it has to tell, and the user's own tasks stay", async () => {
+  test("a finished phase collapses to one line with its messages, and the user's own tasks stay visible", async () => {
     expect(await lastFrame(RUN)).toBe(`
 Play  headnode
   ✔ Check the cluster                                  1.0s

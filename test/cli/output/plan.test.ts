@@ -57,7 +57,7 @@ function reportOf(told: readonly RunEvent[]) {
   return view.report();
 }
 
-test('a report holds every step, a loop by its items, and what the changes cost', () => {
+test('the plan report lists every step and loop item, with its verdicts', () => {
   const report = reportOf(events);
   expect(report.steps.map(step => [step.where.name, step.where.item, step.status])).toEqual([
     ['look', undefined, 'ok'],
@@ -69,7 +69,7 @@ test('a report holds every step, a loop by its items, and what the changes cost'
   expect(report.yes).toEqual({ changes: true, allow: [] });
 });
 
-test('people see the steps, the membership after each, points of no return and the yes', () => {
+test('the printed plan shows the steps, the membership after each, irreversible steps and what must be confirmed', () => {
   const text = renderPlan(reportOf(events));
   expect(text).toContain('would change  promote, headnode\n                node002: learner → voter\n');
   expect(text).toContain('afterwards: 2 voters, 0 learners; quorum 2; fault tolerance 0');
@@ -78,7 +78,7 @@ test('people see the steps, the membership after each, points of no return and t
   expect(text).toContain('run asks to confirm 1 step (or takes --yes)');
 });
 
-test('an interruption is told with its time, and a restart that stops no voter with none', () => {
+test('the plan shows how long writes pause, and no pause for a restart that stops no voter', () => {
   const at = (after: Verdict['after'], kind: Verdict['kind']) => {
     const verdict = {
       kind,
@@ -99,7 +99,7 @@ test('an interruption is told with its time, and a restart that stops no voter w
   expect(at(quorumStatusOf(3), 'safe')).toBeUndefined();
 });
 
-test('as commands: the way from host to host, what to wait for, and what nobody knows a command for', () => {
+test('the plan as manual commands shows the ssh hops, the waits, and the steps without a known command', () => {
   expect(manualStepLines(manualTasksOf(reportOf(events)), 'headnode')).toEqual([
     '# promote',
     '[root@headnode ~]# ssh node001',
@@ -110,7 +110,7 @@ test('as commands: the way from host to host, what to wait for, and what nobody 
   ]);
 });
 
-test('a refusal is told with what it would take', () => {
+test('the plan shows a refusal with the --allow that would override it', () => {
   const refused: Verdict = { kind: 'refused', risk: promote, reason: 'a voter is down', allowName: 'voter-down' };
   const report = reportOf([
     judged('promote', refused),
@@ -128,7 +128,7 @@ test('a refusal is told with what it would take', () => {
   expect(renderPlan(report)).toContain('to accept the risk: --allow voter-down');
 });
 
-test('simulated kills: a line if all runs end as they should, and each way in which they do not', () => {
+test('the plan summarizes simulated kills in one line if all resumes succeed, and lists each problem otherwise', () => {
   const told = (simulation: SimulationReport) => {
     const text = renderPlan({ ...reportOf(events), simulation });
     return text.slice(text.indexOf('Simulated kills')).trimEnd().split('\n');

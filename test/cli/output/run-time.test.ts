@@ -23,7 +23,7 @@ test.each<[string, PlannedStep[], Readonly<Record<string, number[]>>, string | u
   ['nothing to change', [step('etcd_status', { status: 'ok', changes: [] })], {}, undefined],
   ['only looked at', [step('x', { status: 'ok', changes: [], durationMs: 30_000 }), step('file')], {}, 'about 30 s'],
   ['a long one', [step('x'), step('y')], { x: [1_900], y: [1_000, 2_400, 2_500, 3_800] }, 'about 75 min'],
-])('%s', (_, steps, seconds, text) => {
+])('the duration of a run is estimated from its steps: %s', (_, steps, seconds, text) => {
   const time = runTimeOf(steps, ({ module }) => (seconds[module] ?? []).map(s => s * 1000));
   expect(time && runTimeText(time)).toBe(text);
 });

@@ -29,12 +29,12 @@ function shown(make: (write: (text: string) => void) => View, events: readonly S
 const plain = (...events: RunEvent[]) => shown(plainView, stamped(events));
 const looked = where('look');
 
-describe('plain lines', () => {
-  test('of a run that comes to its goal', async () => {
+describe('plain log lines', () => {
+  test('of a successful run match their snapshot', async () => {
     await expect(shown(plainView, stamped(goodRun))).toMatchFileSnapshot('expected/plain-good.txt');
   });
 
-  test('of a run that is stopped say what was done, what was under way, what is now, what to type', async () => {
+  test("of an interrupted run show the finished and interrupted tasks, the cluster's state and the next command", async () => {
     await expect(shown(plainView, stamped(stoppedRun))).toMatchFileSnapshot('expected/plain-stopped.txt');
   });
 
@@ -72,13 +72,13 @@ describe('plain lines', () => {
     expect(text).toContain('red textover');
   });
 
-  test('tell progress only every ten seconds an execution', () => {
+  test('report the progress of a task at most every ten seconds', () => {
     const progress = (n: number): RunEvent => ({ type: 'progress', where: looked, progress: { text: `at ${n}` } });
     const events = Array.from({ length: 25 }, (_, i) => progress(i));
     expect(shown(plainView, stamped(events)).match(/at \d+/g)).toEqual(['at 0', 'at 10', 'at 20']);
   });
 
-  test('name the rounds and the delegation', () => {
+  test('name the loop items and the delegate host', () => {
     const far = where('Stop etcd', { on: 'node002', within: ['round one'], item: 'x' });
     expect(plain({ type: 'retry', where: far, attempt: 1, attempts: 3, waitMs: 5_000, because: 'it\nruns' })).toBe(
       '10:42:15 retry       headnode on node002: try 1 of 3 failed; the next one in 5s: it runs\n',
@@ -89,12 +89,12 @@ describe('plain lines', () => {
   });
 });
 
-test('a check says that it only looks', () => {
+test('the log of a run in check mode says "check mode"', () => {
   const text = plain({ type: 'run-started', run: 'r', playbook: 'p.yml', check: true, inputs: {}, hosts: ['h'] });
   expect(text).toContain('(check mode)');
 });
 
-test('a change that was stopped is told as not seen, and not as a failure', () => {
+test('an interrupted change is reported as having an unknown outcome, not as failed', () => {
   const error = { code: 'interrupted', message: 'it was stopped' } as const;
   const text = plain(
     { type: 'changing', where: looked, changes: [{ what: 'w' }] },
@@ -140,7 +140,7 @@ test.each<[string, RunEvent[], string]>([
   expect(plain(...begun, end).slice(-said.length)).toBe(said);
 });
 
-test('the end names what is left on disks: what lies side by side together', () => {
+test('the summary lists the files left on disks, grouped by directory', () => {
   const left = [
     { host: 'node001', path: '/backup/1', bytes: 1.25e9 },
     { host: 'node002', path: '/backup/2', bytes: 1.25e9 },
@@ -211,12 +211,12 @@ test.each<[string, Pick<RunEvent & { type: 'ended' }, 'status' | 'answer'>, stri
   ['node003 answers', { status: 'ok', answer: 'yes' }, 'ok'],
   ['Who leads?', { status: 'ok' }, 'ok'],
   ['Does node003 answer?', { status: 'unreachable' }, 'unreachable'],
-])('the check “%s” that ended as %j is told as %s', (name, end, word) => {
+])('the check “%s” that ended as %j is logged as %s', (name, end, word) => {
   const text = plain({ type: 'ended', where: where(name), ...end, durationMs: 1, changes: [], result: {} });
   expect(text).toBe(`10:42:15 ${word.padEnd(11)} headnode: ${name} (1ms)\n`);
 });
 
-test('a loop that changed something is told once, by its items', () => {
+test('the summary lists the changed items of a loop, and not the loop itself again', () => {
   const item = { ...looked, item: 'one' };
   const ended = { type: 'ended', status: 'changed', durationMs: 1, changes: [{ what: 'w' }], result: {} } as const;
   const end = { type: 'run-ended', outcome: 'failed', durationMs: 1, totals: {}, next: [] } as const;
@@ -226,7 +226,7 @@ test('a loop that changed something is told once, by its items', () => {
   );
 });
 
-test('JSON lines are the events', () => {
+test('the JSON view prints each event as one line', () => {
   const events = stamped(goodRun);
   const lines = shown(jsonView, events).trimEnd().split('\n');
   expect(lines.map(line => JSON.parse(line))).toEqual(events);
@@ -238,7 +238,7 @@ describe('the membership', () => {
     ['single', single],
     ['three', three],
     ['half-way', halfWay],
-  ])('%s', async (name, view) => {
+  ])('is rendered as in its snapshot: %s', async (name, view) => {
     await expect(renderMembership(view)).toMatchFileSnapshot(`expected/membership-${name}.txt`);
   });
 

@@ -63,11 +63,11 @@ describe('stopping the only voter', () => {
   const reportWith = async (allow: readonly string[]) =>
     reportFrom((await runOn(await memoryCluster({ voters: 1 }), STOP, {}, { allow })).events);
 
-  test('is a refusal', async () => {
+  test('is reported as refused', async () => {
     expect(await reportWith([])).toMatchObject({ outcome: 'refused', changes: [], decisions: [{ kind: 'refusal' }] });
   });
 
-  test('is an override with --allow', async () => {
+  test('is reported as an override if --allow was given', async () => {
     const { decisions } = await reportWith(['quorum-lost']);
     expect(decisions).toMatchObject([{ kind: 'override', text: expect.stringContaining('--allow quorum-lost') }]);
   });

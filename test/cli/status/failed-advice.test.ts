@@ -42,7 +42,7 @@ test.each([
     undefined,
   ],
   ['one that changed members', start('node002'), journal({ node: 'node002' }, [...stamped(goodRun), end]), undefined],
-])('%s', (_, command, past, why) => {
+])('status decides whether its advice would repeat a failed run: %s', (_, command, past, why) => {
   const failed = failedRunIn(past, 0);
   expect(failed && repeats(command, failed) ? failed.why : undefined).toBe(why);
 });

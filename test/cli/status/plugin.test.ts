@@ -30,7 +30,7 @@ function plugin(check: Parameters<typeof runAsPlugin>[2], limitS?: number) {
   return { code: runAsPlugin(io, limitS, check), lines, waits, endWait: timer.resolve };
 }
 
-test('the line and the code of a check that ends in time are kept', async () => {
+test('the monitoring plugin passes on the output and exit code of a check that ends in time', async () => {
   const { code, lines, waits } = plugin(async io => {
     io.out.write('ETCD CRITICAL - down\n');
     return 2;

@@ -30,7 +30,7 @@ import { allSituations } from '../../diagnosis/situations.ts';
 
 const page = (name: string) => readFile(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');
 
-test('the impact first, and the command to type next at the very end', () => {
+test('status prints the impact first, and the next command last', () => {
   const report = statusAfter(stopped('node003'), inUnits(['node003'], { lastExit: 'signal 9' }));
   expect(renderStatus(report).split('\n')).toEqual([
     'clients can read and write; one more failure would stop the cluster',
@@ -46,7 +46,7 @@ test('the impact first, and the command to type next at the very end', () => {
   ]);
 });
 
-test('the manual shows what it prints', async () => {
+test("the manual's example matches the real output of status", async () => {
   const [text, report] = [
     await page('status.md'),
     statusOfRecording('the alarm NOSPACE, and a node that is off for good'),
@@ -54,7 +54,7 @@ test('the manual shows what it prints', async () => {
   expect(/# quorate status\n([^`]*)/.exec(text)?.[1]).toBe(renderStatus(report));
 });
 
-test('without quorum, where nobody tells who the members are, the nodes do', () => {
+test('without a quorum or a member list, status finds the stopped members from their nodes', () => {
   const report = statusAfter(
     stopped('node002', 'node003'),
     inUnits(['node001'], { sinceMs: NOW_MS - 1000 }),
@@ -65,13 +65,13 @@ test('without quorum, where nobody tells who the members are, the nodes do', () 
   );
 });
 
-test('nodes that never ran etcd have lost nothing', () => {
+test('status advises no command if no node has ever run etcd', () => {
   const { advice, impact } = statusReport({ nodes: [], spares: [] }, {}, NOW_MS);
   expect(advice).toMatchObject({ command: null, reason: expect.stringMatching(/^no member of etcd answers/) });
   expect(impact.service).toBe('unknown');
 });
 
-test('where all is well it says so, and what it has checked', () => {
+test('for a healthy cluster, status says that all is well and lists its checks', () => {
   expect(renderStatus(statusAfter())).toMatch(
     /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, restart, settings, alarms, other-clusters, identity, .*backups, runs\nnothing to do\n$/,
   );
@@ -102,7 +102,7 @@ test('members are shown with their nodes, and commands name the nodes', () => {
   expect(text).toMatch(/^node003 \(etcd3\) +voter +unhealthy[\s\S]*start-member -e node=node003\n$/m);
 });
 
-test('a member that is behind the leader, and one that is ahead of what the leader said before', () => {
+test('status shows how far a member lags behind the leader, and never a negative lag', () => {
   const { members } = statusAfter(
     inStatuses(['node002'], { raftAppliedIndex: 12 }),
     inStatuses(['node003'], { raftAppliedIndex: 4 }),
@@ -150,13 +150,16 @@ describe('for monitoring', () => {
   });
 });
 
-test.each([[['node003']], [['node002', 'node003']]])('while %j are off, the last line gives up nothing', names => {
-  const lines = renderStatus(statusAfter(off(...names)))
-    .trimEnd()
-    .split('\n');
-  expect(lines).toContainEqual(expect.stringMatching(/^Only if .* never comes? back:$/));
-  expect(lines.at(-1)).toBe(`do next: bring ${names.join(', ')} back, as described above`);
-});
+test.each([[['node003']], [['node002', 'node003']]])(
+  'while %j are off, the last line does not advise giving up data or members',
+  names => {
+    const lines = renderStatus(statusAfter(off(...names)))
+      .trimEnd()
+      .split('\n');
+    expect(lines).toContainEqual(expect.stringMatching(/^Only if .* never comes? back:$/));
+    expect(lines.at(-1)).toBe(`do next: bring ${names.join(', ')} back, as described above`);
+  },
+);
 
 test('the command for another cluster has the inventory and the login', () => {
   const report = statusAfter(facts({ otherClusters: ['events'] }));

@@ -64,13 +64,13 @@ test.each([
   [493, '0755'],
   [384, '0600'],
   [400, '0400'],
-])('mode: %i', (mode, octal) => {
+])('the numeric mode %i is converted to an octal string', (mode, octal) => {
   const given = { mode };
   convertParameters(module, given);
   expect(given).toEqual({ mode: octal });
 });
 
-test('a parameter without effect is told, unless it asks for what is done anyway', () => {
+test('an ignored parameter causes a warning, unless its value matches what the module does anyway', () => {
   expect(ignoredParameters(module, { flag: 'no' })).toEqual([
     { at: ['flag'], severity: 'warning', message: '`flag` has no effect: it is always so' },
   ]);

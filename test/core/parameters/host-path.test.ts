@@ -26,7 +26,7 @@ test.each([
   ['$DATA/${DATA}x/$NONE', '/data//datax/$NONE'],
   ['link/../x', '/real/x'],
   ['/srv/../etc', '/etc'],
-])('%s', async (written, absolute) => {
+])('the path %s is resolved to an absolute path on the host', async (written, absolute) => {
   const { host } = scriptedHost({ name: 'paths', params: {}, hosts: { node001: { answers } }, expect: {} });
   expect(await absolutePath(written, host)).toBe(absolute);
 });

@@ -132,7 +132,7 @@ async function leadsToHealth(platform: PlatformName, { title, voters, strikes }:
 export function testFaultsOn(platform: PlatformName, { allPairs }: { readonly allPairs: boolean }): void {
   const turn = PLATFORM_NAMES.indexOf(platform);
   for (const [name, fault] of shareOf(faultsOn(platform), { every: 3, turn }))
-    test(`a member ${name}`, async () => {
+    test(`following the advice of status heals a member ${name}`, async () => {
       const [, stage] = await knownCluster(platform, 3);
       await healsAlone(stage, fault);
     });

@@ -103,7 +103,7 @@ describeOnLab('extend-to-three, cmsh strict', () => {
   test('one member becomes three; run again, it changes nothing; no acknowledged write is lost', () =>
     extendsToThree(lab));
 
-  test('status names every member, and nothing to mend', async () => {
+  test('status lists every member, and finds no problem', async () => {
     const { exitCode, stdout } = await lab.exec('headnode', ['quorate', 'status']);
     expect(exitCode).toBe(0);
     expect(stdout).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');

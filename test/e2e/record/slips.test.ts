@@ -36,7 +36,7 @@ for (const [voters, wanted] of Map.groupBy(missing, ({ trial }) => trial.procedu
   describeOnLab(`recordings of slips beside ${voters} voters`, () => {
     const lab = withCheckpoint('record-slips', ['--nodes', '4', '--members', String(voters)]);
 
-    test.each(wanted)('$kind', async ({ trial, path }) => {
+    test.each(wanted)('records status after the mistake $kind', async ({ trial, path }) => {
       const stage = await labStage(lab);
       await untilServing(stage, stage.members);
       for (const key of ['a', 'b', 'c']) await etcdctl(stage, 'node001', 'put', key, 'before the slip');

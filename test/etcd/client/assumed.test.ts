@@ -18,7 +18,7 @@ test.each<[boolean, readonly Risk[]]>([
   [false, [service('stop', 'node001'), start('node001')]],
   [false, [service('stop', 'node002')]],
   [false, [service('restart', 'node001')]],
-])('%s after %j', (isStopped, assumed) => {
+])('isAssumedStopped is %s in check mode after %j, and always false in a real run', (isStopped, assumed) => {
   expect(isAssumedStopped({ check: true, assumed }, 'node001')).toBe(isStopped);
   expect(isAssumedStopped({ check: false, assumed }, 'node001')).toBe(false);
 });

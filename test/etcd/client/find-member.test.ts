@@ -16,20 +16,24 @@ const members = [
   member('d4', '', 4),
 ];
 
-describe('a member is found', () => {
+describe('looking up a member', () => {
   test.each([
-    ['by its ID', { id: '0A1' }, 'a1'],
-    ['by its ID, whoever else has its name', { id: 'c3', name: 'node002' }, 'c3'],
-    ['by its peer URL', { peerUrl: 'HTTPS://10.141.0.3:2380/' }, 'c3'],
-    ['by its peer URL, where several have its name', { peerUrl: 'https://10.141.0.2:2380', name: 'node002' }, 'b2'],
-    ['by its name', { name: 'node001' }, 'a1'],
-    ['never by an empty name', { name: '' }, undefined],
-    ['not where there is none', { name: 'node009' }, undefined],
+    ['finds it by its ID', { id: '0A1' }, 'a1'],
+    ['finds it by its ID, even if another has the same name', { id: 'c3', name: 'node002' }, 'c3'],
+    ['finds it by its peer URL', { peerUrl: 'HTTPS://10.141.0.3:2380/' }, 'c3'],
+    [
+      'finds it by its peer URL if several have its name',
+      { peerUrl: 'https://10.141.0.2:2380', name: 'node002' },
+      'b2',
+    ],
+    ['finds it by its name', { name: 'node001' }, 'a1'],
+    ['finds nothing for an empty name', { name: '' }, undefined],
+    ['finds nothing if no member matches', { name: 'node009' }, undefined],
   ] as const)('%s', (_, reference, id) => {
     expect(findMember(members, reference)?.id).toBe(id);
   });
 
-  test('never by a name that several have: each is named with its peer URL, and what to write', () => {
+  test('fails for an ambiguous name, and lists the peer URLs to choose from', () => {
     const error = expect.objectContaining({
       code: 'ambiguous-member',
       message: '2 members have the name node002: https://10.141.0.2:2380 (ID b2); https://10.141.0.3:2380 (ID c3)',
@@ -39,7 +43,7 @@ describe('a member is found', () => {
     expect(findMemberByName(members, 'https://10.141.0.3:2380', 'to')?.id).toBe('c3');
   });
 
-  test('for an add by its peer URL alone', () => {
+  test('uses only the peer URL for an addition', () => {
     const add = (peerUrl: string): Pick<MembershipRisk, 'change' | 'member'> => ({
       change: 'add-learner',
       member: { name: 'node002', peerUrl },

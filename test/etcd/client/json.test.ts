@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../../../src/etcd/client/json.ts';
 
-test('IDs keep their digits, as hex', () => {
+test('parseEtcdJson converts 64-bit IDs to hex without losing digits', () => {
   const list = mapIn(
     parseEtcdJson(
       '{"header":{"cluster_id":17236459866476129883,"member_id": 10708191523840644696,"raft_term":2},"members":[{"ID":1,"isLearner":true}]}',
@@ -14,18 +14,18 @@ test('IDs keep their digits, as hex', () => {
   expect(mapIn(listIn(list.members)[0]).ID).toBe('1');
 });
 
-test('the largest ID', () => {
+test('parseEtcdJson reads the largest 64-bit ID', () => {
   expect(mapIn(parseEtcdJson('{"leader":18446744073709551615}')).leader).toBe('ffffffffffffffff');
 });
 
-test('what is not there is empty', () => {
+test("missing fields in etcd's JSON are read as empty values", () => {
   const nothing = mapIn(parseEtcdJson('{}'));
   expect([textIn(nothing.a), numberIn(nothing.b), listIn(nothing.c)]).toEqual(['', 0, []]);
   // etcdctl 3.6 prints null where no endpoint answers.
   expect(listIn(parseEtcdJson('null'))).toEqual([]);
 });
 
-test('what is no JSON is nothing', () => {
+test('parseEtcdJson returns undefined for output that is not JSON', () => {
   expect(parseEtcdJson('NAME:\n\tsnapshot')).toBeUndefined();
   expect(parseEtcdJson('')).toBeUndefined();
 });

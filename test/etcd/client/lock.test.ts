@@ -177,7 +177,7 @@ describe('the lock on a membership', () => {
   describe('while etcd accepts no writes (NOSPACE)', () => {
     const full = () => Object.assign(new FakeEtcd(), { full: true });
 
-    test('is a role, which keeps others out, then and afterwards, until its run ends', async () => {
+    test('is stored as an etcd role, which blocks other runs until it is released', async () => {
       const etcd = full();
       const host = hostOf(etcd, new HandClock(START_MS));
       const held = await etcdLock(owner('first')).take(host, access);
@@ -198,7 +198,7 @@ describe('the lock on a membership', () => {
       await etcdLock(owner('second')).take(host, access);
     });
 
-    test('is still held by who had it before', async () => {
+    test('still blocks other runs if it was taken before the alarm', async () => {
       const etcd = new FakeEtcd();
       const host = hostOf(etcd, new HandClock(START_MS));
       await etcdLock(owner('first')).take(host, access);
@@ -217,7 +217,7 @@ describe('the lock on a membership', () => {
       expect([...etcd.roles]).toEqual([]);
     });
 
-    test('is not to be had for a user who may not add roles', async () => {
+    test('fails with no-space for a user who may not add roles', async () => {
       const etcd = Object.assign(full(), { rolesAllowed: false });
       const taken = etcdLock(owner('first')).take(hostOf(etcd, new HandClock(START_MS)), access);
       await expect(taken).rejects.toMatchObject({ code: 'no-space' });
@@ -227,17 +227,17 @@ describe('the lock on a membership', () => {
   const good = { run: 'r', who: 'w', sinceMs: START_MS, process: 'x', cluster: CLUSTER_ID };
   test.each([
     ['without a lease', good, ''],
-    ['of an impossible time', { ...good, sinceMs: 1e99 }, 'aa'],
-    ['of a time before there was quorate', { ...good, sinceMs: 1 }, 'aa'],
-    ['of a negative time', { ...good, sinceMs: -1e15 }, 'aa'],
-    ['of a time that is a text', { ...good, sinceMs: '2026-11-26' }, 'aa'],
-    ['of a run with a name that moves the cursor', { ...good, run: 'r\u001b[2J' }, 'aa'],
-    ['of a person with a name that is read backwards', { ...good, who: '\u202eroot' }, 'aa'],
+    ['with an impossible time', { ...good, sinceMs: 1e99 }, 'aa'],
+    ['with a time that is too far in the past', { ...good, sinceMs: 1 }, 'aa'],
+    ['with a negative time', { ...good, sinceMs: -1e15 }, 'aa'],
+    ['whose time is a string', { ...good, sinceMs: '2026-11-26' }, 'aa'],
+    ['with cursor movements in the name of its run', { ...good, run: 'r\u001b[2J' }, 'aa'],
+    ['with bidi controls in the name of its holder', { ...good, who: '\u202eroot' }, 'aa'],
     ['without a process', { ...good, process: undefined }, 'aa'],
     ['of no cluster', { ...good, cluster: {} }, 'aa'],
     ['that is a list', [good], 'aa'],
     ['that is null', null, 'aa'],
-  ])('%s blocks nobody without saying how to remove it', async (_, value, lease) => {
+  ])('an invalid lock %s is reported with the command that removes it', async (_, value, lease) => {
     const etcd = new FakeEtcd();
     etcd.key = { value: JSON.stringify(value), lease, revision: 4 };
     await expect(etcdLock(owner('first')).take(hostOf(etcd, new HandClock(START_MS)), access)).rejects.toMatchObject({
@@ -251,7 +251,7 @@ describe('the lock on a membership', () => {
   test.each([
     ['without a lease', '', {}],
     ['with a lease', 'aa', { expiresS: 87 }],
-  ])('%s it is told to people, and how to remove it', async (_, lease, expires) => {
+  ])('an invalid lock is listed as broken, with the command that removes it: %s', async (_, lease, expires) => {
     const etcd = new FakeEtcd();
     etcd.leases.add('aa');
     etcd.key = { value: JSON.stringify({ ...good, sinceMs: 1e99 }), lease, revision: 4 };
@@ -260,7 +260,7 @@ describe('the lock on a membership', () => {
     expect(await observeLocks(client, access)).toEqual({ locks: [], broken: { remove, ...expires } });
   });
 
-  test('is one for two ways to the same cluster', async () => {
+  test('is taken only once if the same cluster is reached in two ways', async () => {
     const etcd = new FakeEtcd();
     const host = hostOf(etcd, new HandClock(START_MS));
     const lock = etcdLock(owner('first'));
@@ -281,7 +281,7 @@ describe('the lock on a membership', () => {
     await etcdLock(owner('first')).free(host, access);
   });
 
-  test('that a snapshot of another cluster brought along is none', async () => {
+  test('is ignored if it was restored from a snapshot of another cluster', async () => {
     const etcd = new FakeEtcd();
     const clock = new HandClock(START_MS);
     await etcdLock(owner('first')).take(hostOf(etcd, clock), access);
@@ -289,7 +289,7 @@ describe('the lock on a membership', () => {
     expect(JSON.parse(etcd.key?.value ?? '')).toMatchObject({ run: 'second', cluster: 'abcd' });
   });
 
-  test('cannot be kept without quorum', async () => {
+  test('cannot be taken without a quorum', async () => {
     const down: FakeCluster = { members: [NODE1, { ...NODE2, down: true }] };
     const host = hostOf(new FakeEtcd(), new HandClock(START_MS), down);
     await expect(etcdLock(owner('first')).take(host, access)).rejects.toMatchObject({ code: 'no-quorum' });
@@ -312,7 +312,7 @@ describe('a lock whose cluster has members that are down', () => {
     expect([etcd.renewed.length, etcd.key, [...etcd.askedOn]]).toEqual([1, undefined, ['node002']]);
   });
 
-  test('is not asked for where all have stopped', async () => {
+  test('fails with no-quorum, without a request, if all members have stopped', async () => {
     const [etcd, nodes] = [new FakeEtcd(), nodesOf({ members })];
     const held = await etcdLock(owner('first')).take(hostAmong(nodes, etcd, new HandClock(START_MS)), access);
     const stopped = { members: members.map(member => ({ ...member, down: true })) };

@@ -57,7 +57,7 @@ async function readAgain(now: FakeCluster, first: FakeCluster = before, more = {
   return { cluster: await look(), commands: asked.length };
 }
 
-test('a healthy cluster is looked at again with one command', async () => {
+test('re-reading a healthy cluster takes a single command', async () => {
   const { cluster, commands } = await readAgain({ ...before, leader: 'node002' });
   expect(commands).toBe(1);
   expect(cluster).toMatchObject({ leaderId: NODE2.id, alarms: [], linearizable: true });
@@ -70,7 +70,7 @@ test.each<[string, FakeCluster]>([
   ['a healthy voter is no longer listed', { members: [NODE1, NODE2, LEARNER] }],
   ['another member answers', { members: [NODE1, NODE2, { ...NODE3, answersAs: 'abcd' }, LEARNER] }],
   ['there is no leader', { ...before, leader: 'none' }],
-])('with all commands if %s', async (_, now) => {
+])('re-reading the cluster takes further commands if %s', async (_, now) => {
   expect((await readAgain(now)).commands).toBeGreaterThan(1);
 });
 
@@ -78,7 +78,7 @@ const three = { members: [NODE1, NODE2, NODE3] };
 const oneDown = { members: [NODE1, NODE2, { ...NODE3, down: true }] };
 const healthOf = ({ members }) => members.map(({ health }) => health);
 
-test('one command follows an added member, and the removal of a learner', async () => {
+test('re-reading the cluster takes a single command after a member was added or a learner removed', async () => {
   const added = await readAgain({ members: [...before.members, { id: 'abcd', name: '', learner: true }] });
   expect([added.commands, added.cluster.members.at(-1)]).toMatchObject([1, { id: 'abcd', health: 'unknown' }]);
   const removed = await readAgain(three);
@@ -98,12 +98,12 @@ test('a promoted member counts as a healthy voter only after a second command ha
   expect(refusing.commands).toBeGreaterThan(2);
 });
 
-test('of a member that is still down, only the port is tried', async () => {
+test('re-reading the cluster tests only the port of a member that is still down', async () => {
   const { cluster, commands } = await readAgain(oneDown, oneDown);
   expect([commands, healthOf(cluster)]).toEqual([2, ['healthy', 'healthy', 'unhealthy']]);
 });
 
-test('a cluster that has stopped gets one short look, which waits for its members in vain', async () => {
+test('the single-command read is tried only once on a cluster that has stopped', async () => {
   const { answers, asked, look } = watched(three);
   await look();
   const stopped = { members: three.members.map(member => ({ ...member, down: true })) };
@@ -118,7 +118,7 @@ test('a member that is back is seen at once', async () => {
   expect(healthOf((await readAgain(three, oneDown)).cluster)).toEqual(['healthy', 'healthy', 'healthy']);
 });
 
-test('a member that hangs is not waited for again, and its late answer counts in the next look', async () => {
+test('a member that hangs is not waited for again, and its late response counts in the next read', async () => {
   const { answers, asked, look } = watched(three);
   const status = etcdctl(['node003'], 'endpoint status --write-out=json', 3);
   const answer = answers[status];

@@ -1,4 +1,4 @@
-// The pages of the quick round, from a real etcd and through the real script.
+// The HTTP status pages that the quick check between commands reads, from a real etcd with the real script.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { listIn, mapIn, parseEtcdJson } from '../../../src/etcd/client/json.ts';
@@ -11,7 +11,7 @@ import { runName } from '../../support/processes.ts';
 
 const CLIENT_PAGES: readonly Page[] = ['health', 'debug/vars', 'metrics'];
 
-test('the pages confirm what etcdctl has read, and nothing else', async () => {
+test("etcd's HTTP status pages confirm the state that etcdctl has read, and no other state", async () => {
   const folder = await mkdtemp('/tmp/quorate-test-');
   onTestFinished(() => rm(folder, { recursive: true }));
   const { host, connection } = await localHost(runName('pages'));

@@ -98,14 +98,14 @@ describe('readCluster', () => {
     expect([...host.clusterCache.unresponsive]).toEqual([]);
   });
 
-  test('a host that comes with another cluster is no longer overlooked', async () => {
+  test('fails with wrong-cluster if an unresponsive host returns with another cluster', async () => {
     const other = { ...three, id: 'feed', members: three.members.map(m => ({ ...m, clusterId: 'feed' })) };
     const host = scene({ node001: three, node002: other });
     host.clusterCache.unresponsive.add('node002');
     await expect(readCluster(host, access)).rejects.toMatchObject({ code: 'wrong-cluster' });
   });
 
-  test('does not ask etcdctl for what takes no connection, and waits less long for it the next time', async () => {
+  test('does not run etcdctl against a closed port, and uses a shorter timeout for it next time', async () => {
     const down: FakeCluster = { members: [NODE1, NODE2, { ...NODE3, down: true }] };
     const host = scene({ node001: down });
     const asked: string[] = [];
@@ -152,7 +152,7 @@ describe('readCluster', () => {
     await expect(readCluster(host, { module: 'etcd/other' })).rejects.toThrow();
   });
 
-  describe('where a read proves a quorum, and the host that made it sees none', () => {
+  describe('if a read proves a quorum, but its host cannot reach the other members', () => {
     /** It answers reads, and says of all others that they are down. */
     const blind: FakeCluster = { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] };
     const blindAnswers = {
@@ -178,7 +178,7 @@ describe('readCluster', () => {
       expect(cluster.leaderId).toBe(NODE1.id);
     });
 
-    test('and no other host tells more, the quorum is there all the same', async () => {
+    test('the quorum counts as present even if no other host can be reached', async () => {
       const host = cutOff(askedFirst({ node002: {}, node003: {} }), ['node002', 'node003']);
       const { cluster } = await readCluster(host, access);
       expect(cluster.members.map(m => m.health)).toEqual(['healthy', 'unhealthy', 'unhealthy']);
@@ -187,7 +187,7 @@ describe('readCluster', () => {
     });
   });
 
-  test('a host that knows of no quorum does not speak for others that take longer', async () => {
+  test('waits for slower hosts if the first one sees no quorum', async () => {
     const alone: FakeCluster = { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] };
     const host = scene({ node001: alone, node002: three, node003: three });
     const slow: Host = {
@@ -208,13 +208,13 @@ describe('readCluster', () => {
     expect([cluster.linearizable, cluster.members.length]).toEqual([true, 3]);
   });
 
-  test('a member that answers as another is not healthy', async () => {
+  test("counts a member as unhealthy if it answers with another member's ID", async () => {
     const swapped = { members: [NODE1, { ...NODE2, answersAs: NODE3.id }] };
     const { cluster } = await readCluster(scene({ node001: swapped }), access);
     expect(cluster.members.map(m => m.health)).toEqual(['healthy', 'unhealthy']);
   });
 
-  test('a disagreement about the leader is no leader', async () => {
+  test('reports no leader if the members do not agree on one', async () => {
     const host = scene({ node001: { members: [NODE1, NODE2], leader: 'node009' } });
     expect((await readCluster(host, access)).cluster.leaderId).toBeUndefined();
   });
@@ -277,7 +277,7 @@ describe('readCluster', () => {
   });
 });
 
-describe('a change whose answer was lost', () => {
+describe('a membership change whose response was lost', () => {
   const added: FakeCluster = { members: [NODE1, { ...NODE3, name: '', learner: true }] };
   const member = { name: 'node003', peerUrl: peerUrlOf('node003') };
 
@@ -306,7 +306,7 @@ describe('a change whose answer was lost', () => {
     return { host: losingHost, runs };
   }
 
-  test('is settled by the list: it was made', async () => {
+  test('is not sent again if the member list shows that it was made', async () => {
     const { host, runs } = losing({ members: [NODE1] }, added);
     await addLearner(host, access, member);
     expect(runs).toHaveLength(1);
@@ -320,7 +320,7 @@ describe('a change whose answer was lost', () => {
     expect(runs).toHaveLength(1);
   });
 
-  test('a promotion', async () => {
+  test('is not sent again if the member list shows that the learner was promoted', async () => {
     const learner = { ...NODE2, learner: true };
     const { host, runs } = losing({ members: [NODE1, learner] }, { members: [NODE1, NODE2] });
     await promote(host, access, NODE2.id);

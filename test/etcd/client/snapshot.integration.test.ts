@@ -1,4 +1,5 @@
-// How a snapshot gets its name, on this machine's own shell; in place of etcdctl, `cp` puts a file there. With etcdctl: test/e2e.
+// The script that saves and names a snapshot, in a real shell, with `cp` in place of etcdctl. test/e2e uses the real
+// etcdctl.
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
@@ -32,7 +33,7 @@ async function leave(name: string, ageS = 0): Promise<void> {
   await utimes(join(directory, name), Date.now() / 1000 - ageS, Date.now() / 1000 - ageS);
 }
 
-test('a whole one gets its name, in a directory for its owner alone', async () => {
+test('a complete snapshot gets its final name, in a directory that only its owner can read', async () => {
   const sums = `1056 ${checksum.toString('hex')} ${checksum.toString('hex')}`;
   expect(await save(whole)).toMatchObject({ exitCode: 0, stdout: `${sums}\n${directory}/etcd-node001-1` });
   expect(await readFile(join(directory, 'etcd-node001-1'))).toEqual(whole);
@@ -40,7 +41,7 @@ test('a whole one gets its name, in a directory for its owner alone', async () =
   expect(await readdir(directory)).toEqual(['etcd-node001-1']);
 });
 
-test('the second of a second gets the next name', async () => {
+test('a second snapshot within the same second gets a numbered suffix', async () => {
   await save(whole);
   expect((await save(whole)).stdout.split('\n')[1]).toBe(`${directory}/etcd-node001-1-2`);
 });
@@ -49,29 +50,29 @@ test.each([
   ['with another checksum', Buffer.concat([database, Buffer.alloc(32)])],
   ['cut off', whole.subarray(0, 1000)],
   [
-    'of no whole pages',
+    'with an incomplete page',
     Buffer.concat([database.subarray(1), createHash('sha256').update(database.subarray(1)).digest()]),
   ],
-])('one %s gets none, and is deleted', async (_, bytes) => {
+])('a damaged snapshot is deleted: one %s', async (_, bytes) => {
   const { exitCode, stdout } = await save(bytes);
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^\d+ \w+ \w+$/);
   expect(await readdir(directory)).toEqual([]);
 });
 
-test('where the tool fails, its status and words are told, and nothing is left', async () => {
+test('if etcdctl fails, the script passes on its exit code and error, and leaves no file', async () => {
   const fails = ['sh', '-c', 'echo half > "$1.part"; echo half > "$1"; echo no room >&2; exit 5', 'sh'];
   expect(await save(whole, ...fails)).toMatchObject({ exitCode: 5, stdout: '', stderr: 'no room' });
   expect(await readdir(directory)).toEqual([]);
 });
 
-test('ended half-way, it leaves nothing', async () => {
+test('a snapshot that is interrupted leaves no file', async () => {
   const ends = ['sh', '-c', 'echo half > "$1"; kill -TERM "$PPID"; sleep 1', 'sh'];
   expect(await save(whole, ...ends)).toMatchObject({ exitCode: 143 });
   expect(await readdir(directory)).toEqual([]);
 });
 
-test('what a dead one left here goes with the next, or after a day; that of a living one stays', async () => {
+test('partial files are deleted if their process is dead or they are a day old, and kept otherwise', async () => {
   const dead = (await execa('sh', ['-c', 'echo $$'])).stdout;
   await leave(`.etcd-node001-0.${hostname()}.${dead}.partial`);
   await leave(`.etcd-node001-0.${hostname()}.${dead}.partial.part`);

@@ -16,7 +16,7 @@ async function restarting(down) {
   return host;
 }
 
-test('a restart that never ends fails once the quorum is lost', async () => {
+test('waiting for a restart that never ends fails once the quorum is lost', async () => {
   const host = await restarting(members);
   await expect(whileQuorumHolds(host, host.cluster.access, new Promise(() => {}))).rejects.toMatchObject({
     code: 'no-quorum',
@@ -24,7 +24,7 @@ test('a restart that never ends fails once the quorum is lost', async () => {
   });
 });
 
-test('a slow one is waited for while the others have a quorum', async () => {
+test('a slow restart is waited for while the other members have a quorum', async () => {
   const host = await restarting([NODE1]);
   const startMs = host.clock.now();
   const slow = async () => {

@@ -29,7 +29,7 @@ test.each<[string, string, (machine: Machine) => unknown]>([
   ['the installed etcd fails with', RESTART, dropIn('Environment=ETCD_SNAPSHOT_COUNT=many')],
   ['one minor version at a time', RESTART, machine => Object.assign(machine, { installedVersion: '3.7.1' })],
   ['the unit etcd is not enabled', 'reboot:', ({ enabledUnits }) => enabledUnits.clear()],
-])('the guard and status both say: %s', async (why, task, change) => {
+])('the guard and status give the same reason why a member would not restart: %s', async (why, task, change) => {
   const cluster = await clusterAfter(change);
   const { server } = cluster.machine('node003');
   expect((await run(cluster, task)).error?.message).toContain(why);

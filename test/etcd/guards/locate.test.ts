@@ -81,11 +81,11 @@ describe('a folder that looks like the data of a member', () => {
     ['the place that it links to', '/disk/etcd/member', '/disk/etcd/member'],
     ['a link to it', '/var/tmp/link', '/disk/etcd'],
     ['the folder of the log', '/wal', '/wal'],
-  ])('is one if it is %s', async (_, path, real) => {
+  ])('is guarded if it is %s', async (_, path, real) => {
     expect(await located(wipe(path), resolving(path, real))).toEqual([wipe(path)]);
   });
 
-  test('is one if the host does not tell where etcd keeps its data', async () => {
+  test('is guarded if the host does not report where etcd keeps its data', async () => {
     expect(await located(wipe('/var/tmp/drill'), { node001: noEtcd })).toEqual([wipe('/var/tmp/drill')]);
   });
 });

@@ -114,25 +114,28 @@ const snapshot = (membership: string, ageMs = 0): SnapshotEvidence => ({
 });
 const OF_ONE = `${NODE1.id}:voter`;
 
-describe('what a command says only in part', () => {
-  test('another name of a host is found by its address', async () => {
+describe('a command whose target is only partly known', () => {
+  test('is matched to a member by address if it uses another name of the host', async () => {
     const { verdict } = await judge({ risk: service('stop', 'etcd-three'), phases: [[1, three]] });
     expect(verdict).toMatchObject({ kind: 'fragile', after: { healthy: 2 } });
   });
 
-  test('hosts that it does not name are all members', async () => {
+  test('is assumed to affect all members if its host is unknown', async () => {
     const risk = { ...service('stop', '$node'), anyHost: true as const };
     const { verdict } = await judge({ risk, phases: [[1, three]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
   });
 
-  test.each(['remove', 'update'] as const)('a member that it does not name is a healthy voter: %s', async change => {
-    const { verdict } = await judge({
-      risk: { kind: 'membership', change, member: {}, access: { module: 'etcd/kube-default' } },
-      phases: [[1, three]],
-    });
-    expect(verdict.after).toMatchObject({ healthy: 2 });
-  });
+  test.each(['remove', 'update'] as const)(
+    'is assumed to affect a healthy voter if its member is unknown: %s',
+    async change => {
+      const { verdict } = await judge({
+        risk: { kind: 'membership', change, member: {}, access: { module: 'etcd/kube-default' } },
+        phases: [[1, three]],
+      });
+      expect(verdict.after).toMatchObject({ healthy: 2 });
+    },
+  );
 });
 
 describe('a package that restarts etcd', () => {
@@ -148,28 +151,28 @@ describe('a package that restarts etcd', () => {
   });
 
   test.each([
-    ['where etcd runs', { stdout: '40\n' }, []],
-    ['where that cannot be told', { code: 127 }, []],
-    ['where the run will have started it', {}, [{ kind: 'start', hosts: ['node002'] }]],
-  ] as const)('counts %s', async (_, out, assumed) => {
+    ['if etcd runs', { stdout: '40\n' }, []],
+    ['if it is unknown whether etcd runs', { code: 127 }, []],
+    ['if the run will have started etcd by then', {}, [{ kind: 'start', hosts: ['node002'] }]],
+  ] as const)('is guarded as a restart %s', async (_, out, assumed) => {
     const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on(out) }, assumed });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
   });
 });
 
-describe('an add', () => {
+describe('adding a member', () => {
   test('to one healthy voter is safe, and nothing is waited for', async () => {
     const { verdict, sleptMs } = await judge({ risk: add, phases: [[1, one]] });
     expect(verdict).toMatchObject({ kind: 'safe', before: { voters: 1 }, after: { learners: 1, spareVoters: 0 } });
     expect(sleptMs).toBe(0);
   });
 
-  test('to several waits until they were connected for 6 s', async () => {
+  test('to several voters waits until they have been connected for 6 s', async () => {
     const { verdict, sleptMs } = await judge({ risk: add, phases: [[1, { members: [NODE1, NODE2] }]] });
     expect([verdict.kind, sleptMs]).toEqual(['safe', 6000]);
   });
 
-  test('is refused where one of them goes away meanwhile', async () => {
+  test('is refused if a voter goes down during that wait', async () => {
     const down = { members: [NODE1, { ...NODE2, down: true }, { id: 'aa', name: 'node004' }] };
     const up = { members: [NODE1, NODE2, { id: 'aa', name: 'node004' }] };
     const { verdict } = await judge({
@@ -205,7 +208,7 @@ describe('an add', () => {
     });
   });
 
-  test('of a voter to one is refused', async () => {
+  test('as a voter to a single member is refused, because it would cost the quorum', async () => {
     const { verdict } = await judge({ risk: { ...add, change: 'add-voter' }, phases: [[1, one]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
     expect(verdict.reason).toBe('1 of 2 voters would be healthy, but the quorum is 2');
@@ -219,27 +222,27 @@ describe('a promotion', () => {
     expect(verdict.reason).toBe('fault tolerance rises from 0 to 1');
   });
 
-  test('of one that is behind is refused', async () => {
+  test('of a learner that is behind is refused', async () => {
     const behind = { ...twoAndLearner, progress: { node003: { match: 500 } } };
     const { verdict } = await judge({ risk: promote, phases: [[9, behind]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'not-in-sync' });
     expect(verdict.reason).toMatch(/node003 is 500 entries behind/);
   });
 
-  test('of one that the leader has no connection with is refused', async () => {
+  test('of a learner without a connection to the leader is refused', async () => {
     const cut = { ...twoAndLearner, progress: { node003: { match: 1000, peers: 0 } } };
     const { verdict } = await judge({ risk: promote, phases: [[9, cut]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'not-in-sync' });
     expect(verdict.reason).toMatch(/node003 has no connection to the leader/);
   });
 
-  test('of one that is dead is refused, though the server would do it', async () => {
+  test('of a dead learner is refused, although etcd would accept it', async () => {
     const dead = { members: [NODE1, NODE2, { ...NODE3, learner: true, down: true }] };
     const { verdict } = await judge({ risk: promote, phases: [[1, dead]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'learner-down' });
   });
 
-  test('of one that is dead is refused in a real run, whatever was guarded before it', async () => {
+  test('of a dead learner is refused in a real run, even after an assumed restart', async () => {
     const dead = { members: [NODE1, NODE2, { ...NODE3, learner: true, down: true }] };
     const { verdict } = await judge({
       risk: promote,
@@ -250,18 +253,18 @@ describe('a promotion', () => {
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'learner-down' });
   });
 
-  test('in check mode takes a learner that is still behind to have been waited for', async () => {
+  test('of a learner that is behind is safe in check mode, which assumes a wait', async () => {
     const behind = { ...twoAndLearner, progress: { node003: { match: 500 } } };
     const { verdict } = await judge({ risk: promote, phases: [[9, behind]], check: true });
     expect(verdict.kind).toBe('safe');
   });
 
-  test('of one that an earlier part of the same change would add is refused', async () => {
+  test('of a learner that the same change has yet to add is refused', async () => {
     const { verdict } = await judge({ risk: promote, phases: [[1, { members: [NODE1, NODE2] }]], assumed: [add] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'learner-down' });
   });
 
-  test('in check mode takes a learner that was assumed to be in sync', async () => {
+  test('of a learner whose addition was only assumed is safe in check mode', async () => {
     const { verdict } = await judge({
       risk: promote,
       phases: [[1, { members: [NODE1, NODE2] }]],
@@ -303,18 +306,21 @@ describe('a stop', () => {
   test.each([
     ['since the assumed change', 1, 'interrupts'],
     ['before the assumed change', 0, 'refused'],
-  ])('in check mode a snapshot that would be taken %s', async (_, assumedAfter, kind) => {
-    const { verdict } = await judge({
-      risk: service('restart', 'node001'),
-      phases: [[1, one]],
-      assumed: [add],
-      evidence: [{ kind: 'snapshot', takenAtMs: NOW_MS, path: '', membership: '', assumedAfter }],
-      check: true,
-    });
-    expect(verdict.kind).toBe(kind);
-  });
+  ])(
+    'in check mode counts an assumed snapshot only if it follows the last change: taken %s',
+    async (_, assumedAfter, kind) => {
+      const { verdict } = await judge({
+        risk: service('restart', 'node001'),
+        phases: [[1, one]],
+        assumed: [add],
+        evidence: [{ kind: 'snapshot', takenAtMs: NOW_MS, path: '', membership: '', assumedAfter }],
+        check: true,
+      });
+      expect(verdict.kind).toBe(kind);
+    },
+  );
 
-  test('of one of three is fragile', async () => {
+  test('of one of three voters is fragile', async () => {
     const { verdict } = await judge({ risk: service('stop', 'node003'), phases: [[1, three]] });
     expect(verdict).toMatchObject({ kind: 'fragile', before: { spareVoters: 1 }, after: { spareVoters: 0 } });
   });
@@ -346,7 +352,7 @@ describe('a stop', () => {
     expect(verdict).toMatchObject(expected);
   });
 
-  test('of a voter that is called otherwise than its host is found by its address', async () => {
+  test('of a voter that is not named after its host is recognized by its address', async () => {
     const named = { members: [NODE1, { id: 'aa', name: 'etcd-002' }] };
     const { verdict } = await judge({
       risk: service('stop', 'node002'),
@@ -414,7 +420,7 @@ describe('a change by somebody else', () => {
     return { view: seen, since };
   };
 
-  test('since the last look is refused, and told', async () => {
+  test('since the last read causes a refusal that describes it', async () => {
     const { verdict } = await judge({
       risk: service('stop', 'node002'),
       phases: [[1, twoAndLearner]],
@@ -430,7 +436,7 @@ describe('a change by somebody else', () => {
     ['was made', twoAndLearner],
     ['was not made', { members: [NODE1, NODE2] }],
     ['was made, and has not started', { members: [NODE1, NODE2, { ...NODE3, name: '', learner: true }] }],
-  ])("is told from the run's own, whose outcome need not be known: it %s", async (_, now) => {
+  ])("is not confused with the run's own change of unknown outcome, which %s", async (_, now) => {
     const { verdict } = await judge({
       risk: service('stop', 'node002'),
       phases: [[1, now]],
@@ -448,7 +454,7 @@ describe('a change by somebody else', () => {
     expect(verdict.reason).toMatch(/: node002 was removed since/);
   });
 
-  test('another cluster in its place is one', async () => {
+  test('is reported if the cluster ID has changed', async () => {
     const { verdict } = await judge({
       risk: service('stop', 'node002'),
       phases: [[1, { ...three, id: 'abcd' }]],
@@ -521,7 +527,7 @@ describe('a change with several risks', () => {
       { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] },
       ['quorum-lost'],
     ],
-  ])('%s', async (_, risk, cluster, expected) => {
+  ])('is refused for each of them: %s', async (_, risk, cluster, expected) => {
     expect(names(await judge({ risk, phases: [[9, cluster]] }))).toEqual(expected);
   });
 });
@@ -546,16 +552,16 @@ describe('a restore from a snapshot', () => {
     );
   });
 
-  test('is safe where nobody knows of a quorum: all of etcd is stopped then', async () => {
+  test('is safe if no member reports a quorum', async () => {
     const { verdict } = await judge({ risk: service('restore', 'node001'), phases: [], others: silent });
     expect(verdict).toMatchObject({ kind: 'safe', reason: expect.stringMatching(/^there is no quorum: no member/) });
   });
 
   test.each([
-    ['refused where so many hosts are silent that they may have one', [], { kind: 'refused', allowName: 'unseen' }],
-    ['safe where those are known to be lost', ['node002', 'node003'], { kind: 'safe' }],
-    ['safe where one of them is, and the other is no quorum', ['node002'], { kind: 'safe' }],
-  ])('where nobody knows of a quorum is %s', async (_, lost, expected) => {
+    ['refused if the unreachable hosts could form one', [], { kind: 'refused', allowName: 'unseen' }],
+    ['safe if the unreachable hosts are declared lost', ['node002', 'node003'], { kind: 'safe' }],
+    ['safe if one host is declared lost and the other cannot form a quorum alone', ['node002'], { kind: 'safe' }],
+  ])('without a visible quorum is %s', async (_, lost, expected) => {
     const { verdict } = await judge({
       risk: { ...service('restore', 'node001'), lost },
       phases: [],
@@ -571,7 +577,7 @@ describe('a restore from a snapshot', () => {
     [{ ...promote, change: 'remove' as const, member: { name: 'node003' } }, 'unseen'],
     [service('stop', 'node002'), 'unseen'],
   ])(
-    'and any change, where a read proves a quorum of voters that cannot be seen, is refused',
+    'is refused, like any other change, if a read proves a quorum among unreachable voters',
     async (risk, allowName) => {
       const blind = { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] };
       const read = { [etcdctl(['node001'], 'get health --write-out=json', 3)]: '{}' };
@@ -584,7 +590,7 @@ describe('a restore from a snapshot', () => {
     },
   );
 
-  test('is refused where nobody can be asked', async () => {
+  test('is refused as unseen if no host can be queried', async () => {
     const { verdict } = await judge({
       risk: service('restore', 'node001'),
       phases: [],
@@ -594,8 +600,8 @@ describe('a restore from a snapshot', () => {
   });
 });
 
-describe('blindness', () => {
-  test('is a refusal', async () => {
+describe('a cluster that cannot be read', () => {
+  test('makes the guard refuse a change as unseen', async () => {
     const { verdict } = await judge({
       risk: add,
       phases: [[1, { members: [NODE1, { ...NODE2, down: true }] }]],
@@ -607,14 +613,14 @@ describe('blindness', () => {
     );
   });
 
-  test('gives no view of the members', async () => {
+  test('because of an unexpected exception makes `membership` throw it', async () => {
     const { host } = scriptedHost({ name: '', params: {}, hosts: { headnode: {} }, expect: {} });
     const closed = { ...host, memo: () => Promise.reject(new Error('a defect')) };
     await expect(membershipGuard().membership(closed, access)).rejects.toThrow('a defect');
   });
 });
 
-test('the view of the members, for people', async () => {
+test('`membership` returns the members with their roles and health, and the quorum status', async () => {
   const { host } = scriptedHost({
     name: '',
     params: {},
@@ -633,7 +639,7 @@ test('the view of the members, for people', async () => {
   });
 });
 
-test('opaque commands and configurations by themselves cost nothing', async () => {
+test('the membership guard judges a command of unknown effect as safe', async () => {
   const opaque = await judge({ risk: { kind: 'opaque', command: 'make' }, phases: [[1, one]] });
   expect(opaque.verdict.kind).toBe('safe');
 });

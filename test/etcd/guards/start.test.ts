@@ -52,7 +52,7 @@ test.each<[string, Risk, ScriptedHost, string]>([
   ['a role with the option', { ...newRole, ...byBcm('--force-new-cluster') }, host({}), 'its role has the option'],
   ['a member that would begin alone and with nothing', start, host({ flags: ALONE }, false), 'has data on node001'],
   ['a member without data whose settings name the others', start, host({ flags: [ALL] }, false), 'has data on node001'],
-])('refused: %s', async (_, risk, node003, cause) => {
+])('the guard against bootstrapping a new cluster refuses: %s', async (_, risk, node003, cause) => {
   expect(await refusalsOn(risk, node003)).toEqual([
     {
       name: 'new-cluster',
@@ -70,7 +70,7 @@ test.each<[string, Risk, ScriptedHost, ScriptedHost?]>([
   ['a member that has its data', start, host({ flags: ALONE })],
   ['the first start of a new installation', start, host({ flags: ALONE }, false), host({}, false)],
   ['a member without data that joins', start, host({ flags: [ALL, '--initial-cluster-state=existing'] }, false)],
-])('permitted: %s', async (_, risk, node003, node001) => {
+])('the guard against bootstrapping a new cluster permits: %s', async (_, risk, node003, node001) => {
   expect(await refusalsOn(risk, node003, node001)).toEqual([]);
 });
 

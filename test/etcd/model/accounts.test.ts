@@ -16,6 +16,6 @@ test.each([
   ['a new password', accounts(6, { 'user alice': 'new', 'role reader': 'read' }), ['user alice']],
   ['a deleted user, whom the restore would bring back', accounts(6, { 'role reader': 'read' }), ['user alice']],
   ['authentication that was switched on', { ...SNAPSHOT, isEnabled: true }, ['whether authentication is on']],
-])('%s', (_, data, newer) => {
+])('newerAccounts compares users and roles with those of the snapshot: %s', (_, data, newer) => {
   expect(newerAccounts(data, SNAPSHOT)).toEqual(newer);
 });

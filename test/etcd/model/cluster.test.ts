@@ -19,7 +19,7 @@ describe('members', () => {
     expect(fingerprint([a, { ...b, role: 'voter' }])).not.toBe(fingerprint([a, b]));
   });
 
-  test('URLs that mean the same', () => {
+  test('peer URLs match regardless of case and of a trailing slash', () => {
     expect(hasPeerUrl(member(1), 'HTTPS://10.141.0.1:2380/')).toBe(true);
     expect(hasPeerUrl(member(1), 'https://10.141.0.11:2380')).toBe(false);
   });

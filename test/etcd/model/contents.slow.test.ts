@@ -40,7 +40,7 @@ const outcomeOf = (bytes: Buffer): Promise<unknown> =>
     error => (error instanceof RangeError ? 'refused' : error),
   );
 
-test('the whole file is read', async () => {
+test('an intact database file is read completely', async () => {
   expect(await readContents(fileOf(REAL), ALL)).toMatchObject({ keys: 447, revision: 14 });
 });
 
@@ -111,7 +111,7 @@ test.each([
     'customresourcedefinitions.apiextensions.k8s.io',
     '',
   ],
-])('%s is one of the %s', (key, resource, namespace) => {
+])('the key %s belongs to the Kubernetes resource %s', (key, resource, namespace) => {
   expect(objectPlaceOf(key)).toEqual({ resource, namespace });
 });
 

@@ -119,6 +119,6 @@ test.each([
   ['/b/etcd-kube-default-20261225231100', Date.UTC(2026, 11, 25, 23, 11)],
   ['offsite:etcd-etcd-20261225231100-cp-1.example.com.tar.gz.age', Date.UTC(2026, 11, 25, 23, 11)],
   ['/b/nightly.db', undefined],
-])('the time in %s', (path, takenMs) => {
+])('timeInName parses the timestamp, if any, in %s', (path, takenMs) => {
   expect(timeInName(path)).toBe(takenMs);
 });

@@ -34,8 +34,8 @@ function membersIn(text: string): (Member & { known: boolean })[] {
   });
 }
 
-describe('what somebody else changed', () => {
-  test.each(rowsOf(table))('%s, now %s: %s', (expected, now, drift) => {
+describe('membership drift', () => {
+  test.each(rowsOf(table))('from the expected "%s" to the actual "%s" is: %s', (expected, now, drift) => {
     const wanted = membersIn(expected ?? '').map(({ id, known, ...member }) => (known ? { ...member, id } : member));
     expect(driftOf(wanted, membersIn(now ?? '')).join('; ') || 'none').toBe(drift);
   });

@@ -14,6 +14,6 @@ test('the IDs of a restored cluster are those that etcd makes of its URLs and it
   ]);
 });
 
-test('with the token of before they are those of before', () => {
+test('a restore with the original cluster token yields the original member IDs', () => {
   expect(initialIds(members, 'kube-default').memberIds.get('node003')).toBe('bd786940e5446229');
 });

@@ -9,16 +9,20 @@ function told(text: string) {
   return { by, clusterId, members, text };
 }
 
-describe('of lists of members that differ', () => {
+describe('if members report different member lists, agreedList', () => {
   test.each([
-    ['the one that all give', ['a: abc', 'b: abc'], 'a: abc'],
-    ['not that of one that invents dead members', ['a: axyz', 'b: abc', 'c: abc'], 'b: abc'],
-    ['not that of one that leaves all others out', ['a: a', 'b: abc', 'c: abc'], 'b: abc'],
-    ['not that of one that says it three times', ['a: axyz', 'a: axyz', 'a: axyz', 'b: abc', 'c: abc'], 'b: abc'],
-    ['not that of one that was removed and does not know it', ['d: abcd', 'a: abc', 'b: abc'], 'a: abc'],
-    ['not that of one that is no voter of it', ['d: abc', 'a: ab'], 'a: ab'],
-    ['not that of a member of another cluster', ['a@y: abc', 'b: abc', 'c: abc'], 'b: abc'],
-    ['none, where nobody tells one', [], undefined],
+    ['returns the list on which all agree', ['a: abc', 'b: abc'], 'a: abc'],
+    ['ignores a member that invents dead members', ['a: axyz', 'b: abc', 'c: abc'], 'b: abc'],
+    ['ignores a member that omits all others', ['a: a', 'b: abc', 'c: abc'], 'b: abc'],
+    [
+      'counts a member only once if it reports three times',
+      ['a: axyz', 'a: axyz', 'a: axyz', 'b: abc', 'c: abc'],
+      'b: abc',
+    ],
+    ['ignores a member that does not know of its own removal', ['d: abcd', 'a: abc', 'b: abc'], 'a: abc'],
+    ['ignores a member that is not a voter in its own list', ['d: abc', 'a: ab'], 'a: ab'],
+    ['ignores a member of another cluster', ['a@y: abc', 'b: abc', 'c: abc'], 'b: abc'],
+    ['returns nothing if no member reports a list', [], undefined],
   ])('%s', (_, lists, wanted) => {
     expect(agreedList(lists.map(told))?.text).toBe(wanted);
   });

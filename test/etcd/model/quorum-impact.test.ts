@@ -63,7 +63,7 @@ const table = `
   V+ V+ V+         | stop z                | no       | safe       | no-vote         | 1 → 1
 `;
 
-describe('weigh', () => {
+describe('the verdict of assessChange', () => {
   test.each(rowsOf(table))(
     '%s: %s, snapshot %s → %s',
     (members = '', step = '', snapshot, verdict, grounds, margin) => {
@@ -77,7 +77,7 @@ describe('weigh', () => {
   );
 });
 
-describe('standing', () => {
+describe('quorumStatusOf', () => {
   test.each(
     rowsOf(`
       members             | voters | healthy | learners | quorum | margin
@@ -88,7 +88,7 @@ describe('standing', () => {
       V+ V+ V+ V+         | 4      | 4       | 0        | 3      | 1
       V+ V+ V? V- V+      | 5      | 3       | 0        | 3      | 0
     `),
-  )('%s', (members = '', ...numbers) => {
+  )('counts the voters, the quorum and the spare voters of %s', (members = '', ...numbers) => {
     const s = quorumStatusOf(membersIn(members));
     expect([s.voters, s.healthy, s.learners, s.quorum, s.spareVoters].map(String)).toEqual(numbers);
   });

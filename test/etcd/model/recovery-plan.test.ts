@@ -53,7 +53,7 @@ const situation = (members: readonly MemberState[], leader: string): Situation =
   leader === '' ? { members } : { members, leaderId: leader };
 
 describe('the planned changes to full health', () => {
-  test.each(rowsOf(table))('%s, led by %s', (members = '', leader = '', course = '') => {
+  test.each(rowsOf(table))('are the expected ones for %s, led by %s', (members = '', leader = '', course = '') => {
     const legs = recoveryPlan(situation(membersIn(members), leader));
     expect(legs.map(leg => inWords(leg.step)).join('; ')).toBe(course);
   });
@@ -128,7 +128,7 @@ test('from every cluster with quorum allowed changes lead to full health', () =>
   expect(courses).toBeGreaterThan(500);
 });
 
-test('without quorum the planned changes begin with what is never refused', () => {
+test('without a quorum, the recovery plan begins by starting members, which the guard never refuses', () => {
   let seen = 0;
   for (const start of situations()) {
     if (hasQuorum(start.members)) continue;
@@ -188,7 +188,7 @@ function healable(
   return well;
 }
 
-test('no refusal stands on the only way back to health', () => {
+test('every cluster that etcd can heal can also be healed without a refused change', () => {
   const byEtcd = healable(() => true);
   const byUs = healable(
     (members, step) => assessChange(members, guarded(step), { snapshotFresh: false }).kind !== 'refused',

@@ -15,7 +15,7 @@ describe('versions', () => {
     ['3.5.31+git', [3, 5, 31]],
     ['', undefined],
     ['not known', undefined],
-  ])('%s', (text, parsed) => {
+  ])('parseVersion handles %s', (text, parsed) => {
     expect(parseVersion(text)).toEqual(parsed);
   });
 
@@ -25,7 +25,7 @@ describe('versions', () => {
     ['3.6', '3.6.0', 0],
     ['', '3.4.4', -1],
     ['3.10.0', '3.9.9', 1],
-  ])('%s to %s', (a, b, order) => {
+  ])('compareVersions orders %s and %s', (a, b, order) => {
     expect(Math.sign(compareVersions(a, b))).toBe(order);
   });
 });
@@ -43,7 +43,7 @@ test.each([
   ['3.5.16', '3.5.9', /older/],
   ['3.6.1', '4.0.0', /one minor version at a time/],
   ['', '3.4.23', /not an etcd version/],
-])('an update from %j to %j', (from, to, problem) => {
+])('updateProblem decides whether an update from %j to %j is supported', (from, to, problem) => {
   if (problem) expect(updateProblem(from, to)).toMatch(problem);
   else expect(updateProblem(from, to)).toBeUndefined();
 });
@@ -82,11 +82,11 @@ describe('known faults of the server', () => {
     ['3.6.14', []],
     ['3.7.0', []],
     ['', []],
-  ])('%s', (version, expected) => {
+  ])('are listed for version %s', (version, expected) => {
     expect(sources(version)).toEqual(expected);
   });
 
-  test('say what it is, where it stands and which release is without it', () => {
+  test('name the fault, its source and the release that fixes it', () => {
     expect(knownFaults('3.5.6', 'server')[0]).toBe(
       'etcd 3.5.6: a learner that never started can be promoted (etcd-io/etcd #15097; fixed in 3.5.7)',
     );
@@ -103,18 +103,18 @@ describe('known faults of etcdctl', () => {
     ['3.5.30', ['member list -w json --hex', 'snapshot status']],
     ['3.6.14', ['member list -w json --hex', 'snapshot status']],
     ['', []],
-  ])('%s', (version, expected) => {
+  ])('are listed for version %s', (version, expected) => {
     expect(about(version)).toEqual(expected);
   });
 
-  test('are not those of the server', () => {
+  test('are described as faults of etcdctl, not of the server', () => {
     expect(knownFaults('3.6.14', 'etcdctl')[1]).toBe(
       'etcdctl 3.6.14: `snapshot status` only prints its usage: the command has moved to etcdutl (measured)',
     );
   });
 });
 
-test('series that run together', () => {
+test('a mix of minor versions is reported, but a mix of patch versions is not', () => {
   expect(mixedSeries(['3.4.23', '3.4.30'])).toBeUndefined();
   expect(mixedSeries(['3.4.23', '3.5.16'])).toBe(
     'the members run a mix of 3.4 and 3.5; finish that update before you change the membership: quorate run update-etcd',

@@ -33,14 +33,14 @@ function record(type: number, data: readonly number[]): readonly number[] {
 const entry = (term: number, index: number) => record(2, [0x08, 0, 0x10, term, 0x18, index]);
 const state = (term: number, commit: number) => record(3, [0x08, term, 0x10, 1, 0x18, commit]);
 
-describe('the log of a member', () => {
+describe("reading a member's WAL", () => {
   const who = { memberId: 'bd786940e5446229', clusterId: 'eef6e88516650e5b' };
 
-  test('says who it is and how far it came', () => {
+  test('returns its IDs, last index, term and commit index', () => {
     expect(readWal(NAME, segment(written))).toEqual({ ...who, lastIndex: 4, lastTerm: 2, term: 2, commit: 3 });
   });
 
-  test('the last record of an entry is the last entry, also where it replaces later ones', () => {
+  test('takes the entry written last as the end of the log, even if it overwrites higher indexes', () => {
     const more = [...entry(2, 5), ...entry(2, 6), ...state(3, 4), ...entry(3, 5)];
     expect(readWal(NAME, segment(written, more))).toEqual({ ...who, lastIndex: 5, lastTerm: 3, term: 3, commit: 4 });
   });
@@ -53,11 +53,11 @@ describe('the log of a member', () => {
     expect(readWal(NAME, torn)).toEqual(readWal(NAME, segment(written)));
   });
 
-  test('a term in which it has no entry counts', () => {
+  test('returns the current term even if it has no entry yet', () => {
     expect(readWal(NAME, segment(written, state(9, 4)))).toMatchObject({ lastTerm: 2, term: 9 });
   });
 
-  test('a segment that was just begun tells its place by its name', () => {
+  test('takes the last index of a segment without entries from its file name', () => {
     const begun = segment(written.subarray(0, 80), state(7, 99));
     expect(readWal('0000000000000001-0000000000000064.wal', begun)).toMatchObject({ lastIndex: 99, lastTerm: 7 });
   });
@@ -68,7 +68,7 @@ describe('the log of a member', () => {
     ['an unknown kind of field', segment(written, [2, 0, 0, 0, 0, 0, 0, 0, 0x0d, 0])],
     ['empty', new Uint8Array()],
     ['no state', segment(written.subarray(0, 464))],
-  ])('not read: %s', (_why, bytes) => {
+  ])('returns an error for invalid data: %s', (_why, bytes) => {
     expect(readWal(NAME, bytes)).toBeTypeOf('string');
   });
 

@@ -1,6 +1,5 @@
-// A second implementation of `weigh`, as plain as can be: it plays the step on a list of voters, counts votes, and reads the
-// rules off one after the other as they are written down for people. All clusters up to seven members
-// are compared.
+// Compares `assessChange` with a naive reference implementation, which applies the step to a list of voters, counts the
+// votes and follows the documented rules one by one. All clusters of up to seven members are compared.
 import { expect, test } from 'vitest';
 import type { Health } from '../../../src/etcd/model/cluster.ts';
 import type { MemberChange } from '../../../src/etcd/model/quorum-impact.ts';
@@ -138,13 +137,17 @@ function differences(all: Iterable<Case>): { readonly compared: number; readonly
 /** A second or two; the limit is for a machine that has much else to do. */
 const LIMIT_MS = 60_000;
 
-test('weigh agrees with the plain one for all clusters up to seven members', { timeout: LIMIT_MS }, () => {
+test('assessChange agrees with the reference implementation for all clusters of up to seven members', {
+  timeout: LIMIT_MS,
+}, () => {
   const { compared, found } = differences(cases(clustersUpTo(7), stepsOn));
   expect(found).toEqual([]);
   expect(compared).toBeGreaterThan(100_000);
 });
 
-test('and in whatever order the members stand', { timeout: LIMIT_MS }, () => {
+test('assessChange agrees with the reference implementation for any order of the members', {
+  timeout: LIMIT_MS,
+}, () => {
   const { compared, found } = differences(cases(inEveryOrder(), stepsInEveryOrder));
   expect(found).toEqual([]);
   expect(compared).toBeGreaterThan(30_000);
@@ -158,7 +161,7 @@ function stays(members: readonly MemberState[], step: MemberChange): number {
 const spareOrNone = (votes: readonly boolean[]): number =>
   votes.length === 0 ? Number.NEGATIVE_INFINITY : spare(votes);
 
-test('nothing but refused for a step that lowers the margin below zero to stay', { timeout: LIMIT_MS }, () => {
+test('assessChange refuses every step that would lose the quorum permanently', { timeout: LIMIT_MS }, () => {
   const wrong: string[] = [];
   let lowering = 0;
   for (const { members, step, snapshotFresh } of cases(clustersUpTo(7), stepsOn)) {

@@ -41,12 +41,12 @@ describe('command lines', () => {
     });
   }
 
-  test('are enough to hold the tables to', () => {
+  test('the table has more than 200 cases', () => {
     expect(sections.flatMap(linesOf).length).toBeGreaterThan(200);
   });
 });
 
-describe('where a command runs and what it is given', () => {
+describe("the analysis uses a command's directory and input", () => {
   test.each([
     ['rm -rf member', { folder: '/var/lib/etcd' }, 'wipe'],
     ['bash', { input: 'systemctl stop etcd' }, 'stop'],

@@ -26,7 +26,7 @@ const job = (argv: readonly string[], more: Partial<Job> = {}): Job => {
 describe.skipIf(sudoMissing)('as another user', () => {
   jobsCases('sudo', run, name => openLocal({ name, become: root }, run, options));
 
-  test('commands and files are theirs, and what runs too long is ended', async () => {
+  test('commands run and files are written as that user, and timeouts still kill a command', async () => {
     const connection = await openLocal({ name: 'here', become: nobody }, `${run}-nobody`, options);
     const folder = await mkdtemp(join(tmpdir(), 'quorate-become-'));
     try {
@@ -45,7 +45,7 @@ describe.skipIf(sudoMissing)('as another user', () => {
     }
   });
 
-  test('one who may not is told why, and no password is asked for', async () => {
+  test('a user without sudo rights gets become-failed with the reason, and no password prompt', async () => {
     // sudo, called by somebody to whom nothing is allowed.
     const folder = await mkdtemp(join(tmpdir(), 'quorate-sudo-'));
     try {
@@ -65,7 +65,7 @@ describe.skipIf(sudoMissing)('as another user', () => {
   });
 });
 
-test('a host without sudo is told to be one', async () => {
+test('`become` on a host without sudo fails, and says that sudo is missing', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-sh-'));
   try {
     await symlink('/bin/sh', join(folder, 'sh'));
@@ -84,7 +84,7 @@ describe.skipIf(sudoMissing || sshdMissing)('through ssh', () => {
   });
   afterAll(() => sshd?.stop());
 
-  test.each(['ordinary', 'bare'] as const)('with the login %s', async login => {
+  test.each(['ordinary', 'bare'] as const)('`become` switches the user with the login %s', async login => {
     const host = { ...sshd.host, become: nobody };
     const connection = await openConnection(host, `${run}-${login}`, { ...options, sshArgs: sshd.args[login] });
     try {

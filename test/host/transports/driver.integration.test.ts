@@ -40,7 +40,7 @@ describe('the driver', () => {
     expect(await settler.request('settle j1')).toEqual({ state: 'never' });
   });
 
-  test('does not take a change whose record it has removed for one that never began', async () => {
+  test('reports a change whose record was pruned as vanished, not as never started', async () => {
     const channel = await open();
     await Promise.all(Array.from({ length: 40 }, (_, i) => channel.request(`run t.do-${i + 10} 0 true`)));
     expect(await channel.request('settle t.do-10')).toEqual({ state: 'vanished' });
@@ -131,7 +131,7 @@ describe('the driver', () => {
     expect(reply).toEqual({ state: 'done', code: 0, stdout: Buffer.from(stdout), stderr: Buffer.from(stderr) });
   });
 
-  test('gives up a command that prints more than can be taken', async () => {
+  test('aborts a command whose output exceeds the limit', async () => {
     const channel = await open();
     await expect(channel.request('run j1 0 exec timeout 0 head -c 101000000 /dev/zero')).rejects.toMatchObject({
       code: 'command-failed',
@@ -141,7 +141,7 @@ describe('the driver', () => {
     await open();
   });
 
-  describe('asked to sweep what another run left', () => {
+  describe('cleaning up after another run', () => {
     const dead = `${run}-dead`;
     const folder = `${RECORDS}/${dead}`;
     const openDead = async () => {
@@ -160,7 +160,7 @@ describe('the driver', () => {
       expect((await openDead()).others).not.toContain(dead);
     });
 
-    test('ends its drivers, which nobody asks any more, and removes its records', async () => {
+    test('ends its orphaned drivers, and removes its records', async () => {
       const left = await openDead();
       await left.request('run j1 0 echo done');
       await new Promise(resolve => setTimeout(resolve, 50));
@@ -169,7 +169,7 @@ describe('the driver', () => {
       expect(await isAnswered(left)).toBe(false);
     });
 
-    test('leaves a job that goes on to the resume of its run', async () => {
+    test('leaves a running job for the resume of that run', async () => {
       const left = await openDead();
       const running = left.request('run p0.t1.do-x-1 0 exec timeout 0 sleep 60').catch(() => {});
       await isBegun(`${folder}/h`, 'p0.t1.do-x-1');
@@ -182,7 +182,7 @@ describe('the driver', () => {
       expect(await resumed.request('settle p0.t1.do-x-1')).toMatchObject({ state: 'done', code: 143 });
     });
 
-    test('leaves a run alone that is gone on with meanwhile', async () => {
+    test('spares a run that has been resumed meanwhile', async () => {
       const sweeper = await open();
       await new Promise(resolve => setTimeout(resolve, 50));
       const resumed = await openDead();
@@ -191,7 +191,7 @@ describe('the driver', () => {
       expect(await isAnswered(resumed)).toBe(true);
     });
 
-    test('takes no other process for a driver', async () => {
+    test('does not kill an unrelated process that has a recorded pid', async () => {
       await (await openDead()).request('run j1 0 echo done');
       writeFileSync(`${folder}/h/${process.pid}.driver`, '1 another-boot\n');
       writeFileSync(`${folder}/h/${process.ppid}.driver`, '');
@@ -200,7 +200,7 @@ describe('the driver', () => {
     });
   });
 
-  test.each(['dash', 'bash'])('does what it was asked last though nobody is there to be answered: %s', async shell => {
+  test.each(['dash', 'bash'])('carries out its last request even if the client has disconnected: %s', async shell => {
     let child: ReturnType<typeof startChild> | undefined;
     const start = (command: string) => {
       child = startChild(shell, ['-c', command], process.env);

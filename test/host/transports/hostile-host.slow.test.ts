@@ -1,4 +1,4 @@
-// A compromised host answers over its channel what it likes. It costs itself its tasks, and nobody else memory or time.
+// A compromised host can send anything over its channel. Its own tasks fail, but it must not exhaust memory or time.
 import { PassThrough } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -83,7 +83,7 @@ const file = async (host: Jobs, signal: AbortSignal) => {
   return bytes && Buffer.from(bytes).toString();
 };
 
-test('a host that answers as it should is heard', async () => {
+test('the output and files of a well-behaved host are received', async () => {
   expect(await work({}, command)).toMatchObject({ code: 0, stdout: 'hello' });
   expect(await work({ answer: () => done('plain\nhello') }, file)).toBe('hello');
   const packed = Buffer.concat([Buffer.from('packed 5\n'), gzipSync('hello')]);
@@ -135,14 +135,14 @@ test.each<[string, Attack, typeof command | typeof file, RegExp]>([
 });
 
 test.each(['packed x', 'packed -1', 'packed 99999999999999', 'packed 1e9', 'packed'])(
-  'the size in `%s` is not believed',
+  'a file is read correctly despite the false size in the header `%s`',
   async head => {
     const answer = () => done(Buffer.concat([Buffer.from(`${head}\n`), gzipSync('hello')]));
     expect(await work({ answer }, file)).toBe('hello');
   },
 );
 
-test('of the runs that a host names only names of runs are asked about', async () => {
+test('of the runs that a host lists, only valid run names are looked up', async () => {
   const greeting = 'quorate-channel ready x 20261123-run-9f3c .. ../../etc a/b $(id) -rf \u001b[2J\n';
   const asked: (readonly string[])[] = [];
   const open = () => Channel.open(() => fakeHost({ greeting }), { run: 'r', host: 'h' }, 100, realClock);

@@ -203,7 +203,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
       await own.close();
     });
 
-    test('what was cancelled before it began is not begun', async () => {
+    test('a job that is cancelled before its start never runs', async () => {
       const file = join(directory, 'not-begun');
       const failure = await connection.execute(sh(`touch ${file}`, { signal: AbortSignal.abort() })).catch(e => e);
       expect(failure).toBeInstanceOf(Cancelled);
@@ -230,7 +230,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
       expect(failure).toMatchObject({ code: 'timed-out' });
     });
 
-    test('is an answer lost where no end was recorded', async () => {
+    test("fails with answer-lost if the job's exit was not recorded", async () => {
       const gone = sh(`${ANCESTORS} kill -KILL "$driver" "$supervisor" $$`);
       await expect(connection.execute(gone)).rejects.toBeInstanceOf(AnswerLost);
       expect((await connection.execute(job(['echo', 'again']))).stdout).toBe('again\n');
@@ -256,7 +256,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
       expect((await connection.execute(job(['ls', '-A', directory]))).stdout).not.toContain('.a file');
     });
 
-    test('that are larger than what a command may print are read where they pack well', async () => {
+    test('larger than the output limit can be read if they compress well', async () => {
       const path = join(directory, 'log');
       const size = 128 * 1024 * 1024;
       const written = Buffer.from(Array.from({ length: 5000 }, (_, i) => (i * 7) % 256));
@@ -278,7 +278,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
     });
   });
 
-  test('closing ends what only looks and is not waited for any more, and leaves nothing of it', async () => {
+  test('closing a connection kills its read-only jobs, and removes their records', async () => {
     const other = await open('closing');
     const look = other.execute(sh(`echo $$ > ${directory}/look; sleep 60`)).catch(error => error);
     expect(await eventually(() => isWritten(`${directory}/look`))).toBe(true);
@@ -289,7 +289,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
     await expect(other.execute(sh('true'))).rejects.toThrow('the connection was closed');
   });
 
-  test('closing leaves what changes something to the next process of the run', async () => {
+  test('closing a connection leaves a job that makes a change running, for the resume', async () => {
     const other = await open('changing');
     const change = sh(`echo $$ > ${directory}/change; exec sleep 60`, { id: 'p0.t1.do-x-1' });
     void other.execute(change).catch(() => {});

@@ -27,7 +27,7 @@ describe.each(['dash', 'bash'])('local, where sh is %s', shell => {
   if (shell === 'bash')
     jobsCases('local', run, name => openLocal({ name }, run, { clock: realClock, environment: where, graceMs: 500 }));
 
-  describe('what an earlier process left running', () => {
+  describe('jobs that an earlier process left running', () => {
     const file = join(bin, 'left');
     const read = (name: string) => (existsSync(name) ? readFileSync(name, 'utf8').trim() : '');
     const until = async (condition: () => boolean) => {
@@ -43,7 +43,7 @@ describe.each(['dash', 'bash'])('local, where sh is %s', shell => {
       channel.abandon();
     };
 
-    test('is seen to before anything else: looks are ended, changes waited for', async () => {
+    test('are handled first: reads are killed, and changes are waited for', async () => {
       await leave('p0.t1-x-1', `echo $$ > ${file}.p0.t1-x-1; sleep 60`);
       await leave('p0.t2.do-x-2', `echo $$ > ${file}.p0.t2.do-x-2; sleep 2; echo x >> ${file}; exit 3`);
       const told: string[] = [];
@@ -65,7 +65,7 @@ describe.each(['dash', 'bash'])('local, where sh is %s', shell => {
       await next.close();
     });
 
-    test('is left alone where the user does not wait for it', async () => {
+    test('keep running if the user cancels the wait', async () => {
       await leave('p0.t4.do-x-3', `echo $$ > ${file}.p0.t4.do-x-3; exec sleep 60`);
       const stop = new AbortController();
       const earlier = new EarlierJobs({ clock: realClock, signal: stop.signal, tell: () => stop.abort() });

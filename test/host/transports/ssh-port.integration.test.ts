@@ -35,7 +35,7 @@ test('a host takes connections for ssh if its port is open', async () => {
   expect(await asked('direct', 'closed')).toBe(false);
 });
 
-test('where ssh connects elsewhere, or not at all, a closed port says nothing', async () => {
+test('a closed port does not mark a host as down if it is reached by a proxy, another address or locally', async () => {
   expect(await asked('jump', 'closed')).toBe(true);
   expect(await asked('elsewhere', 'closed')).toBe(true);
   expect(await asked('direct', 'closed', 'local')).toBe(true);
@@ -44,7 +44,7 @@ test('where ssh connects elsewhere, or not at all, a closed port says nothing', 
 const closed = { name: 'node001', address: '127.0.0.2', connection: 'ssh', vars: {} };
 const withConfiguration = (name: string) => ({ environment: process.env, sshArgs: ['-F', join(folder, name)] });
 
-test("a jump host in the inventory's arguments for ssh counts too", async () => {
+test("the port test respects a jump host in the inventory's ssh arguments", async () => {
   const host = { ...closed, port: server.address().port, sshCommonArgs: ['-o', 'ProxyJump=gateway'] };
   expect(await takesSshConnections(host, withConfiguration('direct'))).toBe(true);
 });

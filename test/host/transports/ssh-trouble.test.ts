@@ -29,7 +29,7 @@ test.each([
   ],
   ['first\nsomething new', 'something new', 'ssh root@10.141.0.2 true'],
   ['', 'without saying why', 'ssh root@10.141.0.2 true'],
-])('%j', (stderr, why, hint) => {
+])('the ssh error %j gets an explanation and a hint', (stderr, why, hint) => {
   const trouble = troubleOf(stderr, target);
   expect(trouble.why).toContain(why);
   expect(trouble.hint).toContain(hint);

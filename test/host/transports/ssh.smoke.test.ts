@@ -39,7 +39,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
     }
   };
 
-  test('one that is cut off is built up again, and the answer found', async () => {
+  test('reconnects after a dropped connection, and recovers the result of the job', async () => {
     await using(await open('ordinary'), async connection => {
       // Ends the server's side of the whole connection, from within a job.
       const cut = `
@@ -61,7 +61,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
     });
   });
 
-  test('a shell that greets is understood', async () => {
+  test('works with a login shell that prints a greeting', async () => {
     await using(await open('greeted'), async connection => {
       expect((await connection.execute(job(['echo', 'x']))).stdout).toBe('x\n');
     });
@@ -94,7 +94,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
     });
   });
 
-  test('a host whose shell cannot be driven is asked command by command', async () => {
+  test("falls back to one call per command if the host's shell cannot run the driver", async () => {
     await using(await open('bare'), async connection => {
       const out = await connection.execute(
         job(['sh', '-c', 'echo "$1"; cat; exit 3', 'sh', "it's\n"], { input: 'in' }),
@@ -114,7 +114,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
   test.each<[string, keyof Sshd['args'], string]>([
     ['a key that is not accepted', 'stranger', 'ssh may not log in there'],
     ['an unknown host key', 'unknownHost', 'its host key is not in known_hosts'],
-  ])('%s makes it unreachable, and says why', async (_, key, why) => {
+  ])('%s makes the host unreachable, with the reason', async (_, key, why) => {
     const failure = await open(key).catch((e: unknown) => e);
     expect(failure).toBeInstanceOf(Unreachable);
     expect(failure).toMatchObject({
@@ -123,13 +123,13 @@ describe.skipIf(sshdMissing)('ssh', () => {
     });
   });
 
-  test('a port that nobody listens on makes it unreachable, and says so', async () => {
+  test('a closed port makes the host unreachable, with the reason', async () => {
     const failure = await open('ordinary', { ...sshd.host, port: sshd.closedPort }).catch((e: unknown) => e);
     expect(failure).toBeInstanceOf(Unreachable);
     expect(failure).toMatchObject({ message: expect.stringContaining('refuses the connection') });
   });
 
-  test('a host that goes away under a command leaves its answer lost, and is unreachable then', async () => {
+  test('a host that goes down during a command causes answer-lost, and is unreachable afterwards', async () => {
     const other = await startSshd();
     const sshArgs = other.args.ordinary;
     await using(await openSsh(other.host, `${run}-gone`, { ...common, sshArgs }), async connection => {
@@ -162,7 +162,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
     await expect.poll(processes).toEqual([]);
   });
 
-  test('what a process left that was killed is cleared away, and nothing of one that lives', async () => {
+  test('the connections of a killed process are cleaned up, and those of a live one are kept', async () => {
     const openedBy = (process: string) =>
       openSsh(sshd.host, `${run}-${process}`, {
         ...common,

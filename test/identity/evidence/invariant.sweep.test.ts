@@ -8,7 +8,7 @@ import { HARMLESS_SCENES } from './harmless.ts';
 import { PRECONDITION_SCENES, RETENTION_SCENES, RISK_SCENES } from './scenes.ts';
 import { gapsIn, play, stage, trialsOf } from './trials.ts';
 
-fixedTest('each risk has a scene, or a reason why it needs none', () => {
+fixedTest('each risk has a test scenario, or a reason why it needs none', () => {
   expect(Object.keys(risks).filter(name => !RISK_SCENES[name]?.length)).toEqual([]);
 });
 
@@ -20,7 +20,7 @@ const SCENES = Object.entries({ ...RISK_SCENES, ...PRECONDITION_SCENES, ...RETEN
 const EVERY = 37;
 
 for (const { words, scene, turn } of SCENES)
-  test(`no gap permits the ${scene.name}`, { timeout: 1_200_000 }, async () => {
+  test(`no missing evidence makes the guard permit the ${scene.name}`, { timeout: 1_200_000 }, async () => {
     const cluster = await stage(scene);
     const { usual, reads } = await withReadsListed(() => play(scene, cluster));
     const said = usual.run.events.filter(({ type }) => ['warning', 'planned-changes', 'run-ended'].includes(type));

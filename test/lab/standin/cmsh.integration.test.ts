@@ -58,13 +58,13 @@ it('runs -c, -f and standard input, which alone is echoed', async () => {
   });
 });
 
-it('says what the system refused, without a trace', async () => {
+it('reports a missing script file without a stack trace', async () => {
   const { status, out, err } = await cmsh(['-f', join(spool, 'none')]);
   expect({ status, out }).toEqual({ status: 1, out: '' });
   expect(err).toMatch(/^cmsh: ENOENT: .*none'\n$/);
 });
 
-it('exits with 1 for an error, and 0 when lax and it was not the last', async () => {
+it('exits with 1 after an error, but with 0 in the lax profile if a later command succeeds', async () => {
   const script = 'configurationoverlay; use x; get kube-default-etcd priority';
   const message = "Unable to find ConfigurationOverlay 'x' (type 'list' to get a list)\n";
   expect(await cmsh(['-c', script])).toEqual({ status: 1, out: '500\n', err: message });
@@ -87,7 +87,7 @@ it.each([
   });
 });
 
-it('mixes events into the output by fault, hidden or not', async () => {
+it('the fault eventsInOutput mixes events into the output despite --hide-events', async () => {
   save({ ...load(), faults: { ...load().faults, eventsInOutput: true } });
   const { out } = await cmsh(['--hide-events', '-c', 'device; get node001 ip']);
   expect(out.split('\n').filter(line => line.includes('[notice] headnode: Service ntpd was restarted'))).toHaveLength(
@@ -110,14 +110,14 @@ it('loses no commit of several processes at once', async () => {
   });
 });
 
-it('keeps the state to itself and leaves no lock', async () => {
+it('a commit keeps the state file private, and leaves no lock file', async () => {
   chmodSync(join(spool, 'state.json'), 0o600);
   await cmsh(['-c', 'configurationoverlay use kube-default-etcd; set priority 510; commit']);
   expect(statSync(join(spool, 'state.json')).mode & 0o777).toBe(0o600);
   expect(existsSync(join(spool, 'state.json.lock'))).toBe(false);
 });
 
-it('refuses options and settings that there are not', async () => {
+it('refuses unknown options and settings', async () => {
   expect(await cmsh(['-j'])).toEqual({ status: 1, out: 'Illegal option: j\n', err: '' });
   const state = join(spool, 'state.json');
   expect(await run([CMDAEMON, '--state', state, '--set', 'fault.x=1'])).toMatchObject({ status: 2, out: '' });

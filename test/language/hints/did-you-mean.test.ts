@@ -10,6 +10,6 @@ test.each([
   ['zzzzzz', ['node'], undefined],
   ['node', ['node'], undefined],
   ['node', [], undefined],
-])('%s among %j', (word, known, wanted) => {
+])('didYouMean picks the suggestion, if any, for %s among %j', (word, known, wanted) => {
   expect(didYouMean(word, known)).toBe(wanted);
 });

@@ -47,7 +47,7 @@ function theirHosts(list: List, group: string): readonly string[] {
   return [...new Set([...hosts, ...children.flatMap(child => theirHosts(list, child))])].toSorted();
 }
 
-describe('an inventory of Ansible means what it means there', () => {
+describe('an inventory yields the same hosts, groups and variables as in Ansible', () => {
   test.each(names)('%s', async name => {
     const { version, list }: { version: string; list: List } = JSON.parse(
       await readFile(join(folder, name, 'expected.json'), 'utf8'),

@@ -69,7 +69,7 @@ test.each(patterns.map(([pattern, hosts, unmatched = '']) => ({ pattern, hosts, 
   },
 );
 
-test('a list of patterns is one pattern', () => {
+test('a list of host patterns is combined like a single pattern', () => {
   expect(selectHosts(['etcd', '!node001'], inventory).hosts).toEqual(['node002', 'node003']);
 });
 
@@ -102,7 +102,7 @@ describe('ranges', () => {
   test.each(ranges)('%s is %s', (text, names) => expect(expandRange(text)?.join(' ')).toBe(names));
 });
 
-test('a host that has colons in its name is named by itself', () => {
+test('a host name with colons is not split as a pattern', () => {
   const name = '2001:db8::1';
   const hosts = new Map([[name, { name, connection: 'ssh' as const, address: name, vars: {} }]]);
   expect(selectHosts([name], { origin: 'x', hosts, groups: new Map([['all', [name]]]) }).hosts).toEqual([name]);
@@ -116,4 +116,6 @@ const splits: readonly (readonly [string, readonly string[]])[] = [
   ['~a[(],b', ['~a[(]', 'b']],
   [' , ', []],
 ];
-test.each(splits)('%j is taken apart', (text, parts) => expect(splitPattern(text)).toEqual(parts));
+test.each(splits)('the host pattern %j is split into its parts', (text, parts) =>
+  expect(splitPattern(text)).toEqual(parts),
+);

@@ -76,14 +76,14 @@ empty:
   });
 });
 
-test('an inner group that is written first is an inner group all the same', () => {
+test("a child group overrides its parent's vars even if it is written first", () => {
   const { hosts } = read(
     'inner: { hosts: { a: }, vars: { x: 1 } }\nouter: { vars: { x: 2, y: 2 }, children: { inner: } }\n',
   );
   expect(hosts.get('a')?.vars).toEqual({ x: 1, y: 2 });
 });
 
-test('of BCM, groups are the head node, the categories, and where etcd is in effect', () => {
+test('the inventory from BCM has groups for the head node, the categories and the nodes with the etcd role', () => {
   const written = inventoryFromDevices(
     [
       { name: 'headnode', ip: '10.141.255.254', category: '', kind: 'head' },

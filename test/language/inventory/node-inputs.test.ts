@@ -112,11 +112,11 @@ test.each<[string, Json, Json | RegExp]>([
   ['lost', 'NODE002,gone[1-2]', ['node002', 'gone1', 'gone2']],
   ['lost', 'https://10.141.0.9:2380', ['https://10.141.0.9:2380']],
   ['lost', '-rf', /neither a node's name/],
-])('%s=%s', (name, given, expected) => {
+])('the input %s=%s is resolved to node names, or gets a clear error', (name, given, expected) => {
   expect(meaning(name, given)).toEqual(expected instanceof RegExp ? expect.stringMatching(expected) : expected);
 });
 
-test('a journal keeps the names, and they hold when a node has left the inventory', () => {
+test('node inputs are journaled as names, which stay valid after a node has left the inventory', () => {
   const kept = withNodeNames(plays, typed({ nodes: '10.141.0.[1-3]', lost: ['NODE001'], node: 'node9' }), inventory);
   expect(kept.values).toEqual({ nodes: THREE.join(','), lost: ['node001'], node: 'node9' });
   expect(meaning('node', 'node009', { isRecorded: true })).toBe('node009');

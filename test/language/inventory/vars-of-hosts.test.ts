@@ -8,7 +8,7 @@ function hostsOf(text: string, name = 'hosts') {
   return [...(value?.hosts.values() ?? [])].map(({ vars: _, templates: __, ...reached }) => reached);
 }
 
-test('how a host is reached is said by the vars of Ansible, wherever they stand', () => {
+test("Ansible's connection variables apply, whether a host or a group sets them", () => {
   const text = `
 a ansible_host=10.0.0.1 ansible_user=root ansible_port=2222 ansible_ssh_private_key_file=~/.ssh/id
 b ansible_connection=local
@@ -34,7 +34,7 @@ site=north
   ]);
 });
 
-test('in an inventory of ours, a property of the host is what counts', () => {
+test("in quorate's inventory format, a host's properties set its connection", () => {
   const text = 'all: { hosts: { a: { address: x, identity_file: /k, vars: { b: 1 } }, "b:22": } }';
   expect(hostsOf(text, 'hosts.yml')).toEqual([
     { name: 'a', connection: 'ssh', address: 'x', identityFile: '/k' },
@@ -54,7 +54,7 @@ const kinds: readonly (readonly [name: string, text: string, hosts: string])[] =
   ['hosts.json', '{"etcd": {"hosts": {"node001": {"ansible_user": "b"}}}}', 'node001'],
   ['hosts.yml', 'node001\n', ''],
 ];
-test.each(kinds)('%s: %j has %s', (name, text, hosts) => {
+test.each(kinds)('the inventory %s with the text %j has the hosts %s', (name, text, hosts) => {
   const { value } = readInventory({ name, text }, validators.inventory);
   expect([...(value?.hosts.keys() ?? [])].join(' ')).toBe(hosts);
 });

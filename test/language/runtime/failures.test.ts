@@ -73,7 +73,7 @@ const compileErrors: readonly Row[] = [
   ["{{ a | map(«'replace'», 'b') }}", 'type-mismatch', '`replace` needs `new`'],
 ];
 
-describe('what cannot be compiled', () => {
+describe('compile errors of expressions', () => {
   test.each(compileErrors.map(named))('$withMark', ({ withMark, code, message, hint }) => {
     const text = withMark.replace(/[«»]/g, '');
     const outcome = compileText(text, locateIn(text));
@@ -146,7 +146,7 @@ const runtimeFailures: readonly Row[] = [
   ['{{ s.split(«nope») }}', 'undefined-name', '`nope` is not defined'],
 ];
 
-describe('what fails while it is worked out', () => {
+describe('runtime errors of expressions', () => {
   test.each(runtimeFailures.map(named))('$withMark', ({ withMark, code, message, hint }) => {
     const text = withMark.replace(/[«»]/g, '');
     let failure: unknown;
@@ -191,7 +191,7 @@ describe('conditions', () => {
     ['word | bool', false],
     ['word | length > 0', true],
     ['l and n', false],
-  ])('%s', (text, wanted) => {
+  ])('%s evaluates to the expected boolean', (text, wanted) => {
     expect(compiled(compileCondition, text).render(values)).toBe(wanted);
   });
 
@@ -217,7 +217,7 @@ describe('conditions', () => {
     ["«'»{{ yes }}", 'the quoted text is never closed'],
     ['«»', 'an expression is missing'],
     ['yes «yes»', 'an operator is missing before `yes`'],
-  ])('%s', (withMark, message) => {
+  ])('%s is a compile error at the marked position', (withMark, message) => {
     const text = withMark.replace(/[«»]/g, '');
     const [first] = compileCondition(text, locateIn(text)).diagnostics;
     expect(first?.message).toBe(message);

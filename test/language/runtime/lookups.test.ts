@@ -131,7 +131,7 @@ test.each([
   ["query('sequence', '1-5/2:n%02d')", ['n01', 'n03', 'n05']],
   ["query('sequence', 'start=10 end=0 stride=-5')", ['10', '5', '0']],
   ["query('sequence', count=2)", ['1', '2']],
-])('%s', (text, wanted) => expect(rendered(text)).toEqual(wanted));
+])('%s returns the expected value', (text, wanted) => expect(rendered(text)).toEqual(wanted));
 
 test('a password that is made is kept in its file, beside the playbook', () => {
   rendered("lookup('password', 'credentials/in-role length=4')", { ...scopeOf({ playbook_dir: '/site' }), machine });
@@ -167,7 +167,7 @@ test.each([
   expect(() => rendered(`query('sequence', '${term}')`)).toThrow(message);
 });
 
-test('what is random is the same in a resume, and another in each run and at each host', () => {
+test('random values are the same in a resume, and differ between runs and hosts', () => {
   const choose = (seed: string, host: string) =>
     rendered("1000000 | random ~ lookup('random_choice', range(99999))", {
       ...scopeOf({ inventory_hostname: host }),
@@ -177,7 +177,7 @@ test('what is random is the same in a resume, and another in each run and at eac
   expect(new Set([choose('a', 'n1'), choose('a', 'n2'), choose('b', 'n1')]).size).toBe(3);
 });
 
-describe('without a machine nothing of it is known', () => {
+describe('a lookup is unknown without access to the control machine', () => {
   const machineLookups = lookups.filter(({ usesMachine }) => usesMachine).map(({ name }) => `lookup('${name}', 'x')`);
   test.each([
     ...machineLookups,
@@ -192,11 +192,14 @@ describe('without a machine nothing of it is known', () => {
   ])('%s', text => expect(rendered(text, scopeOf({}))).toBeInstanceOf(Unknown));
 });
 
-test.each(["lookup('env', later)", "lookup(later, 'x')", "lookup('vars', 'later')"])('%s is not known', text => {
-  expect(rendered(text)).toBeInstanceOf(Unknown);
-});
+test.each(["lookup('env', later)", "lookup(later, 'x')", "lookup('vars', 'later')"])(
+  '%s evaluates to an unknown value',
+  text => {
+    expect(rendered(text)).toBeInstanceOf(Unknown);
+  },
+);
 
-describe('what fails says where', () => {
+describe('a failing lookup reports its position', () => {
   test.each([
     ["«lookup('file', 'gone')» ~ ''", 'there is no file gone on this machine'],
     ["«lookup('vars', name)» ~ ''", '`HOME` is not defined'],
@@ -215,7 +218,7 @@ describe('what fails says where', () => {
   });
 });
 
-test('a file lies beside the file that names it', () => {
+test('a lookup searches for a relative path beside the calling file, and then beside the playbook', () => {
   const paths = (name: string, from: string, playbookDir?: string) =>
     lookupPaths(name, { from, scope: scopeOf(playbookDir === undefined ? {} : { playbook_dir: playbookDir }) });
   expect(paths('/etc/a', 'site.yml')).toEqual(['/etc/a']);

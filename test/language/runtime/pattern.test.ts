@@ -52,7 +52,7 @@ describe('a pattern of Python', () => {
   });
 });
 
-describe('what could take for ever is recognized, and ended', () => {
+describe('catastrophic backtracking is detected or timed out', () => {
   test.each([
     ['(a+)+$', 'repeats a group'],
     ['((a*)b)*', 'repeats a group'],
@@ -73,7 +73,7 @@ describe('what could take for ever is recognized, and ended', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('an invalid or unsupported pattern is rejected', () => {
   test.each([
     ['(?<x>a)', '(?<'],
     ['(?>a)', '(?>'],

@@ -27,7 +27,7 @@ test.each([
   ["'a' is loud", true],
   ["lookup('greeting', 'a', word='hi')", 'result of the lookup greeting'],
   ["query('greeting', 'a')", ['result of the lookup greeting']],
-])('%s', (text, value) => expect(render(text)).toEqual(value));
+])('%s is evaluated through a plugin', (text, value) => expect(render(text)).toEqual(value));
 
 test.each([
   ["lookup('settings', wantlist=true)", { a: 1, b: 2 }],

@@ -103,7 +103,7 @@ const expression: fc.Arbitrary<string> = fc.letrec<{ node: string; atom: string 
   ),
 })).node;
 
-describe('whatever is written', () => {
+describe('properties of random expressions', () => {
   test('any text compiles or says why not', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 60 }), text => tryAll(text)),
@@ -115,7 +115,7 @@ describe('whatever is written', () => {
     );
   });
 
-  test('any row of words compiles or says why not', () => {
+  test('any sequence of tokens compiles or yields a diagnostic', () => {
     const words = fc.array(word, { maxLength: 12 }).map(all => all.join(' '));
     fc.assert(
       fc.property(words, text => tryAll(text)),
@@ -134,7 +134,7 @@ describe('whatever is written', () => {
     );
   });
 
-  test('a value is of the type that was worked out before the run', () => {
+  test('a value has the type that was inferred statically', () => {
     fc.assert(
       fc.property(expression, text => {
         const { value } = compileExpression(text, locateIn(text));
@@ -152,7 +152,7 @@ describe('whatever is written', () => {
     );
   });
 
-  test('any value can be given, and a text of it is a text', () => {
+  test('any JSON value can be used in an expression, and rendered into a string', () => {
     const json = fc.jsonValue({ maxDepth: 3 }).map((v): Value => JSON.parse(JSON.stringify(v)));
     fc.assert(
       fc.property(json, expression, (x, text) => {

@@ -50,8 +50,8 @@ const texts: readonly (readonly [string, Value])[] = [
   ['{{ "a" }}{{ "b" }}', 'ab'],
 ];
 
-describe('a text', () => {
-  test.each(texts)('%j', (text, wanted) => {
+describe('a templated string', () => {
+  test.each(texts)('%j renders as expected', (text, wanted) => {
     expect(compiled(compileText, text).render(scope)).toEqual(wanted);
   });
 
@@ -73,7 +73,7 @@ describe('a text', () => {
   });
 });
 
-describe('uses of names', () => {
+describe('the variables that an expression uses', () => {
   const uses = (text: string) =>
     compiled(compileText, text)
       .uses()
@@ -98,7 +98,7 @@ describe('uses of names', () => {
     ['{{ l | map("default", a) }}', ['l 3-4', 'a 22-23']],
     ['{{ range(a) }}', ['a 9-10']],
     ['{{ {k: v} }}', ['k 4-5', 'v 7-8']],
-  ])('%s', (text, wanted) => {
+  ])('are found in %s', (text, wanted) => {
     expect(uses(text)).toEqual(wanted);
   });
 
@@ -130,7 +130,7 @@ describe('templates put together', () => {
     expect(map.uses().map(use => use.name)).toEqual(['n', 'n']);
   });
 
-  test('what is put together of literals is a literal', () => {
+  test('a list or map of literals is a literal', () => {
     expect(listTemplate([literalTemplate(1, at)], at).literal).toBe(true);
     expect(mapTemplate([], at).literal).toBe(true);
   });

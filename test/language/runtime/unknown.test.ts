@@ -83,7 +83,7 @@ describe('an unknown value spreads', () => {
   });
 });
 
-describe('what is decided all the same', () => {
+describe('a result is known despite an unknown operand', () => {
   test.each<[string, Value]>([
     ['no and u', false],
     ['u and no', false],
@@ -117,7 +117,7 @@ describe('what is decided all the same', () => {
     expect(result(text)).toEqual(wanted);
   });
 
-  test('an unknown part stays in what is built around it', () => {
+  test('a list or map keeps its known items beside an unknown one', () => {
     expect(result('[u, 1]')).toEqual([u, 1]);
     expect(result("{'a': u}")).toEqual({ a: u });
     expect(result('list[1:]')).toEqual([u, 3]);
@@ -127,7 +127,7 @@ describe('what is decided all the same', () => {
   });
 });
 
-describe('conditions', () => {
+describe('conditions with an unknown value', () => {
   test.each<[string, Value]>([
     ['u', u],
     ['u == 1', u],

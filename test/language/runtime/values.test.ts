@@ -43,11 +43,11 @@ function outcomeOf(expression: string): string {
 }
 
 describe.each(['values.txt', 'ansible.txt', 'deviations.txt'])('%s', file => {
-  test.each(rowsOf(file))('$expression', ({ expression, wanted }) => {
+  test.each(rowsOf(file))('$expression has the expected value', ({ expression, wanted }) => {
     expect(outcomeOf(expression)).toBe(wanted);
   });
 });
 
-test('there are enough rows to mean something', () => {
+test('the table of expressions has more than 400 rows', () => {
   expect(rowsOf('values.txt').length).toBeGreaterThan(400);
 });

@@ -14,7 +14,7 @@ const tables = { filters, tests, methods, functions: [...functions, ...lookupFun
 describe.each(Object.entries(tables))('%s', (_, specs) => {
   const examples = specs.flatMap(spec => spec.examples.map(example => ({ name: spec.name, ...example })));
 
-  test.each(examples)('$expression', ({ expression, value }) => {
+  test.each(examples)('the example $expression has its documented value and type', ({ expression, value }) => {
     const template = compiled(compileExpression, expression);
     expect(template.render({ ...scopeOf({}), machine: machineWith() })).toEqual(value);
     const { type, diagnostics } = template.check(typesOf({}));
@@ -22,7 +22,7 @@ describe.each(Object.entries(tables))('%s', (_, specs) => {
     expect(fits(typeOfValue(value), type)).toBe(true);
   });
 
-  test('each has an example that names it, a sentence, and a name of its own', () => {
+  test('each has a unique name, a summary, and an example that uses it', () => {
     const names = specs.flatMap(spec => [spec.name, ...(spec.aliases ?? [])]);
     expect(new Set(names).size).toBe(names.length);
     for (const spec of specs) {
@@ -32,7 +32,7 @@ describe.each(Object.entries(tables))('%s', (_, specs) => {
   });
 });
 
-test('everything of Jinja and ansible-core is there', () => {
+test('all promised filters and tests of Jinja and ansible-core exist', () => {
   const promised = `abs attr batch capitalize center count d default dictsort e escape filesizeformat first float forceescape format groupby indent int items join last length list lower map max min pprint random reject rejectattr replace reverse round safe select selectattr slice sort string striptags sum title tojson trim truncate unique upper urlencode wordcount wordwrap xmlattr
 b64decode b64encode to_uuid to_json to_nice_json from_json to_yaml to_nice_yaml from_yaml from_yaml_all basename dirname expanduser expandvars path_join realpath relpath splitext win_basename win_dirname win_splitdrive commonpath normpath fileglob bool to_datetime strftime quote md5 sha1 checksum password_hash hash regex_replace regex_escape regex_search regex_findall ternary random shuffle mandatory comment type_debug combine extract flatten dict2items items2dict subelements split min max log pow root unique intersect difference symmetric_difference union product permutations combinations human_readable human_to_bytes rekey_on_member zip zip_longest urldecode urlencode urlsplit vault unvault
 json_query ipaddr ipv4 ipv6 ipwrap ipsubnet ipmath network_in_usable network_in_network next_nth_usable nthhost cidr_merge hwaddr dict version_sort`;

@@ -9,7 +9,7 @@ test.each([
   [String.raw`line='a\tb\x41\u00e9\"'`, { line: 'a\tbAé"' }],
   [String.raw`regexp='\d\s'`, { regexp: String.raw`\d\s` }],
   ['touch path=/a', undefined],
-])('%s', (text, expected) => {
+])('parsePairs reads the key=value arguments, if any, of %s', (text, expected) => {
   const { value: node } = parseYaml({ name: 'test', text: JSON.stringify(text) });
   const pairs = node?.kind === 'scalar' ? parsePairs(node) : undefined;
   expect(pairs && Object.fromEntries(pairs.map(({ key, value }) => [key, 'value' in value && value.value]))).toEqual(

@@ -32,4 +32,6 @@ test.each([
   ['filter', 'whatever', 'site.yml', false],
   ['filter', 'community.crypto.parse_serial', 'site.yml', true],
   ['filter', 'ansible.builtin.combin', 'site.yml', false],
-] as const)('%s %s in %s: %s', (kind, name, file, known) => expect(knows({ kind, name }, file)).toBe(known));
+] as const)('whether the %s plugin %s is known in %s: %s', (kind, name, file, known) =>
+  expect(knows({ kind, name }, file)).toBe(known),
+);

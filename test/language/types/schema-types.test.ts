@@ -40,7 +40,7 @@ test.each([
   [{ enum: [1, 2, 'auto'] }, '"auto" or an integer'],
   [{ type: 'array', items: [{ type: 'string' }, { type: 'integer' }] }, 'a list'],
   [{ $ref: '#/$defs/x' }, 'any value'],
-])('%j is %s', (schema, wanted) => {
+])('the schema %j is converted to the type %s', (schema, wanted) => {
   expect(describeType(fromSchema(schema))).toBe(wanted);
 });
 
@@ -56,7 +56,7 @@ test('an object is closed where it lists properties, unless it allows more', () 
   expect(propertyType(labels, 'any')).toEqual(integerType);
 });
 
-test('a type fits where a value of it may be wanted', () => {
+test('a type fits another if some of its values are valid for it', () => {
   const spool = recordOf({ path: stringType, keep: integerType });
   expect(fits(integerType, numberType)).toBe(true);
   expect(fits(numberType, integerType)).toBe(true);
@@ -79,14 +79,14 @@ test('a type fits where a value of it may be wanted', () => {
   expect(fits(spool, mapOf(anything))).toBe(true);
 });
 
-test('a union has each alternative once, and what is open swallows the rest', () => {
+test('a union drops duplicates, and a wider type absorbs narrower ones', () => {
   expect(describeType(union(stringType, integerType, stringType))).toBe('a string or an integer');
   expect(union(oneOf('a'), stringType)).toEqual(stringType);
   expect(union(integerType, anything)).toEqual(anything);
   expect(union(nothing, integerType)).toEqual(integerType);
 });
 
-test('a widened type has lost the values of its strings', () => {
+test('widening turns string literal types into plain strings', () => {
   expect(widen(union(oneOf('a'), nullType))).toEqual(union(stringType, nullType));
   expect(widen(listOf(recordOf({ a: oneOf('x') })))).toEqual(listOf(recordOf({ a: stringType })));
 });

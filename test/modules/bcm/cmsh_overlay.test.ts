@@ -147,7 +147,7 @@ describe.each(settings)('under %s', setting => {
     expect(commit).toBe(`configurationoverlay\nuse ${LEARNERS}\nappend nodes node004\n..\ncommit\n`);
   });
 
-  it('only looks where nothing is asked for', async () => {
+  it('only reports the overlays if no change is requested', async () => {
     const seen = await observed(store, overlays({ name: 'kube-default-etcd' }, { name: 'missing' }));
     expect(seen).toMatchObject({
       kind: 'same',
@@ -177,7 +177,7 @@ describe.each(settings)('under %s', setting => {
   });
 });
 
-describe('what it refuses', () => {
+describe('cmsh_overlay refuses', () => {
   const store = memoryStore(clusterState(['node001']));
 
   it('a node that BCM does not know', async () => {
@@ -196,7 +196,7 @@ describe('what it refuses', () => {
     expect((await observed(store, moved('node001'))).kind).toBe('same');
   });
 
-  it('a role that comes from elsewhere all the same', async () => {
+  it('a node whose role comes from a source with a higher priority', async () => {
     const shadowing = memoryStore(clusterState(['node001']));
     const device = shadowing.state.objects.device.find(one => one.name === 'node003');
     const role = overlay(shadowing.state, 'kube-default-etcd')?.roles[0];
@@ -227,14 +227,14 @@ describe('what it refuses', () => {
   });
 });
 
-it('does not take a commit that lost a change for done', async () => {
+it('cmsh_overlay still sees a difference after a commit that has lost the change', async () => {
   const store = memoryStore(clusterState(['node001', 'node002']));
   store.state.faults.commitLosesChange = true;
   const { again } = await converged(store, overlays({ name: 'kube-default-etcd', nodes_absent: ['node002'] }));
   expect(again.kind).toBe('differs');
 });
 
-it('sees in check mode what earlier changes would have left', async () => {
+it('in check mode, cmsh_overlay sees the overlays as earlier skipped changes would have left them', async () => {
   const store = memoryStore(clusterState(['node001']));
   const assumed: Risk[] = [];
   const foreseen = async (params: { [key: string]: unknown }) => {

@@ -52,7 +52,7 @@ describe.each([
   ['fault.eventsInOutput=true'],
   ['fault.noHeaders=true', 'fault.collapsedRanges=true'],
 ])('under %j', (...settings) => {
-  it('tells what the article has', async () => {
+  it("etcd_site returns the overlays, directories and peer URLs of the article's site", async () => {
     expect(await site(undefined, {}, settings)).toMatchObject({
       ...{ overlay: 'kube-default-etcd', learners_overlay: 'kube-default-etcd-learners', data_dir: '/var/lib/etcd' },
       ...{ nodes: THREE, bound_nodes: [], certificate_dir: '/cm/local/apps/etcd/var/etc' },
@@ -73,7 +73,7 @@ describe.each([
   });
 });
 
-it('reads data directory and URLs from the role; what is given wins', async () => {
+it('etcd_site reads the data directory and URLs from the role, unless parameters override them', async () => {
   const moved = (state: State) => {
     Object.assign(role(state), { spool: '/data/etcd', advertisepeerurls: ['https://$hostname.cluster:12380'] });
   };
@@ -84,7 +84,7 @@ it('reads data directory and URLs from the role; what is given wins', async () =
   expect(await site(moved, { data_dir: '/srv/etcd' })).toMatchObject({ data_dir: '/srv/etcd' });
 });
 
-it('tells where the API servers of Kubernetes are', async () => {
+it('etcd_site returns the hosts of the Kubernetes API servers', async () => {
   const headNode = ({ objects }: State) => objects.device.find(({ name }) => name === 'headnode');
   const unknown = (state: State) => void Object.assign(headNode(state) ?? {}, { roles: [] });
   expect(await site()).toMatchObject({ api_hosts: ['headnode'] });
@@ -112,14 +112,14 @@ it('tells where the API servers of Kubernetes are', async () => {
   expect(await site(withOwnRole)).toMatchObject({ api_hosts: ['headnode', 'node002'] });
 });
 
-it('tells which nodes no overlay names', async () => {
+it('etcd_site returns the nodes that get the role through a category as bound_nodes', async () => {
   const byCategory = (state: State) => {
     Object.assign(overlay(state).values, { nodes: ['node001'], categories: ['default'] });
   };
   expect(await site(byCategory)).toMatchObject({ bound_nodes: ['node002', 'node003', 'node004', 'node005'] });
 });
 
-it('tells one etcd cluster from another', async () => {
+it('etcd_site selects the overlay of the requested etcd cluster', async () => {
   const two = (state: State) => add(state, 'events-etcd', 'events', ['node004']);
   expect(await site(two)).toMatchObject({ overlay: 'kube-default-etcd', nodes: THREE });
   expect(await site(two, { etcd_cluster: 'events' })).toMatchObject({ overlay: 'events-etcd', nodes: ['node004'] });
@@ -157,7 +157,7 @@ it.each<[string, (state: State) => void, Partial<typeof given>, RegExp, string]>
     /kube-default-etcd-learners would start etcd with other settings/,
     'remove it, so that quorate clones it again: cmsh -c "configurationoverlay; remove kube-default-etcd-learners; commit"',
   ],
-])('refuses %s', async (_what, change, params, message, hint) => {
+])('etcd_site refuses %s', async (_what, change, params, message, hint) => {
   await expect(site(change, params)).rejects.toMatchObject({
     code: 'bcm-refused',
     message: expect.stringMatching(message),
@@ -187,7 +187,7 @@ describe('members whose role does not come from the overlay by name', () => {
       'an overlay for the category',
       state => Object.assign(overlay(state).values, { nodes: [], categories: ['default'] }),
     ],
-  ])('%s: after the command in the hint it does, and BCM starts etcd as before', async (_, change) => {
+  ])('%s: the command in the hint moves the role to the overlay, and BCM starts etcd as before', async (_, change) => {
     const store = memoryStore(clusterState(THREE));
     change(store.state);
     const units = desiredUnits(store.state);
@@ -210,7 +210,7 @@ describe('members whose role does not come from the overlay by name', () => {
   });
 });
 
-it('has the names that the role gives to members', async () => {
+it('etcd_site returns the member names that the role defines', async () => {
   const { member_names } = await site(state => Object.assign(role(state), { membername: 'etcd-$hostname' }));
   expect(member_names).toMatchObject({ node001: 'etcd-node001', node004: 'etcd-node004' });
 });

@@ -17,7 +17,7 @@ test.each([
   ['u=rw', '4755', '655'],
   ['ug+rw,o-rwx', '444', '660'],
   ['a=rx+w', '600', '777'],
-])('%s of a file with %s', (mode, before, after) => {
+])('the mode %s changes a file with %s as chmod does', (mode, before, after) => {
   expect(modeAfter(mode, { mode: before, isDirectory: false })).toBe(after);
 });
 
@@ -25,6 +25,6 @@ test.each([
   ['a+X', '644', '755'],
   ['u=rwx,g=rx,o=', '2755', '2750'],
   ['o=rx', '1777', '775'],
-])('%s of a directory with %s', (mode, before, after) => {
+])('the mode %s changes a directory with %s as chmod does', (mode, before, after) => {
   expect(modeAfter(mode, { mode: before, isDirectory: true })).toBe(after);
 });

@@ -46,13 +46,16 @@ test.each(['', 'Command not found: versioninfo', '10.141.0.1'])(
   },
 );
 
-test.each([{}, { site: ['cmsh-goes-on'] }])('a failing query spoils no answer, and one batch: %j', async options => {
-  const { ask, scripts } = await headNode(options);
-  const queries = QUERIES.with(1, addressOf('node099'));
-  const answers = ANSWERS.with(1, undefined);
-  expect([await ask(queries), await ask(queries)]).toEqual([answers, answers]);
-  expect(scripts).toHaveLength(1 + 3 + 2);
-});
+test.each([{}, { site: ['cmsh-goes-on'] }])(
+  'a failing cmsh query does not affect other results, and breaks only its first batch: %j',
+  async options => {
+    const { ask, scripts } = await headNode(options);
+    const queries = QUERIES.with(1, addressOf('node099'));
+    const answers = ANSWERS.with(1, undefined);
+    expect([await ask(queries), await ask(queries)]).toEqual([answers, answers]);
+    expect(scripts).toHaveLength(1 + 3 + 2);
+  },
+);
 
 test('a later reading of a subject takes one process, and sees what has changed', async () => {
   const { bcm, head, scripts } = await headNode();

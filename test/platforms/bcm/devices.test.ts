@@ -47,7 +47,7 @@ describe('the list of devices', () => {
     expect(table?.parse(await answered(table.commands, cut))).toBeUndefined();
   });
 
-  it('leaves out what is no node, and copes with an address that is not known', () => {
+  it('omits devices that are not nodes, and accepts a missing address', () => {
     const rows = [
       { 'Hostname (key)': 'headnode', IP: '10.141.255.254', Category: null, Type: 'HeadNode' },
       { 'Hostname (key)': 'node001', IP: '', Category: 'gpu', Type: 'PhysicalNode' },
@@ -60,7 +60,7 @@ describe('the list of devices', () => {
   });
 
   it.each(deviceQuestions.map((question, at) => [at + 1, question] as const))(
-    'is undefined where way %i is not understood, and never throws',
+    'is undefined if the output of query %i cannot be parsed, and never throws',
     (_at, { parse }) => {
       expect(parse('')).toBeUndefined();
       expect(parse('[]')).toBeUndefined();
@@ -81,7 +81,7 @@ describe('the roles in effect', () => {
     });
   });
 
-  it('are read from other forms of the same', () => {
+  it('are parsed from other output formats too', () => {
     const text = 'node001\nName (key)\n-----------\n[750] Etcd::Host\n[category:default:250] Storage\nnode003\n';
     expect(question.parse(text)?.get('node001')).toEqual([
       { role: 'Etcd::Host', from: 'node', source: 'node001', priority: 750 },

@@ -63,7 +63,7 @@ test.each([[['- /var/**/db']], [['- /var/lib/[e]tcd']], [['+ /var/lib/[e]tcd', '
   },
 );
 
-test('a path that gets no new files is kept too', () => {
+test('a path with a `no-new-files` rule counts as kept', () => {
   expect(keptByQuorate(['no-new-files: - /data/*'])).toEqual(['/data/etcd/.hidden']);
 });
 
@@ -71,6 +71,6 @@ test.each([
   ['- /srv/old/*', true],
   ['- /srv/old', true],
   ['- /srv/old/2026*', false],
-])('whether %s keeps all contents of a directory', (rule, isKept) => {
+])('isExcluded decides whether the rule %s protects all contents of a directory', (rule, isKept) => {
   expect(isExcluded(parseExcludeList([rule]), '/srv/old/')).toBe(isKept);
 });

@@ -16,9 +16,9 @@ describe('cleanLines', () => {
     ['Tue Apr  5 12:37:13 2022 [warning] node003: Service etcd died', []],
     ['  indented', ['  indented']],
     ['On Tue Apr 5 it was well', ['On Tue Apr 5 it was well']],
-  ])('%j', (text, lines) => expect(cleanLines(text)).toEqual(lines));
+  ])('extracts the meaningful lines of %j', (text, lines) => expect(cleanLines(text)).toEqual(lines));
 
-  it('never throws, and cleans once and for all', () => {
+  it('never throws, and is idempotent', () => {
     fc.assert(
       fc.property(fc.string(), text => {
         expect(cleanLines(cleanLines(text).join('\n'))).toEqual(cleanLines(text));
@@ -30,7 +30,7 @@ describe('cleanLines', () => {
 describe('problemIn', () => {
   const said = (stdout: string, code = 0, stderr = '') => problemIn({ code, stdout, stderr });
 
-  it('finds nothing where cmsh said nothing of the kind', () => {
+  it('finds no problem in empty, successful or harmless output', () => {
     expect(said('')).toBeUndefined();
     expect(said('Successfully committed 2 ConfigurationOverlays\n')).toBeUndefined();
     expect(said('', 0, 'some warning that means nothing')).toBeUndefined();
@@ -71,7 +71,7 @@ describe('problemIn', () => {
       });
     });
 
-    it('is none if it has only warnings', () => {
+    it('is not a refusal if it has only warnings', () => {
       expect(said(table('nodes     Warning: node004 is down'))).toBeUndefined();
       expect(said(table('nodes     Warning: node004 is down'), 1)?.message).toBe('nodes: Warning: node004 is down');
     });
@@ -80,7 +80,7 @@ describe('problemIn', () => {
   it.each([
     [1, 'refused', 'cmsh ended with status 1 and no output'],
     [127, 'no-cmsh', 'there is no cmsh here'],
-  ])('goes by the status %i where nothing is said', (code, kind, message) => {
+  ])('falls back on the exit code %i if there is no output', (code, kind, message) => {
     expect(said('', code)).toEqual({ kind, message });
   });
 

@@ -21,7 +21,7 @@ function step(wanted: Partial<WantedOverlay>, before: Overlay | undefined = ETCD
   return { name, before, after: wantedOverlay({ name, state: 'present', ...wanted }, before, undefined) };
 }
 
-it('is told line by line', () => {
+it('an overlay is rendered as one line per property', () => {
   expect(overlayText(ETCD)).toBe(
     'priority: 500\nall head nodes: no\ncategory: gpu\nnode: node001\nnode: node002\nrole: Etcd::Host\n  option: --a=1\n',
   );
@@ -30,7 +30,7 @@ it('is told line by line', () => {
 
 const commands = (...steps: readonly OverlayStep[]) => changeCommands(steps, new Map([['etcd', ETCD]]));
 
-describe('an overlay that is there', () => {
+describe('an existing overlay', () => {
   it.each<[string, Partial<WantedOverlay>, readonly string[], readonly string[]]>([
     ['nothing', {}, [], []],
     ['what it is already', { priority: 500, nodes: ['node002', 'node001'], categories: ['gpu'] }, [], []],
@@ -63,7 +63,7 @@ describe('an overlay that is there', () => {
       ['Storage', 'Storage options'],
       ['roles', 'assign storage', 'append options "x"', '..', '..'],
     ],
-  ])('is asked for %s', (_name, wanted, whats, body) => {
+  ])('gets the right changes and cmsh commands if the task asks for %s', (_name, wanted, whats, body) => {
     expect(differences(step(wanted)).map(({ what }) => what)).toEqual(whats.map(what => `etcd: ${what}`));
     expect(commands(step(wanted))).toEqual(
       body.length === 0 ? [] : ['configurationoverlay', 'use etcd', ...body, '..', 'commit'],

@@ -32,7 +32,7 @@ describe('several properties in one process', () => {
   it.each([
     [['kube', 'node001', 'node002', 'kube', '500', 'kube'], { nodes: ['node001', 'node002'], priority: ['500'] }],
     [['KUBE', 'Kube', '500', 'kube', ''], { nodes: [], priority: ['500'] }],
-  ])('%j', (lines, values) => expect(parse(lines)).toEqual(values));
+  ])('are parsed from %j', (lines, values) => expect(parse(lines)).toEqual(values));
 
   it.each([
     { why: 'nothing', lines: [] },
@@ -43,7 +43,7 @@ describe('several properties in one process', () => {
   ])('are not guessed from $why', ({ lines }) => expect(parse(lines)).toBeUndefined());
 });
 
-describe('values', () => {
+describe('parsing cmsh values', () => {
   it.each([
     [
       ['node001', 'node002'],
@@ -56,7 +56,7 @@ describe('values', () => {
     ],
     [[], []],
     [['<2 in submode>'], undefined],
-  ])('nodes %j', (lines, nodes) => expect(readNodes(lines)).toEqual(nodes));
+  ])('reads the node list %j', (lines, nodes) => expect(readNodes(lines)).toEqual(nodes));
 
   it.each([
     ['yes', true],
@@ -65,9 +65,9 @@ describe('values', () => {
     ['no', false],
     ['off', false],
     ['maybe', undefined],
-  ])('yes and no %j', (text, value) => expect(readYesNo([text])).toBe(value));
+  ])('reads the boolean %j', (text, value) => expect(readYesNo([text])).toBe(value));
 
-  it('whole numbers and names', () => {
+  it('reads integers and lists of names', () => {
     expect([
       readInteger(['510']),
       readInteger(['-1']),

@@ -13,7 +13,7 @@ describe('command', () => {
   });
 
   it.each(['', 'a b', 'a;b', 'a"b', 'a`b', 'a\nb', '-f', '!x', 'a|b', 'a>b', '(x)', '$1', '*', '^f', 'ä'])(
-    'takes %j for no name',
+    'rejects %j as a name',
     text => {
       expect(isName(text)).toBe(false);
       expect(() => command(['use', text])).toThrow(RangeError);
@@ -25,7 +25,7 @@ describe('command', () => {
     expect(() => command(['append', 'options'], [text])).toThrow(RangeError);
   });
 
-  it('is one command to cmsh, with the same words, whatever it accepts', () => {
+  it('always yields exactly one cmsh command with the same words', () => {
     const anything = fc.array(fc.string({ unit: 'grapheme' }), { minLength: 1, maxLength: 3 });
     fc.assert(
       fc.property(anything, anything, (words, values) => {
@@ -37,6 +37,6 @@ describe('command', () => {
   });
 });
 
-it('runs a file, without start-up files and questions, and stops at the first error', () => {
+it('cmsh is called with a script file, without start-up files or prompts, and stops at the first error', () => {
   expect(invocation('/tmp/x', 'cmsh')).toEqual('cmsh -n -Q -q --color no --hide-events -f /tmp/x'.split(' '));
 });

@@ -18,6 +18,9 @@ test("events of etcd and Kubernetes get the run's time, whatever the zone and th
   ]);
 });
 
-test.each(['', '2026-03-04T00:00:20 k1 etcd restarted'])('the log %j does not pass for one without restarts', log => {
-  expect(() => parseServiceLog(log, TIMES)).toThrow('no past events in a known form');
-});
+test.each(['', '2026-03-04T00:00:20 k1 etcd restarted'])(
+  'the unparsable event log %j is an error, and is not read as having no restarts',
+  log => {
+    expect(() => parseServiceLog(log, TIMES)).toThrow('no past events in a known form');
+  },
+);

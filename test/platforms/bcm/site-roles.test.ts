@@ -58,7 +58,7 @@ describe('a site with 2,000 nodes', () => {
     expect(commandsIn(large.scripts)).toBeLessThan(1.5 * commandsIn(small.scripts));
   });
 
-  test('is described for about as many, with its API server on a node that is not a member', async () => {
+  test('is described with about as many commands as one with five, including an API server on a non-member', async () => {
     const [small, large] = [cmshHost(siteOf(5)), cmshHost(siteOf(2000))];
     for (const { host } of [small, large]) {
       const site = await describeOverlays(host, bcmCluster('kube-default'), {});

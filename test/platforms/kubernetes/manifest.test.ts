@@ -19,9 +19,11 @@ test.each<[string, string, string, readonly string[]]>([
     ['the variable NO_PROXY', 'the mount /etc/audit'],
   ],
   ['a manifest that cannot be read', manifest(['--a=1']), 'spec: [', ['--a']],
-])('lost settings: %s', (_, before, after, lost) => expect(lostSettings(before, after)).toEqual(lost));
+])('lostSettings lists the settings that a new manifest has dropped: %s', (_, before, after, lost) =>
+  expect(lostSettings(before, after)).toEqual(lost),
+);
 
-test('only the list is replaced, also in quotes', () => {
+test('only the list of etcd servers is replaced in a manifest, also if it is quoted', () => {
   const text = (list: string) => `# ours\n- "--etcd-servers=${list}"\n- --etcd-servers-overrides=/events#https://c\n`;
   expect(withEtcdServers(text('https://a'), ['https://a', 'https://b'])).toBe(text('https://a,https://b'));
 });

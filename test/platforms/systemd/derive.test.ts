@@ -173,14 +173,14 @@ describe('names and addresses', () => {
     });
   });
 
-  test('IPv6', () => {
+  test("a new member's IPv6 peer URL uses its address in the members' network", () => {
     const flags = '--initial-advertise-peer-urls=https://[fd00::1]:2380 --advertise-client-urls=https://[fd00::1]:2379';
     expect(derive(flags, host('kv1', ['fd00::1']), host('kv2', ['fe80::2', 'fd00::2'])).peerUrls).toEqual([
       'https://[fd00::2]:2380',
     ]);
   });
 
-  test('the inventory decides', () => {
+  test('a name and an address from the inventory override the derived ones', () => {
     const to = { ...TO, wanted: { name: 'etcd4', address: '172.16.0.4' } };
     expect(derive(`--name=kv1 ${FLAGS}`, FROM, to)).toMatchObject({
       name: 'etcd4',

@@ -18,7 +18,7 @@ test.each([
   ['ExecStartPre=/bin/rm -rf /data/etcd', 'ExecStartPre in its unit deletes /data/etcd'],
   ['ExecStartPre=/bin/bash -c rm -rf /data/etcd/*', 'ExecStartPre in its unit deletes /data/etcd'],
   ['ExecStopPost=/bin/rm -r /data/etcd/member/', 'ExecStopPost in its unit deletes /data/etcd/member'],
-])('%s is harmful', (directive, description) => {
+])('the unit hook %s is recognized as harmful', (directive, description) => {
   expect(describeHarmfulHook(shown('ExecStartPre=/bin/mkdir -p /data/etcd', directive), settings)).toBe(description);
 });
 
@@ -30,7 +30,7 @@ test.each([
   [['ExecStop=/usr/bin/etcdctl move-leader 8e9e05c52164694d']],
   [[REMOVE, 'ExecStartPre=/usr/bin/etcdctl member add etcd1 --peer-urls=https://etcd1:2380']],
   [[REMOVE, 'ExecStartPre=/usr/local/bin/join-cluster']],
-])('%j proves no harm', directives => {
+])('the unit hook %j is not reported as harmful', directives => {
   expect(describeHarmfulHook(shown(...directives), settings)).toBeUndefined();
 });
 

@@ -44,12 +44,12 @@ const stopped = (command: string, ...more: readonly string[]): readonly string[]
   ...more,
 ];
 
-test('a host without a unit', async () => {
+test('a host without an etcd unit is reported as missing it', async () => {
   const found = await read(['LoadState=not-found', 'ActiveState=inactive']);
   expect(found).toMatchObject({ unit: { load: 'missing', file: undefined }, nextStart: undefined });
 });
 
-test('flags in every spelling; the last of a name counts', async () => {
+test('flags are read in every spelling, and the last occurrence wins', async () => {
   const flags = '--name=a -name b --client-cert-auth --quota-backend-bytes -1 --data-dir=/my data --wal-dir /wal/';
   const unit = `[Service]\nExecStart=/bin/etcd \\\n# --name=c \\\n  ${flags.replace('--data-dir=/my data', '"$&"')}\n`;
   const { nextStart } = await read(stopped(`/bin/etcd ${flags}`), { 'lib/etcd.service': unit });
@@ -138,7 +138,7 @@ test('an environment file is read as systemd reads it', async () => {
   ]);
 });
 
-test('variables that the unit unsets or systemd sets, and the drop-ins of an alias', async () => {
+test("UnsetEnvironment, systemd's own variables and the drop-ins of an alias are taken into account", async () => {
   const directives = [
     'Environment=ETCD_A=1 ETCD_B=1 ETCD_C=1',
     'UnsetEnvironment=ETCD_A ETCD_B=1 ETCD_C=2',
@@ -160,7 +160,7 @@ test.each([
   ['--name=a', 'ETCD_NAME=', 'both --name and ETCD_NAME are set'],
   ['--name=a', 'ETCD_DATA_DIR=/b', undefined],
   ['--name=a --config-file=/none.yml', 'ETCD_NAME=b', undefined],
-])('whether etcd refuses %s with %s', async (flags, variable, why) => {
+])('the flags %s are checked for a conflict with the variable %s', async (flags, variable, why) => {
   const found = await read(stopped(`/bin/etcd ${flags}`, `Environment=${variable}`));
   expect(describeShadowing(found)?.split(',')[0]).toBe(why);
 });
@@ -180,13 +180,13 @@ test.each([
 test.each([
   ['#!/bin/bash\n/usr/bin/docker run \\\n  --net=host quay.io/coreos/etcd /usr/local/bin/etcd "$@"', true],
   ['#!/bin/sh\n# not with docker run any more\nexec /opt/etcd "$@"', false],
-])('whether the program %j starts a container', async (script, isContainer) => {
+])('the program %j is checked for being a container launcher', async (script, isContainer) => {
   const start = `ExecStart={ path=${at('etcd')} ; argv[]=${at('etcd')} ; ignore_errors=no }`;
   const found = await read(['LoadState=loaded', start], { etcd: script });
   expect(found.containerLauncher).toBe(isContainer ? at('etcd') : undefined);
 });
 
-test('behind a mask, and through a shell', async () => {
+test('the settings of a masked unit that starts etcd through a shell are read', async () => {
   await mkdir(at('etc'));
   await symlink('/dev/null', at('etc/etcd.service'));
   const start = 'ExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --name=\\"$' + '{NAME}\\""';

@@ -1,4 +1,4 @@
-// Playbooks of one's own that leave a start to BCM.
+// Users' playbooks that leave it to BCM to start etcd.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';

@@ -121,7 +121,7 @@ describe('if no lasting copy can be made', () => {
     expect(warningsOf(run)).toContain('no copy can be made');
   });
 
-  test('a restore that discards nothing needs none', async () => {
+  test('a restore that discards no data needs no --allow only-copy', async () => {
     const { cluster, inputs } = await withOldSnapshot();
     const current = { ...inputs, snapshot: saveSnapshot(cluster), backup_dir: '/var/backups/etcd' };
     expect(said(await runOn(cluster, 'restore-cluster', current, { allow: ['quorum-lost'] }))).toBe('');

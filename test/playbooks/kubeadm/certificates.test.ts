@@ -51,7 +51,7 @@ test('status advises one renewal of everything, ahead of more voters', async () 
   expect(JSON.stringify(plan)).not.toContain('key of the authority');
 });
 
-test('without the input, the run and status name what is left', async () => {
+test('without control_plane=true, the run and status name the Kubernetes certificates that were not renewed', async () => {
   const cluster = await aged(1, -1);
   const run = await runOn(cluster, 'renew-certificate', {}, { allow: ['unseen'] });
   expect(said(run)).toBe('');
@@ -61,7 +61,7 @@ test('without the input, the run and status name what is left', async () => {
   expect(await kindsFound(cluster)).toContain('kubernetes-certificate-expired');
 });
 
-test('with the input, one node after the other is renewed and restarted, and only once', async () => {
+test('with control_plane=true, the nodes are renewed and restarted one at a time, and only once', async () => {
   const cluster = await aged(3, 10);
   const members = cluster.nodes.slice(0, 3);
   const pids = () => members.map(({ name }) => apiServerPid(cluster, name));
@@ -106,7 +106,7 @@ test('with an external authority, the run fails and says why', async () => {
   expect(cluster.machine('node001').disk.find(`${PKI}/apiserver.crt.~1~`)).toBeUndefined();
 });
 
-test('the input is refused on another platform', async () => {
+test('control_plane=true is refused on platforms other than kubeadm', async () => {
   const cluster = await memoryCluster({ platform: 'systemd', voters: 1 });
   expect(said(await runOn(cluster, 'renew-certificate', ALL))).toContain('leave out -e control_plane=true');
 });

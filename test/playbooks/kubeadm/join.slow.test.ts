@@ -24,7 +24,7 @@ describe('before Kubernetes 1.29, kubeadm adds a voter at once', () => {
     expect(cluster.healthyVoters).toHaveLength(3);
   });
 
-  test('that costs a single member its quorum, so it must be allowed', async () => {
+  test('adding a voter to a single member costs the quorum, so it needs --allow', async () => {
     const cluster = await memoryCluster({ platform: 'kubeadm', voters: 1, kubernetes: '1.28.15' });
     const inputs = { nodes: ['node001', 'node002', 'node003'] };
     const refusal = said(await runOn(cluster, 'extend-to-three', inputs));

@@ -65,7 +65,7 @@ describe('a difference that affects stored data', () => {
     expect(changesOf(run)).toEqual([]);
   });
 
-  test('a default that is spelt out is no such difference', async () => {
+  test('is not reported for an option that only spells out its default', async () => {
     const cluster = await controlPlane(3);
     await editApiServers(cluster, { 'etcd-prefix': '/registry' });
     expect(said(await migrate(cluster))).toBe('');

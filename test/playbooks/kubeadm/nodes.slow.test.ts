@@ -51,7 +51,7 @@ describe('if the kubelet fails during a restart', () => {
     expect(cluster.isApiServerReadyOn(node)).toBe(true);
   });
 
-  test('or the error says that both are left stopped, and how to start them', async () => {
+  test('the error says how to start the member and the API server if both are left stopped', async () => {
     const { cluster, node, run } = await failAt(`mv -- ${manifestPath('etcd')}`);
     expect(said(run)).toContain('quorate run start-member -e node=node002');
     expect(said(await runOn(cluster, 'start-member', { node: ['node002'] }))).toBe('');

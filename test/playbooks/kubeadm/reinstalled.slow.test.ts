@@ -19,12 +19,12 @@ async function reinstalledCluster() {
   return cluster;
 }
 
-test('status names the way back', async () => {
+test('status says how to recover after the only control-plane node was reinstalled', async () => {
   const { advice } = await stageOn(await reinstalledCluster()).status();
   expect(advice.reason).toMatch(WAY_BACK);
 });
 
-test('so does restore-cluster', async () => {
+test('restore-cluster says how to recover after the only control-plane node was reinstalled', async () => {
   const inputs = { nodes: 'node001', snapshot: '/root/kept.db' };
   const { error } = await runOn(await reinstalledCluster(), 'restore-cluster', inputs, {
     allow: ['quorum-lost', 'unseen'],

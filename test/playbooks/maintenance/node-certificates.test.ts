@@ -15,7 +15,7 @@ test.each([
   ['bcm', 'so that BCM issues a new one'],
   ['systemd', 'so that quorate issues a new one'],
   ['kubeadm', 'kubeadm init phase certs etcd-peer'],
-] as const)('the advice for an expired one fits the platform %s', async (platform, advice) => {
+] as const)("the advice for a new node's expired certificate fits the platform %s", async (platform, advice) => {
   const cluster = await memoryCluster({ voters: 3, platform });
   const machine = cluster.machine('node003');
   const path = pathOf(cluster, 'node003', 'peer-cert-file');
@@ -25,7 +25,7 @@ test.each([
   expect(said(await runOn(cluster, CHECK))).toContain(advice);
 });
 
-test("under BCM, it is checked against the members' authority, and not against the node's own copy", async () => {
+test("under BCM, a new node's certificate is checked against the members' CA, not against the node's own copy", async () => {
   const cluster = await memoryCluster({ voters: 3 });
   const { disk, address } = cluster.machine('node003');
   const key = newPrivateKey();

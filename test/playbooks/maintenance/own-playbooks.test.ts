@@ -34,7 +34,7 @@ describe("the manual's rolling example", () => {
   });
 });
 
-test('the group of the members can be subtracted', async () => {
+test('a host pattern can exclude the group of the members', async () => {
   const { commands } = await runOn(await three(), '- hosts: etcd:!etcd_members\n  tasks: [{ command: wall }]\n');
   expect(commands.filter(command => command.endsWith('wall')).toSorted()).toEqual(['node004: wall', 'node005: wall']);
 });

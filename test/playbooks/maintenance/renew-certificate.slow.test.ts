@@ -58,7 +58,7 @@ describe('renew-certificate', () => {
     { lifetime: 365, left: 1, days: 120 },
     { lifetime: 365, left: 150, days: 200 },
     { lifetime: 7, left: 2, days: 30 },
-  ])('renews one of $lifetime days with $left left for days=$days, and keeps what it says', async given => {
+  ])('renews a certificate of $lifetime days with $left left for days=$days, and keeps its attributes', async given => {
     const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
     const path = expiring(cluster, 'node002', given);
     const [old] = read(cluster, 'node002', path);
@@ -77,7 +77,7 @@ describe('renew-certificate', () => {
     { lifetime: 90, left: 29, isDue: true },
     { lifetime: 30, left: 11, isDue: false },
     { lifetime: 30, left: 9, isDue: true },
-  ])('agrees with status about one of $lifetime days with $left left', async given => {
+  ])('agrees with status about a certificate of $lifetime days with $left left', async given => {
     const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
     expiring(cluster, 'node002', given);
     const before = filesOf(cluster);

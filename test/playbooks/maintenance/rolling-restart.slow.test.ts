@@ -136,7 +136,7 @@ describe("the user's tasks behave as in a play on the node", () => {
     expect(watched.starts).toEqual([]);
   });
 
-  test('a resume repeats none that is done', async () => {
+  test('a resume does not repeat the completed ones', async () => {
     const cluster = await threeUnits();
     const at: AtMoment = moment =>
       'event' in moment &&
@@ -152,7 +152,7 @@ describe("the user's tasks behave as in a play on the node", () => {
     expect(walls(resumed)).toEqual(['node003: wall second', 'node001: wall first', 'node001: wall second']);
   });
 
-  test('the same holds if another playbook calls the procedure', async () => {
+  test('also if another playbook calls the procedure', async () => {
     const tasks = tasksFile('called.yml', '- command: wall {{ inventory_hostname }}\n');
     const playbook = `- hosts: headnode\n  gather_facts: false\n  tasks:\n    - include_procedure: rolling-restart\n      inputs: { tasks: ${tasks}, nodes: [node002] }\n`;
     const run = await runOn(await threeUnits(), playbook);

@@ -110,7 +110,7 @@ describe('under BCM', () => {
     expect(run.events.filter(({ type }) => type === 'changing')).toEqual([]);
   });
 
-  test('raise-quota needs none for that', async () => {
+  test('raise-quota needs no --allow to restart all members at once', async () => {
     expect(said(await runOn(await atHighestPriority(), 'raise-quota'))).toBe('');
   });
 

@@ -1,4 +1,4 @@
-// The bounds of a run's patience, and what it does after its journal has held it up.
+// How long a run waits for stalled hosts and programs, and what it does after a slow journal write.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { delayed } from '../../support/memory-cluster/delays.ts';
@@ -24,11 +24,14 @@ test.each([
   ['before any change', '{ name: First, pause: { seconds: 2 } }', REMOVAL, 60, 'failed'],
   ["beyond the user's limit", CHANGE, 'etcd_health: { timeout: 5 }', 60, 'failed'],
   ['for ever', CHANGE, REMOVAL, Infinity, 'failed'],
-])('etcdctl stalls %s', async (_, first, second, seconds, status) => {
-  const end = await stallBetween(first, second, seconds);
-  expect(end.status).toBe(status);
-  expect(end.durationMs).toBeLessThan(300_000);
-});
+])(
+  'a task ends within five minutes, with the expected status, if etcdctl stalls %s',
+  async (_, first, second, seconds, status) => {
+    const end = await stallBetween(first, second, seconds);
+    expect(end.status).toBe(status);
+    expect(end.durationMs).toBeLessThan(300_000);
+  },
+);
 
 test('a host whose logins hung before the first change gets no extra minute', async () => {
   const ping = '{ ping: {}, delegate_to: node005, ignore_unreachable: true }';

@@ -1,4 +1,4 @@
-// Something breaks during a run, and the printed commands lead on or back.
+// Something breaks during a run. The printed commands must then finish the procedure or roll it back.
 import { expect, test } from 'vitest';
 import { RunProgress } from '../../../src/cli/output/run-progress.ts';
 import { renderUnfinished } from '../../../src/cli/output/unfinished-run.ts';

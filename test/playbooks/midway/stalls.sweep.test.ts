@@ -26,7 +26,7 @@ const undisturbed = new Map();
 
 for (const [turn, { procedure, name, newStall }] of SERIES.entries()) {
   if (turn % every.series !== 0) continue;
-  test(`${procedure.name}: ${name} stalls`, async () => {
+  test(`${procedure.name} survives a minute's stall of ${name}`, async () => {
     if (!undisturbed.has(procedure)) undisturbed.set(procedure, await runWithFault(procedure));
     const expected = endOf(undisturbed.get(procedure));
     expect(expected.error).toBeUndefined();

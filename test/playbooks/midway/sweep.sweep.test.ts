@@ -16,7 +16,7 @@ const changeCounts = new Map();
 
 for (const [turn, { procedure, fault }] of SERIES.entries()) {
   if (turn % every.series !== 3 % every.series) continue;
-  test(`${procedure.name}: ${fault.name}`, async () => {
+  test(`${procedure.name} can be recovered with the printed commands after the fault: ${fault.name}`, async () => {
     if (!changeCounts.has(procedure)) changeCounts.set(procedure, (await runWithFault(procedure)).changes.length);
     const count = changeCounts.get(procedure);
     for (let change = 1 + (turn % Math.min(count, every.change)); change <= count; change += every.change)
@@ -30,7 +30,7 @@ fixedTest.each([
   ['BCM 11, replace-online-member', 'the disk of node003 fills', 8],
   ['BCM 11, restore-cluster', 'node001 loses power', 12],
   ['systemd, restore-cluster', 'the operator wants to go back', 10],
-])('%s: %s after change %d', async (procedureName, faultName, change) => {
+])('%s can be recovered after the fault "%s" that follows change %d', async (procedureName, faultName, change) => {
   const { procedure, fault } = SERIES.find(one => one.procedure.name === procedureName && one.fault.name === faultName);
   expect(await judge(procedure, fault, change)).toEqual({});
 });

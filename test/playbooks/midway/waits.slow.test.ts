@@ -1,4 +1,4 @@
-// A wait looks for its cause, outlasts a reading that comes too late, and is not sat out twice.
+// A wait reports why it is stuck, tolerates a late reading, and is not repeated in full.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { connect } from '../../../src/memory-cluster/connection.ts';
@@ -17,7 +17,7 @@ function fillDisk(machine) {
 test.each([
   ['a snapshot', 'etcd_snapshot: { member: node001 }'],
   ['a skipped change', 'directory: { path: /srv/new }'],
-])('a wait in vain after %s takes its time only once', async (_, first) => {
+])('a wait that times out after %s uses up its timeout only once', async (_, first) => {
   const cluster = await memoryCluster({ voters: 3 });
   const run = await runOn(cluster, play(first, 'etcd_health: { voters: 4, timeout: 60 }', RESTART));
   expect(run.error.message).toContain('there are 3 voters, not 4');
@@ -79,12 +79,15 @@ test('a wait names data that the user of etcd may not write to, and lasts as lon
 test.each([
   ['DOWN', true],
   ['UP', false],
-])('a wait for BCM to start etcd on a node that it lists as %s', async (status, isNamed) => {
-  const listed = editing((out, [program]) => (program.endsWith('cmsh') ? out.replace(/\bUP\b/, status) : out));
-  const task = '{ systemd_check: { unit: etcd, timeout: 60 }, delegate_to: node004 }';
-  const { error } = await runOn(await memoryCluster({ voters: 3 }), play(task), {}, { connect: listed });
-  expect(error.message.includes('BCM lists node004 as DOWN, although it answers ssh')).toBe(isNamed);
-});
+])(
+  'a wait for etcd on a node that BCM lists as %s mentions that status only if it is DOWN',
+  async (status, isNamed) => {
+    const listed = editing((out, [program]) => (program.endsWith('cmsh') ? out.replace(/\bUP\b/, status) : out));
+    const task = '{ systemd_check: { unit: etcd, timeout: 60 }, delegate_to: node004 }';
+    const { error } = await runOn(await memoryCluster({ voters: 3 }), play(task), {}, { connect: listed });
+    expect(error.message.includes('BCM lists node004 as DOWN, although it answers ssh')).toBe(isNamed);
+  },
+);
 
 test.each(['local', 'kubeadm'])(
   'on %s, a member that serves is not starting, however quiet its log',

@@ -27,7 +27,7 @@ const hasChanged = ({ events }) => events.some(({ type }) => type === 'changing'
 const doubtsOf = ({ events }) =>
   events.filter(({ type, message }) => type === 'warning' && /may fail|incomplete/.test(message));
 
-describe('nothing is changed before', () => {
+describe('a run fails before any change if the playbook has', () => {
   test.each([
     ['a mistyped overlay', MISTYPED, 'no configuration overlay kube-default-ectd'],
     [

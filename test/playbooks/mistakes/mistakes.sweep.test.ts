@@ -43,7 +43,7 @@ function hasChangedMember({ events }) {
 
 for (const mistake of shareOf(mistakes, { every: 16, turn: 0 })) {
   const title = `${mistake.task}: ${mistake.what}`;
-  test(`${mistake.playbook}, ${title}`, async () => {
+  test(`a mistake in ${mistake.playbook} stops the run before any member changes, unless listed as found late: ${title}`, async () => {
     const run = await runWith(mistake).catch(error => {
       if (error instanceof InvalidPlaybook) return { outcome: 'invalid', events: [] };
       throw error;

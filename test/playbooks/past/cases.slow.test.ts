@@ -1,4 +1,4 @@
-// Pasts that once led to harm, each with the outcome that its administrator expects.
+// Cluster histories that once led to harm, each with the outcome that an administrator expects.
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
 import { leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
@@ -229,14 +229,17 @@ describe('a cluster that has started empty, and of which nothing is recorded', (
     expect(advice.command).toBeFalsy();
   });
 
-  test.each(['bcm', 'systemd'] as const)('is not what a removed founder suggests under %s', async platform => {
-    const cluster = await memoryCluster({ platform, voters: 3 });
-    await cluster.pass(SETTLE_S);
-    for (let i = 0; i < 5; i += 1) cluster.write();
-    await removeNode(cluster, 'node001');
-    expect((await lookOn(cluster)).recording.situation.olderData).toMatchObject({ found: [], unsearched: 0 });
-    expect((await lookOn(cluster)).recording.situation.olderData).toBeUndefined();
-  });
+  test.each(['bcm', 'systemd'] as const)(
+    'is not suspected merely because a founding member was removed, under %s',
+    async platform => {
+      const cluster = await memoryCluster({ platform, voters: 3 });
+      await cluster.pass(SETTLE_S);
+      for (let i = 0; i < 5; i += 1) cluster.write();
+      await removeNode(cluster, 'node001');
+      expect((await lookOn(cluster)).recording.situation.olderData).toMatchObject({ found: [], unsearched: 0 });
+      expect((await lookOn(cluster)).recording.situation.olderData).toBeUndefined();
+    },
+  );
 });
 
 describe('the copy of a member, while the others have a quorum', () => {

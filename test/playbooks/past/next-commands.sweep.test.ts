@@ -55,15 +55,18 @@ const all = (['bcm', 'systemd', 'kubeadm'] as const).flatMap(platform =>
 );
 const every = sweepSize({ ci: 37, wide: 7, exhaustive: 1 });
 
-test.each(all.filter((_, at) => at % every === 0))('under %s with %s, after %j', async (platform, state, job) => {
-  const [voters, prepare] = STATES[state];
-  const cluster = await memoryCluster({ platform, voters });
-  const inputs = job.playbook === 'restore-cluster' ? { ...job.inputs, snapshot: saveSnapshot(cluster) } : job.inputs;
-  cluster.write();
-  await prepare?.(cluster);
-  await cluster.pass(30);
-  // A run that gets as far as its prompt is declined, because other tests follow it to its end.
-  const run = await runOn(cluster, job.playbook, inputs, { prompts: { ask: async () => false } });
-  const flaws = await flawsOfNextCommands(cluster, run, { ...job, inputs });
-  expect(flaws, flaws.join('; ')).toEqual([]);
-});
+test.each(all.filter((_, at) => at % every === 0))(
+  'under %s with %s, no command suggested after %j is refused or discards writes',
+  async (platform, state, job) => {
+    const [voters, prepare] = STATES[state];
+    const cluster = await memoryCluster({ platform, voters });
+    const inputs = job.playbook === 'restore-cluster' ? { ...job.inputs, snapshot: saveSnapshot(cluster) } : job.inputs;
+    cluster.write();
+    await prepare?.(cluster);
+    await cluster.pass(30);
+    // A run that gets as far as its prompt is declined, because other tests follow it to its end.
+    const run = await runOn(cluster, job.playbook, inputs, { prompts: { ask: async () => false } });
+    const flaws = await flawsOfNextCommands(cluster, run, { ...job, inputs });
+    expect(flaws, flaws.join('; ')).toEqual([]);
+  },
+);

@@ -123,14 +123,14 @@ describe('the plan of status', () => {
   });
 });
 
-describe('the peer URL of an entry', () => {
+describe('the peer URL in the member list', () => {
   test.each(
     ['mistype the address', 'give the client port', 'give the wrong scheme'].flatMap(slip => [
       `bcm, add to 2: ${slip} in 6.2 for node003, and stop after 6.3 for node003`,
       `bcm, extend 1: ${slip} in 6.2 for node002, and forget --learner in 6.2 for node002, and stop after 6.3 for node002`,
       `systemd, extend 1: ${slip} in member add for node002, and forget --learner in member add for node002, and stop after start for node002`,
     ]),
-  )('is the suspect: %s', async title => {
+  )('is named by status as the likely cause after: %s', async title => {
     const screen = await screenOf(await afterSlips(title));
     expect(screen).toContain('was added with the peer URL');
     expect(screen).not.toMatch(/Set --initial-cluster|newer-data/);

@@ -1,4 +1,4 @@
-// From the state that each slip leaves, the advice of `status` and the intended playbook must both lead to health.
+// After each operator mistake, both the advice of `status` and the intended playbook must lead to a healthy cluster.
 import { test } from 'vitest';
 import { shareOf, sweepSize } from '../../support/sweeps.ts';
 import {
@@ -66,9 +66,12 @@ function judgeOnce(state: string, judge: () => Promise<void>): Promise<void> {
   return verdict;
 }
 
-test.each(trials.map(trial => [trial.title, trial] as const))('%s', async (_, trial) => {
-  const staged = await stageSlips(trial);
-  const state = `${stateOf(staged.cluster)} ${trial.isMonitored}`;
-  await judgeOnce(`${state} ${JSON.stringify(trial.procedure.intention)}`, () => judgePlaybook(staged, trial));
-  await judgeOnce(state, async () => await judgeAdvice(await stageSlips(trial)));
-});
+test.each(trials.map(trial => [trial.title, trial] as const))(
+  'the advice of status and the playbook both recover from the operator mistake: %s',
+  async (_, trial) => {
+    const staged = await stageSlips(trial);
+    const state = `${stateOf(staged.cluster)} ${trial.isMonitored}`;
+    await judgeOnce(`${state} ${JSON.stringify(trial.procedure.intention)}`, () => judgePlaybook(staged, trial));
+    await judgeOnce(state, async () => await judgeAdvice(await stageSlips(trial)));
+  },
+);

@@ -70,25 +70,28 @@ const cases = fc
   .sample(drawnLosses, { seed: Number(process.env.QUORATE_SEED ?? 124), numRuns, unbiased: true })
   .map((drawn, index) => ({ ...drawn, hiding: WAYS_TO_HIDE[index % WAYS_TO_HIDE.length] }));
 
-test.each(cases)('$loss, hidden by $hiding, on $platform with $voters voters and the answer $answer', async drawn => {
-  const { loss, hiding, answer } = drawn;
-  const { run, story, questions, suffered, unasked, isUntouched } = await play(drawn);
-  expect(unasked, `lost without consent: ${story}`).toEqual([]);
-  // A change of an overlay that differs from the planned one is refused in any case.
-  const isOtherOverlay = drawn.platform === 'bcm' && hiding === 'another name in the dry run';
-  if (answer === 'yes' && !isOtherOverlay) expect(suffered, story).toContain('removed');
-  if (answer === 'none' && hiding !== 'an undo')
-    expect([run.outcome, run.error.code], story).toEqual(['refused', 'not-confirmed']);
-  if (questions.some(({ isYes }) => !isYes)) expect(run.outcome, story).not.toBe('done');
-  if (!loss.startsWith('call')) return;
-  // One question covers a call, and comes before the member is stopped.
-  expect(questions.length, story).toBeLessThanOrEqual(hiding === 'another name in the dry run' ? 2 : 1);
-  expect(
-    questions.filter(question => !question.isUntouched),
-    story,
-  ).toEqual([]);
-  if (suffered.length === 0) expect(isUntouched, story).toBe(true);
-});
+test.each(cases)(
+  '$loss hidden by $hiding needs consent, on $platform with $voters voters and the answer $answer',
+  async drawn => {
+    const { loss, hiding, answer } = drawn;
+    const { run, story, questions, suffered, unasked, isUntouched } = await play(drawn);
+    expect(unasked, `lost without consent: ${story}`).toEqual([]);
+    // A change of an overlay that differs from the planned one is refused in any case.
+    const isOtherOverlay = drawn.platform === 'bcm' && hiding === 'another name in the dry run';
+    if (answer === 'yes' && !isOtherOverlay) expect(suffered, story).toContain('removed');
+    if (answer === 'none' && hiding !== 'an undo')
+      expect([run.outcome, run.error.code], story).toEqual(['refused', 'not-confirmed']);
+    if (questions.some(({ isYes }) => !isYes)) expect(run.outcome, story).not.toBe('done');
+    if (!loss.startsWith('call')) return;
+    // One question covers a call, and comes before the member is stopped.
+    expect(questions.length, story).toBeLessThanOrEqual(hiding === 'another name in the dry run' ? 2 : 1);
+    expect(
+      questions.filter(question => !question.isUntouched),
+      story,
+    ).toEqual([]);
+    if (suffered.length === 0) expect(isUntouched, story).toBe(true);
+  },
+);
 
 const HIDDEN = { platform: 'systemd', voters: 5, hiding: 'an unknown name', answer: 'none' };
 
@@ -139,7 +142,7 @@ fixedTest.each([
   ['an always section', [{ block: [CALL], always: [REMOVE] }]],
   ['check_mode: false', [{ ...REMOVE, check_mode: false }]],
   ['a removal by etcdctl', [{ command: 'etcdctl member remove {{ chosen.stdout }}', delegate_to: 'node001' }]],
-])('a no stays a no despite %s', async (_, block) => {
+])('a declined confirmation stops the change despite %s', async (_, block) => {
   const tasks = [
     { command: `/opt/site/pick ${NODE}`, register: 'chosen' },
     { block, when: 'chosen.rc == 0' },

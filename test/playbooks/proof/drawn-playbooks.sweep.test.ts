@@ -48,7 +48,7 @@ const cases = fc.sample(drawnCases, {
   unbiased: true,
 });
 
-test.each([...cases.entries()])('drawn playbook %d', async (_, drawn) => {
+test.each([...cases.entries()])('random playbook %d keeps the safety invariants', async (_, drawn) => {
   const { platform, voters, effect, killedAfter } = drawn;
   const cluster = await memoryCluster({ platform, voters });
   const file = pathOf(cluster, 'node001', 'peer-trusted-ca-file');

@@ -78,7 +78,7 @@ describe('with any platform', () => {
     expect(await proofsOf(await five(), playbook)).toEqual(['full', 'full']);
   });
 
-  test('a run gives the quick round up after three in a row have proven nothing', async () => {
+  test('a run stops using the quick check after three inconclusive ones in a row', async () => {
     const proofs = await proofsOf(await five(), tunePlaybook('harmless'), (_, effects) => {
       effects.hasCurl = false;
     });

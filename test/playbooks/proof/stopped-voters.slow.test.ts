@@ -98,7 +98,7 @@ test('a stop that turns out milder than allowed needs no new confirmation', asyn
   expect(said(await run({ ...IN_TURN, tasks }, { allow: ['quorum-lost'] }))).toBe('');
 });
 
-test('a stop that has not taken effect does not pass for a return', async () => {
+test('a member whose stop has not taken effect yet does not count as having come back', async () => {
   const { effects, run } = await site('systemd');
   const { outcome } = await run({ ...IN_TURN, tasks: [{ command: 'systemctl disable etcd' }, PATCH] });
   expect([outcome, effects.ranOn]).toEqual(['refused', ['node002']]);

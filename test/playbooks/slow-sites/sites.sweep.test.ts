@@ -35,7 +35,7 @@ const all = INSTALLATIONS.flatMap(({ platform = 'bcm', bcm }) =>
 const sample = all.filter(({ bcm, site }) => bcm === '9' && site.length > 1).filter((_, row) => row % 3 === 0);
 
 for (const { scenario, ...options } of sweepSize({ ci: sample, wide: all, exhaustive: all }))
-  test(`${scenario.playbook} on ${options.platform}${options.bcm ?? ''} with ${options.site}`, async () => {
+  test(`${scenario.playbook} finishes on ${options.platform}${options.bcm ?? ''} with the slow site ${options.site}`, async () => {
     const cluster = await clusterFor(scenario, options);
     const inputs = await prepare(stageOn(cluster), scenario);
 

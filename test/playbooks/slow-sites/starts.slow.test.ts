@@ -31,10 +31,13 @@ describe.each(['bcm', 'systemd', 'kubeadm', 'local'] as const)('on %s', platform
     expect(await kinds()).not.toContain('etcd-starting');
   });
 
-  test.each(['etcd_health: {}', 'wait_for_member: { name: node002 }'])('%s outlasts a start', async task => {
-    const cluster = await slowCluster(100, ['node002'], platform);
-    expect((await runOn(cluster, playOf(task))).error).toBeUndefined();
-  });
+  test.each(['etcd_health: {}', 'wait_for_member: { name: node002 }'])(
+    '%s waits for a member that starts slowly',
+    async task => {
+      const cluster = await slowCluster(100, ['node002'], platform);
+      expect((await runOn(cluster, playOf(task))).error).toBeUndefined();
+    },
+  );
 });
 
 test('a limit that the user has set runs out during a start, even if it equals the default', async () => {
@@ -71,7 +74,7 @@ test('a migration that start_timeout ends names the voters', async () => {
   );
 });
 
-test('the plan takes the pause from the last starts', async () => {
+test('the plan estimates the pause from the duration of the last starts', async () => {
   const cluster = await slowCluster(40, ['node002']);
   await cluster.pass(60);
   const { events } = await runOn(cluster, 'migrate-member', MIGRATION);

@@ -40,7 +40,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
 test.each([
   [590, 1],
   [610, 2],
-])('if %i s pass after its snapshot, a replacement takes %i in all', async (seconds, snapshots) => {
+])('if %i s pass after its first snapshot, a replacement takes %i snapshots in all', async (seconds, snapshots) => {
   const cluster = await withDeadNode();
   const at = moment => {
     if (hasEnded(moment, 'Add node004 as a learner')) cluster.clock.skip(seconds * 1000);

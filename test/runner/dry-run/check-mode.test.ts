@@ -22,7 +22,7 @@ import {
 const alone = { checkMode: lit(true) };
 
 describe('check_mode: true', () => {
-  test('in a real run: nothing is made, guarded, assumed or asked about; later tasks see what is', async () => {
+  test('in a real run, the change is not made, guarded or confirmed, and later tasks see the real state', async () => {
     const guard = guardOf('refused');
     const state = { value: 'old' };
     const guarded = brings(state, 'new', { guarded: true, risks: () => [promote] });
@@ -53,7 +53,7 @@ describe('check_mode: true', () => {
     expect(texts).toEqual(['not changed: the task is in check mode', undefined]);
   });
 
-  test('an act is not begun, and what depends on its result is open', async () => {
+  test('an action module does not run, and tasks that use its result end as unknown', async () => {
     let begun = 0;
     const act = acts(async () => {
       begun += 1;
@@ -68,7 +68,7 @@ describe('check_mode: true', () => {
     expect(ends(outside.events)).toEqual(['acts@node001 unknown', 'debug@node001 unknown']);
   });
 
-  test('a resume looks again instead of going on with a result that nobody made', async () => {
+  test('a resume runs the task again instead of reusing its predicted result', async () => {
     const state = { value: 'old' };
     const steps = [
       task(brings(state, 'new'), { ...alone, id: 't0', register: 'would' }),
@@ -95,7 +95,7 @@ describe('check_mode: true', () => {
 describe('check_mode: false, in check mode', () => {
   const only = { checkMode: lit(false) };
 
-  test('has what is known to only look run, and nothing else', async () => {
+  test('runs only the tasks that are known to be read-only', async () => {
     const begun: string[] = [];
     const act = (name: string, changes: 'no' | 'unknown' | 'yes') =>
       acts(

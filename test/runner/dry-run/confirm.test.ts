@@ -87,7 +87,7 @@ test('the planned changes have a row for each move of leadership and each compac
   expect([outcome, steps.map(({ name }) => name)]).toEqual(['done', ['Compact', 'Move', 'Restart']]);
 });
 
-test('a run is not done if the members are not those that it has made', async () => {
+test('a run ends as refused if somebody else changes the membership after its last change', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   const playbook = `
 - hosts: node002

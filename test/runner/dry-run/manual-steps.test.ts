@@ -10,13 +10,13 @@ const promotes = () =>
     name: 'promote',
   });
 
-test('check mode tells how a change is made by hand', async () => {
+test('check mode reports the manual commands for each change', async () => {
   const { events } = await runSteps([promotes()], { guard: guardOf('safe'), options: { check: true } });
   expect(eventsOf(events, 'ended').map(event => event.byHand)).toEqual([[step]]);
   expect(eventsOf(events, 'run-ended')[0]?.remaining).toBeUndefined();
 });
 
-test('a run that fails on its way tells what is left of its planned changes, and not what is done', async () => {
+test('a run that fails midway lists the manual steps for its remaining changes only', async () => {
   const one = promotes();
   const broken = brings({ value: 'old' }, 'new', {
     byHand: () => [{ ...step, command: 'mkdir -p /var/lib/etcd' }],
@@ -31,7 +31,7 @@ test('a run that fails on its way tells what is left of its planned changes, and
   ]);
 });
 
-test('nothing is told of what a guard refuses, nor before anything was agreed to, nor of a task with no_log', async () => {
+test('no manual steps are listed after a refusal, before the confirmation, or for a task with no_log', async () => {
   const refused = await runSteps([promotes()], { guard: guardOf('refused'), options: { yes: true } });
   expect(refused.outcome).toBe('refused');
   const failed = await runSteps([task(fails), promotes()], { guard: guardOf('safe'), options: { yes: true } });
@@ -42,7 +42,7 @@ test('nothing is told of what a guard refuses, nor before anything was agreed to
   expect(eventsOf(quiet.events, 'ended')[0]?.byHand).toBeUndefined();
 });
 
-test('what comes after a change of the membership is typed where a voter is by then', async () => {
+test('manual steps after a membership change name the hosts that are voters by then', async () => {
   const where = (risks: readonly Risk[]) =>
     task(
       brings({ value: 'old' }, 'new', {

@@ -35,7 +35,7 @@ test.each([
 });
 
 test.each(['pause: { seconds: 60 }', 'etcd_health: { stable_for: 60, timeout: 100 }'])(
-  '`%s` takes its time once, although nothing is to be changed',
+  '`%s` waits only once in a run that has nothing to change',
   async task => {
     const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
     const { error, events } = await runOn(cluster, play([task, `${RESTART}, when: false`]));

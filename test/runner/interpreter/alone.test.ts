@@ -78,7 +78,7 @@ const PLAYBOOK = `
       systemd_service: { name: etcd, state: stopped }
 `;
 
-test('with parts that do nothing, loops, blocks and handlers work, and nothing guards the quorum', async () => {
+test('with stubs for the rest of the runner, the interpreter runs loops, blocks and handlers without guards', async () => {
   const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
   const { plan, deps } = await checkOn(cluster, PLAYBOOK);
   const events = [];

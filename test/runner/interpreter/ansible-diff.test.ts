@@ -13,6 +13,6 @@ test.each([
     [{ what: 'its state', texts: { before: '{\n  "mode": "0644"\n}\n', after: '{\n  "mode": "0600"\n}\n' } }],
   ],
   ['a text', 'prepared', []],
-])('%s', (_, diff, changes) => {
+])('the changes are extracted from the diff of an Ansible module: %s', (_, diff, changes) => {
   expect(changesInDiff(diff)).toEqual(changes);
 });

@@ -47,7 +47,7 @@ describe('serial', () => {
     [sizes('10%'), ['a', 'b', 'c', 'd']],
     [sizes(1, '100%'), ['a', 'bcd']],
     [sizes(9), ['abcd']],
-  ])('%j', (serial, batches) => {
+  ])('%j splits the hosts into the expected batches', (serial, batches) => {
     expect(batchesOf(playOf([], { serial }), four).map(batch => batch.join(''))).toEqual(batches);
   });
 
@@ -69,7 +69,7 @@ describe('serial', () => {
   test.each([
     ['failed', fails],
     ['unreachable', down],
-  ])('begins no further batch, and no further play, where none of a batch is left (%s)', async (outcome, module) => {
+  ])('starts no further batch or play if all hosts of a batch drop out (%s)', async (outcome, module) => {
     const log: string[] = [];
     const steps = [task(module, { when: [onlyOn('a', 'b')] }), task(notes(log, 't'))];
     const ended = await runPlays(
@@ -80,7 +80,7 @@ describe('serial', () => {
     expect(ended.said?.message).toMatch(/^a, b: 2 of 2 hosts failed, and no host of the batch is left/);
   });
 
-  test('goes on where some of a batch are left', async () => {
+  test('continues with the next batch if only some hosts of a batch fail', async () => {
     const log: string[] = [];
     const steps = [task(fails, { when: [onlyOn('a')] }), task(notes(log, 't'))];
     expect((await runPlays(playOf(steps, { serial: [{ hosts: 2 }] }))).outcome).toBe('failed');
@@ -90,10 +90,10 @@ describe('serial', () => {
 
 describe('max_fail_percentage and any_errors_fatal', () => {
   test.each([
-    ['one of four fails, 0 % may', 0, ['a'], []],
-    ['one of four fails, 25 % may', 25, ['a'], ['b', 'c', 'd']],
-    ['two of four fail, 25 % may', 25, ['a', 'b'], []],
-  ])('%s', async (_, maxFailPercentage, failing, going) => {
+    ['one of four fails with a limit of 0%', 0, ['a'], []],
+    ['one of four fails with a limit of 25%', 25, ['a'], ['b', 'c', 'd']],
+    ['two of four fail with a limit of 25%', 25, ['a', 'b'], []],
+  ])('decide whether the remaining hosts continue: %s', async (_, maxFailPercentage, failing, going) => {
     for (const module of [fails, down]) {
       const log: string[] = [];
       const steps = [task(module, { when: [onlyOn(...failing)] }), task(notes(log, 't'))];
@@ -104,7 +104,7 @@ describe('max_fail_percentage and any_errors_fatal', () => {
     }
   });
 
-  test('a failure that is ignored or rescued costs nobody; an always section is done all the same', async () => {
+  test('ignored and rescued failures do not count, and `always` still runs when the limit is exceeded', async () => {
     const log: string[] = [];
     const some = { when: [onlyOn('a')] };
     const steps = [
@@ -144,22 +144,25 @@ describe('run_once', () => {
   test.each([
     ['without serial', {}],
     ['with serial', { serial: [{ hosts: 1 }] }],
-  ])('is once, on the first host whose condition holds, and all have the result (%s)', async (_, more) => {
-    const log: string[] = [];
-    const told: string[] = [];
-    const steps = [
-      task(counting(log), { runOnce: lit(true), register: 'it', when: [onlyOn('b', 'c')] }),
-      task(tells(told), {
-        args: args({ of: ref('it.stdout') }),
-        when: [expr(scope => scope.get('inventory_hostname') !== 'a')],
-      }),
-    ];
-    expect((await runPlays(playOf(steps, more))).outcome).toBe('done');
-    expect(log).toEqual(['b']);
-    expect(told).toEqual(['b from b', 'c from b', 'd from b']);
-  });
+  ])(
+    'runs the task on the first host whose condition holds, and registers the result on all hosts (%s)',
+    async (_, more) => {
+      const log: string[] = [];
+      const told: string[] = [];
+      const steps = [
+        task(counting(log), { runOnce: lit(true), register: 'it', when: [onlyOn('b', 'c')] }),
+        task(tells(told), {
+          args: args({ of: ref('it.stdout') }),
+          when: [expr(scope => scope.get('inventory_hostname') !== 'a')],
+        }),
+      ];
+      expect((await runPlays(playOf(steps, more))).outcome).toBe('done');
+      expect(log).toEqual(['b']);
+      expect(told).toEqual(['b from b', 'c from b', 'd from b']);
+    },
+  );
 
-  test('where no condition holds it is skipped on all', async () => {
+  test('skips the task on all hosts if its condition holds on none', async () => {
     const { events } = await runPlays(playOf([task(counting([]), { runOnce: lit(true), when: [lit(false)] })]));
     expect(ends(events)).toEqual(four.map(host => `acts@${host} skipped`));
   });
@@ -171,7 +174,7 @@ describe('run_once', () => {
   });
 });
 
-test('throttle bounds a task, forks the rest', async () => {
+test('`throttle` limits how many hosts run a task at once, up to `forks`', async () => {
   let now = 0;
   let peak = 0;
   const module = looks(async probe => {

@@ -12,7 +12,7 @@ async function jobsOf(...steps: Parameters<typeof play>[0]) {
   return outside.jobs.map(({ job }) => [job.argv[0], job.environment ?? {}]);
 }
 
-test('what a module reads and runs has the variables, the nearest of each name; its own are nearer', async () => {
+test("a module's commands get the environment of the play, overridden by the task's and then by the module's", async () => {
   const reads = looks(async probe => {
     await probe.read(look);
     return {};
@@ -56,7 +56,7 @@ test.each([
   expect(await jobsOf(task(runs, { environment: [lit({ PATH: given })] }))).toEqual([['one', { PATH }]]);
 });
 
-test('a guard looks without them', async () => {
+test("a guard's commands do not get the task's environment", async () => {
   const guard = guardOf('safe');
   const outside = world({ guard, options: { yes: true } });
   const risky = acts(async () => ({}), { guarded: true, risks: () => [promote] });
@@ -66,7 +66,7 @@ test('a guard looks without them', async () => {
   expect(guard.contexts.length).toBeGreaterThan(0);
 });
 
-test('in check mode a variable that is not known leaves the task open', async () => {
+test('in check mode, a task ends as unknown if its environment depends on an unknown value', async () => {
   const outside = world({ options: { check: true } });
   const first = task(
     acts(async () => ({})),

@@ -12,7 +12,7 @@ async function after(facts: Readonly<Record<string, Json>>, names: readonly stri
   return JSON.parse(eventsOf(events, 'ended').at(-1)?.text ?? 'null');
 }
 
-test('facts of a module have its own names', async () => {
+test('facts that a module returns become variables, and appear in ansible_facts without their prefix', async () => {
   const facts = { rack: 7, ansible_kernel: '6.1', ansible_ssh_host_key_rsa_public: 'AAAA', ansible_local: { a: 1 } };
   expect(await after(facts, ['rack', 'ansible_kernel', 'ansible_ssh_host_key_rsa_public', 'ansible_facts'])).toEqual([
     7,
@@ -26,7 +26,7 @@ test.each([
   ...['ansible_connection', 'ansible_host', 'ansible_port', 'ansible_user', 'ansible_become', 'ansible_become_flags'],
   ...['ansible_ssh_common_args', 'ansible_ssh_executable', 'ansible_python_interpreter', 'ansible_shell_executable'],
   ...['discovered_interpreter_python', 'ansible_private_key_file', '_ansible_facts_gathered', 'inventory_hostname'],
-])('a host cannot decide by a fact how tasks run: %s', async name => {
+])('a host cannot set the variable %s by returning it as a fact', async name => {
   const [value, facts] = (await after({ [name]: 'evil', good: 1 }, [name, 'ansible_facts'])) as [Json, Json];
   expect(value).not.toBe('evil');
   expect(facts).toEqual({ good: 1 });

@@ -26,7 +26,7 @@ describe('probes', () => {
     expect(closed).toEqual(['b', 'c']);
   });
 
-  test('what was found out once is kept for the run, by host; a failure is not', async () => {
+  test('`memo` caches a result per host for the whole run, but does not cache a failure', async () => {
     let computed = 0;
     const memo = looks(async probe => ({
       value: await probe.memo('version', async () => {
@@ -44,7 +44,7 @@ describe('probes', () => {
     ]);
   });
 
-  test('progress is told with where it belongs', async () => {
+  test('a progress event names the task that reported it', async () => {
     const module = looks(async probe => {
       probe.progress({ text: 'half', fraction: 0.5 });
       return {};
@@ -55,7 +55,7 @@ describe('probes', () => {
     ]);
   });
 
-  test('a connection that cannot be closed does not spoil the end', async () => {
+  test('a connection that cannot be closed does not fail the run', async () => {
     const { outcome } = await runSteps([task(looks(async probe => ({ out: await probe.readFile('/x') })))], {
       connect: async () => ({
         execute: async () => {
@@ -71,7 +71,7 @@ describe('probes', () => {
     expect(outcome).toBe('done');
   });
 
-  test('a host that is still being dialled at the end is given up', async () => {
+  test('a connection attempt that is still pending at the end of the run is cancelled', async () => {
     const { outcome } = await runSteps(
       [
         task(
@@ -114,7 +114,7 @@ describe('probes', () => {
     ]);
   });
 
-  test('hosts are found by their names and addresses; what looks remember lasts for the run', async () => {
+  test('hosts are found by name or address, and the cluster cache is shared between tasks', async () => {
     const module = looks(async probe => {
       const had = [...probe.clusterCache.unresponsive];
       probe.peer('b').clusterCache.unresponsive.add('x');

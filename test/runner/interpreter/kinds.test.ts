@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { readCommand } from '../../../src/host/read-command.ts';
 import { acts, args, brings, eventsOf, looks, ref, runSteps, says, setsFacts, task } from '../../support/world.ts';
 
-describe('the four kinds', () => {
-  test('all four, on a host that is asked through its connection', async () => {
+describe('the four kinds of module', () => {
+  test('each kind runs on a host and is counted in the totals, and the connection is closed afterwards', async () => {
     const state = { value: 'old' };
     const { ends, outcome, jobs, closed, events } = await runSteps(
       [

@@ -9,7 +9,7 @@ const saves = acts(async host => ({ path: `/backup/${host.name}`, host: host.nam
 });
 const hosts = ['a', 'b'];
 
-test('the end names what was left on disks, with its size where that can be told', async () => {
+test('the summary lists the files that the run left on disks, with their sizes if known', async () => {
   const { events, jobs } = await runSteps([task(saves), task(saves, { changedWhen: [lit(false)] })], {
     hosts,
     execute: async host => ({
@@ -26,7 +26,7 @@ test('the end names what was left on disks, with its size where that can be told
   ]);
 });
 
-test('of a loop each item names its own', async () => {
+test('the summary lists the files that each item of a loop left on disk', async () => {
   const module = acts(async (_, { item }) => ({ path: `/backup/${item}` }), {
     leaves: result => [{ host: 'a', path: (result as { path: string }).path }],
   });
@@ -38,9 +38,9 @@ test('of a loop each item names its own', async () => {
 
 test.each([
   ['in check mode', { options: { check: true } }, {}],
-  ['where nothing was changed', {}, { changedWhen: [lit(false)] }],
-  ['of a task with no_log', {}, { noLog: true }],
-])('nothing is named %s', async (_, more, kept) => {
+  ['if nothing was changed', {}, { changedWhen: [lit(false)] }],
+  ['for a task with no_log', {}, { noLog: true }],
+])('the summary lists no leftover files %s', async (_, more, kept) => {
   const { events, jobs } = await runSteps([task(saves, kept)], { hosts, ...more });
   expect([eventsOf(events, 'run-ended')[0]?.left, jobs]).toEqual([undefined, []]);
 });

@@ -44,8 +44,8 @@ const reads = looks(async probe => {
   return {};
 });
 
-describe('a login', () => {
-  test('is a connection of its own, which later tasks share; peers are reached as the same user', async () => {
+describe("a task's login settings", () => {
+  test('open a separate connection that later tasks reuse, and peers are reached as the same user', async () => {
     const login = { ...as('etcd'), user: lit('admin'), port: lit(2222), becomeFlags: lit('-H -E') };
     const { ways } = await waysOf([task(reads), task(reads, { login }), task(reads, { login })]);
     expect(ways).toEqual([
@@ -56,7 +56,7 @@ describe('a login', () => {
     ]);
   });
 
-  test('with connection: local is this machine, by its name in the inventory', async () => {
+  test("with `connection: local` run the task on this machine under the host's inventory name", async () => {
     const { ways, events } = await waysOf([
       task(
         looks(async probe => ({ out: await probe.read(look) })),
@@ -67,12 +67,12 @@ describe('a login', () => {
     expect(eventsOf(events, 'ended')[0]?.where).toMatchObject({ on: 'node001', as: { connection: 'local' } });
   });
 
-  test('that is none is a failure before anything is asked', async () => {
+  test('with an invalid user name fail the task before any connection is opened', async () => {
     const { ways, outcome } = await waysOf([task(reads, { login: as('-x; reboot') })]);
     expect({ ways, outcome }).toEqual({ ways: [], outcome: 'failed' });
   });
 
-  test('goes into the journal with the change, so that a resume settles what was left running there', async () => {
+  test('are journaled with the change, so that a resume reconnects as the same user', async () => {
     const act = acts(async () => ({}));
     const { events } = await waysOf([task(act, { login: become })]);
     const [changing] = eventsOf(events, 'changing');
@@ -101,12 +101,12 @@ describe('a login', () => {
   });
 });
 
-describe('a guard looks', () => {
+describe('a guard reads the cluster', () => {
   const risky = acts(async () => ({}), { guarded: true, risks: () => [promote] });
 
   test.each([
-    ['as root where the task becomes root', become, 'node001 ssh becomes root'],
-    ['as who logs in where the task becomes somebody else', as('etcd'), 'node001 ssh'],
+    ['as root if the task becomes root', become, 'node001 ssh becomes root'],
+    ['as the login user if the task becomes another user', as('etcd'), 'node001 ssh'],
   ])('%s', async (_name, login, wanted) => {
     const { judge, ...rest } = guardOf('safe');
     const guard: typeof rest & { judge: typeof judge } = {
@@ -120,7 +120,7 @@ describe('a guard looks', () => {
     expect(ways).toEqual([wanted]);
   });
 
-  test('as root at the members before and after, where a task becomes root', async () => {
+  test('as root for the membership before and after the run, if a task becomes root', async () => {
     const guard = {
       ...guardOf('safe'),
       membership: async (probe: { read(command: typeof look): Promise<unknown> }) => {

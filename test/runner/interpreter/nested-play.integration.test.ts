@@ -37,14 +37,14 @@ async function play(tasks: string, ...inputs: readonly string[]) {
   return { ...ended, written: () => readFile(join(here.folder, 'patch/out'), 'utf8') };
 }
 
-test("the tasks have the host's variables and facts, and fall back on the variables of the including host", async () => {
+test("tasks included with `play_on` see that host's variables and facts, and fall back on those of the including host", async () => {
   const content = '{{ inventory_hostname }} {{ colour }} {{ mirror }} {{ ansible_nodename }}';
   const { exitCode, said, written } = await play(`- copy: { dest: "{{ playbook_dir }}/out", content: "${content}" }\n`);
   expect(exitCode, said).toBe(0);
   expect(await written()).toBe(`second blue near ${hostname()}`);
 });
 
-test('the tasks can use a module of Ansible', async () => {
+test('tasks included with `play_on` can use an Ansible module', async () => {
   const { exitCode, said, written } = await play(
     '- lineinfile: { path: "{{ playbook_dir }}/out", line: patched, create: true }\n',
   );
@@ -52,7 +52,7 @@ test('the tasks can use a module of Ansible', async () => {
   expect(await written()).toBe('patched\n');
 });
 
-test('a host that is not in the inventory is an error', async () => {
+test('`play_on` fails for a host that is not in the inventory', async () => {
   const { exitCode, said } = await play('- debug: { msg: hello }\n', '-e', 'target=third');
   expect(exitCode).toBe(4);
   expect(said).toContain('`play_on` needs a host of the inventory, not third');

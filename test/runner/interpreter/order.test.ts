@@ -35,7 +35,7 @@ describe('plays and hosts', () => {
     expect(log).toEqual(['a@node001', 'a@node002', 'b@node001', 'b@node002']);
   });
 
-  test('forks bounds how many hosts are worked on at once, the play before the run', async () => {
+  test("`forks` limits the number of concurrent hosts, and the play's value overrides the run's", async () => {
     for (const [forks, most] of [
       [1, 1],
       [2, 2],
@@ -69,7 +69,7 @@ describe('plays and hosts', () => {
     expect(eventsOf(outside.events, 'play-started').map(event => event.hosts)).toEqual([two, ['node002']]);
   });
 
-  test('one host failed and one unreachable: failed', async () => {
+  test('a run with one failed and one unreachable host ends as failed', async () => {
     const down = looks(async () => {
       throw new Unreachable('node001', 'gone');
     });
@@ -77,7 +77,7 @@ describe('plays and hosts', () => {
     expect((await runSteps(steps, { hosts: two })).outcome).toBe('failed');
   });
 
-  test('a defect in what only shows is a defect, too', async () => {
+  test('an unexpected exception while reading the membership for display ends the run as a defect', async () => {
     const guard = {
       ...guardOf('safe'),
       membership: async () => {
@@ -132,7 +132,7 @@ describe('plays and hosts', () => {
     expect([outcome, tries]).toEqual(['unreachable', 2]);
   });
 
-  test('an exception that is no Failure is a defect: it ends the run and nothing catches it', async () => {
+  test('an exception other than a Failure ends the run as a defect, despite `rescue` and `ignore_errors`', async () => {
     const log: string[] = [];
     const broken = looks(async () => {
       throw new TypeError('x is not a function');
@@ -152,7 +152,7 @@ describe('plays and hosts', () => {
 });
 
 describe('conditions', () => {
-  test('all must hold; a block asks its own for each task in it', async () => {
+  test("a task runs only if all its conditions hold, and a block's condition is evaluated for each task", async () => {
     const asked: string[] = [];
     const count = (name: string, value: boolean) =>
       expr(() => {
@@ -170,7 +170,7 @@ describe('conditions', () => {
     expect(asked).toEqual(['block', 'block', 'own']);
   });
 
-  test('a text is no condition', async () => {
+  test('a condition that evaluates to a string fails with type-mismatch', async () => {
     const { events, outcome } = await runSteps([task(says, { when: [lit('false')] })]);
     expect(outcome).toBe('failed');
     expect(eventsOf(events, 'ended')[0]?.error).toMatchObject({ code: 'type-mismatch', place: 'site.yml:1:3' });
@@ -228,7 +228,7 @@ describe('blocks', () => {
 });
 
 describe('includes', () => {
-  test('a loop enters once a round; conditions and vars are worked out once, on entering', async () => {
+  test('a looped include runs once per item, and evaluates its conditions and vars once on entry', async () => {
     let worked = 0;
     const body = [
       task(says, { name: 'one', args: args({ msg: ref('peer') }) }),
@@ -266,7 +266,7 @@ describe('includes', () => {
     ]);
   });
 
-  test('hosts with the same rounds go in together, others apart; one that failed takes no further round', async () => {
+  test('hosts with the same loop item run an include together, and a failed host skips the remaining items', async () => {
     const log: string[] = [];
     const perHost = expr(scope => (scope.get('inventory_hostname') === 'c' ? ['x', 'z'] : ['x', 'y']));
     const { events } = await runSteps(
@@ -281,13 +281,13 @@ describe('includes', () => {
     expect(log).toEqual(['t@a', 't@c', 't@a', 't@c']);
   });
 
-  test('rounds nest, and a loop in a round bears its item', async () => {
+  test('a task in nested looped includes is labelled with the item of each loop', async () => {
     const inner = include([task(says, { name: 't', loop: loopOver(['i']) })], { loop: loopOver(['b']) });
     const { ends } = await runSteps([include([inner], { loop: loopOver(['a']) })]);
     expect(ends).toEqual(['t[a][b][i]@node001 ok', 't[a][b]@node001 ok']);
   });
 
-  test('an import asks its condition for each task, and its vars are lazy', async () => {
+  test('an import evaluates its condition for each task, and its vars lazily', async () => {
     let asked = 0;
     const when = expr(() => {
       asked += 1;
@@ -305,7 +305,7 @@ describe('includes', () => {
     expect(eventsOf(events, 'include-entered')).toEqual([]);
   });
 
-  test('a skipped include leaves skipped registers behind', async () => {
+  test('a skipped include registers the results of its tasks as skipped', async () => {
     const { ends } = await runSteps([
       include([task(says, { register: 'r' })], { name: lit('inc'), when: [lit(false)] }),
       task(says, { name: 'uses it', when: [ref('r.skipped')] }),
@@ -313,14 +313,14 @@ describe('includes', () => {
     expect(ends).toEqual(['inc@node001 skipped', 'uses it@node001 ok']);
   });
 
-  test('what cannot be worked out on entering fails there, and a rescue catches it', async () => {
+  test('an include whose loop cannot be evaluated fails, and `rescue` catches the failure', async () => {
     const bad = include([task(says)], { name: lit('inc'), loop: loopOver('n1,n2') });
     const { ends, outcome } = await runSteps([block([bad], { rescue: [task(says, { name: 'rescue' })] })]);
     expect([outcome, ends]).toEqual(['done', ['inc@node001 rescued', 'rescue@node001 ok']]);
   });
 });
 
-test('events come in an order that a view can follow', async () => {
+test('a run emits run-started, play-started, task-started, ended and run-ended in that order', async () => {
   const outside = world();
   await run(plan(play([task(says, { name: 'a' })])), outside.deps);
   expect(outside.events.map(event => event.type)).toEqual([

@@ -20,13 +20,13 @@ async function runItems(items: readonly number[], { forks = 10, failing = 0 } = 
   return { log, whole: eventsOf(events, 'ended').find(({ where }) => where.item === undefined) };
 }
 
-test('the items run at once, and their results keep the order of the list', async () => {
+test('the items of a parallel loop run at once, and their results keep the order of the list', async () => {
   const { log, whole } = await runItems([9, 3]);
   expect(log).toEqual(['begin 9', 'begin 3', 'end 3', 'end 9']);
   expect(whole?.result).toMatchObject({ results: [{ item: 9 }, { item: 3 }] });
 });
 
-test('no more than `forks` run at once', async () => {
+test('a parallel loop runs at most `forks` items at once', async () => {
   const { log } = await runItems([9, 3, 2], { forks: 2 });
   expect(log.slice(0, 4)).toEqual(['begin 9', 'begin 3', 'end 3', 'begin 2']);
 });
@@ -55,7 +55,7 @@ test('the guard still sees each stop of a member before it allows the next', asy
 test.each([
   ['- debug: { msg: a }', 'pause: 1', '`pause` needs items that run one after the other'],
   ['- include_tasks: playbooks/steps/read-site.yml', 'label: a', '`parallel` works for tasks, not for includes'],
-])('%s with %s is refused before the run', async (step, other, message) => {
+])('a parallel loop on %s with %s is refused before the run', async (step, other, message) => {
   const playbook = `- hosts: headnode\n  tasks:\n    ${step}\n      loop: [1]\n      loop_control: { parallel: true, ${other} }\n`;
   await expect(runOn(await memoryCluster({ voters: 1 }), playbook)).rejects.toThrow(message);
 });

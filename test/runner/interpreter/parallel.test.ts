@@ -4,7 +4,7 @@ import { inTurn, Semaphore } from '../../../src/runner/interpreter/parallel.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test('work that takes long no longer keeps others waiting', async () => {
+test('slow work releases its semaphore permit after a time limit, so that other work can start', async () => {
   const turns = new Semaphore(2);
   const begun: number[] = [];
   const never = new Promise<void>(() => {});

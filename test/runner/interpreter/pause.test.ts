@@ -4,7 +4,7 @@ import { eventsOf, runSteps, says, task } from '../../support/world.ts';
 
 const pauses = (effect: RunEffect) => ({ ...says, name: 'pause', control: () => [effect] });
 
-test('a wait takes its time, and none in check mode', async () => {
+test('a timed `pause` sleeps in a real run, but not in check mode', async () => {
   const waits = [task(pauses({ kind: 'wait', ms: 5000 }), {})];
   expect((await runSteps(waits)).clock.slept).toEqual([5000]);
   const { clock, outcome } = await runSteps(waits, {
@@ -13,7 +13,7 @@ test('a wait takes its time, and none in check mode', async () => {
   expect([clock.slept, outcome]).toEqual([[], 'done']);
 });
 
-test('a prompt is put once for all hosts, and not in check mode', async () => {
+test('`pause` prompts once for all hosts, and not at all in check mode', async () => {
   const asks = [task(pauses({ kind: 'ask', text: 'Look' }), {})];
   const put: string[] = [];
   const prompt = (text: string): string => {
@@ -30,7 +30,7 @@ test('a prompt is put once for all hosts, and not in check mode', async () => {
   expect(put).toHaveLength(1);
 });
 
-test('without a terminal a prompt is a failure', async () => {
+test('`pause` with a prompt fails without a terminal', async () => {
   const { events, outcome } = await runSteps([task(pauses({ kind: 'ask', text: 'Look' }), {})]);
   expect(outcome).toBe('failed');
   expect(eventsOf(events, 'ended')[0]?.error).toMatchObject({ code: 'task-failed', message: /Look$/ });

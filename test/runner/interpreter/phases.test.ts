@@ -12,12 +12,12 @@ test('every task of a shipped playbook belongs to a phase', async () => {
   expect(phases).not.toContain(undefined);
 });
 
-test('the named blocks of users are no phases', async () => {
+test("a named block in a user's playbook is not shown as a phase", async () => {
   const playbook = '- hosts: headnode\n  tasks:\n    - name: Mine\n      block:\n        - debug: { msg: hello }\n';
   expect(phasesOf((await runOn(await memoryCluster({ voters: 3 }), playbook)).events)).toEqual([undefined]);
 });
 
-test('the change of a snapshot is its file', async () => {
+test('etcd_snapshot reports the path of the snapshot as its change', async () => {
   const { events } = await runOn(
     await memoryCluster({ voters: 1 }),
     '- hosts: headnode\n  tasks:\n    - etcd_snapshot:\n',

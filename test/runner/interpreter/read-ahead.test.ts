@@ -1,4 +1,4 @@
-// Which reads are sent before their tasks, and that no task gets an answer that may be outdated.
+// Read-ahead: which reads are sent before their tasks start, and that no task gets a stale result.
 import { expect, test } from 'vitest';
 import type { Play, Step } from '../../../src/core/plan.ts';
 import type { Template } from '../../../src/core/template.ts';
@@ -57,28 +57,44 @@ async function traffic(steps: readonly Step[], more: Partial<Play> = {}, taskMs 
 
 test.each<[string, readonly Step[], string]>([
   ['consecutive reads go out together', [read('a'), read('b'), read('c')], 'a b c . . .'],
-  ['so do the items of a loop', [read(ref('item'), { loop: loopOver(['a', 'b']) }), read('c')], 'a b c . . . .'],
-  ['and reads with a message between them', [read('a'), show(lit('x')), read('b')], 'a b . . .'],
+  [
+    'the reads of a loop go out together',
+    [read(ref('item'), { loop: loopOver(['a', 'b']) }), read('c')],
+    'a b c . . . .',
+  ],
+  ['reads with a message between them go out together', [read('a'), show(lit('x')), read('b')], 'a b . . .'],
   ['nothing is read across a change', [read('a'), read('b'), change, read('c'), read('d')], 'a b . . . c d . .'],
-  ['or across a block', [read('a'), block([change]), read('b')], 'a . . b .'],
-  ['or across a task that may wait', [read('a'), read('b', { retries: lit(1) }), read('c')], 'a . b . c .'],
+  ['nothing is read across a block', [read('a'), block([change]), read('b')], 'a . . b .'],
+  [
+    'nothing is read across a task that may wait',
+    [read('a'), read('b', { retries: lit(1) }), read('c')],
+    'a . b . c .',
+  ],
   ['a skipped task reads nothing', [read('a'), read('b', { when: [lit(false)] }), read('c')], 'a c . . .'],
   [
     'a read waits for the result that it uses, though an older one has that name',
     [read('x', { register: 'r' }), change, read('a', { register: 'r' }), read(ref('r.next')), read('c')],
     'x . . a c . a2 . .',
   ],
-  ['a lookup runs once, and discards the answers', [read('a'), read(lookup), read('b')], 'a b . lookup 4 . b .'],
-  ['also one in a message', [read('a'), show(lookup), read('b')], 'a b . lookup . b .'],
+  [
+    'a lookup runs once, and discards the prefetched results',
+    [read('a'), read(lookup), read('b')],
+    'a b . lookup 4 . b .',
+  ],
+  [
+    'a lookup in a message also discards the prefetched results',
+    [read('a'), show(lookup), read('b')],
+    'a b . lookup . b .',
+  ],
   ['a mistake fails its own task only', [read('a'), read(ref('nothing')), read('c')], 'a . .'],
-])('%s', async (_, steps, expected) => {
+])('read-ahead: %s', async (_, steps, expected) => {
   expect(await traffic(steps)).toBe(expected);
 });
 
-test('an old answer is not used', async () => {
+test('a result that was read ahead is not used once it is too old', async () => {
   expect(await traffic([read('a'), read('b'), read('c')], {}, 3_000)).toBe('a b c . . c .');
 });
 
-test('with the strategy free, other hosts may change something at any time', async () => {
+test('nothing is read ahead with `strategy: free`, because other hosts may make changes at any time', async () => {
   expect(await traffic([read('a'), read('b')], { free: true })).toBe('a . b .');
 });

@@ -33,7 +33,7 @@ const role = (more: Partial<RoleScope> = {}): RoleScope => ({
 const import_ = { mode: 'import' as const };
 
 describe('a role', () => {
-  test('is guarded as the play is: nothing around it catches a refusal, also where it works as another user', async () => {
+  test("cannot bypass a guard's refusal with `rescue`, `ignore_errors` or `become`", async () => {
     const state = { value: 'old' };
     const risky = task(brings(state, 'new', { guarded: true, risks: () => [promote] }), {
       ignoreErrors: lit(true),
@@ -47,7 +47,7 @@ describe('a role', () => {
     expect({ outcome, value: state.value }).toEqual({ outcome: 'refused', value: 'old' });
   });
 
-  test('is done once a host where it says so, again where it failed', async () => {
+  test('without allow_duplicates runs once per host, but runs again after it has failed', async () => {
     const log: string[] = [];
     const identity = { key: 'web', keywords: '', allowsDuplicates: false };
     const entry = (id: string) => include([task(notes(log, id))], { ...import_, role: role(), identity });
@@ -60,7 +60,7 @@ describe('a role', () => {
     expect(again).toEqual(['again@node001']);
   });
 
-  test('adds names: params before all, vars after registers, defaults last; handlers see them too', async () => {
+  test('gives its params, vars and defaults the right precedence, in its tasks and in handlers', async () => {
     const seen: unknown[] = [];
     const sees = looks(async (_probe, params) => {
       seen.push(params);

@@ -47,7 +47,7 @@ async function runPlay(steps: readonly Step[], more: Partial<Play>, deps: Parame
 }
 
 describe('handlers', () => {
-  test('are done once, after the tasks, in their own order, on the hosts on which they were notified', async () => {
+  test('run once after the tasks, in their order of definition, on the hosts that notified them', async () => {
     const log: string[] = [];
     const steps = [
       changing(['h1', 'h0']),
@@ -67,7 +67,7 @@ describe('handlers', () => {
     ]);
   });
 
-  test('are not woken by what changed nothing, was skipped, or failed before it changed anything', async () => {
+  test('are not notified by a task that is unchanged, skipped or failed', async () => {
     const log: string[] = [];
     const there = brings({ value: 'new' }, 'new');
     const steps = [
@@ -80,7 +80,7 @@ describe('handlers', () => {
     expect(log).toEqual([]);
   });
 
-  test('are woken by one changed item of a loop, even beside one whose failure is ignored', async () => {
+  test('are notified by one changed item of a loop, even if another item fails and is ignored', async () => {
     const log: string[] = [];
     const each = acts(async (_host, params) => {
       if (params.item === 2) throw new Failure('command-failed', 'rc 1');
@@ -91,7 +91,7 @@ describe('handlers', () => {
     expect(log).toEqual(['a@node001']);
   });
 
-  test('are done at a flush, with the names of the play, and again only where they are notified again', async () => {
+  test("run at a flush with the play's variables, and run again only if notified again", async () => {
     const log: string[] = [];
     const sees = looks(async (probe, params) => {
       log.push(`${params.what}@${probe.name}`);
@@ -108,14 +108,14 @@ describe('handlers', () => {
     expect(log).toEqual(['play@node001', 'inside@node001', 'last@node001', 'play@node001']);
   });
 
-  test('wake those below them, in the same flush', async () => {
+  test('can notify later handlers, which run in the same flush', async () => {
     const log: string[] = [];
     const [a, b] = [changing(['h1'], { id: 'h0' }), task(notes(log, 'b'), { id: 'h1' })];
     await runPlay([changing(['h0'])], { hosts: ['node001'], handlers: [a, b] });
     expect(log).toEqual(['b@node001']);
   });
 
-  test('are left to a resume on a host that failed, which the end of the run says; others do theirs', async () => {
+  test('are reported as pending on a failed host, and still run on the other hosts', async () => {
     const log: string[] = [];
     const steps = [changing(['h0']), task(fails, { when: [onlyOn('node001')] })];
     const { outcome, events } = await runPlay(steps, { handlers: noting(log, 'a') });
@@ -126,7 +126,7 @@ describe('handlers', () => {
     expect(eventsOf(events, 'task-started').map(({ handler }) => handler === true)).toEqual([false, false, true]);
   });
 
-  test('that fail take their host out, and go on waiting', async () => {
+  test('that fail remove their host from the play, and stay pending', async () => {
     const log: string[] = [];
     const handlers = [
       task(fails, { id: 'h0', name: 'a', when: [onlyOn('node001')] }),
@@ -144,7 +144,7 @@ describe('handlers', () => {
   describe('with force_handlers', () => {
     const force = { forceHandlers: true };
 
-    test('are done on hosts that failed, too, even where that ends the run for all', async () => {
+    test('also run on failed hosts, even if the failure ends the run for all hosts', async () => {
       for (const more of [{}, { maxFailPercentage: 0 }]) {
         const log: string[] = [];
         const steps = [changing(['h0']), task(fails, { when: [onlyOn('node001')] })];
@@ -154,7 +154,7 @@ describe('handlers', () => {
       }
     });
 
-    test('are left to a resume where a host is gone or a change was refused', async () => {
+    test('do not run on an unreachable host or after a refused change', async () => {
       const refused = acts(async () => {
         throw new Failure('guard-refused', 'no');
       });
@@ -168,7 +168,7 @@ describe('handlers', () => {
       }
     });
 
-    test('are not done a second time by the resume, unless something new has woken them', async () => {
+    test('are not repeated by a resume, unless a task notifies them again', async () => {
       const where = { name: '', module: 'acts', host: 'node001', on: 'node001', within: [] };
       const record = (id: string, status: 'changed' | 'failed' | 'ok') => ({
         where: { ...where, task: id },
@@ -194,7 +194,7 @@ describe('handlers', () => {
     });
   });
 
-  test('belong to the planned changes, also where only the run will tell whether they are woken', async () => {
+  test('appear in the plan even if the dry run cannot tell whether they will be notified', async () => {
     const handlers = [
       task(brings({ value: '' }, 'new', { guarded: true, risks: () => [promote] }), { id: 'h0', name: 'promote' }),
     ];

@@ -33,8 +33,8 @@ function inTurn(...results: (Failure | Readonly<Record<string, Json>>)[]) {
 }
 const trouble = (result: Readonly<Record<string, Json>> = {}) => new Failure('command-failed', 'rc 1', { result });
 
-describe('registers', () => {
-  test('every result has changed, failed and message, that of a skipped task also skipped; the module adds its own', async () => {
+describe('registered results', () => {
+  test("have `changed`, `failed`, `message` and the module's fields, plus `skipped` for a skipped task", async () => {
     const { events } = await runSteps([
       task(inTurn({ rc: 0 }), { register: 'a' }),
       task(says, { when: [lit(false)], register: 'b' }),
@@ -53,7 +53,7 @@ describe('registers', () => {
     ]);
   });
 
-  test('they are their host’s own and outlive the play; hostvars shows those of others', async () => {
+  test('are kept per host, and other hosts can read them through hostvars', async () => {
     const { events } = await runSteps(
       [
         task(
@@ -78,7 +78,7 @@ describe('registers', () => {
 });
 
 describe('loops', () => {
-  test('an event an item, then one for the whole; results in order, with their items', async () => {
+  test('emit one event per item and one for the whole task, and register the results in order', async () => {
     const { ends, events } = await runSteps([
       task(
         acts(async (_host, params) => ({ ...params, changed: params.n === 2 })),
@@ -103,7 +103,7 @@ describe('loops', () => {
     expect(eventsOf(events, 'run-ended')[0]?.totals.node001).toMatchObject({ ok: 0, changed: 1 });
   });
 
-  test('conditions are asked for each item; a failed item does not stop the others, an unreachable host does', async () => {
+  test('evaluate the condition per item, and continue after a failed item but not after an unreachable host', async () => {
     const done: Json[] = [];
     const module = looks(async (_probe, { n }) => {
       done.push(n as Json);
@@ -129,7 +129,7 @@ describe('loops', () => {
     ]);
   });
 
-  test('no items: skipped; no list: an error; a condition that is false comes first', async () => {
+  test('are skipped for an empty list, fail for a non-list, and are not evaluated if the condition is false', async () => {
     expect((await runSteps([task(says, { name: 't', loop: loopOver([]) })])).ends).toEqual(['t@node001 skipped']);
     const notAList = task(says, { name: 't', loop: loopOver('abc') });
     expect((await runSteps([notAList])).events.find(event => event.type === 'ended')).toMatchObject({
@@ -146,7 +146,7 @@ describe('loops', () => {
   });
 });
 
-describe('tries', () => {
+describe('retries', () => {
   test('retries: 2 means three tries, 5 s apart', async () => {
     const { outcome, clock, events } = await runSteps([
       task(inTurn(trouble(), trouble(), { rc: 0 }), { retries: lit(2) }),
@@ -160,7 +160,7 @@ describe('tries', () => {
     ]);
   });
 
-  test('the last failure is the task’s; delay and backoff space the tries', async () => {
+  test('`delay` and `backoff` space the attempts, and the task fails with the last error', async () => {
     const { outcome, clock, events } = await runSteps([
       task(inTurn(trouble(), trouble(), new Failure('timed-out', 'too slow')), {
         retries: lit(2),
@@ -172,7 +172,7 @@ describe('tries', () => {
     expect(eventsOf(events, 'ended')[0]?.error?.code).toBe('timed-out');
   });
 
-  test('until sees the result by its register, and gives up after three retries by default', async () => {
+  test('`until` sees the registered result, and gives up after three retries by default', async () => {
     const until = [expr(scope => (scope.get('r') as { n: number }).n === 2)];
     expect(await runSteps([task(inTurn({ n: 1 }, { n: 2 }), { register: 'r', until })])).toMatchObject({
       outcome: 'done',
@@ -193,7 +193,7 @@ describe('tries', () => {
     expect([run.outcome, run.clock.slept]).toEqual(['failed', [5000]]);
   });
 
-  test('what must happen once is not repeated once it has begun: not after a failure, nor for an until', async () => {
+  test('a non-repeatable action is not retried once it has started, neither after a failure nor for `until`', async () => {
     for (const more of [{}, { until: [lit(false)] }]) {
       let applied = 0;
       const once = acts(
@@ -209,7 +209,7 @@ describe('tries', () => {
     }
   });
 
-  test('what must happen once is tried again while it has not begun', async () => {
+  test('a non-repeatable action is retried if it failed before it started', async () => {
     let asked = 0;
     let applied = 0;
     const once = acts(
@@ -230,7 +230,7 @@ describe('tries', () => {
     expect(applied).toBe(1);
   });
 
-  test('after a lost answer a converge module looks again before anything is repeated', async () => {
+  test('after a lost response, a converge module reads the state again before it repeats its change', async () => {
     const state = { value: 'old' };
     let applied = 0;
     const module = brings(state, 'new', {
@@ -244,7 +244,7 @@ describe('tries', () => {
     expect([outcome, applied, ends]).toEqual(['done', 2, ['t@node001 changed']]);
   });
 
-  test('no retry of an unreachable host', async () => {
+  test('a task on an unreachable host is not retried', async () => {
     const { outcome, clock } = await runSteps([task(inTurn(new Unreachable('node001', 'x')), { retries: lit(3) })]);
     expect([outcome, clock.slept]).toEqual(['unreachable', []]);
   });
@@ -268,7 +268,7 @@ describe('tries', () => {
 });
 
 describe('changed_when and failed_when', () => {
-  test('changed_when decides, by the register', async () => {
+  test('changed_when overrides the changed status, and can use the registered result', async () => {
     const { ends } = await runSteps([
       task(
         acts(async () => ({ rc: 3 })),
@@ -283,7 +283,7 @@ describe('changed_when and failed_when', () => {
     expect(ends).toEqual(['a@node001 ok', 'b@node001 ok', 'c@node001 changed']);
   });
 
-  test('failed_when makes a failure, or says that one is none', async () => {
+  test('failed_when can fail a successful task, and accept a failed one', async () => {
     const { ends, events } = await runSteps([
       task(
         acts(async () => {
@@ -312,13 +312,13 @@ describe('changed_when and failed_when', () => {
     expect(ends).toEqual(['a@node001 changed']);
   });
 
-  test('failed_when says nothing of an unreachable host', async () => {
+  test('`failed_when: false` does not hide an unreachable host', async () => {
     const down = inTurn(new Unreachable('node001', 'x'));
     expect((await runSteps([task(down, { failedWhen: [lit(false)] })])).outcome).toBe('unreachable');
   });
 });
 
-describe('where and with what', () => {
+describe('delegation, parameters and variables', () => {
   test('delegate_to works on the other host and registers on this one', async () => {
     const { events, jobs } = await runSteps(
       [
@@ -346,7 +346,7 @@ describe('where and with what', () => {
     });
   });
 
-  test('parameters: omit leaves one out, defaults are filled in, a wrong one fails before anything is asked', async () => {
+  test('`omit` drops a parameter, defaults are filled in, and an invalid parameter fails before the module runs', async () => {
     const seen: unknown[] = [];
     const module = looks(async (_probe, params) => {
       seen.push(params);
@@ -363,7 +363,7 @@ describe('where and with what', () => {
     expect(seen).toEqual([{ a: 1, mode: '0600' }]);
   });
 
-  test('names: what stands nearest wins', async () => {
+  test('the variable from the innermost scope takes precedence', async () => {
     const show = (name: string, more: object) => task(says, { name, args: args({ msg: ref('x') }), ...more });
     const vars = (value: string) => new Map([['x', lit(value)]]);
     const { events } = await runSteps([show('inventory', {})], { hostVars: { x: 'inventory' } });
@@ -384,7 +384,7 @@ describe('where and with what', () => {
     expect(texts).toEqual(['play vars', 'fact', 'fact', 'include', 'include', 'loop']);
   });
 
-  test('vars are rendered where they are used; one that names itself means the next one out', async () => {
+  test('vars are rendered when they are used, and a self-reference resolves to the enclosing scope', async () => {
     const { events } = await runSteps(
       [
         task(says, { args: args({ msg: ref('url') }), loop: loopOver(['n1']) }),
@@ -417,7 +417,7 @@ describe('where and with what', () => {
     expect(eventsOf(events, 'task-started')[0]?.name).toBe('name');
   });
 
-  test('a loop as a whole leaves open what differs from item to item; each item is called by its own', async () => {
+  test('a task name that uses `item` is rendered for each item, and shows "…" for the whole loop', async () => {
     const looping = { ...task(says, { loop: loopOver(['n1', 'n2']) }), name: ref('item') };
     const { events } = await runSteps([looping]);
     expect(eventsOf(events, 'task-started')[0]?.name).toBe('…');
@@ -425,7 +425,7 @@ describe('where and with what', () => {
   });
 });
 
-test('no_log: nothing of what a task works with leaves it, a loop’s items included', async () => {
+test("no_log keeps a task's parameters, results and loop items out of all events", async () => {
   const leaky = looks(async (probe, params) => {
     probe.progress({ text: `trying ${String(params.password)}` });
     throw trouble({ password: String(params.password) });
@@ -448,7 +448,7 @@ test('no_log: nothing of what a task works with leaves it, a loop’s items incl
   expect(ends).toEqual(['t[#1]@node001 ignored', 't@node001 ignored', 'u@node001 changed', 'v@node001 ok']);
 });
 
-test('a step that fails says where it stands', async () => {
+test('the error of a failed task has its file, line and column', async () => {
   const { events } = await runSteps([task(fails), task(notes([], 'x'))]);
   expect(eventsOf(events, 'ended')[0]?.error).toEqual({
     code: 'condition-not-met',

@@ -24,8 +24,8 @@ async function logOf(
   return { log, outcome };
 }
 
-describe('free', () => {
-  test('a host that waits keeps no other one back', async () => {
+describe('strategy: free', () => {
+  test('a host that waits does not hold up the other hosts', async () => {
     const done = Promise.withResolvers<void>();
     const waits = looks(async probe => {
       if (probe.name === 'node001') await done.promise;
@@ -41,12 +41,12 @@ describe('free', () => {
     expect(log).toEqual(['node002', 'node003', 'node001']);
   });
 
-  test('at most so many hosts are under way as there are forks', async () => {
+  test('at most `forks` hosts run at once', async () => {
     const { log } = await logOf(log => [task(notes(log, 'a')), task(notes(log, 'b'))], { free: true }, 1);
     expect(log).toEqual(hosts.flatMap(host => [`a@${host}`, `b@${host}`]));
   });
 
-  test('too many failed hosts end the others too', async () => {
+  test('exceeding max_fail_percentage stops the other hosts too', async () => {
     const steps = (log: string[]) => [task(fails, { when: [onlyOn('node001')] }), task(notes(log, 'a'))];
     const { log, outcome } = await logOf(steps, { free: true, maxFailPercentage: 0 }, 1);
     expect({ log, outcome }).toEqual({ log: [], outcome: 'failed' });
@@ -60,7 +60,7 @@ describe('meta', () => {
     ['batch', 'node001', []],
     ['play', 'node001', []],
   ] as const)(
-    'end_%s, its condition true on %s: leaves out what comes after it, and handlers are done',
+    'end_%s with a condition that is true on %s skips the remaining tasks, but runs the handlers',
     async (of, host, wanted) => {
       const handled: string[] = [];
       const steps = (log: string[]) => [

@@ -15,7 +15,7 @@ const fails = (error: Error) =>
   });
 
 describe('ignore_unreachable', () => {
-  test('goes on with the host; its result says that it was not reached', async () => {
+  test('keeps the host in the play, and marks the result as unreachable', async () => {
     const log: string[] = [];
     const outside = world({ hosts, options: { forks: 1 } });
     const steps = [task(fails(new Unreachable('node001', 'gone')), ignoring), task(notes(log, 'next'))];
@@ -30,7 +30,7 @@ describe('ignore_unreachable', () => {
     ]);
   });
 
-  test('does not cover a failure, nor an answer that was lost', async () => {
+  test('does not ignore other errors or a lost response', async () => {
     for (const error of [new Error('a defect'), new AnswerLost('node001', '`x`', 'gone')]) {
       const outside = world({ hosts, options: { forks: 1 } });
       await run(plan(play([task(fails(error), ignoring)], { hosts })), outside.deps);

@@ -23,8 +23,8 @@ function collector(fail?: (event: StampedEvent) => void): View & { events: Stamp
   };
 }
 
-describe('the exit', () => {
-  test('numbers and times events, the journal first', () => {
+describe('the event sink', () => {
+  test('adds a sequence number and a time to each event, and writes to the journal before the views', () => {
     const order: string[] = [];
     const exit = createEventSink(
       fakeClock(7),
@@ -61,7 +61,7 @@ describe('the exit', () => {
     expect(shown.stdout).toBe(stdout);
   });
 
-  test('texts of changes are for the eye, masked, and not for the journal', () => {
+  test('sends the masked texts of a diff to the views, but not to the journal', () => {
     const [journal, view] = [collector(), collector()];
     const exit = createEventSink(fakeClock(), journal, [view]);
     exit.hide('one\ntwo');
@@ -88,7 +88,7 @@ describe('the exit', () => {
     ]);
   });
 
-  test('a journal that fails stops each change from then on, and nothing else', () => {
+  test('blocks all further changes after a journal write has failed, but still delivers other events', () => {
     const view = collector();
     let full = false;
     const journal = collector(() => {
@@ -105,7 +105,7 @@ describe('the exit', () => {
   });
 });
 
-test('a full disk: the run stops before the next change', async () => {
+test("a run stops before its next change if the journal's disk is full", async () => {
   const states = [{ value: 'a' }, { value: 'a' }, { value: 'a' }];
   let room = 5;
   const exit = createEventSink(
@@ -125,7 +125,7 @@ test('a full disk: the run stops before the next change', async () => {
   expect(outcome).toBe('failed');
 });
 
-test('no room for the intent itself: the change is not made', async () => {
+test('a change is not made if its intent cannot be written to the journal', async () => {
   const state = { value: 'a' };
   let room = 3;
   const journal = {
@@ -140,7 +140,7 @@ test('no room for the intent itself: the change is not made', async () => {
   expect(state.value).toBe('a');
 });
 
-test('an intent that does not reach the disk: the change is not made', async () => {
+test('a change is not made if its intent cannot be synced to disk', async () => {
   const state = { value: 'a' };
   const persisted = () => Promise.reject(new Error('EIO'));
   const exit = createEventSink(fakeClock(), { ...collector(), persisted }, []);
@@ -165,13 +165,13 @@ test.each([
   ['no', 0],
   ['yes', 1],
   ['unknown', 1],
-] as const)('a command that changes something: %s; it waits for the disk %d times', async (changes, times) => {
+] as const)('a command whose `changes` is "%s" waits for %d syncs of the journal', async (changes, times) => {
   const persisted = vi.fn(async () => {});
   await run(plan(play([task(acts(async () => ({}), { changes: () => changes }))])), world({ persisted }).deps);
   expect(persisted).toHaveBeenCalledTimes(times);
 });
 
-test('written ahead: the intent is out before the change is made', async () => {
+test('the intent of a change is journaled before the change is made', async () => {
   const seen: string[] = [];
   const journal = collector();
   const exit = createEventSink(fakeClock(), journal, []);
@@ -221,7 +221,7 @@ describe('secrets', () => {
   });
 });
 
-test('exit codes', () => {
+test('each outcome of a run maps to its exit code', () => {
   expect(
     ['done', 'defect', 'failed', 'unreachable', 'refused', 'interrupted'].map(result => exitCode(result as 'done')),
   ).toEqual([0, 1, 4, 5, 6, 130]);

@@ -42,7 +42,7 @@ test.each([
   ['a map', names => Object.fromEntries(names.map(name => [name, { name }]))],
   ['a map with numbers as keys', names => ({ ...names })],
   ['a list in a map', names => ({ count: names.length, names })],
-])('the lines for %s do not grow, and are read back whole in any order', (_, build) => {
+])('the journal lines for %s stay the same size, and are read back whole in any order', (_, build) => {
   const events = Array.from({ length: 100 }, (_, length) =>
     ['one', 'two'].map(host => endOfSetFact(host, build(Array.from({ length }, (_, i) => `${host}-node${i}`)))),
   ).flat();

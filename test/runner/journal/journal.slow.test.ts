@@ -47,7 +47,7 @@ const event = (sequence: number): StampedEvent => ({ type: 'warning', message: `
 const at = { task: 'p0.t0', name: 't', module: 'm', host: 'a', on: 'a', within: [] };
 const pathOf = (run: string) => join(state, 'runs', run, 'journal.jsonl');
 
-test('what was written is read back, in order', async () => {
+test('the events of a journal are read back in the order in which they were written', async () => {
   const journal = openJournal(state, 'r1', about);
   journal.event(event(1));
   journal.event(event(2));
@@ -62,7 +62,7 @@ test('what was written is read back, in order', async () => {
   expect(journal.folder).toBe(join(state, 'runs', 'r1'));
 });
 
-test('lines longer than what is read at once are whole, and a long torn one is removed', async () => {
+test('journal lines longer than the read buffer are read whole, and a long torn line is removed', async () => {
   const stdout = 'ä'.repeat(2 ** 20);
   const ended = { type: 'ended', where: at, status: 'ok', changes: [], result: { stdout }, sequence: 1, atMs: 1 };
   const journal = openJournal(state, 'r1', about);
@@ -102,7 +102,7 @@ test('a resume keeps only the output that a later task can read', async () => {
   expect(events.map(({ result }) => result.stdout)).toEqual(['', 'x', 'x', 'x']);
 });
 
-test('only its owner may read it', async () => {
+test('a journal is readable only by its owner', async () => {
   const journal = openJournal(state, 'r1', about);
   expect(((await stat(pathOf('r1'))).mode & 0o777).toString(8)).toBe('600');
   expect(((await stat(journal.folder)).mode & 0o777).toString(8)).toBe('700');
@@ -114,7 +114,7 @@ test('a journal is never written over', async () => {
   expect(() => openJournal(state, 'r1', about)).toThrow('EEXIST');
 });
 
-describe('what survives a power failure', () => {
+describe('syncing the journal to disk', () => {
   const write = async (...events: readonly RunEvent[]) => {
     const journal = openJournal(state, 'r1', about);
     await journal.persisted();
@@ -124,7 +124,7 @@ describe('what survives a power failure', () => {
   };
   const ended: RunEvent = { type: 'ended', where: at, status: 'ok', durationMs: 1, changes: [], result: {} };
 
-  test('everything before a change: the file and, the first time, its name', async () => {
+  test('syncs the file before each change, and its directory the first time', async () => {
     const journal = openJournal(state, 'r1', about);
     syncs.mockClear();
     await journal.persisted();
@@ -134,7 +134,7 @@ describe('what survives a power failure', () => {
     await journal.close?.();
   });
 
-  test('results, together with the next change or at the end; they cost no sync of their own', async () => {
+  test('does not sync a result until the next change or the end of the run', async () => {
     const journal = await write(ended, { ...ended, status: 'changed', changes: [{ what: 'x' }] });
     await new Promise(resolve => setImmediate(resolve));
     expect(syncs).not.toHaveBeenCalled();
@@ -153,7 +153,7 @@ describe('what survives a power failure', () => {
   });
 });
 
-test('cut off at any byte, it is read up to its last whole line, and gone on with from there', async () => {
+test('a journal truncated at any byte is read up to its last complete line, and can be appended to', async () => {
   const journal = openJournal(state, 'r1', about);
   for (const n of [1, 2, 3]) journal.event(event(n));
   await journal.close?.();
@@ -175,7 +175,7 @@ test('cut off at any byte, it is read up to its last whole line, and gone on wit
   await expect(readJournal(state, 'r1')).rejects.toMatchObject({ code: 'invalid-journal' });
 });
 
-test('damage before its last line is told with the line, and is nothing to go on with', async () => {
+test('a corrupt line in the middle of a journal is reported with its number as invalid-journal', async () => {
   const journal = openJournal(state, 'r1', about);
   journal.event(event(1));
   await journal.close?.();
@@ -192,7 +192,7 @@ test('damage before its last line is told with the line, and is nothing to go on
   }
 });
 
-test('none, not one, of another format: each says so', async () => {
+test('a missing journal, a file that is not a journal and an unknown format each get their own error', async () => {
   await expect(readJournal(state, 'r9')).rejects.toMatchObject({ code: 'file-not-found' });
   await openJournal(state, 'r1', about).close?.();
   const whole = await readFile(pathOf('r1'), 'utf8');
@@ -202,7 +202,7 @@ test('none, not one, of another format: each says so', async () => {
   await expect(readJournal(state, 'r1')).rejects.toThrow('is not a journal');
 });
 
-test('a journal that cannot be begun throws', async () => {
+test('opening a journal throws if its directory cannot be created', async () => {
   await writeFile(join(state, 'file'), '');
   expect(() => openJournal(join(state, 'file'), 'r1', about)).toThrow('ENOTDIR');
 });

@@ -1,5 +1,5 @@
-// What is secret in each event, under each key, in each form, and each way out that events have. Events are made from their schema, so
-// that a new field is tried as soon as it is there.
+// Secrets are masked in every field of every event, in every encoding and every output. The events are generated from
+// their schema, so a new field is tested automatically.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { historyOf } from '../../../src/cli/output/history.ts';
@@ -101,7 +101,7 @@ async function waysOut(all: readonly RunEvent[], secret: Json): Promise<Readonly
   };
 }
 
-describe('a secret is masked in each field of each event, on each way out', () => {
+describe('a secret is masked in every field of every event, in every output', () => {
   test.each(Object.entries(cases))('%s', async (_name, { secret, data, hidden }) => {
     const out = await waysOut(sampleEvents(data), secret);
     expect(out.json).not.toContain('a view of the run failed');
@@ -113,10 +113,10 @@ describe('a secret is masked in each field of each event, on each way out', () =
   });
 });
 
-describe('words of the program’s own', () => {
+describe('the fixed keys and enum values of events', () => {
   const words = [...new Set([...JSON.stringify(events).matchAll(/"([\w-]+)"/g)].map(([, word = '']) => word))];
 
-  test('stay where they are, even where they are secrets', () => {
+  test('are not masked even if a secret equals one, so that events stay valid', () => {
     expect(words).toEqual(expect.arrayContaining(['changed', 'voter', 'no-quorum', 'wipe', 'durationMs']));
     const mask = new Mask();
     mask.add([...words, 'p0.t1']);
@@ -126,7 +126,7 @@ describe('words of the program’s own', () => {
     expect(faultsIn(masked.map(event => ({ ...event, sequence: 1, atMs: 1 })))).toEqual([]);
   });
 
-  test('are no secret’s hiding place: what is not one of them is masked there', () => {
+  test('do not exempt a secret in an enum field or an unknown field from masking', () => {
     const mask = new Mask();
     mask.add('hunter2');
     const ended: RunEvent = JSON.parse(
@@ -137,7 +137,7 @@ describe('words of the program’s own', () => {
 });
 
 // The table above has all fields of all events; here a few of each kind are enough.
-test('no data of an event holds the text of a secret, whatever both are', () => {
+test('no random secret survives masking in random event data', () => {
   const texts = fc.oneof(
     fc.string({ maxLength: 40 }),
     fc.string({ unit: 'binary', maxLength: 40 }),
@@ -171,7 +171,7 @@ test('no data of an event holds the text of a secret, whatever both are', () => 
   );
 });
 
-test('a simulation keeps its own words and numbers', () => {
+test('masking a simulation report hides secrets, but keeps its enum values and numbers', () => {
   const mask = new Mask();
   mask.add(['stops', 'made', 'hunter2', 1234]);
   const where = { task: 'p0.t1', name: 'say hunter2', module: 'debug', host: 'a', on: 'a', within: ['hunter2'] };
@@ -182,14 +182,14 @@ test('a simulation keeps its own words and numbers', () => {
   expect(masked).toEqual(JSON.parse(JSON.stringify(report).replaceAll('hunter2', '••••••')));
 });
 
-describe('a masked text', () => {
+describe('masking', () => {
   const masked = (secret: Parameters<Mask['add']>[0], value: unknown) => {
     const mask = new Mask();
     mask.add(secret);
     return mask.apply(value);
   };
 
-  test('are masked as parts of texts, and in the forms in which they turn up', () => {
+  test('hides a secret inside a string, also if it is JSON-escaped, in base64 or URL-encoded', () => {
     const secret = 'p"ss w\\rd+1';
     const text = [
       secret,
@@ -203,12 +203,14 @@ describe('a masked text', () => {
   });
 
   test.each([
-    ['in base64 behind one more byte', Buffer.from('xhunter2hunter2').toString('base64'), 'eG••••••'],
-    ['in base64 behind two', Buffer.from('xyhunter2hunter2!').toString('base64'), 'eHl••••••iE='],
-    ['with its blanks as in a form', 'a=hunter2hunter2&b', 'a=••••••&b'],
-  ])('%s', (_, text, seen) => expect(masked('hunter2hunter2', { message: text })).toEqual({ message: seen }));
+    ['in base64 at an offset of one byte', Buffer.from('xhunter2hunter2').toString('base64'), 'eG••••••'],
+    ['in base64 at an offset of two bytes', Buffer.from('xyhunter2hunter2!').toString('base64'), 'eHl••••••iE='],
+    ['in form encoding', 'a=hunter2hunter2&b', 'a=••••••&b'],
+  ])('hides a secret %s', (_, text, seen) =>
+    expect(masked('hunter2hunter2', { message: text })).toEqual({ message: seen }),
+  );
 
-  test('as a shell writes a quote', () => {
+  test('hides a secret that is quoted for a shell', () => {
     expect(masked("it's secret", { message: String.raw`echo 'it'\''s secret'` })).toEqual({ message: "echo '••••••'" });
   });
 
@@ -224,7 +226,7 @@ describe('a masked text', () => {
     ['a text that holds it, without it', 'https://user:hunter2hunter2@etcd', 'https://etcd', false],
     ['another text', 'somebody', 'c29tZWJvZHk', false],
     ['an item of a list', ['somebody', 'hunter2hunter2'], ['SOMEBODY', 'HUNTER2HUNTER2'], false],
-  ])('what is made of %s', (_, from, to, hidden) => {
+  ])('decides whether a value derived from a secret is secret too: %s', (_, from, to, hidden) => {
     const mask = new Mask();
     mask.add('hunter2hunter2');
     mask.derive(from, to);
@@ -232,14 +234,14 @@ describe('a masked text', () => {
     expect(mask.apply({ message: text })).toEqual({ message: hidden ? '••••••' : text });
   });
 
-  test('a short one only where it is the whole value; numbers and lists too', () => {
+  test('hides a short secret only as a whole value, and handles numbers and lists', () => {
     expect(masked('no', { result: { a: 'no', b: 'node001' } })).toEqual({ result: { a: '••••••', b: 'node001' } });
     expect(masked(['hunter2', { deep: 12345 }], { result: { a: 12345, b: ['x hunter2'] } })).toEqual({
       result: { a: '••••••', b: ['x ••••••'] },
     });
   });
 
-  test('lines of a key of several lines', () => {
+  test('hides each single line of a multi-line secret', () => {
     expect(masked('-----BEGIN-----\nMIIEvQIBADAN\n', { message: 'bad line MIIEvQIBADAN' })).toEqual({
       message: 'bad line ••••••',
     });

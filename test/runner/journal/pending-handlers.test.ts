@@ -30,19 +30,19 @@ function eventsIn(text: string): readonly StampedEvent[] {
   });
 }
 
-describe('handlers that a run was still to do', () => {
+describe('the pending handlers of a recorded run', () => {
   test.each([
-    ['none, where none was notified', 't@a changed; u@a failed', []],
-    ['one that was notified before a failure', 't@a changed > h; u@a failed', ['h@a']],
-    ['none, where it was done', 't@a changed > h; (h)@a changed', []],
-    ['none, where its condition left it out', 't@a changed > h; (h)@a skipped', []],
-    ['one that failed', 't@a changed > h; (h)@a failed', ['h@a']],
-    ['one that was stopped', 't@a changed > h; (h)@a stopped', ['h@a']],
-    ['those of the hosts that failed', 't@a changed > h; t@b changed > h; (h)@b ok', ['h@a']],
-    ['one that was notified again after it was done', 't@a changed > h; (h)@a ok; u@a changed > h', ['h@a']],
-    ['one that another handler notified', 't@a changed > h; (h)@a changed > g', ['g@a']],
-    ['one of whose loop only an item was done', 't@a changed > h; (h)@a changed #1', ['h@a']],
-    ['one that a task of the same name did not do', 't@a changed > h; h@a ok', ['h@a']],
+    ['are empty if none was notified', 't@a changed; u@a failed', []],
+    ['include one that was notified before a failure', 't@a changed > h; u@a failed', ['h@a']],
+    ['exclude one that has run', 't@a changed > h; (h)@a changed', []],
+    ['exclude one that its condition skipped', 't@a changed > h; (h)@a skipped', []],
+    ['include one that failed', 't@a changed > h; (h)@a failed', ['h@a']],
+    ['include one that was interrupted', 't@a changed > h; (h)@a stopped', ['h@a']],
+    ['include those of failed hosts', 't@a changed > h; t@b changed > h; (h)@b ok', ['h@a']],
+    ['include one that was notified again after it ran', 't@a changed > h; (h)@a ok; u@a changed > h', ['h@a']],
+    ['include one that another handler notified', 't@a changed > h; (h)@a changed > g', ['g@a']],
+    ['include one whose loop finished only one item', 't@a changed > h; (h)@a changed #1', ['h@a']],
+    ['include one even if a task of the same name has run', 't@a changed > h; h@a ok', ['h@a']],
   ])('%s', (_, text, wanted) => {
     expect(handlersOf(eventsIn(text)).pending.map(({ handler, host }) => `${handler}@${host}`)).toEqual(wanted);
   });

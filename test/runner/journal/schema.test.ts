@@ -3,11 +3,11 @@ import type { RunEvent } from '../../../src/core/event.ts';
 import { faultsIn, knownTypes } from '../../support/journal-lines.ts';
 import { goodRun, stamped, stoppedRun, where } from '../../support/run-events.ts';
 
-test('runs as views are shown them are as the schema says', () => {
+test('the events of the sample runs match the event schema', () => {
   for (const run of [goodRun, stoppedRun]) expect(faultsIn(stamped(run.map(plainStart)))).toEqual([]);
 });
 
-test('each type of event is known; a field too many, one too few and a wrong one are faults', () => {
+test('the event schema knows every event type, and rejects extra, missing and invalid fields', () => {
   expect(knownTypes).toHaveLength(31);
   const [good] = stamped([{ type: 'decided', where: where('t'), decision: 'done', how: 'typed' }]);
   expect(faultsIn([good])).toEqual([]);

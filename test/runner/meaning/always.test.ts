@@ -25,19 +25,22 @@ const failAtPatch = (plan: Plan): Promise<Trial> => trial(plan, undefined, faili
 test.each<[string, TrialOptions]>([
   ['a failure', failing(/patch/)],
   ['Ctrl-C', { interrupts: ({ type }) => type === 'ended' }],
-])('after %s, the run and its resume name the change, and both answers lead on', async (_, options) => {
-  const plan = await playOf([BLOCK]);
-  const stopped = await trial(plan, undefined, options);
-  expect(stopped.end.next.join()).not.toContain('resume');
-  expect(stopped.end.error.hint).toContain('has run “undrain”, and may have reversed “drain” (p0.t0.b0) on one');
-  expect(commandsOf(stopped)).toEqual(['--repeat p0.t0.b0', '--assume-done p0.t0.b0']);
+])(
+  'after %s, the change made by `always` is named, and both --repeat and --assume-done let the resume finish',
+  async (_, options) => {
+    const plan = await playOf([BLOCK]);
+    const stopped = await trial(plan, undefined, options);
+    expect(stopped.end.next.join()).not.toContain('resume');
+    expect(stopped.end.error.hint).toContain('has run “undrain”, and may have reversed “drain” (p0.t0.b0) on one');
+    expect(commandsOf(stopped)).toEqual(['--repeat p0.t0.b0', '--assume-done p0.t0.b0']);
 
-  const refused = await trial(plan, stopped);
-  expect(refused.end).toMatchObject({ outcome: 'refused', next: [], choices: stopped.end.choices });
-  expect(since(stopped, refused)).toBe('');
-  expect(since(refused, await trial(plan, refused, { repeat: ['drain'] }))).toBe('drain patch undrain');
-  expect(since(refused, await trial(plan, refused, { assumeDone: ['p0.t0.b0'] }))).toBe('patch undrain');
-});
+    const refused = await trial(plan, stopped);
+    expect(refused.end).toMatchObject({ outcome: 'refused', next: [], choices: stopped.end.choices });
+    expect(since(stopped, refused)).toBe('');
+    expect(since(refused, await trial(plan, refused, { repeat: ['drain'] }))).toBe('drain patch undrain');
+    expect(since(refused, await trial(plan, refused, { assumeDone: ['p0.t0.b0'] }))).toBe('patch undrain');
+  },
+);
 
 test.each([
   ['`always` only prints', { always: [{ debug: { msg: 'over' } }] }],
@@ -46,14 +49,14 @@ test.each([
   ['`always` finds nothing to change', { always: [{ write: { path: '/srv/a', text: '' } }] }],
   ['the run had only read before', { block: [{ command: 'cat /srv/log' }, PATCH] }],
   ['the block was finished', { block: [DRAIN], always: [PREPARE, PATCH] }],
-])('a resume needs no answer if %s', async (_, sections) => {
+])('a resume after `always` needs neither --repeat nor --assume-done if %s', async (_, sections) => {
   const plan = await playOf([{ ...BLOCK, ...sections }]);
   const failed = await failAtPatch(plan);
   expect(failed.end.next).toContain('quorate resume r1');
   expect((await trial(plan, failed)).end.outcome).toBe('done');
 });
 
-test('changes before the block and in earlier plays each need an answer', async () => {
+test('changes before the unfinished block and in earlier plays each need --repeat or --assume-done', async () => {
   const plays = [
     { hosts: 'two', tasks: [DRAIN] },
     { hosts: 'one', tasks: [PREPARE, { ...BLOCK, block: [PATCH] }] },
@@ -104,7 +107,7 @@ test('if the repetition fails, `always` runs again, and the later tasks stay com
   expect(since(again, await trial(plan, again, answers))).toBe('drain patch undrain');
 });
 
-test('an answer outlasts a kill of the resume', async () => {
+test('--repeat and --assume-done are remembered if the resume is killed', async () => {
   const plan = await playOf([{ ...BLOCK, block: [DRAIN, PREPARE, PATCH] }]);
   const { kills } = await trial(plan, await failAtPatch(plan), { repeat: ['drain'], assumeDone: ['prepare'] });
   expect(since(kills[1], await trial(plan, kills[1]))).toBe('patch undrain');

@@ -19,7 +19,7 @@ const NOT_DRAWN = {
   'makes the plain run depend on timing': 'timeout async poll async_status parallel',
 };
 
-test('each keyword and control module is drawn, or listed with a reason', () => {
+test('the playbook generator covers each keyword and control module, or lists a reason for omitting it', () => {
   const tables = Object.entries(keywords).filter(([name]) => name.endsWith('Keywords'));
   const words = new Set([
     ...tables.flatMap(([, table]) => Object.keys(table)),
@@ -33,7 +33,9 @@ test('each keyword and control module is drawn, or listed with a reason', () => 
   expect([...words].filter(word => !drawn.includes(`"${word}"`)).toSorted()).toEqual(listed.toSorted());
 });
 
-test('no variant of a drawn playbook differs from its plain run', { timeout: 3_600_000 }, async () => {
+test('a random playbook behaves the same with a dry run, a resume or no_log as in a plain run', {
+  timeout: 3_600_000,
+}, async () => {
   const totals = { resumes: 0, stops: 0 };
   const holds = fc.asyncProperty(playbooks, fc.noBias(fc.nat(9999)), async (playbook, pick) => {
     const { differences, resumes } = await compareVariants(playbook, pick);

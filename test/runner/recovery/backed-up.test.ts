@@ -1,4 +1,4 @@
-// Which members wait to be brought back, by the journals in a state directory.
+// Finds the members that a backup has stopped and nothing has restarted, from the journals in a state directory.
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,7 +36,7 @@ test.each<[string, readonly Run[], unknown]>([
   ['a restore that failed: the copy may be stale', [backup, ['restore-member', { node: 'node003' }, 'failed']], []],
   ['a start of several members', [backup, ['start-member', { node: 'node002,node003' }, 'done']], []],
   ['a backup that failed', [['backup-member', { node: 'node003' }, 'failed']], []],
-])('after %s', async (_, runs, found) => {
+])('the journals show which members are still stopped for a backup after %s', async (_, runs, found) => {
   const state = await mkdtemp(join(tmpdir(), 'quorate-backup-'));
   try {
     for (const [i, run] of runs.entries()) {

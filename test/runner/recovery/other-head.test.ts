@@ -1,4 +1,4 @@
-// A run that went on one head node is resumed on the other one, which BCM has made the active one meanwhile.
+// A run that began on one head node is resumed on the other one after a BCM failover.
 import { expect, test } from 'vitest';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import { Failure } from '../../../src/core/failure.ts';
@@ -75,7 +75,7 @@ async function failOver(error: Failure, more: WorldMore = {}) {
   return { outcome, log, overlay };
 }
 
-test('what was done counts, but for what was done to the other head node itself', async () => {
+test('a resume after a failover repeats only the completed tasks that changed the former head node itself', async () => {
   const { outcome, log, overlay } = await failOver(new Failure('command-failed', 'rc 1'));
   expect(outcome).toBe('done');
   expect(log).toEqual([
@@ -90,7 +90,7 @@ test('what was done counts, but for what was done to the other head node itself'
   expect(overlay.value).toBe('moved on');
 });
 
-test('what was under way on the head node that failed keeps nobody from going on', async () => {
+test('a task that was interrupted on the failed head node does not block the resume', async () => {
   const { outcome, log } = await failOver(new Failure('answer-lost', 'the connection broke'), {
     connect: async host => {
       if (host.name === 'headnode') throw new Failure('unreachable', 'headnode does not answer');

@@ -1,4 +1,4 @@
-// Which run is taken for a repetition of the last one: by the journals in a state directory.
+// Decides from the journals in a state directory whether a run repeats the last one.
 
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -63,7 +63,7 @@ async function repeated(inputs: Record<string, Json> = MOVE) {
   return await isRepeated({ plan, cwd, isShipped: true, mask: new Mask() }, earlierRuns(state));
 }
 
-test('the same playbook with the same inputs, as long as no other run changed a membership', async () => {
+test('a run counts as a repetition if playbook and inputs match, and no other run has changed the membership since', async () => {
   const { source, plays } = (await checkOn(await clusterOf('one'), 'migrate-member', MOVE)).plan;
   const { params = {} } = plays[0] ?? {};
   expect(await repeated()).toBe(false);
@@ -82,16 +82,19 @@ test('the same playbook with the same inputs, as long as no other run changed a 
   expect(await repeated()).toBe(true);
 });
 
-test.each(releases)('a run that %s began, from another folder and with the inputs that it had', async release => {
-  const journal = fixturePath(release, `runs/extend-killed/${JOURNAL_FILE}`);
-  await cp(journal, join(state, 'runs', 'r1', JOURNAL_FILE));
-  const repeats = async (inputs: Record<string, Json>, isShipped = true) => {
-    const { plan } = await checkOn(await clusterOf('one'), 'extend-to-three', inputs);
-    return await isRepeated({ plan, cwd, isShipped, mask: new Mask() }, earlierRuns(state));
-  };
-  const nodes = ['node001', 'node002', 'node003'];
-  expect(await repeats({ nodes })).toBe(true);
-  expect(await repeats({ nodes }, false)).toBe(false);
-  expect(await repeats({ nodes: nodes.with(2, 'node004') })).toBe(false);
-  expect(await repeats({ nodes, overlay: 'other' })).toBe(false);
-});
+test.each(releases)(
+  'the repetition of a run that release %s began in another folder is recognized by its inputs',
+  async release => {
+    const journal = fixturePath(release, `runs/extend-killed/${JOURNAL_FILE}`);
+    await cp(journal, join(state, 'runs', 'r1', JOURNAL_FILE));
+    const repeats = async (inputs: Record<string, Json>, isShipped = true) => {
+      const { plan } = await checkOn(await clusterOf('one'), 'extend-to-three', inputs);
+      return await isRepeated({ plan, cwd, isShipped, mask: new Mask() }, earlierRuns(state));
+    };
+    const nodes = ['node001', 'node002', 'node003'];
+    expect(await repeats({ nodes })).toBe(true);
+    expect(await repeats({ nodes }, false)).toBe(false);
+    expect(await repeats({ nodes: nodes.with(2, 'node004') })).toBe(false);
+    expect(await repeats({ nodes, overlay: 'other' })).toBe(false);
+  },
+);

@@ -226,8 +226,8 @@ function doneOf(log: readonly string[], name: string, host: string): { stdout: s
   return { stdout: `${name} on ${host}` };
 }
 
-describe('killed anywhere', () => {
-  test('after each line, then resumed: the end is the same, and nothing was done twice', async () => {
+describe('a run that is killed and resumed', () => {
+  test('after any journal line reaches the same final state, and does nothing twice', async () => {
     const whole = representative();
     const undisturbed = await process(whole, []);
     expect(undisturbed.outcome).toBe('done');
@@ -250,7 +250,7 @@ describe('killed anywhere', () => {
     }
   });
 
-  fixedTest('again and again, at every other place of each process', async () => {
+  fixedTest('repeatedly, every few events, reaches the same final state', async () => {
     const whole = representative();
     await process(whole, []);
     for (const step of [2, 3, 5, 7]) {
@@ -322,7 +322,7 @@ describe('handlers', () => {
   );
 });
 
-describe('what is recalled', () => {
+describe('a resume', () => {
   const siteOf = (log: string[], ...steps: Step[]): Site => ({ plan: plan(play(steps)), log, state: () => log });
   const act = (log: string[], name: string, more: Partial<ActModule> = {}) =>
     acts(
@@ -333,7 +333,7 @@ describe('what is recalled', () => {
       { name, repeat: () => 'never', ...more },
     );
 
-  fixedTest('a retry is followed by its always section again, and by nothing that was done before it', async () => {
+  fixedTest('retries the failed task and its `always` section, but no earlier task', async () => {
     const log: string[] = [];
     let broken = true;
     const flaky = acts(async () => {
@@ -357,7 +357,7 @@ describe('what is recalled', () => {
     expect([third.outcome, log.length]).toEqual(['done', 5]);
   });
 
-  fixedTest('of a loop, the items that are done, whichever of them failed', async () => {
+  fixedTest('repeats only the failed items of a loop', async () => {
     const log: string[] = [];
     let broken = true;
     const each = acts(
@@ -375,7 +375,7 @@ describe('what is recalled', () => {
     expect(log).toEqual(['1', '2', '2', '3', '2', '2']);
   });
 
-  fixedTest('the status of a hidden result: only a read is repeated, and nobody is asked', async () => {
+  fixedTest('repeats a no_log task only if it is a read, and does not prompt', async () => {
     const log: string[] = [];
     const hidden = { noLog: true, register: 'kept' };
     const site = (name: string, module: Module) =>
@@ -410,7 +410,7 @@ describe('what is recalled', () => {
     }
   });
 
-  fixedTest('what is done once, though the host on which it would be first now had failed then', async () => {
+  fixedTest('does not repeat a run_once task on a first host that had failed earlier', async () => {
     const log: string[] = [];
     let broken = true;
     const flaky = acts(async host => {
@@ -430,7 +430,7 @@ describe('what is recalled', () => {
     expect(log).toEqual(['node002']);
   });
 
-  fixedTest('what was begun stays unknown through refusals, until somebody says what became of it', async () => {
+  fixedTest('keeps refusing an interrupted task with an unknown outcome until --assume-done names it', async () => {
     const log: string[] = [];
     const changedWhen = [ref('it.stdout')];
     const site = siteOf(log, task(act(log, 'once'), { id: 't0', name: 'once', register: 'it', changedWhen }));

@@ -21,7 +21,7 @@ function safetyWith(members = []) {
 test.each([
   ['etcd', true],
   ['etcd_events', false],
-])('a restart in the group %s writes the identity of the cluster in the group etcd: %s', async (group, writes) => {
+])('whether a restart in the group %s announces the identity key for the group etcd: %s', async (group, writes) => {
   const risk = { kind: 'service', effect: 'restart', access: { group } };
   expect(await announceIdentity([{ verdict: { kind: 'safe', risk } }], safetyWith())).toBe(writes);
 });

@@ -1,5 +1,4 @@
-// A run that leaves less fault tolerance than it began with, and was not asked to, has failed; where its dry run shows that, it does
-// not begin.
+// A run fails if it lowers the fault tolerance without declaring so. If the dry run predicts that, it does not start.
 import { expect, test } from 'vitest';
 import type { MembershipView, Risk } from '../../../src/core/guard.ts';
 import { run } from '../../../src/runner/run.ts';
@@ -42,7 +41,7 @@ async function ends(
 
 const removed = (assumed: number, done: boolean) => (assumed > 0 || done ? two : three);
 
-test('what the dry run shows to cost a voter is not begun', async () => {
+test('a run changes nothing if its dry run shows that it would lower the fault tolerance', async () => {
   const { done, end } = await ends([remove], removed);
   expect(done).toBe(false);
   expect(end).toMatchObject({
@@ -56,18 +55,18 @@ test('what the dry run shows to cost a voter is not begun', async () => {
   });
 });
 
-test('where a guard refuses a change, its refusal is the cause: it says which rule, and what accepts it', async () => {
+test("a guard's refusal is reported in preference to the loss of fault tolerance", async () => {
   expect(await ends([remove], removed, { verdict: 'refused' })).toMatchObject({
     done: false,
     end: { outcome: 'refused', error: { code: 'guard-refused' } },
   });
 });
 
-test('a playbook whose goal it is may', async () => {
+test('a playbook that declares so may lower the fault tolerance', async () => {
   expect(await ends([remove], removed, { lowers: true })).toMatchObject({ done: true, end: { outcome: 'done' } });
 });
 
-test('a voter that does not come back is a failure, and one that does within 15 s is none', async () => {
+test('a run fails if a voter stays down at its end, but not if it returns within 15 s', async () => {
   const lost = await ends([remove], (_assumed, done) => (done ? health(three, 'node002') : three));
   expect(lost).toMatchObject({
     done: true,

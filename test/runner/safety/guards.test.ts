@@ -33,7 +33,7 @@ function guarded(risks: readonly Risk[] = [promote], more: TaskMore = {}): Task 
   return { ...task(brings(state, 'new', { guarded: true, risks: () => risks }), { name: 'promote', ...more }), state };
 }
 
-test('a refusal names the rule and its numbers, before and after', () => {
+test('a refusal names the risk, and the numbers of healthy voters before and after the change', () => {
   const standing = { voters: 3, healthy: 2, learners: 0, quorum: 2, spareVoters: 0 };
   const { message, hint } = refusalFailure(
     {
@@ -53,7 +53,7 @@ test('a refusal names the rule and its numbers, before and after', () => {
   expect(hint).toBe('bring node002 back first: quorate status; --allow voters-down accepts it');
 });
 
-describe('the yes', () => {
+describe('confirmation', () => {
   test('the planned changes are shown before anything is done, and asked for once', async () => {
     const log: string[] = [];
     const one = guarded();
@@ -82,7 +82,7 @@ describe('the yes', () => {
     expect([one.state.value, two.state.value]).toEqual(['new', 'new']);
   });
 
-  test('--yes accepts the planned changes without asking; even a safe course is shown', async () => {
+  test('--yes confirms without a prompt, and the plan is shown whatever the verdict', async () => {
     for (const kind of ['safe', 'fragile', 'interrupts'] as const) {
       const { outcome, asked, events } = await runSteps([guarded()], {
         guard: guardOf(kind),
@@ -107,7 +107,7 @@ describe('the yes', () => {
     expect(eventsOf(events, 'run-ended')[0]).toMatchObject({ error: { code }, next });
   });
 
-  test('nothing to change: nothing to ask', async () => {
+  test('there is no prompt if nothing would change', async () => {
     const one = guarded();
     one.state.value = 'new';
     const { outcome, asked, events } = await runSteps([one], { answer: () => false });
@@ -124,7 +124,7 @@ describe('the yes', () => {
     expect(eventsOf(events, 'judged')).toEqual([]);
   });
 
-  test('a step that turns out otherwise than among the planned changes needs a yes of its own; --yes was to what was shown', async () => {
+  test('a step whose verdict is worse than planned needs a new confirmation, which --yes does not give', async () => {
     let judged = 0;
     const guard = () => {
       judged = 0;
@@ -143,7 +143,7 @@ describe('the yes', () => {
     expect(eventsOf(refused.events, 'ended')[0]?.error?.code).toBe('not-confirmed');
   });
 
-  test('a yes counts for the round of the loop that it was shown for', async () => {
+  test('one confirmation covers all loop iterations that the plan showed', async () => {
     const rounds: string[] = [];
     const inner = task(
       acts(async (_host, { node }) => ({ node: String(rounds.push(String(node))) }), {
@@ -160,7 +160,7 @@ describe('the yes', () => {
     expect(asked.map(steps => steps.map(step => step.within))).toEqual([[['n1'], ['n2']]]);
   });
 
-  test('and for no other round', async () => {
+  test('the confirmation of one loop iteration does not cover the same verdict in another', async () => {
     const inner = task(
       acts(async () => ({}), { guarded: true, risks: () => [promote] }),
       { name: 'promote' },
@@ -203,7 +203,7 @@ describe('refusals', () => {
     }
   });
 
-  test('a refused step among the planned changes: nothing is done at all', async () => {
+  test('a run changes nothing if any planned step is refused', async () => {
     const log: string[] = [];
     const one = guarded();
     const acting = acts(async () => {
@@ -224,7 +224,7 @@ describe('refusals', () => {
     });
   });
 
-  test('a refusal that comes live is caught by nothing, and stops all hosts; always sections run', async () => {
+  test('a refusal during the run cannot be rescued or ignored, and stops all hosts after their `always` sections', async () => {
     const log: string[] = [];
     let judged = 0;
     const guard = guardOf(() => {
@@ -256,7 +256,7 @@ describe('refusals', () => {
     expect(one.state.value).toBe('old');
   });
 
-  test('--allow accepts it by name, is named among the planned changes and recorded', async () => {
+  test('--allow overrides the refusal of the named risk, and is shown in the plan and recorded', async () => {
     const one = guarded();
     const { outcome, events } = await runSteps([one], {
       guard: guardOf('refused'),
@@ -267,7 +267,7 @@ describe('refusals', () => {
     expect(eventsOf(events, 'confirmed').map(event => event.how)).toEqual(['--yes', '--allow']);
   });
 
-  test('`allow` of a task is no leave by itself, but says what to type', async () => {
+  test("a task's `allow` does not override a refusal, but makes the hint suggest --allow", async () => {
     const { outcome, events } = await runSteps([guarded([promote], { allow: ['lost-quorum'] })], {
       guard: guardOf('refused'),
       options: { yes: true },
@@ -279,8 +279,8 @@ describe('refusals', () => {
   });
 });
 
-describe('weighing', () => {
-  test('changes with risks are made one at a time, and looked at again after waiting', async () => {
+describe('guarded changes', () => {
+  test('are made one at a time, and a host that had to wait reads the state again', async () => {
     let inside = 0;
     let peak = 0;
     let value = 'old';
@@ -311,14 +311,14 @@ describe('weighing', () => {
     expect(ends).toEqual(['t@a changed', 't@b ok', 't@c ok']);
   });
 
-  test('of several risks of one change each takes those before it as come true', async () => {
+  test('with several risks have each one judged as if the earlier ones had happened', async () => {
     const guard = guardOf('safe');
     await runSteps([guarded([promote, remove])], { guard, options: { yes: true } });
     const real = guard.contexts.filter(context => !context.probe.check);
     expect(real.map(context => context.probe.assumed)).toEqual([[], [promote]]);
   });
 
-  test('evidence of an act reaches the guard; in the dry run it is assumed, after what was assumed before it', async () => {
+  test('are judged with the evidence of earlier actions, such as a snapshot, which the dry run assumes', async () => {
     const guard = guardOf('safe');
     const proof = { kind: 'snapshot', takenAtMs: 5, path: '/x', membership: 'a:voter' } as const;
     const snapshot = task(acts(async () => ({}), { proves: () => [proof] }));
@@ -331,7 +331,7 @@ describe('weighing', () => {
     ]);
   });
 
-  test('a command whose effect nobody knows: the membership is compared before and after', async () => {
+  test('of unknown effect cause a warning if the membership differs afterwards', async () => {
     let names = ['node001', 'node002'];
     const view = (): MembershipView => ({
       clusterId: 'c',
@@ -373,7 +373,7 @@ describe('weighing', () => {
 describe('check mode', () => {
   const check = { options: { check: true } };
 
-  test('nothing is changed; what was not run is unknown, and spreads', async () => {
+  test('changes nothing, and tasks that depend on the result of a skipped action end as unknown', async () => {
     const state = { value: 'old' };
     const acting = acts(async () => {
       throw new Error('must not run');
@@ -443,7 +443,7 @@ describe('check mode', () => {
     ]);
   });
 
-  test('the risks that a change expects of its result are known', async () => {
+  test('later tasks can use the result that a skipped change predicts', async () => {
     const module = brings({ value: 'old' }, 'new', {
       observe: async () => ({ kind: 'differs', state: null, changes: [{ what: 'x' }], foreseen: { value: 'soon' } }),
     });
@@ -454,7 +454,7 @@ describe('check mode', () => {
     expect(eventsOf(events, 'ended')[1]?.text).toBe('soon');
   });
 
-  test('after the first change that is not made, only what foresees is asked', async () => {
+  test('after the first skipped change, only modules with `foresees` are run', async () => {
     const asked: string[] = [];
     const look = (name: string, foresees: boolean) =>
       task(
@@ -473,7 +473,7 @@ describe('check mode', () => {
     expect(ends.at(-1)).toBe('c@node001 unknown');
   });
 
-  test('nothing is waited for that no longer comes about by itself', async () => {
+  test('a failing task is not retried after a skipped change', async () => {
     const failing = looks(async () => {
       throw new Failure('timed-out', 'not yet');
     });
@@ -482,7 +482,7 @@ describe('check mode', () => {
     expect([outcome, clock.slept]).toEqual(['failed', []]);
   });
 
-  test('each risk is judged on those assumed before it; a refused one makes the outcome', async () => {
+  test('each risk is judged as if the earlier ones had happened, and one refusal makes the run end as refused', async () => {
     const guard = guardOf((risk, assumed) => (risk === remove && assumed.includes(promote) ? 'refused' : 'safe'));
     const { outcome, events, asked } = await runSteps([guarded([promote]), guarded([remove], { name: 'remove' })], {
       guard,
@@ -493,7 +493,7 @@ describe('check mode', () => {
     expect(eventsOf(events, 'planned-changes')[0]?.steps.map(step => step.verdict.kind)).toEqual(['safe', 'refused']);
   });
 
-  test('what a converge module cannot see after a change that was not made is unknown; before it, it fails', async () => {
+  test('a converge module that cannot read its state ends as unknown after a skipped change, and fails otherwise', async () => {
     const blind = brings({ value: 'old' }, 'new', {
       observe: async () => {
         throw new Failure('bcm-refused', 'no such overlay');
@@ -510,7 +510,7 @@ describe('check mode', () => {
 });
 
 describe('the dry run', () => {
-  test('one that left nothing out was the run: nothing is looked at twice', async () => {
+  test('replaces the real run if it skipped nothing, so that no task runs twice', async () => {
     const log: string[] = [];
     const one = guarded();
     one.state.value = 'new';
@@ -520,7 +520,7 @@ describe('the dry run', () => {
     expect(eventsOf(events, 'run-ended')[0]?.totals.node001).toMatchObject({ ok: 2 });
   });
 
-  test('but not where an expression asked whether it is one, nor where an act was left out', async () => {
+  test('does not replace the real run if an expression reads check_mode or an action was skipped', async () => {
     const log: string[] = [];
     const same = guarded();
     same.state.value = 'new';
@@ -535,7 +535,7 @@ describe('the dry run', () => {
     expect((await runSteps([same, proof])).ends).toEqual(['promote@node001 ok', 'snapshot@node001 changed']);
   });
 
-  test('a failure that nothing went before is the run’s own, and nobody is asked', async () => {
+  test('fails the run without a prompt if a task fails before any skipped change', async () => {
     const { outcome, asked, ends, events } = await runSteps([task(fails, { name: 'f' }), guarded()], {
       answer: () => true,
     });
@@ -543,7 +543,7 @@ describe('the dry run', () => {
     expect(eventsOf(events, 'run-ended')[0]?.next).toEqual(['quorate status']);
   });
 
-  test('a host that is needed later and cannot be reached: nothing is begun', async () => {
+  test('prevents all changes if a host that a later task needs is unreachable', async () => {
     const one = guarded();
     const down = brings({ value: 'a' }, 'b', {
       observe: async () => {
@@ -585,7 +585,7 @@ describe('the dry run', () => {
     expect(warnings).toHaveLength(count);
   });
 
-  test('it leaves no registers behind', async () => {
+  test('does not leak its registered results into the real run', async () => {
     const { ends } = await runSteps(
       [
         task(says, { name: 'first', when: [expr(scope => scope.get('r') === undefined)] }),

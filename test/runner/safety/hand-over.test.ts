@@ -36,7 +36,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     return checksIn(run);
   }
 
-  test('a check is made once', async () => {
+  test('a check of the dry run is not repeated in the real run with --yes', async () => {
     expect(await checksOf(await threeVoters())).toBe(1);
   });
 
@@ -44,15 +44,15 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     ['a change', 'copy: { dest: /var/lib/note, content: text }'],
     ['a pause', 'pause: { seconds: 1 }'],
     ['a wait', 'etcd_health: { stable_for: 1 }'],
-  ])('it is made again after %s', async (_, first) => {
+  ])('a check of the dry run is repeated after %s', async (_, first) => {
     expect(await checksOf(await threeVoters(), first)).toBe(2);
   });
 
-  test('it is made again after a prompt', async () => {
+  test('a check of the dry run is repeated after a prompt', async () => {
     expect(await checksOf(await threeVoters(), undefined, { prompts: { ask: async () => true } })).toBe(2);
   });
 
-  test('it is made again if the cluster is no longer as the dry run saw it', async () => {
+  test('a check of the dry run is repeated if the cluster has changed since', async () => {
     const cluster = await threeVoters();
     const elect = () => {
       const leader = leadingServer(cluster);
@@ -61,7 +61,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(await checksOf(cluster, undefined, { at: atConfirmation(elect) })).toBe(2);
   });
 
-  test('it is made again if another run held the lock when the dry run began', async () => {
+  test('a check of the dry run is repeated if another run held the lock when it began', async () => {
     const cluster = await threeVoters();
     // The lock of another cluster, as from a snapshot, does not block the run.
     const holder = { run: 'other', who: 'root', sinceMs: cluster.clock.now(), process: '1', cluster: 'abc' };
@@ -69,7 +69,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(await checksOf(cluster)).toBe(2);
   });
 
-  test('a resume makes it again', async () => {
+  test('a check of the dry run is repeated by a resume', async () => {
     const cluster = await threeVoters();
     const at = (moment: Moment) => ('event' in moment && moment.event.type === 'confirmed' ? 'kill' : undefined);
     const resumed = await (await runOn(cluster, playbook(cluster), {}, { at })).resume();

@@ -1,4 +1,4 @@
-// The rows of the members after a sequence of events.
+// The state that a run tracks for each member, after a sequence of events.
 import { expect, test } from 'vitest';
 import { drift } from '../../../src/etcd/guards/drift.ts';
 import { ClusterHistory } from '../../../src/runner/safety/cluster-history.ts';
@@ -63,7 +63,7 @@ test('a promoted member must serve, and a removed one need not', () => {
   expect(expectedHosts(historyOf([joined, seen('a b'), seen('b'), UNREADABLE]))).toEqual(['b']);
 });
 
-test('a new member does not take over the row of another host', () => {
+test("a new member does not inherit the tracked state of another host's member", () => {
   const history = historyOf([MEASURED, stop('a'), seen('b c d?')]);
   expect([rowOn('a', history), rowOn('d', history)]).toMatchObject([{ state: 'removed' }, { passed: [] }]);
 });

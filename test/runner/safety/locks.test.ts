@@ -28,7 +28,7 @@ const lockOf = (take: () => Promise<never>): MembershipLock => ({ ...freeLock(),
 const yes = { options: { yes: true } };
 
 describe('the lock on the membership', () => {
-  test('is held from before the yes to the end, and confirmed before each change', async () => {
+  test('is held from before the confirmation prompt to the end, and verified before each change', async () => {
     const log: string[] = [];
     const { outcome } = await runSteps([guarded(), guarded([remove])], {
       lock: freeLock(log),
@@ -49,7 +49,7 @@ describe('the lock on the membership', () => {
     expect(log).toEqual([]);
   });
 
-  test('of an earlier process of the run is freed where the resume needs none', async () => {
+  test('that a killed run left behind is released by a resume that does not need it', async () => {
     const recordedRun = { begunAtMs: 0, ended: [], interrupted: [] };
     const groups = new Map([['etcd', ['node001']]]);
     const there = task(brings({ value: 'new' }, 'new', { guarded: true, risks: () => [promote] }));
@@ -67,7 +67,7 @@ describe('the lock on the membership', () => {
     }
   });
 
-  test('is freed after a failure, a refusal and a no', async () => {
+  test('is released after a failure, a refusal or a declined prompt', async () => {
     const failing = guarded([promote], {
       apply: async () => {
         throw new Failure('task-failed', 'no');
@@ -84,7 +84,7 @@ describe('the lock on the membership', () => {
     }
   });
 
-  test('of another run ends this one before anything is asked or done', async () => {
+  test('held by another run ends this run before any prompt or change', async () => {
     const held = lockOf(async () => {
       throw new Failure('locked', 'another run is changing this cluster: r0');
     });
@@ -123,7 +123,7 @@ describe('the lock on the membership', () => {
     expect(warnings).toEqual([expect.stringContaining('cannot be stored in etcd (etcd has no quorum)')]);
   });
 
-  test('is not needed by changes that no guard can weigh', async () => {
+  test('is not taken for a command of unknown effect', async () => {
     const log: string[] = [];
     const opaque = task(acts(async () => ({}), { risks: () => [{ kind: 'opaque', command: 'make' }] }));
     expect((await runSteps([opaque], { lock: freeLock(log) })).outcome).toBe('done');
@@ -131,7 +131,7 @@ describe('the lock on the membership', () => {
   });
 });
 
-describe('what was seen', () => {
+describe('the membership and overlays that a run expects', () => {
   const view = (...names: readonly string[]): MembershipView => ({
     clusterId: 'c',
     members: names.map(name => ({ id: name, name, role: 'voter', health: 'healthy', leader: false, peerUrl: '' })),
@@ -174,7 +174,7 @@ describe('what was seen', () => {
   }
   const on = { groups: { etcd: ['node001'] }, ...yes };
 
-  test('after a change is what the next one is guarded on', async () => {
+  test('the guard compares with the membership that was read after the previous change', async () => {
     const { guard, one, known } = scene();
     const { events } = await runSteps([one, guarded([remove])], { guard, ...on });
     expect(known().map(k => [k?.view.members.length, k?.since])).toEqual([
@@ -188,7 +188,7 @@ describe('what was seen', () => {
     ]);
   });
 
-  test('through one way to a cluster is known of another way to it', async () => {
+  test('are shared between different endpoints of the same cluster', async () => {
     const { guard, one, known } = scene();
     const byHand = { endpoints: ['https://10.141.0.1:2379'] };
     const other: Risk = { kind: 'membership', change: 'remove', member: { name: 'node003' }, access: byHand };
@@ -200,7 +200,7 @@ describe('what was seen', () => {
     ]);
   });
 
-  test("where nothing could be seen after a change, the next look knows the run's own", async () => {
+  test("include the run's own change if the cluster could not be read after it", async () => {
     const { guard, one, known } = scene({ blindAfter: true });
     await runSteps([one, guarded([remove])], { guard, ...on });
     expect(known().map(k => [k?.view.members.length, k?.since])).toEqual([
@@ -209,14 +209,14 @@ describe('what was seen', () => {
     ]);
   });
 
-  test('of somebody else after a change stops the run, and the change counts as made', async () => {
+  test("a foreign change that is seen after the run's own stops the run, and its own change counts as made", async () => {
     const { guard, one } = scene({ foreign: 'somebody else is changing this cluster' });
     const { outcome, ends, events } = await runSteps([one, guarded([remove])], { guard, ...on });
     expect([outcome, ends]).toEqual(['refused', ['one@node001 changed']]);
     expect(eventsOf(events, 'changing')).toHaveLength(1);
   });
 
-  test('of an overlay that would become something else than was shown stops the run', async () => {
+  test('the run stops if an overlay would end up different from the plan', async () => {
     const overlay: Overlay = {
       name: 'kube-default-etcd',
       priority: 500,

@@ -1,5 +1,6 @@
-// From every state of a small cluster, with every node as input, right or wrong: a shipped playbook ends with the voters that it was
-// asked for, or gives a true reason why it does not begin and changes nothing. On its way, no more voters are missing than its work takes.
+// Runs the shipped playbooks from every state of a small cluster, with valid and invalid nodes as input. Each must end
+// with the requested voters, or change nothing and give a true reason. It may never take down more voters than it needs
+// to.
 import { describe, expect, test } from 'vitest';
 import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
@@ -184,32 +185,35 @@ async function notBegun(cluster: MemoryCluster, run: () => Promise<MemoryRun>): 
 
 describe.each(Object.entries(playbooks))('%s', (playbook, { tried, inputs, meanwhile, ends }) => {
   const trials = STATES.flatMap(state => tried.map(numbers => [state, numbers] as const));
-  test.each(shareOf(trials, { every: 4, turn: 0 }))('of %s, with %s', async (state, numbers) => {
-    const cluster = await clusterOf(state);
-    cluster.write();
-    const nodes = nodesIn(numbers);
-    const end = ends[state]?.[numbers];
-    if (end === undefined)
-      return expectTrueReason(
-        cluster,
-        nodes,
-        await notBegun(cluster, () => runOn(cluster, playbook, inputs(nodes, cluster))),
-      );
+  test.each(shareOf(trials, { every: 4, turn: 0 }))(
+    'from the state "%s" with the nodes %s, reaches its goal or changes nothing',
+    async (state, numbers) => {
+      const cluster = await clusterOf(state);
+      cluster.write();
+      const nodes = nodesIn(numbers);
+      const end = ends[state]?.[numbers];
+      if (end === undefined)
+        return expectTrueReason(
+          cluster,
+          nodes,
+          await notBegun(cluster, () => runOn(cluster, playbook, inputs(nodes, cluster))),
+        );
 
-    const before = keptVoters(cluster);
-    let fewest = before;
-    const run = await runOn(cluster, playbook, inputs(nodes, cluster), {
-      at: moment => {
-        if ('event' in moment && moment.event.type === 'ended' && moment.event.status === 'changed')
-          fewest = Math.min(fewest, keptVoters(cluster));
-        return undefined;
-      },
-    });
-    expect(run.error).toBeUndefined();
-    expect([run.outcome, numbersOf(cluster)]).toEqual(['done', end]);
-    expect(assetsOf(cluster).keys).toEqual(cluster.acknowledged);
-    expect(fewest).toBeGreaterThanOrEqual(before - meanwhile);
-  });
+      const before = keptVoters(cluster);
+      let fewest = before;
+      const run = await runOn(cluster, playbook, inputs(nodes, cluster), {
+        at: moment => {
+          if ('event' in moment && moment.event.type === 'ended' && moment.event.status === 'changed')
+            fewest = Math.min(fewest, keptVoters(cluster));
+          return undefined;
+        },
+      });
+      expect(run.error).toBeUndefined();
+      expect([run.outcome, numbersOf(cluster)]).toEqual(['done', end]);
+      expect(assetsOf(cluster).keys).toEqual(cluster.acknowledged);
+      expect(fewest).toBeGreaterThanOrEqual(before - meanwhile);
+    },
+  );
 });
 
 describe('restore-member', () => {
@@ -232,7 +236,7 @@ describe('restore-member', () => {
     expect(numbersOf(cluster)).toBe('123');
   });
 
-  fixedTest('a copy that the member has outrun stays where it is', async () => {
+  fixedTest('refuses a copy if the member has run since it was taken', async () => {
     const cluster = await backedUp();
     cluster.machine('node003').start(ETCD_UNIT);
     cluster.write();
@@ -261,8 +265,16 @@ describe('restore-cluster', () => {
     expect(await notBegun(cluster, restore)).toContain('odd');
   });
 
-  fixedTest.each<StateName>(['three', 'three, one failed'])('stops nothing of %s, whatever is allowed', async state => {
-    const { restore, cluster } = await staged('123', '', ['quorum-lost', 'voters-down', 'newer-data', 'unseen'], state);
-    expect(await notBegun(cluster, restore)).toContain('has a quorum');
-  });
+  fixedTest.each<StateName>(['three', 'three, one failed'])(
+    'is refused in the state "%s", which has a quorum, despite --allow for other risks',
+    async state => {
+      const { restore, cluster } = await staged(
+        '123',
+        '',
+        ['quorum-lost', 'voters-down', 'newer-data', 'unseen'],
+        state,
+      );
+      expect(await notBegun(cluster, restore)).toContain('has a quorum');
+    },
+  );
 });

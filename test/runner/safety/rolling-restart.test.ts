@@ -122,7 +122,7 @@ describe('a restart of etcd on several hosts', () => {
     );
   });
 
-  test('is planned in that order, with the lead moved first', async () => {
+  test('is planned one member at a time, with leadership moved before the leader restarts', async () => {
     const seen = cluster('node002');
     const { events } = await runOn(seen, [task(restarts(seen))], {}, true);
     const [course] = eventsOf(events, 'planned-changes');
@@ -135,7 +135,7 @@ describe('a restart of etcd on several hosts', () => {
     expect(seen.log).toEqual([]);
   });
 
-  test('of a unit that already runs as wanted is none: hosts need not wait for each other', async () => {
+  test('restarts nothing if the units are already in the desired state', async () => {
     const seen = cluster();
     const expectedRisks = () => [restart('')];
     const there = brings({ value: 'new' }, 'new', { guarded: true, expectedRisks, risks: () => [restart('node001')] });
@@ -143,7 +143,7 @@ describe('a restart of etcd on several hosts', () => {
     expect(seen.log).toEqual([]);
   });
 
-  test('on one host of a play is left as it was', async () => {
+  test('does not move leadership if the play has only one host', async () => {
     const seen = cluster();
     await runOn(seen, [task(restarts(seen))], { hosts: ['node001'] });
     expect(seen.log).toEqual(['restart node001, which leads', 'node001 is back']);

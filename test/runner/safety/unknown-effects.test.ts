@@ -1,4 +1,4 @@
-// A command whose effect nobody knows may stop the member on its host: run on all hosts of etcd, it must not stop all.
+// A command of unknown effect may stop the member on its host. If it runs on all etcd hosts, it must not stop them all.
 import { describe, expect, test, vi } from 'vitest';
 import type { RunEvent } from '../../../src/core/event.ts';
 import type { MembershipView } from '../../../src/core/guard.ts';
@@ -60,7 +60,7 @@ const world = ({ view }: ReturnType<typeof cluster>, allow: readonly string[] = 
   options: { allow, forks: 10 },
 });
 
-test('that stops etcd is not run on the next host', async () => {
+test('an unknown command that stops etcd is not run on the next host', async () => {
   const seen = cluster();
   const { outcome, events } = await runSteps([task(seen.command(HOSTS), { name: 'x' })], world(seen));
   expect([outcome, seen.log]).toEqual(['refused', ['node001']]);
@@ -68,7 +68,7 @@ test('that stops etcd is not run on the next host', async () => {
   expect(error?.message).toContain('x stopped a voter on node001, and may do the same here: ');
 });
 
-test('as a module of the user that brings a state about is not run on the next host either', async () => {
+test('a custom converge module that stops etcd is not run on the next host', async () => {
   const seen = cluster();
   const state = { value: 'old' };
   const module = brings(state, 'new', {
@@ -82,13 +82,13 @@ test('as a module of the user that brings a state about is not run on the next h
   expect(seen.log).toEqual(['node001']);
 });
 
-test('that restarts etcd is run on the next host once the member is back', async () => {
+test('an unknown command that restarts etcd runs on the next host once the member is back', async () => {
   const seen = cluster(3);
   const { outcome } = await runSteps([task(seen.command(HOSTS))], world(seen));
   expect([outcome, seen.log, seen.peak()]).toEqual(['done', HOSTS, 1]);
 });
 
-test('of a later task is not run either while a voter is away, but where that is accepted', async () => {
+test('a later unknown command is refused while a stopped voter is down, unless --allow accepts that', async () => {
   const tasks = (seen: ReturnType<typeof cluster>) => [task(seen.command(['node003'])), task(seen.command([]))];
   const refused = cluster();
   expect((await runSteps(tasks(refused), world(refused))).outcome).toBe('refused');
@@ -97,7 +97,7 @@ test('of a later task is not run either while a voter is away, but where that is
   expect((await runSteps(tasks(accepted), world(accepted, ['lost-quorum', 'voters-down']))).outcome).toBe('done');
 });
 
-test('of which the playbook says that it only looks, or on other hosts, is run on all at once', async () => {
+test('an unknown command runs on all hosts at once with `changed_when: false`, or on hosts without etcd', async () => {
   const looks = cluster();
   await runSteps([task(looks.command([]), { changedWhen: [lit(false)] })], world(looks));
   const elsewhere = cluster();
@@ -105,7 +105,7 @@ test('of which the playbook says that it only looks, or on other hosts, is run o
   expect([looks.peak(), elsewhere.peak()]).toEqual([3, 3]);
 });
 
-test('on the same host is run all the same: it may be what starts the member again', async () => {
+test('an unknown command may run on the host of the stopped member, because it may start it again', async () => {
   const seen = cluster();
   const alone = { ...world(seen), hosts: ['node001'] };
   const starts = acts(async () => ({ started: seen.away.delete('node001') }), {
@@ -119,7 +119,7 @@ test.each<[string, string, number]>([
   ['node001 node001 node001 node001', 'done', 3],
   ['head head head head', 'done', 2],
   ['node001 node002 node003', 'done', 5],
-])('%s: %s, and the members are read %d times', async (commands, outcome, reads) => {
+])('unknown commands on "%s" end as %s, and the members are read %d times', async (commands, outcome, reads) => {
   expect(await runSeries(commands)).toEqual({ outcome, reads, ran: commands.split(' ').length });
 });
 
@@ -229,7 +229,7 @@ test('a voter that came back and is stopped again holds back the next host', asy
   expect([outcome, seen.log]).toEqual(['refused', ['head', 'node001']]);
 });
 
-describe('while a voter is down and none is spare', () => {
+describe('an unknown command, while a voter is down and none is spare,', () => {
   async function runOn(host: string, more = {}, options = {}) {
     const seen = cluster();
     seen.away.set('node003', Number.POSITIVE_INFINITY);
@@ -257,7 +257,7 @@ describe('while a voter is down and none is spare', () => {
   });
 });
 
-test('runs on the healthy member of a cluster of one', async () => {
+test('an unknown command may run on the only member of a healthy cluster', async () => {
   const seen = cluster();
   const view = () => {
     const [member] = seen.view().members;

@@ -9,7 +9,7 @@ import { FakeTerminal } from '../../../support/screen.ts';
 const name = '6.3 Start node002 through the overlay kube-default-etcd-learners, and wait for it';
 const looking = ['  ⠋ dry run: 6.3 Start node002 through the…', '  Ctrl-C stops; nothing is changed', ''];
 
-test('a plan that is made shows what it is at, within the width, and leaves nothing', async () => {
+test("`plan` shows its current task within the terminal's width, and clears that line at the end", async () => {
   const [terminal, clock] = [new FakeTerminal(44), new HandClock(0)];
   const view = dryRunView(terminal, { colour: false, clock, unicode: true });
   const events: RunEvent[] = [
@@ -27,7 +27,7 @@ test('a plan that is made shows what it is at, within the width, and leaves noth
   expect(clock.sleepers).toBe(0);
 });
 
-test('so does the dry run before a run', async () => {
+test('the dry run before a run shows its current task, and clears that line at the end', async () => {
   const [terminal, clock] = [new FakeTerminal(44), new HandClock(0)];
   const view = terminalView(terminal, { colour: false, clock });
   for (const event of stamped([{ type: 'dry-run' }, { type: 'dry-run', at: name }])) view.event(event);

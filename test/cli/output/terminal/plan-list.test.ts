@@ -28,7 +28,7 @@ async function screenAfter(...events) {
   return terminal.text.split('Play  headnode\n')[1].replace(/[⠀-⣿]/g, '*');
 }
 
-test('shows what is done, left out, running and to come', async () => {
+test('the progress list shows finished, skipped, running and pending steps', async () => {
   const screen = await screenAfter(planOf(['Add', 'Move', 'Start', 'Promote']), made('Add'), begun('Start'));
   expect(screen).toContain('  Step 3 of 4\n  ✔ 1. Add\n  ○ 2. Move (not needed)\n  * 3. Start\n    4. Promote\n');
 });

@@ -31,7 +31,7 @@ describe('the last frame', () => {
   test.each([
     ['good', goodRun],
     ['stopped', stoppedRun],
-  ])('of a %s run', async (name, run) => {
+  ])('of a %s run matches its snapshot', async (name, run) => {
     const { terminal, clock, view } = start({ columns: 100 });
     for (const event of stamped(run)) {
       view.event(event);
@@ -62,7 +62,7 @@ describe('the last frame', () => {
   });
 });
 
-describe('a frame on the way', () => {
+describe('a frame during the run', () => {
   test('shows what is waited for, how far it is, and for how long', async () => {
     const { terminal, clock, send } = start();
     await send(play('headnode'), begun('6.4 node002 is in sync', 'headnode'));
@@ -99,7 +99,7 @@ describe('a frame on the way', () => {
     expect(terminal.text).toMatch(/look +10s\n {4}waiting for the change to take effect, at most 5m: 3s\n/);
   });
 
-  test('shows of several hosts those that are not done', async () => {
+  test('lists only the unfinished hosts of a task', async () => {
     const { terminal, clock, send } = start();
     await send(play('a', 'b', 'c'), begun('look', 'a', 'b', 'c'));
     await send({ ...ended, where: where('look', { host: 'b' }) });
@@ -149,7 +149,7 @@ describe('a task that has ended', () => {
     await expect(terminal.text).toMatchFileSnapshot('expected/terminal-loop.txt');
   });
 
-  test('says its verdict where it is not simply safe, its text, and where it was delegated to', async () => {
+  test('shows its verdict unless that is safe, its message, and the host that it was delegated to', async () => {
     const { terminal, view, send } = start({ colour: true });
     const far = where('stop', { on: 'node002' });
     await send(play('headnode'), begun('stop', 'headnode'), { type: 'judged', where: far, verdict: promotes });
@@ -169,7 +169,7 @@ describe('a task that has ended', () => {
   });
 });
 
-test('keeps still while a question is asked', async () => {
+test('the terminal view does not redraw while a prompt is open', async () => {
   const { terminal, clock, view, send } = start();
   await send(play('headnode'), begun('look', 'headnode'));
   await clock.advance(80);
@@ -199,7 +199,7 @@ test.each([
   expect(terminal.text.trim()).toBe(`${word}. Nothing was changed.`);
 });
 
-test('that cannot be drawn fails with the next event, and nowhere else', async () => {
+test('a write error of the terminal view is thrown at the next event', async () => {
   const { terminal, view, send } = start();
   await send(play('headnode'), begun('look', 'headnode'));
   terminal.write = () => {

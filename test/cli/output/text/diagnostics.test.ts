@@ -10,16 +10,16 @@ function error(span: Diagnostic['span'], message = 'wrong'): Diagnostic {
   return { code: 'invalid-value', severity: 'error', message, ...(span ? { span } : {}) };
 }
 
-test('nothing found, nothing printed', () => expect(renderDiagnostics([], plain)).toBe(''));
+test('no diagnostics render as an empty string', () => expect(renderDiagnostics([], plain)).toBe(''));
 
-test('a tab stays a tab below the line, and a carriage return is left out', () => {
+test('the underline of a diagnostic keeps tabs, and carriage returns are dropped', () => {
   expect(renderDiagnostics([error(at(6, 9))], plain)).toBe(
     'error: wrong [invalid-value]\n  a.yml:2:2\n  2 │ \ttwo: three\n    │ \t~~~\n\n1 error\n',
   );
   expect(renderDiagnostics([error(at(0, 3))], plain)).toContain('  1 │ one\n    │ ~~~\n');
 });
 
-test('the middle of a long stretch is left out', () => {
+test('the middle lines of a long span are omitted', () => {
   expect(renderDiagnostics([error(at(0, source.text.length - 1))], plain)).toContain(
     [
       '  1 │ one',
@@ -33,7 +33,7 @@ test('the middle of a long stretch is left out', () => {
   );
 });
 
-test('an empty stretch, and one at the very end, get one mark', () => {
+test('an empty span, also at the end of the file, is underlined with one character', () => {
   expect(renderDiagnostics([error(at(0, 0))], plain)).toContain('  1 │ one\n    │ ~\n');
   expect(renderDiagnostics([error(at(source.text.length, source.text.length))], plain)).toContain('  7 │\n    │ ~\n');
 });

@@ -25,7 +25,7 @@ Copies a file, **never** a folder, as [the page](page.md) of \`rsync_dir\` says.
 \`\`\`
 `;
 
-test('a page in a narrow terminal without colour', () => {
+test('Markdown is wrapped to fit a narrow terminal without colour', () => {
   expect(renderMarkdown(page, 36)).toBe(`cp (module)
 
 Copies a file, never a folder, as
@@ -53,7 +53,7 @@ the page of \`rsync_dir\` says.
 `);
 });
 
-test('with colour, code is told by it instead of backticks', () => {
+test('with colour, inline code is coloured instead of put in backticks', () => {
   const text = renderMarkdown('## A\n\nSee `b` now.', 40, painter(true));
   expect(text).toBe('\u001b[1mA\u001b[0m\n\nSee \u001b[36mb\u001b[0m now.\n');
 });

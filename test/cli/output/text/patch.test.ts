@@ -5,7 +5,7 @@ import { stamped, where } from '../../../support/run-events.ts';
 
 const change = (before: string, after: string) => ({ what: '/a: content', texts: { before, after } });
 
-test('a difference line by line, with what stands around it', () => {
+test('a patch shows the changed lines with their context', () => {
   const before = 'a\nb\nc\nd\ne\nf\ng\n';
   expect(patchLines(change(before, before.replace('e', 'E\tx\u001b[31m')))).toEqual([
     '@@ -2,6 +2,6 @@',
@@ -19,24 +19,24 @@ test('a difference line by line, with what stands around it', () => {
   ]);
 });
 
-test('what is new, what is gone, what has no last newline', () => {
+test('a patch shows a new file, an emptied file and a missing final newline', () => {
   expect(patchLines(change('', 'a\n'))).toEqual(['@@ -0,0 +1,1 @@', '+a']);
   expect(patchLines(change('a\n', ''))).toEqual(['@@ -1,1 +0,0 @@', '-a']);
   expect(patchLines(change('a', 'a\n')).join('\n')).toContain('No newline at end of file');
 });
 
-test('nothing where there are no texts, or the same', () => {
+test('a patch is empty if the change has no texts, or equal ones', () => {
   expect(patchLines({ what: 'a service' })).toEqual([]);
   expect(patchLines(change('a', 'a'))).toEqual([]);
 });
 
-test('at most 200 lines', () => {
+test('a patch is cut off after 200 lines', () => {
   const lines = patchLines(change('', 'x\n'.repeat(500)));
   expect(lines).toHaveLength(201);
   expect(lines.at(-1)).toBe('@@ 301 more lines @@');
 });
 
-test('stands below its change', () => {
+test('the log prints a patch below its change', () => {
   let text = '';
   const view = plainView(
     t => {

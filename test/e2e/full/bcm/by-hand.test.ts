@@ -32,7 +32,7 @@ async function activeSince(lab: TestLab, node: string): Promise<string> {
 describeOnLab('the commands of a plan', () => {
   const lab = withLab('e2e-plan-hand', '--nodes', '3', '--members', '1');
 
-  test('typed in by hand, host by host, they make one member three', async () => {
+  test('extend one member to three if they are typed by hand', async () => {
     const { steps } = await planned(lab, EXTEND);
     for (const step of steps.flatMap(({ byHand }) => byHand)) {
       // After a commit that gives a node its role, BCM starts or restarts etcd there, which a person sees in its events.

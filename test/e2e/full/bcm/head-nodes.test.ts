@@ -19,7 +19,7 @@ describeOnLab('two head nodes', () => {
   const status = async (head = 'headnode') =>
     JSON.parse((await lab.exec(head, ['quorate', 'status', '--json'])).stdout);
 
-  test('the passive one takes no changes, and says where to make them', async () => {
+  test('the passive head node refuses changes, and names the active one', async () => {
     const refused = await onSecond('run', ...EXTEND, '--yes');
     expect(refused.exitCode).toBe(3);
     expect(refused.stderr).toContain(
@@ -31,7 +31,7 @@ describeOnLab('two head nodes', () => {
     expect((await lab.exec('headnode2', ['ls', '/cm/shared'])).stdout).toBe('');
   });
 
-  test('the first is taken at once, and the schedule is on both head nodes; again, nothing is changed', async () => {
+  test('scheduling takes a first snapshot at once, installs on both head nodes, and is idempotent', async () => {
     expect(await runPlaybook(lab, SCHEDULE)).toMatchObject({ exitCode: 0 });
     expect(await runPlaybook(lab, SCHEDULE)).toMatchObject({ exitCode: 0, changes: [] });
     for (const head of ['headnode', 'headnode2'])
@@ -44,7 +44,7 @@ describeOnLab('two head nodes', () => {
     await lab.must('node001', ['bash', '--login', '-c', restore]);
   });
 
-  test('one that fails is shown, with the command that takes it again', async () => {
+  test('a failed scheduled snapshot is reported, with the command that retries it', async () => {
     // Where the file is to be written, a directory is.
     await lab.must('headnode', ['mkdir', `${FOLDER}/.etcd-kube-default.partial`]);
     expect((await lab.exec('headnode', ['systemctl', 'start', UNIT])).exitCode).toBe(1);
@@ -57,13 +57,13 @@ describeOnLab('two head nodes', () => {
     expect((await status()).snapshotSchedule).not.toHaveProperty('failure');
   });
 
-  test('the passive one takes no snapshot', async () => {
+  test('the passive head node takes no snapshot', async () => {
     const before = await taken();
     expect(await lab.must('headnode2', ['systemctl', 'start', UNIT])).toBe('');
     expect(await taken()).toEqual(before);
   });
 
-  test('what the failure of one interrupts is resumed on the other, and loses no write', async () => {
+  test("a run that a head node's failure interrupts is resumed on the other one, and loses no write", async () => {
     succeeded(await lab.lab('writer', 'start'));
     const { happened } = await disturb(
       lab,
@@ -86,7 +86,7 @@ describeOnLab('two head nodes', () => {
     expect(await advice()).toBe(null);
   });
 
-  test('the other one now takes the snapshots, knows the new members, and keeps the newest', async () => {
+  test('after a failover, the new active head node takes and prunes the snapshots of the new members', async () => {
     const [oldest] = await taken('headnode2');
     await lab.must('headnode2', ['systemctl', 'start', UNIT]);
     const kept = await taken('headnode2');
@@ -96,7 +96,7 @@ describeOnLab('two head nodes', () => {
     expect(nodes.split('\n')).toEqual(['10.141.0.1', '10.141.0.2', '10.141.0.3']);
   });
 
-  test('one that comes back is the passive one', async () => {
+  test('a head node that comes back is passive', async () => {
     succeeded(await lab.lab('fault', 'power-on', 'headnode'));
     const refused = await lab.exec('headnode', ['quorate', 'run', ...EXTEND, '--yes']);
     expect(refused.stderr).toContain('headnode is the passive head node');

@@ -42,7 +42,7 @@ describeOnLab('a site with many traits', () => {
     ]);
   });
 
-  test('so is a node without cm-etcd', async () => {
+  test('a node without cm-etcd is found before the first change', async () => {
     expect(await refusal('add-member', '-e', 'node=node004', '-e', 'even=true')).toContain(
       'node004 lacks the package cm-etcd',
     );

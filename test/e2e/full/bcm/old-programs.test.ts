@@ -50,22 +50,22 @@ describeOnLab('a site with old programs', () => {
     expect(stdout).toMatch(/can take a snapshot\.\n.*can change members\.\n.*can reinstall a node\.\s*$/);
   });
 
-  test('extend-to-three', () => expectVoters('extend-to-three', { nodes: 'node001..node003' }, 'node003'));
+  test('extend-to-three succeeds', () => expectVoters('extend-to-three', { nodes: 'node001..node003' }, 'node003'));
 
-  test('migrate-member', () => expectVoters('migrate-member', { from: 'node003', to: 'node004' }, 'node004'));
+  test('migrate-member succeeds', () => expectVoters('migrate-member', { from: 'node003', to: 'node004' }, 'node004'));
 
-  test('replace-failed-member', async () => {
+  test('replace-failed-member succeeds', async () => {
     succeeded(await lab.lab('fault', 'power-off', 'node004'));
     await expectVoters('replace-failed-member', { node: 'node004', replacement: 'node003' }, 'node003');
   });
 
-  test('replace-online-member', async () => {
+  test('replace-online-member succeeds', async () => {
     const boot = (await lab.must('node003', ['cat', '/proc/sys/kernel/random/boot_id'])).trim();
     await expectVoters('replace-online-member', { node: 'node003', boot }, 'node003');
     await expectOldPrograms('node003');
   });
 
-  test('snapshot', async () => {
+  test('snapshot succeeds', async () => {
     await expectVoters('snapshot', { backup_dir: '/cm/shared/last' }, 'node003');
     expect((await lab.must('headnode', ['ls', '/cm/shared/last'])).match(/node\d{3}/g)).toEqual(HOSTS.slice(1, 4));
   });

@@ -20,7 +20,7 @@ describeOnLab('routine work under BCM 9', () => {
     return members.map(({ version }: { version: string }) => version.replace(/\.\d+$/, ''));
   };
 
-  test.each(PLAYBOOKS)('%s', async playbook => {
+  test.each(PLAYBOOKS)('%s succeeds, and pauses writes no longer than expected', async playbook => {
     const scenario = scenarioFor(playbook, 3);
     const written = await play(await labStage(lab), scenario);
     expect(written.longestGapMs).toBeLessThan(LONGEST_GAP_MS[scenario.gap]);
@@ -48,7 +48,7 @@ describeOnLab('routine work under BCM 9', () => {
     expect(run.said).toContain('flag provided but not defined: -debug');
   });
 
-  test('each member follows once, the leader last, and no write is lost', async () => {
+  test('the update restarts each member once, the leader last, and loses no write', async () => {
     succeeded(await lab.lab('install-etcd', '3.5'));
     succeeded(await lab.lab('writer', 'start'));
     const leader = await leaderOf(lab, 'node001');

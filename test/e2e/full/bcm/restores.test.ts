@@ -77,7 +77,7 @@ describeOnLab('restore-cluster on other sites', () => {
     expect(await sh('node001', `ls ${WAL_DIR}.aside/*; ls /var/lib/etcd/member`)).toMatch(/\.wal\nsnap\n?$/);
   });
 
-  test('such a member is backed up, emptied and put back', async () => {
+  test('a member with a separate log and two peer URLs is backed up, emptied and restored', async () => {
     await run('backup-member', '-e', 'node=node003');
     await sh('node003', `rm -r /var/lib/etcd/member ${WAL_DIR}`);
     await run('restore-member', '-e', 'node=node003', '--allow', 'voters-down');

@@ -218,7 +218,7 @@ const STATUS =
 describeOnLab("the vendor's article, typed in", () => {
   const lab = withLab('e2e-article', '--nodes', '3', '--members', '3');
 
-  test('answers as the article says: sections 5 and 6', async () => {
+  test('the commands of sections 5 and 6 print what the article shows', async () => {
     const head = new Terminal(lab.name, 'headnode');
     const member = new Terminal(lab.name, 'headnode');
     const agrees = (actual: string, article: string, added = NEW_MEMBER) =>
@@ -272,7 +272,7 @@ describeOnLab("the vendor's article, typed in", () => {
 describeOnLab("the vendor's article, typed in: snapshots and rsync", () => {
   const lab = withLab('e2e-article-7', '--nodes', '3', '--members', '3');
 
-  test('sections 4 and 7 answer as the article says', async () => {
+  test('the commands of sections 4 and 7 print what the article shows', async () => {
     const head = new Terminal(lab.name, 'headnode');
     const cmsh = new Terminal(lab.name, 'headnode');
     const agrees = (actual: string, article: string) =>

@@ -20,7 +20,7 @@ const chosen = dropIns.filter(({ name }) => process.env.QUORATE_DROP_INS === 'al
 describeOnLab('drop-ins for the unit of etcd', () => {
   const lab = withCheckpoint('e2e-units', ['--platform', 'systemd', '--nodes', '3', '--members', '3']);
 
-  test.each(chosen)('$name', async dropIn => {
+  test.each(chosen)('have the same outcome as in memory: $name', async dropIn => {
     const stage = await labStage(lab);
     await untilServing(stage, NODES);
     await stage.writeFile('headnode', PLAYBOOK, playbookWith(dropIn));

@@ -23,7 +23,7 @@ describeOnLab('a lab of three members', () => {
   };
   const etcdOn = (host: string) => async () => (await statusOf(host)).etcd;
 
-  test('`up` over it says that it is there, and changes nothing', async () => {
+  test('a second `up` says that the lab exists, and changes nothing', async () => {
     const again = await lab.lab('up');
     expect(again.exitCode).toBe(2);
     expect(again.stderr).toBe(
@@ -51,7 +51,7 @@ describeOnLab('a lab of three members', () => {
     );
   });
 
-  test('exec gives a terminal of the host’s own to who has one', async () => {
+  test('exec allocates a terminal on the host if the caller has one', async () => {
     const command = `bin/quorate lab exec --name ${lab.name} headnode -- sh -c 'tty; exit 5'`;
     const { stdout, exitCode } = await execa('script', ['-qec', command, '/dev/null'], {
       cwd: projectRoot,
@@ -61,7 +61,7 @@ describeOnLab('a lab of three members', () => {
     expect(exitCode).toBe(5);
   });
 
-  test('what exec started ends with it', async () => {
+  test('processes that exec has started end with it', async () => {
     const running = spawn('bin/quorate', ['lab', 'exec', '--name', lab.name, 'node001', '--', 'sleep', '4242'], {
       cwd: projectRoot,
       stdio: 'ignore',
@@ -103,7 +103,7 @@ describeOnLab('a lab of three members', () => {
     expect(await lab.must('node003', ['cat', '/cm/shared/note'])).toBe('from node001');
   });
 
-  test('no host has a way out, nor this machine a way in', async () => {
+  test("the lab's network is isolated from this machine in both directions", async () => {
     expect(await lab.must('headnode', ['ip', 'route'])).toMatch(/^10\.141\.0\.0\/16 dev eth0 [^\n]*$/);
     expect((await execa('ip', ['route'])).stdout).not.toContain('10.141.');
     expect((await execa('ip', ['-brief', 'link'])).stdout).not.toMatch(/node001|br0/);
@@ -133,7 +133,7 @@ describeOnLab('a lab of three members', () => {
     await eventually(etcdOn('node003'), 'serving');
   });
 
-  test('a full disk can be read and not written, and what has its files open goes on', async () => {
+  test('the fault `fill` blocks new writes, but not reads or files that are already open', async () => {
     const write = (host: string, path: string) => lab.exec(host, ['sh', '-c', `echo text > ${path}`]);
     succeeded(await lab.lab('fault', 'fill', 'node003'));
     for (const path of ['/var/lib/etcd/new', '/root/new', '/etc/hostname']) {
@@ -220,7 +220,7 @@ describeOnLab('a lab of three members', () => {
     await eventually(etcdOn('node003'), 'serving');
   });
 
-  test('a checkpoint brings back what was then, and only that', async () => {
+  test('restoring a checkpoint brings back exactly the saved state', async () => {
     await lab.etcdctl('node001', 'put colour red');
     succeeded(await lab.lab('checkpoint', 'red'));
     expect(await lab.etcdctl('node001', 'get --print-value-only colour')).toBe('red');
@@ -237,7 +237,7 @@ describeOnLab('a lab of three members', () => {
     expect((await lab.lab('restore', 'green')).stderr).toContain('has no checkpoint "green": it has red');
   });
 
-  test('the writer loses nothing over the death of the leader, and would tell if it had', async () => {
+  test('the writer loses no write when the leader dies, and its check detects a deleted key', async () => {
     succeeded(await lab.lab('writer', 'start'));
     const state = JSON.parse(await lab.etcdctl('node001', '-w json endpoint status --cluster')) as {
       Endpoint: string;

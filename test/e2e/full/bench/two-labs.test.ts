@@ -18,7 +18,7 @@ describeOnLab('the life of a lab', () => {
     for (const lab of [life, other]) await lab.lab('down');
   });
 
-  test('two labs have the same addresses and nothing in common; `down` removes the one whole and not the other', async () => {
+  test('two labs with the same addresses are isolated, and `down` removes only the named one', async () => {
     const ups = await Promise.all([life, other].map(lab => lab.lab('up', '--nodes', '1')));
     for (const up of ups) succeeded(up);
     await life.etcdctl('node001', 'put mine life');
@@ -79,7 +79,7 @@ describeOnLab('the life of a lab', () => {
     expect(await tracesOf('e2e-life')).toEqual([]);
   });
 
-  test('the next `up` clears what a killed one left, and is whole', async () => {
+  test('the next `up` clears the remains of a killed one, and starts a healthy cluster', async () => {
     expect(await upUntil(isBegun, 'SIGKILL')).toBe(null);
     const again = succeeded(await life.lab('up', '--nodes', '1'));
     expect(again.stderr).toContain('clearing what is left of practice cluster "e2e-life", which was never finished');

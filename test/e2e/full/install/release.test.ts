@@ -64,7 +64,7 @@ describeOnLab('a release', () => {
     );
   });
 
-  test('the one file, on a system without any C library', async () => {
+  test('the single-file installer works on a system without any C library', async () => {
     const root = join(folder, 'busybox');
     for (const name of ['bin', 'usr/bin', 'proc', 'dev', 'root', 'tmp', 'etc'])
       await mkdir(join(root, name), { recursive: true });
@@ -78,14 +78,14 @@ describeOnLab('a release', () => {
     expect(said).toContain('done after');
   });
 
-  test('the Debian package, on Debian 11', async () => {
+  test('the Debian package works on Debian 11', async () => {
     const root = await debianRoot('bullseye');
     await cp(released(`quorate_${version}_${target?.debian}.deb`), join(root, 'root/quorate.deb'));
     expect(await inRoot(root, `dpkg -i quorate.deb && ${HAS_COMPILED_CODE} && ${FIRST_STEPS}`)).toContain('done after');
     await inRoot(root, 'dpkg --remove quorate && test ! -e /usr/lib/quorate');
   });
 
-  test('the RPM package, unpacked on Debian 12', async () => {
+  test('the RPM package works when it is unpacked on Debian 12', async () => {
     const root = await debianRoot('bookworm');
     const file = released(`quorate-${version}-1.${target?.machine}.rpm`);
     const rpm = (...words: string[]) =>
@@ -96,7 +96,7 @@ describeOnLab('a release', () => {
     await inRoot(root, 'test ! -e /usr/lib/quorate');
   });
 
-  test('the npm package, offline, on its stated Node', async () => {
+  test('the npm package works offline, on the Node version that it states', async () => {
     const place = join(folder, 'npm');
     const env = { npm_config_cache: join(folder, 'empty') };
     await execa('npm', ['install', '--global', '--offline', '--prefix', place, released(`quorate-${version}.tgz`)], {

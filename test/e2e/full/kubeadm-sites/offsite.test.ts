@@ -122,7 +122,7 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
     expect((await attempt('quorate run restore-keys -e prefix=/ --yes')).stdout).toContain('export-objects');
   });
 
-  test('nor does one that is interrupted at once', async () => {
+  test('an export that is interrupted at once leaves nothing behind', async () => {
     const start = `quorate run export-objects -e namespace=shop ${COPY}`;
     const wait = 'until ssh node001 pgrep scratch-api; do kill -0 $!; done';
     const interrupted = await attempt(`${start} & ${wait}; kill $!; sleep 0.2; kill $!; wait $!`);

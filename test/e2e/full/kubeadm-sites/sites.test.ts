@@ -174,7 +174,7 @@ describeWithKubernetes('kubeadm as sites run it', () => {
     });
   });
 
-  test("then it succeeds, with kubespray's variables and discovery by a file", async () => {
+  test("the corrected join succeeds, with kubespray's variables and discovery by a file", async () => {
     await write('node002', `${KEYS}/keys.yml`, stringify(ENCRYPTION));
     const clusterInfo = [
       'get',

@@ -108,11 +108,11 @@ describeOnLab('a real etcd', () => {
     ['name', 'one', undefined],
     ['debug', 'true', expect.stringContaining('not defined: -debug. First remove or correct --debug in')],
     ['snapshot-count', 'many', expect.stringContaining('correct --snapshot-count in')],
-  ])('the flag --%s=%s', async (name, value, expected) => {
+  ])('flagProblem agrees with etcd about --%s=%s', async (name, value, expected) => {
     expect(await flagProblem(here.host, `${bin}/etcd`, { flags: new Map([[name, { value }]]) })).toEqual(expected);
   });
 
-  test('the space of a member without a quota', async () => {
+  test('etcd_space reports a member without a quota', async () => {
     await start(await newData(), '--quota-backend-bytes=-1');
     expect(await etcdSpace.observe(here.host, access)).toMatchObject({
       percent: 0,
@@ -120,7 +120,7 @@ describeOnLab('a real etcd', () => {
     });
   });
 
-  test('the space of a member whose client URL has no metrics', async () => {
+  test('etcd_space reads the quota of a member whose client URL serves no metrics', async () => {
     const host = await startAlone(
       await newData(),
       `--listen-client-http-urls=http://${ADDRESS}:2381`,

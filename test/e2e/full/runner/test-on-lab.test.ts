@@ -25,7 +25,7 @@ describeOnLab('quorate test --lab', () => {
   });
 
   test.each(mistakes.filter(({ name }) => name === MISTAKE))(
-    '$name',
+    'catches the mistake: $name',
     async ({ playbook, edit, failure, ...mistake }) => {
       // In a lab, any member can be the first leader.
       const keys = mistake.test.replace('platform: systemd', 'platform: systemd, faults: [leader: node001]');

@@ -20,7 +20,7 @@ const struck = (playbook: string, fault: string, host: string, phase: string): C
   phase,
 });
 
-describeOnLab('campaigns, a short choice', () => {
+describeOnLab('a sample of the fault campaign', () => {
   const lab = labNamed('e2e-campaigns');
   let folder: string;
   let history: History;
@@ -42,7 +42,7 @@ describeOnLab('campaigns, a short choice', () => {
       struck('snapshot', 'head-full', 'headnode', 'changing: Take and verify a snapshot of each healthy voter'),
       struck('move-leader', 'drop-ssh', 'node002', 'changing: Move leadership'),
     ].map(one => [textOf(one), one] as const),
-  )('fault: %s', async (_, combination) => {
+  )('a playbook reaches its goal despite the fault: %s', async (_, combination) => {
     const { playbook } = combination;
     const { end, fault } = await play({ playbook, combination }, history, before, {});
     expect(['goal', 'resumed', 'ran again']).toContain(end);
@@ -53,12 +53,12 @@ describeOnLab('campaigns, a short choice', () => {
 /** With it the first process dies at a boundary of the journal, however fast it is. */
 const SEED = 11;
 
-describeOnLab('killed anywhere, a short choice', () => {
+describeOnLab('a sample of the kill campaign', () => {
   const lab = labNamed('e2e-kills');
   beforeAll(() => makeLabForKills(lab));
   afterAll(async () => void (await lab.lab('down')));
 
-  test('remove-member comes to the end of an undisturbed run', async () => {
+  test('remove-member reaches the same final state as without kills', async () => {
     const done = nothing();
     const told = await killing(lab, randomFrom(SEED), done).chain('remove-member', 3);
     expect(told).toContain('the same end');

@@ -26,7 +26,7 @@ const member = (node: string, state: string, more = ''): string =>
 /** One step of a procedure by itself, without the warning that the others are missing. */
 const alone = (task: string): string => `${task} # quorate-ignore unwatched-promotion, unfinished-procedure: a test`;
 
-describeOnLab('dangers', () => {
+describeOnLab('known ways to lose the quorum or data', () => {
   const lab = withCheckpoint('e2e-guards', ['--nodes', '5', '--members', '3'], fresh =>
     fresh.etcdctl('node001', `put early yes && etcdctl snapshot save ${SNAPSHOT}`),
   );
@@ -119,7 +119,7 @@ describeOnLab('dangers', () => {
     expect(await members()).toEqual([...VOTERS, 'node004']);
   });
 
-  test('a script on the hosts stops etcd, which nobody can know: one member is lost by it, and no second one', async () => {
+  test('a script that secretly stops etcd takes down one member, and is not run on a second', async () => {
     // BCM starts again what is only stopped.
     const script = 'pkill -STOP -x etcd; touch /root/tidied\n';
     for (const node of VOTERS) await lab.must(node, ['tee', '/root/tidy-up.sh'], script);

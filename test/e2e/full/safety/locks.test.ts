@@ -90,7 +90,7 @@ describeOnLab('two operators', () => {
     await removeLearner();
   });
 
-  test('a key that is no lock is named, with the command that removes it', async () => {
+  test('an invalid lock key is reported with the command that removes it', async () => {
     await lab.etcdctl(
       'node001',
       `put quorate/lock '{"run":"r","who":"w","sinceMs":1e99,"process":"x","cluster":"51f"}'`,

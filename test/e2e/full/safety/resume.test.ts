@@ -45,7 +45,7 @@ const RESTART = `
       command: sh -c 'echo told >> /root/told'
 `;
 
-describeOnLab('what must happen once', () => {
+describeOnLab('an interrupted task that must not be repeated', () => {
   const lab = withChain('e2e-resume-once', '--nodes', '3', '--members', '3');
   const NODES = ['node001', 'node002', 'node003'];
   const counts = () => Promise.all(NODES.map(node => lab.must(node, ['cat', '/root/count'])));
@@ -53,7 +53,7 @@ describeOnLab('what must happen once', () => {
   /** Long enough that the command was sent, and has not ended. Seconds. */
   const IN_MID_COMMAND = 0.5;
 
-  test('is not done again without a word, and not left out', async () => {
+  test("is neither repeated nor skipped without the user's decision", async () => {
     await lab.must('headnode', ['sh', '-c', 'cat > /root/once.yml'], ONCE);
     const run = `quorate run /root/once.yml -e token=${SECRET} --json`;
     await killed(lab, run, '"type":"changing".*"item":"two"', IN_MID_COMMAND);
@@ -84,7 +84,7 @@ describeOnLab('what must happen once', () => {
     expect(found).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('journal.jsonl:0') });
   });
 
-  test('is asked about at a terminal, as the secrets are', async () => {
+  test('is prompted for at a terminal, as are the secret inputs', async () => {
     await lab.must('headnode', ['sh', '-c', 'cat > /root/once.yml'], ONCE);
     for (const node of NODES) await lab.must(node, ['rm', '-f', '/root/count']);
     const run = `quorate run /root/once.yml -e token=${SECRET} --limit node001 --json`;

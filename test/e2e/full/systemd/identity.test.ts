@@ -49,7 +49,7 @@ describeOnLab("a cluster that runs with Debian's unit", () => {
   });
 });
 
-describeOnLab('the cluster that is meant', () => {
+describeOnLab('the intended cluster', () => {
   const lab = withChain('identity', '--platform', 'systemd', '--etcd', '3.5', '--nodes', '4', '--members', '3');
   const systemctl = (verb: string, ...nodes: string[]) =>
     Promise.all(nodes.map(node => shell(lab, node, `systemctl ${verb} etcd`)));

@@ -18,7 +18,7 @@ function start(isGatewayAnswering: boolean) {
   return { carrier, clock, onBreak };
 }
 
-test('one that no host uses ends, so that quorate can', async () => {
+test('an unused clush process ends, so that quorate can exit', async () => {
   const { carrier, onBreak } = start(false);
   await carrier.ended;
   expect(onBreak).not.toHaveBeenCalled();
@@ -27,11 +27,14 @@ test('one that no host uses ends, so that quorate can', async () => {
 test.each([
   [false, [['it does not answer']]],
   [true, []],
-])('silence, while other connections through the gateway answer: %s', async (isGatewayAnswering, breaks) => {
-  const { carrier, clock, onBreak } = start(isGatewayAnswering);
-  const shell = carrier.take('node001');
-  for (let pings = 0; pings < 4; pings += 1) await clock.advance(5_000);
-  expect(onBreak.mock.calls).toEqual(breaks);
-  shell?.kill();
-  await carrier.ended;
-});
+])(
+  'whether a silent clush counts as broken depends on whether its gateway answers others: %s',
+  async (isGatewayAnswering, breaks) => {
+    const { carrier, clock, onBreak } = start(isGatewayAnswering);
+    const shell = carrier.take('node001');
+    for (let pings = 0; pings < 4; pings += 1) await clock.advance(5_000);
+    expect(onBreak.mock.calls).toEqual(breaks);
+    shell?.kill();
+    await carrier.ended;
+  },
+);

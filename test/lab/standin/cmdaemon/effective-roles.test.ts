@@ -37,6 +37,6 @@ it.each([
   ['an overlay over the node', 'node001', { a: { nodes, priority: 800 } }, { node: true }, ['overlay:a:800']],
   ['overlays over the category', 'node001', { a: { nodes } }, { category: true }, ['overlay:a:500']],
   ['the category', 'node001', {}, { category: true }, ['category:default:250']],
-] as const)('takes %s', (_, device, overlays, direct, expected) => {
+] as const)('the effective role of a device is resolved by taking %s', (_, device, overlays, direct, expected) => {
   expect(effective(device, overlays, direct)).toEqual(expected);
 });

@@ -106,7 +106,7 @@ describe('compareUnits', () => {
     ['another flag and a member less', three, two.replace('5000', '1000'), 'own-flags'],
     ['another flag and a member more', two, three.replace('5000', '1000'), 'peers-grew'],
     ['something else', '', two, 'peers-grew'],
-  ])('tells %s', (_, present, wanted, difference) => {
+  ])('classifies the difference: %s', (_, present, wanted, difference) => {
     expect(compareUnits(present, wanted)).toBe(difference);
   });
 });

@@ -80,7 +80,7 @@ describe('the first start', () => {
   });
 });
 
-it('gives an etcd up at once where it is told to, until somebody starts it', async () => {
+it('with the fault givesUp, does not restart a stopped etcd until somebody has started it', async () => {
   const { node, reconciler, setting } = await running(['node001', 'node002', 'node003']);
   await setting('fault.givesUp=true');
   const stopped = node('node002');
@@ -156,7 +156,7 @@ describe('after a commit', () => {
     expect(node('node001').unit).not.toContain('node003');
   });
 
-  it("makes a member of a new node with the article's back and forth (section 6.3)", async () => {
+  it('adds a new node with the sequence of events in section 6.3 of the article', async () => {
     const { node, log, commit } = await running(['node001', 'node002']);
     await commit(addLearner('node003'));
     await vi.advanceTimersByTimeAsync(120_000);
@@ -314,8 +314,8 @@ describe('when things die', () => {
   });
 });
 
-describe('faults', () => {
-  it('never converges', async () => {
+describe('injected faults', () => {
+  it('slowdown=0 keeps a commit from taking effect until it is lifted', async () => {
     const { log, commit, setting, node } = await running(['node001']);
     await setting('fault.slowdown=0');
     await commit(addLearner('node002'));
@@ -326,7 +326,7 @@ describe('faults', () => {
     expect(log().at(-1)).toBe('726 node002: Service etcd was restarted');
   });
 
-  it('never issues the certificate, until it does', async () => {
+  it('certificateNeverIssued blocks a new member until it is cleared', async () => {
     const { log, commit, setting } = await running(['node001']);
     await setting('fault.certificateNeverIssued=true');
     await commit(addLearner('node002'));
@@ -340,7 +340,7 @@ describe('faults', () => {
     expect(log().at(-1)).toContain('node002: Service etcd was restarted');
   });
 
-  it('leaves a peer down after the restart of all', async () => {
+  it('peerStaysDown leaves that peer stopped after all members restart', async () => {
     const { log, node, commit, setting } = await running(['node001', 'node002']);
     await setting('fault.peerStaysDown=node002');
     await commit(addLearner('node003'));
@@ -392,7 +392,7 @@ describe('provisioning', () => {
     expect(world.node('node002').done).toContain('restart');
   });
 
-  it('does nothing to a node that boots as always, or was only out of reach', async () => {
+  it('does not wipe a node after an ordinary boot or a lost connection', async () => {
     const world = await running(['node001', 'node002']);
     await boots(world, 'second');
     await boots(world, 'second');
@@ -402,7 +402,7 @@ describe('provisioning', () => {
 });
 
 describe('the API server', () => {
-  it('learns of a new member when it is restarted, and of one less without that', async () => {
+  it('is restarted for a new member, but not for a removed one', async () => {
     const { commit, apiServer } = await running(['node001', 'node002']);
     expect(apiServer).toMatchObject({ restarts: 1, urls: ['https://10.141.0.1:2379', 'https://10.141.0.2:2379'] });
     await commit(addLearner('node003'));
@@ -430,7 +430,7 @@ describe('the API server', () => {
   });
 });
 
-it('takes no death for one that it stops itself, however long that takes', async () => {
+it('does not report a member that it is stopping as having died, however long the stop takes', async () => {
   const { commit, reconciler, node, log } = await running(['node001', 'node002', 'node003']);
   const { promise, resolve } = Promise.withResolvers<boolean>();
   node('node003').stop = () => promise;

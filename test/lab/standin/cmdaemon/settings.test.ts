@@ -11,7 +11,7 @@ it.each([
   'fault.slowdown=0',
   'fault.peerStaysDown=node002',
   'fault.otherEditor=kube-default-etcd:nodes:node001,node002',
-])('sets %s and prints it', assignment => {
+])("the stand-in's setting %s is applied and listed", assignment => {
   const state = clusterState(['node001']);
   expect(formatSettings(state)).not.toContain(assignment);
   expect(applySetting(state, assignment)).toBeUndefined();
@@ -23,7 +23,7 @@ it.each([
   ['scale=-1', 'scale takes a number, 0 or more'],
   ['fault.noHeaders=yes', 'fault.noHeaders takes true or false'],
   ['fault.nonesuch=1', /^no setting fault.nonesuch; there are profile, scale, fault/],
-])('refuses %s', (assignment, problem) => {
+])('the invalid setting %s is refused, and changes nothing', (assignment, problem) => {
   const state = clusterState(['node001']);
   const before = structuredClone(state);
   expect(applySetting(state, assignment)).toMatch(problem);
@@ -49,7 +49,7 @@ it("reads cmsh's options", () => {
   expect(parseInvocation(['-c'])).toBe('Option -c needs a value');
 });
 
-it('dates events as the article does, the day without a nought', () => {
+it('formats the date of an event as in the article, without a leading zero in the day', () => {
   const timeMs = new Date(2022, 3, 5, 12, 7, 3).getTime();
   const event = { sequence: 1, timeMs, level: 'notice', host: 'node003', text: 'Service etcd was stopped' } as const;
   expect(formatEvent(event)).toBe('Tue Apr 5 12:07:03 2022 [notice] node003: Service etcd was stopped');

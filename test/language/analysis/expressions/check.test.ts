@@ -211,7 +211,7 @@ const findings: readonly Row[] = [
   ['«count in nodes»', 'warning type-mismatch', 'this is always false: an integer against a list of strings'],
 ];
 
-describe('what is surely wrong', () => {
+describe('the type checker reports', () => {
   test.each(findings.map(named))('$withMark', ({ withMark, code, message, hint }) => {
     const text = withMark.replace(/[«»]/g, '');
     const [first, ...others] = compiled(compileExpression, text).check(types).diagnostics;
@@ -233,7 +233,7 @@ describe('what is surely wrong', () => {
   });
 });
 
-describe('what may be right', () => {
+describe('the type checker accepts', () => {
   test.each([
     'nope is defined',
     'nope.a.b is not defined',
@@ -287,7 +287,7 @@ describe('conditions', () => {
   });
 
   test.each(['wipe', 'count', 'nodes', 'node == "a"', 'added.leader', 'open', 'facts', 'not (node is defined)'])(
-    '%s',
+    '%s is accepted as a boolean',
     text => {
       const { type, diagnostics } = compiled(compileCondition, text).check(types);
       expect(hasErrors(diagnostics)).toBe(false);

@@ -15,7 +15,7 @@ const rows = read('values.txt')
     return { given: line.slice(0, at), wanted: line.slice(at + 6) };
   });
 
-test.each(rows)('$given', ({ given, wanted }) => {
+test.each(rows)('$given evaluates as in Ansible', ({ given, wanted }) => {
   const isCondition = given.startsWith('when ');
   const text: string = JSON.parse(isCondition ? given.slice(5) : given);
   const template = compiled(isCondition ? compileCondition : compileText, text);

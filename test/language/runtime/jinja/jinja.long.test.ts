@@ -38,8 +38,8 @@ function compare(cases: readonly JinjaCase[]): { readonly alike: number; readonl
   return { alike, valued };
 }
 
-describe.skipIf(missing)(`here and in Jinja, seed ${seed}`, { timeout: 600_000 }, () => {
-  test('each row of the table of differences is as it says', () => {
+describe.skipIf(missing)(`compared with Jinja, seed ${seed}`, { timeout: 600_000 }, () => {
+  test('each documented difference is real', () => {
     const rows = documentedRows();
     expect(rows.length).toBeGreaterThan(10);
     const cases = rows.map(
@@ -57,7 +57,7 @@ describe.skipIf(missing)(`here and in Jinja, seed ${seed}`, { timeout: 600_000 }
     expect(rules.filter(rule => !names.has(rule.row))).toEqual([]);
   });
 
-  test('1,700 expressions', () => {
+  test('1,700 random expressions give the same value or a documented difference', () => {
     const mixed = fc.oneof({ arbitrary: any, weight: 3 }, text, truth).map(expression);
     const cases = [...sampled(mixed, 1500), ...sampled(kindsOf(2).any.map(expression), 200)];
     const { alike, valued } = compare(cases);
@@ -65,7 +65,7 @@ describe.skipIf(missing)(`here and in Jinja, seed ${seed}`, { timeout: 600_000 }
     expect(valued).toBeGreaterThan(cases.length * 0.6);
   });
 
-  test('700 templates', () => {
+  test('700 random templates give the same text or a documented difference', () => {
     const cases = sampled(
       fc.record({ kind: fc.constant('template' as const), text: templates, trim: fc.boolean(), lstrip: fc.boolean() }),
       700,

@@ -47,7 +47,7 @@ const words = fc.constantFrom(
   ],
 );
 
-test('any row of words is a template, or says why not', () => {
+test('any sequence of tokens compiles as a template or yields a diagnostic', () => {
   const rows = fc.array(words, { maxLength: 25 }).map(all => all.join(' '));
   const settings = [fc.boolean(), fc.boolean()] as const;
   fc.assert(fc.property(rows, ...settings, tryAll), { seed, numRuns: 3000 });
@@ -64,7 +64,7 @@ test.each([
   ],
   ['a name of an object that is set', '{% set __proto__ = 1 %}{{ __proto__ }}{{ m.__proto__ is defined }}', '1False'],
   ['a namespace of such names', '{% set ns = namespace() %}{% set ns.__proto__ = n %}{{ ns.__proto__ }}', '3'],
-])('own property only: %s', (_, text, wanted) => {
+])('a template sees no inherited JavaScript properties: %s', (_, text, wanted) => {
   const { value } = compileTemplate({ name: 'test', text }, { whiteSpace: { trimBlocks: true, lstripBlocks: false } });
   expect(value?.render(scope)).toBe(wanted);
 });

@@ -27,7 +27,7 @@ function rendered(text: string, whiteSpace = ansible): Value | undefined {
 }
 
 describe('a template', () => {
-  test.each(rows)('%j', (text, wanted) => {
+  test.each(rows)('%j renders as expected', (text, wanted) => {
     expect(compiled(text).diagnostics).toEqual([]);
     expect(rendered(text)).toBe(wanted);
   });
@@ -42,7 +42,7 @@ describe('a template', () => {
     expect(rendered(text, { trimBlocks: true, lstripBlocks: true })).toBe(wanted);
   });
 
-  test('without trim_blocks a line of a statement stays', () => {
+  test('keeps the newline after a statement without trim_blocks', () => {
     expect(rendered('{% if true %}\na\n{% endif %}\nb', { trimBlocks: false, lstripBlocks: false })).toBe('\na\n\nb');
   });
 });
@@ -55,7 +55,7 @@ const files: Readonly<Record<string, string>> = {
   'broken.j2': '{{ n + }}',
 };
 
-describe('with markers of its own', () => {
+describe('a template with custom delimiters', () => {
   const go = { variable_start_string: '[[', variable_end_string: ']]' };
   test.each([
     ['{{ .Values.port }} [[ n ]]', go, '{{ .Values.port }} 3'],
@@ -65,13 +65,13 @@ describe('with markers of its own', () => {
     ['a[# b #]c {# d #}', { comment_start_string: '[#', comment_end_string: '#]' }, 'ac {# d #}'],
     ['<% raw %><% if %>{{ a }}<% endraw %>', { block_start_string: '<%', block_end_string: '%>' }, '<% if %>{{ a }}'],
     ['{{ n }}', {}, '3'],
-  ])('%j', (text, markers, wanted) => {
+  ])('%j renders as expected', (text, markers, wanted) => {
     const { value, diagnostics } = compileTemplate({ name: 't.j2', text }, { whiteSpace: ansible, markers });
     expect(diagnostics).toEqual([]);
     expect(value?.render(scopeOf(variables))).toBe(wanted);
   });
 
-  test('what is wrong has its place', () => {
+  test('keeps the source positions of its variables', () => {
     const text = '{{ go }} [[ nowhere ]]';
     const { value } = compileTemplate({ name: 't.j2', text }, { whiteSpace: ansible, markers: go });
     const [use] = value?.uses() ?? [];
@@ -79,7 +79,7 @@ describe('with markers of its own', () => {
   });
 });
 
-describe('other templates', () => {
+describe('included and imported templates', () => {
   const compiledWithFiles = (text: string) =>
     compileTemplate(
       { name: 't.j2', text },
@@ -97,7 +97,7 @@ describe('other templates', () => {
     ["{% import 'macros.j2' as m %}{{ m.url('a') }} {{ m.port }}", 'a:80 80'],
     ["{% from 'macros.j2' import url as u, port %}{{ u('a', 1) }} {{ u('b') }} {{ port }}", 'a:1 b:80 80'],
     ["{% extends 'base.j2' %}{% block title %}{{ s }}{% endblock %}", '<x|3>'],
-  ])('%s', (text, wanted) => {
+  ])('%s renders as expected', (text, wanted) => {
     const { value, diagnostics } = compiledWithFiles(text);
     expect(diagnostics).toEqual([]);
     expect(value?.render(scopeOf(variables))).toBe(wanted);
@@ -111,7 +111,7 @@ describe('other templates', () => {
     expect(() => value?.render(scopeOf(variables))).toThrow(message);
   });
 
-  test('what is wrong in them has its place there', () => {
+  test('report their errors with their own file name', () => {
     const { diagnostics } = compiledWithFiles("{% include 'broken.j2' %}");
     expect(diagnostics.map(found => [found.message, found.span?.source.name])).toEqual([
       ['a value is missing at the end of the expression', 'broken.j2'],
@@ -121,7 +121,7 @@ describe('other templates', () => {
   });
 });
 
-describe('what cannot be read says where and why', () => {
+describe('a syntax error in a template has a position and a reason', () => {
   test.each([
     ['a\n«{% if n %}»b', '`if` is never ended', 'end it with {% endif %}'],
     ['{% if «%}»b{% endif %}', 'an expression is missing'],
@@ -163,7 +163,7 @@ describe('what cannot be read says where and why', () => {
   });
 });
 
-describe('what fails says where and why', () => {
+describe('a rendering error has a position and a reason', () => {
   test.each([
     ['a\n{{ «missing» }}', '`missing` is not defined'],
     ['{% if «missing» %}{% endif %}', '`missing` is not defined'],
@@ -192,13 +192,13 @@ describe('what fails says where and why', () => {
     ['{% for a in range(1000) %}{% for b in range(1000) %}{% endfor %}{% endfor %}', 'more than 100000 rounds'],
     ["{% for a in range(1000) %}{{ 'abcdefghij' * 1000 }}{% endfor %}", 'becomes longer than 1000000 characters'],
     [`{% for a in range(20000) %}${'x'.repeat(60)}{% endfor %}`, 'becomes longer than 1000000 characters'],
-  ])('bounded: %s', (text, message) => {
+  ])('a limit stops %s', (text, message) => {
     expect(() => rendered(text)).toThrow(Failure);
     expect(() => rendered(text)).toThrow(message);
   });
 });
 
-describe('what is not known', () => {
+describe('an unknown value in a template', () => {
   test.each([
     'a {{ later }}',
     '{{ [later] }}',
@@ -209,7 +209,7 @@ describe('what is not known', () => {
     '{% set a, b = later %}',
     '{% macro m1(a) %}{{ a }}{% endmacro %}{{ m1(later) }}',
     '{% filter upper %}{{ later }}{% endfilter %}',
-  ])('makes all of it unknown: %s', text => {
+  ])('makes the whole result unknown: %s', text => {
     const value = rendered(text);
     expect(value instanceof Unknown && value.dependsOn).toBe('the result of 6.2');
   });
@@ -218,12 +218,12 @@ describe('what is not known', () => {
     ['{% if false and later %}a{% else %}b{% endif %}', 'b'],
     ['{% for x in [later, 1] %}{{ loop.index }}{% endfor %}', '12'],
     ['{% set a = later %}c', 'c'],
-  ])('does not where it does not matter: %s', (text, wanted) => {
+  ])('has no effect if the output does not depend on it: %s', (text, wanted) => {
     expect(rendered(text)).toBe(wanted);
   });
 });
 
-describe('before the run', () => {
+describe('the static check of a template', () => {
   const types = typesOf({
     n: integerType,
     s: stringType,
@@ -242,7 +242,7 @@ describe('before the run', () => {
     '{% for k, v in [[1, 2]] %}{{ k + v }}{% endfor %}',
     '{% macro m1(a) %}{{ a.x }}{{ later_set }}{% endmacro %}{% set later_set = 1 %}{{ m1(1) | upper }}',
     '{% set ns = namespace(a=1) %}{% set ns.b = 2 %}{{ ns.b }}',
-  ])('nothing is wrong with %s', text => {
+  ])('accepts %s', text => {
     expect(compiled(text).value?.check(types).diagnostics).toEqual([]);
   });
 
@@ -259,7 +259,7 @@ describe('before the run', () => {
     ['{% macro m1(a) %}{{ «nope» }}{% endmacro %}', '`nope` is not defined'],
     ['{% macro m1(a=«nope») %}{% endmacro %}', '`nope` is not defined'],
     ['{% set t | replace(«nope», 1) %}{% endset %}', '`nope` is not defined'],
-  ])('%s', (withMark, message, hint?: string) => {
+  ])('reports %s', (withMark, message, hint?: string) => {
     const text = withMark.replace(/[«»]/g, '');
     const [found] = compiled(text).value?.check(types).diagnostics ?? [];
     expect(found?.message).toContain(message);
@@ -267,7 +267,7 @@ describe('before the run', () => {
     expect(marked(text, found?.span)).toBe(withMark);
   });
 
-  test('only names that the template does not set itself are uses', () => {
+  test('lists only the variables that the template does not set itself', () => {
     const text = '{% set a = n %}{% for x in l %}{{ x }}{{ a }}{{ s }}{% endfor %}{{ b if b is defined }}';
     expect(
       compiled(text)

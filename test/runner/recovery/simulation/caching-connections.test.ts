@@ -42,7 +42,7 @@ function outside() {
   return { remembered, told };
 }
 
-test('before it is frozen each question is asked, after it only those that never were', async () => {
+test('caching connections send every command until they are frozen, and then only uncached ones', async () => {
   const { remembered, told } = outside();
   const first = await remembered.connect(host('a'), signal);
   await first.execute(job('x'));
@@ -63,7 +63,7 @@ test('before it is frozen each question is asked, after it only those that never
   expect(told.at(-1)).toBe('a: closed');
 });
 
-test('what failed fails again, and a host that was down stays so', async () => {
+test('frozen connections replay failed commands and unreachable hosts', async () => {
   const { remembered, told } = outside();
   await expect(remembered.connect(host('down'), signal)).rejects.toThrow(Unreachable);
   await expect(remembered.connect(host('down'), signal)).rejects.toThrow(Unreachable);
@@ -77,7 +77,7 @@ test('what failed fails again, and a host that was down stays so', async () => {
   await remembered.close();
 });
 
-test('who gives up a connection does not wait for it', async () => {
+test('cancelling a pending connection rejects at once', async () => {
   const remembered = new CachingConnections({
     connect: (_host, closing) =>
       new Promise((_resolve, reject) =>

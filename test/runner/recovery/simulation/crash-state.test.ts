@@ -57,7 +57,7 @@ const told = (all: readonly CrashState[]) =>
       .join(' | '),
   );
 
-test('a change of the membership: before, announced, made, ended; nothing has started what was added', () => {
+test('adding a member yields crash states before, during and after the change, with the member unstarted', () => {
   expect(told(crashStatesOf([change('a', [add]), ended('a'), ended('b')], freshState(0)))).toEqual([
     'begun',
     'announced a | open a',
@@ -67,7 +67,7 @@ test('a change of the membership: before, announced, made, ended; nothing has st
   ]);
 });
 
-test('what may start a member does so when it is made, not when it is announced', () => {
+test('in crash states, a member counts as started once the starting change is made, not when it is announced', () => {
   const log: Entry[] = [change('a', [add]), ended('a'), change('s', [overlay], { starts: true }), { kind: 'started' }];
   expect(told(crashStatesOf(log, freshState(0))).slice(-2)).toEqual([
     'announced s | membership unstarted | open s | a',
@@ -77,7 +77,7 @@ test('what may start a member does so when it is made, not when it is announced'
   expect(told(crashStatesOf(waited, freshState(0))).at(-1)).toBe('ended w | membership | open a | w');
 });
 
-test('what BCM does about a configuration comes before the next change, whenever the run is killed', () => {
+test('in every crash state, BCM applies a committed configuration before the next change', () => {
   const first = crashStatesOf([change('c', [stop, overlay]), ended('c')], freshState(0));
   expect(told(first)).toEqual([
     'begun',
@@ -97,7 +97,7 @@ test('what BCM does about a configuration comes before the next change, whenever
   ]);
 });
 
-test('a change that a look shows is as if its end were written; what must happen once is remembered as done', () => {
+test('an observable change needs no crash state between made and ended, but a non-repeatable one does', () => {
   expect(told(crashStatesOf([change('f', []), ended('f')], freshState(0)))).toEqual([
     'begun',
     'announced f | open f',
@@ -110,7 +110,7 @@ test('a change that a look shows is as if its end were written; what must happen
   ]);
 });
 
-test('a resume that is killed while it recalls still knows what comes later; once it works, it no longer does', () => {
+test('a resume that is killed during replay keeps the later recorded results, but drops them once it does new work', () => {
   const [a, b, c] = ['a', 'b', 'c'].map(name => record(where(name)));
   if (!a || !b || !c) throw new Error('they are there');
   const from = { ...freshState(0), ended: [a, b, c] };
@@ -122,7 +122,7 @@ test('a resume that is killed while it recalls still knows what comes later; onc
   expect(told(crashStatesOf([again, ended('a')], from)).at(-1)).toBe('ended a | a b c');
 });
 
-test('lines of the journal that change nothing leave the same', () => {
+test('journal lines that change nothing share one crash state', () => {
   const line: Entry = { kind: 'line', atMs: 5 };
   const all = crashStatesOf([line, line, change('a', [add]), line], freshState(0));
   expect(all.map(({ lines }) => lines)).toEqual([2, 1, 2]);

@@ -1,5 +1,5 @@
-// Playbooks that are killed anywhere on the model of a cluster: the shipped ones come to the same end from everywhere, and those
-// that can't say where and why not.
+// Simulates a kill at every point of a playbook. Shipped playbooks must always reach the same final state. For other
+// playbooks, the report must say where and why they do not.
 import { describe, expect, test } from 'vitest';
 import type { SimulationFinding, SimulationReport } from '../../../../src/core/simulation.ts';
 import type { Json } from '../../../../src/core/value.ts';
@@ -66,7 +66,7 @@ describe('shipped playbooks', () => {
   const sample = shareOf(cases, { every: 3, turn: 2 });
 
   test.each(sample)(
-    '%s comes to the same end from everywhere, and asks no host again',
+    '%s reaches the same final state after any kill, without querying a host again',
     async (name, state, inputs, states) => {
       const report = await simulated(name, state, inputs);
       expect(told(report.findings)).toEqual([]);
@@ -77,7 +77,7 @@ describe('shipped playbooks', () => {
     },
   );
 
-  fixedTest('killed again and again at random, resumes included; the same seed is the same walk', async () => {
+  fixedTest('add-member survives chains of random kills, and the same seed gives the same chains', async () => {
     const walk = () => simulated('add-member', 'two', { node: 'node003' }, { kills: 300, seed: 7 });
     const [one, two] = [await walk(), await walk()];
     expect(told(one.findings)).toEqual([]);
@@ -87,9 +87,9 @@ describe('shipped playbooks', () => {
   });
 });
 
-describe('playbooks that cannot be killed anywhere', () => {
+describe('the simulation of kills', () => {
   fixedTest(
-    'what must happen once is asked about, and what uses more of its result than was journalled fails',
+    'reports the prompt for a non-repeatable command, and the failure of a task that needs its lost output',
     async () => {
       const { asks, findings } = await custom(
         '- name: set up\n  command: /opt/setup --once\n  register: out',
@@ -104,7 +104,7 @@ describe('playbooks that cannot be killed anywhere', () => {
     },
   );
 
-  fixedTest('a command that looks first whether it was done is not asked about once it was', async () => {
+  fixedTest('reports no prompt for a command with `creates` once it has run', async () => {
     const { asks, findings } = await custom(
       '- name: set up\n  command: { cmd: /opt/setup --once, creates: /opt/made }\n  register: out',
       '- name: say\n  debug: { msg: "{{ out.stdout }}" }',
@@ -113,7 +113,7 @@ describe('playbooks that cannot be killed anywhere', () => {
     expect(findings).toEqual([]);
   });
 
-  fixedTest('a member that is added twice by a command that says it may be repeated', async () => {
+  fixedTest('finds a member that a `repeatable` command would add twice', async () => {
     const { findings } = await custom(
       '- name: add\n  command: { cmd: "etcdctl member add node002 --peer-urls=https://10.141.0.2:2380 --learner", repeatable: true }',
     );
@@ -123,7 +123,7 @@ describe('playbooks that cannot be killed anywhere', () => {
   const looksAgain = '- name: look\n  etcd_status: {}\n  no_log: true\n  register: seen';
   const unlessThere = '\n  when: "\'https://10.141.0.2:2380\' not in seen.peer_urls"';
 
-  fixedTest('a resume that leaves out the rest, because it sees what the run itself has changed', async () => {
+  fixedTest("finds tasks that a resume would skip because it sees the run's own change", async () => {
     const { findings, anew } = await custom(
       looksAgain,
       `${SNAPSHOT}`,
@@ -139,13 +139,13 @@ describe('playbooks that cannot be killed anywhere', () => {
     expect(anew).toEqual([]);
   });
 
-  fixedTest('a resume that a guard would refuse', async () => {
+  fixedTest('finds a resume that a guard would refuse', async () => {
     const { findings } = await custom(looksAgain, `${ADD}${unlessThere}`, `${SNAPSHOT}${unlessThere}`, START);
     expect(told(findings)).toMatchObject([['stops', expect.stringMatching(/^start: .*no snapshot/), 'made add']]);
     expect(findings[0]).toMatchObject({ outcome: 'refused', hint: expect.stringContaining('etcd_snapshot') });
   });
 
-  fixedTest('a playbook that must not be begun anew, and can be resumed', async () => {
+  fixedTest('finds a playbook that can be resumed, but ends differently if it is run again', async () => {
     const { findings, anew } = await custom(
       '- name: look\n  etcd_status: {}\n  register: seen',
       SNAPSHOT,
@@ -164,7 +164,7 @@ describe('playbooks that cannot be killed anywhere', () => {
   });
 });
 
-fixedTest('handlers are done once, and hosts in batches, wherever the run is killed', async () => {
+fixedTest('a playbook with handlers and `serial` does each change once, wherever it is killed', async () => {
   const playbook = [
     '- hosts: [node001, node002, node003]',
     '  serial: 2',
@@ -190,7 +190,7 @@ fixedTest('handlers are done once, and hosts in batches, wherever the run is kil
   expect(states).toBeGreaterThan(15);
 });
 
-fixedTest('what depends on a change is done too where a resume finds that change made', async () => {
+fixedTest('a task with `when: … is changed` still runs if the resume finds that change already made', async () => {
   const { findings } = await custom(
     SNAPSHOT,
     `${ADD}\n  register: added`,
@@ -218,7 +218,7 @@ fixedTest('a learner that something else starts is found by its name', async () 
   expect(alone.findings).toEqual([]);
 });
 
-fixedTest('the exit status', () => {
+fixedTest('a simulation exits with 0 without findings, with 4 for a failure and with 6 for a refusal', () => {
   const finding = (outcome?: 'refused' | 'failed'): SimulationFinding => ({
     kind: outcome ? 'stops' : 'twice',
     message: '',

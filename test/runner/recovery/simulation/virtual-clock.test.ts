@@ -5,7 +5,7 @@ import { VirtualClock } from '../../../../src/runner/recovery/simulation/virtual
 const { signal } = new AbortController();
 const nothing = async () => {};
 
-test('an hour passes at once, the earliest sleeper is woken first', async () => {
+test('the virtual clock skips ahead without waiting, and wakes sleepers in order', async () => {
   const clock = new VirtualClock(1000, nothing);
   const woken: string[] = [];
   const sleeper = async (name: string, ms: number) => {
@@ -16,7 +16,7 @@ test('an hour passes at once, the earliest sleeper is woken first', async () => 
   expect(woken).toEqual(['early at 1005', 'between at 1010', 'late at 3601000']);
 });
 
-test('time does not pass before what is due has happened, nor while something real is waited for', async () => {
+test('the virtual clock stands still while real work is pending', async () => {
   let real = true;
   const clock = new VirtualClock(0, async () => {
     while (real) await new Promise(resolve => setTimeout(resolve, 1));
@@ -34,7 +34,7 @@ test('time does not pass before what is due has happened, nor while something re
   expect(clock.now()).toBe(500);
 });
 
-test('a sleep that is given up ends at once, and takes no time', async () => {
+test('a cancelled sleep rejects at once, and does not advance the virtual clock', async () => {
   const clock = new VirtualClock(0, nothing);
   const over = new AbortController();
   const sleep = clock.sleep(500, over.signal);
