@@ -2,15 +2,15 @@ import { Failure } from '../core/failure.ts';
 import type { Out } from '../core/host.ts';
 
 /**
- * Returns what a script has printed about `subject`. Throws Failure `unknown-state` with the host's own reason if it has failed,
- * because its silence would otherwise pass for an answer.
+ * Returns a script's output. If the script failed, throws Failure `unknown-state` with the host's error message,
+ * because empty output would otherwise be mistaken for a result.
  */
 export function scriptOutput(out: Out, subject: string): string {
   if (out.code === 0) return out.stdout;
   throw new Failure('unknown-state', `${subject} could not be read: ${whyScriptFailed(out)}`);
 }
 
-/** True if a program that always prints its answer was killed, or has succeeded without one. That says nothing about its subject. */
+/** True if a program was killed or succeeded without printing its result, so that nothing can be concluded. */
 export const isMute = ({ code, stdout }: Out): boolean => stdout === '' && (code === 0 || code > 128);
 
 export function whyScriptFailed({ code, stderr }: Out): string {

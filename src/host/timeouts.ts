@@ -1,4 +1,4 @@
-// A time limit of quorate's own that has passed says nothing about a host: the value is not measured.
+// If one of quorate's own time limits expires, that proves nothing about the host: the value is not measured.
 
 import { posix } from 'node:path';
 import { Failure, Unreachable } from '../core/failure.ts';
@@ -55,7 +55,7 @@ export class LateReads {
     return [...this.#reads.values()];
   }
 
-  /** Returns a probe whose reads are followed, as are those of its peers. None of them is without a limit. */
+  /** Returns a probe that records its timeouts and those of its peers, and gives every read a time limit. */
   follow(probe: Probe): Probe {
     return {
       ...probe,
@@ -69,7 +69,7 @@ export class LateReads {
     const keyWith = (limitMs: number): string => JSON.stringify([probe.name, argv, input, limitMs]);
     try {
       const out = await probe.read(command);
-      // A patient second attempt has closed the gap that the first one left.
+      // A successful retry, which has twice the time limit, cancels the timeout of the first attempt.
       if (this.#reads.size > 0 && timeoutMs > 0) this.#reads.delete(keyWith(timeoutMs / 2));
       return out;
     } catch (error) {

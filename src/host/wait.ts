@@ -1,5 +1,5 @@
-// The one loop in which modules, guards and the runner wait. A caller says what it reads, and why a reading is not yet
-// the awaited one. The loop owns the time limits, the gaps, slow starts, the progress and the search for a cause.
+// The polling loop that modules, guards and the runner share. The caller supplies a read, and a test of its result. The
+// loop handles time limits, reads that time out (gaps), slow starts, progress and the search for a cause.
 
 import { Failure } from '../core/failure.ts';
 import type { Probe, Progress } from '../core/host.ts';

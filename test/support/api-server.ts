@@ -1,4 +1,4 @@
-// What a host answers when it is asked for its API server of Kubernetes.
+// Stubs for the commands that find and query a host's Kubernetes API server.
 import { FIND_API_SERVER, MANIFEST, STOPPED_MANIFEST } from '../../src/host/scripts/find-api-server.ts';
 import type { Answer } from '../../src/sdk/testing/module-case.ts';
 
@@ -29,7 +29,7 @@ export const unit = (etcdServers: string, pid?: number) => ({
 
 export const NO_API_SERVER = { stdout: 'pid=\nLoadState=not-found\nExecStart=\n' };
 
-/** The answers of a host whose API server is seen in these states, one after the other. */
+/** Returns the stubs of a host whose API server goes through these states in order. */
 export const seen = (...[first, ...later]: readonly { stdout: string }[]): Record<string, Answer> => ({
   [LOOK]: { ...first, later },
 });

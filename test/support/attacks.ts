@@ -1,4 +1,4 @@
-/** Texts that hosts, members, clients of etcd and repositories may send, by what they are to do to a terminal, a log or a reader. */
+/** Hostile strings that hosts, etcd clients or repositories may send, keyed by their intended effect. */
 export const attacks: Readonly<Record<string, string>> = {
   'clears the screen': '\u001b[2J\u001b[H',
   'moves up and writes over': '\u001b[5A\u001b[2K',
@@ -53,11 +53,11 @@ export const attacks: Readonly<Record<string, string>> = {
 const HIDDEN =
   /[\0-\x08\x0b-\x1f\x7f-\x9f\u00ad\u061c\u115f\u1160\u200b-\u200f\u2028-\u202e\u2060-\u206f\u3164\ufeff\uffa0\ufff9-\ufffb]|\p{Cs}|[\u{e0000}-\u{e0fff}]/u;
 
-/** A line of its own, which no view of ours begins so; and what programs obey that read logs. */
+/** Match a forged line, which no view of quorate prints, and the commands that CI systems obey in logs. */
 const FORGED = /^FORGED.*/m;
 const COMMAND = /^\s*::.*::.*|##\w*\[.*/m;
 
-/** What of a text that was printed a terminal or a reader would fall for, or, of a log, a runner; undefined where nothing is. */
+/** Returns an excerpt that could mislead a terminal, a reader or a CI system, or undefined if the output is safe. */
 export function dangerIn(printed: string, { isLog = true } = {}): string | undefined {
   const found = HIDDEN.exec(printed) ?? FORGED.exec(printed) ?? (isLog ? COMMAND.exec(printed) : null);
   return found ? JSON.stringify(printed.slice(Math.max(0, found.index - 40), found.index + 40)) : undefined;

@@ -1,6 +1,6 @@
 // Certificates that were made for tests; nobody has their keys any more.
 
-/** Of an authority. */
+/** The certificate of a CA. */
 export const AUTHORITY = `-----BEGIN CERTIFICATE-----
 MIIBcjCCARegAwIBAgIUYnu2taoRGyQRE62pjqeyeXRfytcwCgYIKoZIzj0EAwIw
 DTELMAkGA1UEAwwCY2EwIBcNMjYxMjE3MTkzNzEyWhgPMjEyNjExMjMxOTM3MTJa

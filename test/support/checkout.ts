@@ -31,7 +31,7 @@ export const optionsIn = (home: string) =>
     stdin: 'ignore',
   }) as const;
 
-/** What the shell had before `npm test`: neither the checkout's Node, nor the settings that npm passes to scripts. */
+/** The environment from before `npm test`, without the checkout's Node and npm's variables for scripts. */
 const env = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^(npm_(?!config_)|npm_config_local_prefix|NODE$)/.test(name)),

@@ -13,19 +13,19 @@ export interface Said {
   /** Without newlines at its end. */
   readonly stdout: string;
   readonly stderr: string;
-  /** Both. */
+  /** stdout, followed by stderr. */
   readonly said: string;
 }
 
 export interface Site {
   readonly folder: string;
   write(file: string, text: string): Promise<void>;
-  /** A command line in that folder, in this process, where there is no terminal, and no cmsh but one in its `bin/`. */
+  /** Runs quorate in the folder, in this process and without a terminal. It finds cmsh only in `bin/`. */
   quorate(...words: string[]): Promise<Said>;
   remove(): Promise<void>;
 }
 
-/** A folder of its own, with these files, to run quorate in. */
+/** Creates a temporary folder with these files, in which quorate can be run. */
 export async function site(files: Readonly<Record<string, string>> = {}): Promise<Site> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-site-'));
   const write = async (file: string, text: string) => {

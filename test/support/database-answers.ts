@@ -24,8 +24,8 @@ export function databaseAnswers(path: string, database: Database): Record<string
   );
 }
 
-/** A file that is no database. */
+/** Stubs a file that is not a database. */
 export const unreadableDatabase = (path: string) => ({ [`sh -c ${FILE_BYTES} sh ${path} 16 8192`]: '' });
 
-/** The answer by which quorate sees whether a file has changed since it read all of it. */
+/** Stubs the `stat` call with which quorate checks whether a file has changed since it was read. */
 export const fileStateAnswer = (path: string) => ({ [`stat -L --format=%d %i %s %z -- ${path}`]: '1 1 20512 0\n' });

@@ -17,9 +17,14 @@ import * as standIns from './playbook-world.ts';
 import { filesOf, foldersOf, inventory } from './playbook-world.ts';
 
 /**
- * A case: parts that begin with a line `=== name`. A name that ends in `.yml` is a file, the first one the playbook, in `.j2` a template;
- * `inventory`, `inventory.yml` or `inventory.ini` is read alone, with the vars that lie beside it; `run` makes a plan, its lines are `-e …`, `--limit …`, `--tags …`,
- * `--skip-tags …`; `modules/NAME.ts` is a module of the user's own that cannot be loaded, and says why, or is `unread`; a name with another ending is a local file, or with a slash at its end a directory; `lint` lints the files it names; `outside` has the paths, a line each, that are not read; `expected` is what is printed, to the letter.
+ * A test case consists of parts, each of which begins with a line `=== NAME`:
+ * - `*.yml` and `*.j2` are files. The first is the playbook.
+ * - `inventory`, `inventory.yml` or `inventory.ini` is read by itself, with the variable files next to it.
+ * - `run` also builds a plan. Its lines are `-e …`, `--limit …`, `--tags …` or `--skip-tags …`.
+ * - `modules/NAME.ts` is a custom module. The part holds its load error, or the word `unread`.
+ * - `lint` lists the files to lint, and `outside` the paths that must not be read, one per line.
+ * - `expected` is the exact output.
+ * - Any other name is a local file, or a directory if it ends with a slash.
  */
 export interface Case {
   readonly parts: ReadonlyMap<string, string>;
@@ -35,10 +40,9 @@ export function parseCase(text: string): Case {
   return { parts, expected: parts.get('expected') ?? '' };
 }
 
-/** The modules there are, and what checks their parameters. */
+/** The available modules, and the validators of their parameters. */
 type World = Pick<ReadOptions, 'modules' | 'validators'>;
 
-/** What is printed for a case. */
 export async function printed({ parts }: Case, world: World = standIns): Promise<string> {
   return renderDiagnostics(withoutRepeats(await found(parts, world)), { colour: false }) || 'nothing is wrong\n';
 }
@@ -49,7 +53,6 @@ function inventoryFindings(source: Source, parts: Case['parts']): readonly Diagn
   return [...beside.diagnostics, ...readInventory(source, standIns.validators.inventory, given).diagnostics];
 }
 
-/** What is found in the parts of a case. */
 export async function found(
   parts: ReadonlyMap<string, string>,
   world: World = standIns,

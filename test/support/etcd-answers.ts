@@ -1,4 +1,4 @@
-// What etcdctl and curl answer on a host of a cluster, in the very form in which they do (etcdctl 3.4 and 3.5).
+// Stubs for etcdctl and curl on a cluster's host, in the exact output format of etcdctl 3.4 and 3.5.
 import { MODULE_ENVIRONMENT, PORT_OPEN } from '../../src/host/read-command.ts';
 import type { Answer } from '../../src/sdk/testing/module-case.ts';
 import { dataCommand, dataPrinted, SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
@@ -8,19 +8,19 @@ export interface FakeMember {
   readonly id: string;
   /** Empty: it never started. */
   readonly name: string;
-  /** Its node, where that has another name. */
+  /** The member's node, if that has a different name. */
   readonly on?: string;
-  /** Where the cluster lists it, where that is not `peerUrlOf` its node. */
+  /** The peer URL in the member list, if it differs from `peerUrlOf` the node. */
   readonly peerUrl?: string;
   readonly learner?: boolean;
   readonly down?: boolean;
   readonly version?: string;
-  /** Of another cluster or another identity, where it is not what the list says. */
+  /** The cluster ID and the member ID that the member reports, if they differ from the member list. */
   readonly clusterId?: string;
   readonly answersAs?: string;
   readonly hash?: number;
   readonly applied?: number;
-  /** Of its database, in MiB: what the file takes, and what of it is in use. The quota is 2048 MiB. */
+  /** The size of the database file and the part in use, in MiB. The quota is 2048 MiB. */
   readonly space?: readonly [size: number, inUse: number];
 }
 
@@ -73,7 +73,7 @@ export function environment(node: string): Answers {
   };
 }
 
-/** All that is read on `node`, the host of a member that is up. */
+/** Returns the stubs for all reads on `node`, which must run a member. */
 export function answersOn(node: string, cluster: FakeCluster): Answers {
   const { members, id: clusterId = CLUSTER_ID, alarms = [] } = cluster;
   const started = members.filter(m => m.name !== '');
@@ -108,7 +108,7 @@ export function answersOn(node: string, cluster: FakeCluster): Answers {
   };
   for (const m of started) {
     for (const seconds of ['1.5', '0.5']) answers[door(nodeOf(m), seconds)] = m.down ? { code: 124 } : { code: 0 };
-    // Where its port takes no connection, it is not asked.
+    // A member whose port is closed is not queried.
     if (!m.down)
       answers[etcdctl([nodeOf(m)], 'endpoint status --write-out=json', 3)] =
         `[{"Endpoint":"${clientUrlOf(nodeOf(m))}","Status":{${header(m)},"version":"${m.version ?? '3.5.31'}","dbSize":20480,"leader":${decimal(leader?.id ?? '0')},"raftIndex":1000,"raftTerm":10,"raftAppliedIndex":${m.applied ?? 1000}${m.learner ? ',"isLearner":true' : ''}}}]`;
@@ -123,7 +123,6 @@ export function answersOn(node: string, cluster: FakeCluster): Answers {
 
 const nodeOf = ({ on, name }: FakeMember): string => on ?? name;
 
-/** Whether a member's port takes a connection, by how long that is waited for. */
 const door = (node: string, seconds: string): string =>
   `timeout ${seconds} bash -c ${PORT_OPEN} port 10.141.0.${Number(node.slice(-3))} 2379`;
 
@@ -162,8 +161,8 @@ function debugVars({ members, progress, commit = 1000 }: FakeCluster): string {
 }
 
 /**
- * Answers that change: the first ones so many times for each command, then the next. The last ones stay. A cluster that is
- * read once is asked each command once.
+ * Builds stubs that change over time. Each phase lasts for `times` calls of each command, and the last one stays. One
+ * reading of the cluster calls each command once.
  */
 export function inTurn(...phases: readonly (readonly [times: number, answers: Answers])[]): Answers {
   const keys = new Set(phases.flatMap(([, answers]) => Object.keys(answers)));

@@ -6,7 +6,7 @@ import { anyNames, type TypeScope } from '../../src/language/analysis/expression
 import type { TypedTemplate } from '../../src/language/templates/template.ts';
 import type { Type } from '../../src/language/types/types.ts';
 
-/** Spans of a text that is a source of its own. */
+/** Returns a function that creates spans in `text`, as if it were a whole file. */
 export function locateIn(text: string): Locate {
   const source: Source = { name: 'test', text };
   return (start, end) => ({ source, start, end });
@@ -20,7 +20,6 @@ export function typesOf(types: Readonly<Record<string, Type>>): TypeScope {
   return { get: name => (Object.hasOwn(types, name) ? types[name] : undefined), names: () => Object.keys(types) };
 }
 
-/** Compiles what must compile. */
 export function compiled(
   compile: (text: string, locate: Locate) => Outcome<TypedTemplate>,
   text: string,
@@ -30,7 +29,7 @@ export function compiled(
   return value;
 }
 
-/** What is wrong with a text, whatever the names in it stand for. */
+/** Returns the diagnostics of a template, assuming that every variable is defined. */
 export function findingsIn({ value, diagnostics }: Outcome<TypedTemplate>): readonly Diagnostic[] {
   return [...diagnostics, ...(value?.check(anyNames).diagnostics ?? [])];
 }

@@ -27,7 +27,7 @@ export class HandClock implements Clock {
     });
   }
 
-  /** Wakes who is due, and lets all that follows from it happen. */
+  /** Advances the time, wakes the sleepers that are due, and lets their continuations run. */
   async advance(ms: number): Promise<void> {
     this.#nowMs += ms;
     for (const sleeper of this.#sleepers) {

@@ -11,12 +11,12 @@ const ofType = new Map(
   }),
 );
 
-/** What of the lines is not as the published schema says, one text a fault. */
+/** Returns a message for each line that violates the published schema. */
 export function faultsIn(lines: readonly unknown[]): string[] {
   return lines.flatMap(line => {
     const type = typeof line === 'object' && line !== null && 'type' in line ? String(line.type) : 'header';
     const check = ofType.get(type);
-    // As it is in the file: what is undefined is not there.
+    // The round trip through JSON drops undefined fields, as writing the journal does.
     if (!check) return [`${type}: of no known type`];
     return check(JSON.parse(JSON.stringify(line)))
       ? []

@@ -6,7 +6,7 @@ import type { TestLab } from './lab.ts';
  */
 export function killed(lab: TestLab, command: string, at: string, afterS = 0): Promise<string> {
   const script = [
-    // Emptied here: what the command before printed may still be there when it is first looked at.
+    // Empty the file first, or grep could match the output of the previous command.
     ': > /tmp/out',
     `${command} > /tmp/out 2>&1 & pid=$!`,
     `until grep -qE '${at}' /tmp/out || ! kill -0 $pid; do sleep 0.05; done`,

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 
 export interface LabAccess {
-  /** What a command must begin with to be in the lab's network. */
+  /** The prefix that runs a command in the lab's network namespace. */
   readonly inNetwork: readonly string[];
   /** With an `ssh` that has the key and the known hosts of the lab's head node. */
   readonly PATH: string;

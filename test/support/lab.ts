@@ -26,8 +26,7 @@ export async function quorate(words: readonly string[], input?: string): Promise
   const result = await execa('bin/quorate', words, {
     cwd: projectRoot,
     reject: false,
-    // Longer than anything takes here (a run at the article's own delays takes four minutes); what hangs is said to, instead
-    // of the test that waits for it.
+    // The longest run takes four minutes. With this limit, a hang is reported for the command instead of the test.
     timeout: 600_000,
     ...(input === undefined ? { stdin: 'ignore' } : { input }),
   });
@@ -41,10 +40,7 @@ const machine = thisMachine({
   say: () => undefined,
 });
 
-/**
- * The words of `quorate run` for a playbook, with the waits turned down: that etcd stays healthy need not be watched for 6 s after
- * each step of a test.
- */
+/** Adds `stable_for=1` to the arguments of `quorate run`, so that tests do not wait 6 s after each step. */
 export function quickly([playbook = '', ...words]: readonly string[]): readonly string[] {
   const file = `${projectRoot}/playbooks/${playbook}.yml`;
   const waits = existsSync(file) && /common_params:[^\]]*\bstable_for\b/.test(readFileSync(file, 'utf8'));
@@ -81,15 +77,15 @@ const missing = await labRequirements({
 });
 
 /**
- * A suite that needs the practice cluster. Where it cannot run here the suite is skipped, and its title says why; under
- * CI=true it fails instead, because there nobody would notice.
+ * Defines a suite that needs the practice cluster. If that cannot run here, the suite is skipped, with the reason in
+ * its title. Under CI=true it fails instead, because nobody would notice the skip.
  */
 export function describeOnLab(title: string, suite: () => void): void {
   if (missing.length === 0 || process.env.CI === 'true') describe(title, suite);
   else describe.skip(`${title} (no practice cluster here: lacks ${missing.map(one => one.what).join(', ')})`, suite);
 }
 
-/** Within a suite: a lab of this name is made before it, with what `up` is given besides, and removed after it. */
+/** Starts a lab with these options of `lab up` before the enclosing suite, and removes it afterwards. */
 export function withLab(name: string, ...upOptions: string[]): TestLab {
   const lab = labNamed(name);
   beforeAll(async () => {

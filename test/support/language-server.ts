@@ -30,15 +30,15 @@ interface Message {
   readonly error?: { readonly message: string };
 }
 
-/** What an editor gets told of documents, by their paths in its folder. In a marked text `¦` is where the cursor stands. */
+/** A client of the language server. Paths are relative to its folder, and `¦` marks the cursor in a text. */
 export interface Editor {
   /** The messages with their lines, from 1, after the text was opened or changed. */
   findings(file: string, text: string): Promise<readonly string[]>;
-  /** What is offered there. */
+  /** Returns the completions at the cursor. */
   completions(file: string, marked: string): Promise<readonly string[]>;
-  /** What is shown for what stands there, as Markdown. */
+  /** Returns the hover text at the cursor, as Markdown. */
   hover(file: string, marked: string): Promise<string>;
-  /** How often the server reached for the network, which it is told to do through a proxy that counts. */
+  /** The number of network connections that the server has attempted, as counted by a proxy. */
   readonly reached: () => number;
   close(): Promise<void>;
 }
@@ -98,7 +98,7 @@ export async function editor(folder: string): Promise<Editor> {
     },
   });
   send({ method: 'initialized', params: {} });
-  // A document that is opened before is looked at twice, which may be told when it is closed already.
+  // A document that is opened earlier is validated twice, and its diagnostics may arrive after it is closed.
   await configured.promise;
   /** Findings are published when a document is opened and, empty, when it is closed. */
   const told = (uri: string) => new Promise<readonly Finding[]>(resolve => published.set(uri, resolve));
@@ -109,7 +109,7 @@ export async function editor(folder: string): Promise<Editor> {
     question: (uri: string, findings: readonly Finding[]) => Promise<T>,
   ) => {
     const uri = pathToFileURL(join(folder, file)).href;
-    // What the server read of a version it remembers, also of a document that was closed.
+    // The server caches each version of a document, even after it is closed.
     version += 1;
     const findings = told(uri);
     send({ method: 'textDocument/didOpen', params: { textDocument: { uri, languageId: 'yaml', version, text } } });

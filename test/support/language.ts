@@ -18,18 +18,18 @@ import { recordedRunOf } from '../../src/runner/journal/recorded-run.ts';
 import { run } from '../../src/runner/run.ts';
 import { realClock } from './real-clock.ts';
 
-/** Three hosts, where a case brings no inventory.yml of its own. */
+/** The inventory of a case that has no inventory.yml. */
 const HOSTS = 'nodes:\n  hosts:\n    node[001:003]: { connection: local }\n';
 
-/** How the hosts of a case whose names begin with `node` are reached: as its inventory says, or by this. */
+/** Overrides the connection settings of the hosts whose names begin with `node`. */
 interface Way {
   readonly host?: InventoryHost;
   readonly sshArgs?: readonly string[];
 }
 
 /**
- * Runs a case of the language: `playbook.yml` in its folder, with the words of `options.txt` (`--check`, `--tags …`, `-e …`, `--forks …`),
- * on real shells. Gives what happened, a line each. Hosts know `scratch`, a directory of this run alone.
+ * Runs the folder's `playbook.yml` on real shells, with the arguments in `options.txt`, and returns a line for each
+ * event. The host variable `scratch` names a temporary directory for this run.
  */
 export async function played(folder: string, way: Way = {}): Promise<string> {
   return await inScratch(async scratch => {
@@ -40,8 +40,8 @@ export async function played(folder: string, way: Way = {}): Promise<string> {
 }
 
 /**
- * Runs a case, and for each execution that ended resumes it as if it had been killed right after it. Gives how each execution ended
- * in the whole run, and in each resume; what is recalled has ended as it had before.
+ * Runs a case, and then resumes it as if it had been killed after each execution of a task. Returns the outcomes of the
+ * whole run and of each resume. Recalled executions keep their earlier outcome.
  */
 export async function resumedAnywhere(folder: string): Promise<{ whole: Ends; resumed: readonly Ends[] }> {
   return await inScratch(async scratch => {
@@ -57,7 +57,7 @@ export async function resumedAnywhere(folder: string): Promise<{ whole: Ends; re
   });
 }
 
-/** By execution, how it ended and what it showed. */
+/** The status and the message of each execution. */
 type Ends = Readonly<Record<string, string>>;
 
 function endsOf(events: readonly StampedEvent[]): Ends {
@@ -76,7 +76,7 @@ async function inScratch<T>(work: (scratch: string) => Promise<T>): Promise<T> {
   }
 }
 
-/** What was found before the run, and what happened in it. */
+/** Returns the diagnostics from before the run, and the run's events. */
 async function play(folder: string, scratch: string, way: Way, recall?: RecordedRun) {
   const words = (await readFile(join(folder, 'options.txt'), 'utf8').catch(() => '')).split(/\s+/).filter(Boolean);
   const said: string[] = [];
@@ -117,7 +117,7 @@ function after(words: readonly string[], option: string): readonly string[] {
   return words.flatMap((word, i) => (word === option ? [words[i + 1] ?? ''] : []));
 }
 
-/** What a reader of the suite wants to see of an event. */
+/** Formats an event for the expected output of a case. */
 function lineOf(event: RunEvent): readonly string[] {
   switch (event.type) {
     case 'play-started':
@@ -126,7 +126,7 @@ function lineOf(event: RunEvent): readonly string[] {
       return [`  enters ${[event.name, ...event.within].join(', ')}`];
     case 'ended': {
       const { where, status, changes, text, error, notified = [] } = event;
-      // When a job of `poll: 0` ends is chance.
+      // A job with `poll: 0` ends at an unpredictable time.
       if (where.item?.includes('@')) return [];
       const at = where.on === where.host ? where.host : `${where.host} on ${where.on}`;
       const round = [...where.within, ...(where.item === undefined ? [] : [where.item])];

@@ -4,7 +4,7 @@ import type { Io, Terminal } from '../../src/io/io.ts';
 
 export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
 
-/** What a command gets that works in a folder, and what it says. */
+/** Creates an `Io` for a command in `cwd`, and captures its output. */
 export function ioIn(cwd: string, env: Io['env'] = {}) {
   const said = { out: '', err: '' };
   const terminal = (name: 'out' | 'err'): Terminal => ({

@@ -6,7 +6,7 @@ import { lint } from '../../src/lint/lint.ts';
 import type { JudgedFinding } from '../../src/lint/report.ts';
 import { filesOf, foldersOf, modules, validators } from './playbook-world.ts';
 
-/** What lint finds in texts by name, with the stand-in modules unless others are given. */
+/** Lints texts that are keyed by file name. By default it uses the stand-in modules. */
 export function linted(
   texts: Readonly<Record<string, string>>,
   world: Pick<ReadOptions, 'modules' | 'validators'> = { modules, validators },
@@ -15,7 +15,7 @@ export function linted(
   return lint(Object.keys(texts), options);
 }
 
-/** The same, with what its comments take away. */
+/** Like `lintTexts`, but applies the comments that suppress findings. */
 export async function judged(texts: Readonly<Record<string, string>>): Promise<readonly JudgedFinding[]> {
   const sources = Object.entries(texts).map(([name, text]): Source => ({ name, text }));
   return applyIgnores(await linted(texts), sources);

@@ -1,4 +1,4 @@
-// What a resume must not cost, on the in-memory cluster and on the practice cluster alike.
+// Detects lost writes and voters after a resume, on the in-memory cluster or the practice cluster.
 
 export interface Assets {
   /** The acknowledged keys that every serving cluster has; without a quorum, those that are on a member's disk. */
@@ -14,7 +14,7 @@ export function votersOn({ voters }: Assets, nodes: readonly string[]): readonly
   return [...voters].flatMap(([id, node]) => (nodes.includes(node) ? [id] : []));
 }
 
-/** What was lost, apart from the voters with the IDs `confirmed`; empty if nothing was. */
+/** Describes the losses, except for the voters in `confirmed`. Returns an empty string if there are none. */
 export function losses(before: Assets, after: Assets, confirmed: readonly string[]): string {
   const keys = before.keys.filter(key => !after.keys.includes(key));
   const voters = [...before.voters].filter(([id]) => !after.voters.has(id) && !confirmed.includes(id));

@@ -9,7 +9,7 @@ export const SEGMENT = '0000000000000000-0000000000000000.wal';
 const files = ['member/snap/db', `member/wal/${SEGMENT}`];
 const sums = (at: string) => files.map((file, i) => `${i}${i}${i}${i}  ${at}${file}\n`).join('');
 
-/** What lies beside the copy. */
+/** The contents of the marker file next to the copy. */
 export const marker = {
   format: 1,
   host: 'node003',
@@ -25,11 +25,11 @@ export const marker = {
 
 export const list = (at: string): string => `ls -A -1 -R -p -- ${at}/`;
 
-/** What `list` answers where a member's data are. */
+/** The output of `list` for a member's data directory. */
 export const tree = (at: string): string =>
   `${at}/:\nmember/\n\n${at}/member:\nsnap/\nwal/\n\n${at}/member/snap:\ndb\n\n${at}/member/wal:\n${SEGMENT}\n`;
 
-/** Links there are none; etcd is stopped. */
+/** The stubs of a host on which etcd is stopped, and no path is a symbolic link. */
 export const stoppedMember: Readonly<Record<string, string>> = {
   'systemctl show --property=ActiveState -- etcd': 'ActiveState=inactive\n',
   [SETTINGS_COMMAND]: settingsPrinted({ state: 'inactive', flags: [`--data-dir=${SPOOL}`] }),

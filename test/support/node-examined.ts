@@ -4,7 +4,7 @@ import { journalLine, wholeExamination } from '../../src/memory-cluster/commands
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
 
-/** What a node answers to its examination, by command, as far as it matters. PEM texts. */
+/** Returns the stubs for the examination of a node. Certificates and keys are given in PEM. */
 export function nodeExamined(o: {
   readonly atMs?: number;
   /** `NAME=VALUE` lines of its unit, in place of one that is loaded and has failed. */

@@ -162,7 +162,7 @@ export function validatorsOf(all: readonly Module[]): Validators {
 
 export const validators: Validators = validatorsOf(list);
 
-/** Files that there are. */
+/** Returns a `readFile` for these in-memory files. */
 export const filesOf = (files: Readonly<Record<string, string>>) => (path: string) =>
   Object.hasOwn(files, path) ? files[path] : undefined;
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 
-/** The name of a run that no other test has, or has left something of: the number of a process comes again. */
+/** Returns a unique name for a run. It includes the time, because process IDs are reused. */
 export const runName = (kind: string): string => `test-${kind}-${process.pid}-${Date.now().toString(36)}`;
 
-/** True until it has ended; a zombie has, though nobody has waited for it yet. `pid`: as a file or an answer has it. */
+/** True if the process exists and is not a zombie. `pid` may have white space around it. */
 export function isAlive(pid: string): boolean {
   try {
     return /\) [^ZX] /.test(readFileSync(`/proc/${pid.trim()}/stat`, 'utf8'));

@@ -1,4 +1,4 @@
-// Runs of playbooks on a practice cluster, and what the cluster is afterwards, seen by other eyes than quorate's.
+// Runs playbooks on a practice cluster, and inspects the cluster independently of quorate.
 
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,7 +19,7 @@ export type LabRun = StageRun;
 const HOLD_AFTER = '/root/hold-after.mjs';
 const LET_GO = '/root/let-go';
 
-/** Runs a playbook on the head node; `then` happens, once, when the task with a name that starts so has ended; the run goes on when it is done. */
+/** Runs a playbook on the head node, and pauses it for `then` after the first task whose name starts with `task`. */
 export async function runPlaybookUntil(
   lab: TestLab,
   words: readonly string[],
@@ -38,7 +38,7 @@ export async function runPlaybookUntil(
   return run;
 }
 
-/** Runs a command of quorate with `--json` on the head node; `then` happens, once, at the first event that `when` tells. */
+/** Runs quorate with `--json` on the head node, and calls `then` at the first event that matches `when`. */
 export async function disturb(
   lab: TestLab,
   argv: readonly string[],
@@ -68,7 +68,7 @@ export async function disturb(
 /** The host of a member; some sites call it `etcd-HOST`. */
 export const hostOfMember = (name: string): string => name.replace(/^etcd-(?=(head)?node)/, '');
 
-/** The members by the names of their hosts, as one that is asked lists them: `learner`, or `unstarted`, where one is that. */
+/** Lists the hosts of the members, with `unstarted` or `learner` appended if that applies. */
 export async function memberList(lab: TestLab, askedNode: string): Promise<readonly string[]> {
   const lines = (await lab.etcdctl(askedNode, 'member list')).trim().split('\n');
   const described = lines.map(line => {
@@ -80,9 +80,9 @@ export async function memberList(lab: TestLab, askedNode: string): Promise<reado
   return described.sort();
 }
 
-/** The name of the node that leads; `asked` has a member that answers. */
+/** Returns the leader's node. `viaNode` must run a healthy member. */
 export async function leaderOf(lab: TestLab, asked: string): Promise<string> {
-  // It ends with 1 where a member is down, and has printed the others.
+  // If a member is down, etcdctl exits with 1 but still prints the others.
   const table = (await lab.exec(asked, etcdctlArgv('endpoint status --cluster'))).stdout;
   const [url] =
     table
@@ -118,13 +118,13 @@ export const killRun = (lab: TestLab): Promise<string> =>
 /** Puts `-e` before each assignment. */
 export const inputs = (...assignments: string[]): string[] => assignments.flatMap(one => ['-e', one]);
 
-/** Asks again and again, at most `limitMs`. */
+/** Polls until the condition holds. Throws after `limitMs`. */
 export async function until(what: string, is: () => Promise<boolean>, limitMs = 60_000): Promise<void> {
   for (const deadlineMs = Date.now() + limitMs; !(await is()); await sleep(300))
     if (Date.now() > deadlineMs) throw new Error(`${what}: not within ${limitMs} ms`);
 }
 
-/** What article section 5 does, typed in: its data stays where it is. `asked` is another member. */
+/** Removes a member as in section 5 of the article, and keeps its data. `viaNode` runs another member. */
 export async function removeByHand(lab: TestLab, node: string, asked: string): Promise<void> {
   const id = await memberId(lab, asked, node);
   await cmsh(lab, `configurationoverlay; use ${await overlayOf(lab)}; removefrom nodes ${node}; commit`);
@@ -132,7 +132,7 @@ export async function removeByHand(lab: TestLab, node: string, asked: string): P
   await lab.etcdctl(asked, `member remove ${id}`);
 }
 
-/** What article section 6.2 does, typed in: a learner that nobody has started. */
+/** Adds a learner without starting it, as in section 6.2 of the article. */
 export async function addByHand(lab: TestLab, node: string, asked: string): Promise<void> {
   const { etcdPorts } = await mustReadRecord(lab.paths, lab.name);
   const words = `member add ${node} --learner --peer-urls=https://${addressOf(node)}:${etcdPorts.peer}`;

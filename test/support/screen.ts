@@ -14,7 +14,7 @@ export class FakeTerminal {
     for (const [token] of text.matchAll(/\u001b\[\d*[A-Z]|\r|\n|[^\u001b\r\n]+|\u001b/g)) this.#put(token);
   }
 
-  /** What stands there, without blanks at the ends of lines; colours are left in. */
+  /** The contents of the screen, with colours but without trailing spaces. */
   get text(): string {
     return this.#lines.map(line => line.trimEnd()).join('\n');
   }

@@ -17,7 +17,7 @@ export interface EtcdOnHost {
   readonly variables?: readonly string[];
 }
 
-/** What that command prints on a host whose etcd is started by a plain unit. */
+/** Returns the output of `SETTINGS_COMMAND` on a host whose etcd is started by a plain unit. */
 export function settingsPrinted(etcd: EtcdOnHost): string {
   const { flags, program = '/cm/local/apps/etcd/current/bin/etcd', state = 'active', variables = [] } = etcd;
   const section = (title: string, lines: readonly string[]): string =>
@@ -39,7 +39,7 @@ export function settingsPrinted(etcd: EtcdOnHost): string {
 export const dataCommand = (dataDir: string): string =>
   `sh -c ${READ_MEMBER_DATA} data ${dataDir} ${dataDir}/member/wal`;
 
-/** What that command prints. Without `owner`, the directory is empty. */
+/** Returns the output of `dataCommand`. Without `owner`, the directory is empty. */
 export function dataPrinted(owner?: { readonly memberId: string; readonly clusterId: string }): string {
   const log = owner && { ...owner, term: 1, index: 1, members: [], removedIds: [] };
   return `clock=0\nwal=${log ? bytesOf({ kind: 'log', log }).toString('hex') : ''}\nend=yes\n`;

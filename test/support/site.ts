@@ -8,7 +8,7 @@ import { execa } from 'execa';
 import { SSHD, sshdHelperSettings } from '../../scripts/unpacked.ts';
 import { usersWithSshd } from './sshd.ts';
 
-/** True where no site can be started. */
+/** True if this machine cannot start a site. */
 export const siteMissing = process.getuid?.() !== 0 || ![SSHD, '/usr/bin/clush'].every(existsSync);
 
 export interface Site extends AsyncDisposable {

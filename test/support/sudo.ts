@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 
-/** True where tests cannot become other users: there is no sudo, or it would want a password. */
+/** True if tests cannot become other users, because sudo is missing or would need a password. */
 export const sudoMissing = !existsSync('/usr/bin/sudo') || process.getuid?.() !== 0;
 
 if (sudoMissing && process.env.CI === 'true')

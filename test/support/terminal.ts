@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { projectRoot } from './lab.ts';
 
-/** The end of what was printed, where a prompt of bash or cmsh waits for a line. */
+/** Matches a prompt of bash or cmsh. */
 const PROMPT = /^\[[^\n]*\][%#] $/;
 const ANSWER_MS = 30_000;
 
@@ -38,13 +38,13 @@ export class Terminal {
     return lines.slice(0, lines.findIndex((text, i) => i > 0 && PROMPT.test(text)) + 1);
   }
 
-  /** Types a line, as the answer to a question; what was printed before it counts no more. */
+  /** Types the answer to a question, and discards the output so far. */
   answer(line: string): void {
     this.#printed = '';
     this.#child.stdin?.write(`${line}\n`);
   }
 
-  /** Waits until `enough` of what was printed since the last line was typed; resolves to all of that. */
+  /** Waits until the output since the last typed line satisfies `enough`, and returns it. */
   async waitFor(enough: (printed: string) => boolean, what: string, timeoutMs = ANSWER_MS): Promise<string> {
     const deadline = Date.now() + timeoutMs;
     while (!enough(this.#printed)) {

@@ -1,4 +1,4 @@
-// What a lab may leave on the machine, looked for in another way than `quorate lab down` does it.
+// Finds a lab's leftovers on this machine, independently of `quorate lab down`.
 import { existsSync } from 'node:fs';
 import { readdir, readFile, readlink } from 'node:fs/promises';
 
@@ -32,7 +32,7 @@ async function processes(lab: string, bears: (text: string) => boolean): Promise
       const [line, environment, groups, stat] = await Promise.all(
         ['cmdline', 'environ', 'cgroup', 'stat'].map(name => readFile(`/proc/${pid}/${name}`, 'utf8').catch(() => '')),
       );
-      // A process that has ended and waits to be collected is none.
+      // Ignore zombies.
       if (/\) [ZX] /.test(stat ?? ') Z ')) return [];
       const program = await readlink(`/proc/${pid}/exe`).catch(() => '');
       const its =

@@ -20,7 +20,7 @@ import type { RunDeps, RunOptions } from '../../src/runner/run-deps.ts';
 export const source: Source = { name: 'site.yml', text: '- name: a play\n' };
 export const span: Span = { source, start: 2, end: 6 };
 
-/** A template that is what `render` gives. */
+/** Creates a template that calls `render`. */
 export function expr(render: (scope: Scope) => Value): Template {
   return { span, literal: false, uses: () => [], render };
 }
@@ -108,11 +108,9 @@ export const plan = (...plays: readonly Play[]): Plan => ({ source, plays });
 
 const about = { summary: 'Does it.', description: '', params: Type.Object({}), returns: Type.Object({}), examples: [] };
 
-/** An observe module. */
 export function looks(work: ObserveModule['observe'], more: Partial<ObserveModule> = {}): Module {
   return { ...about, kind: 'observe', name: 'looks', foresees: true, ...more, observe: work };
 }
-/** An act module. */
 export function acts(work: ActModule['apply'], more: Partial<ActModule> = {}): Module {
   const repeat = () => 'safe' as const;
   return { ...about, kind: 'act', name: 'acts', guarded: false, repeat, risks: () => [], ...more, apply: work };
@@ -144,7 +142,7 @@ export function brings(
     ...more,
   };
 }
-/** `fail`, `debug`, `set_fact` in small. */
+/** Minimal versions of `fail`, `debug` and `set_fact`. */
 export const fails: ControlModule = {
   ...about,
   kind: 'control',
@@ -218,7 +216,7 @@ export function guardOf(
   };
 }
 
-/** A lock that nobody else wants; what happens to it is noted. */
+/** Creates an uncontended lock that logs its calls. */
 export function freeLock(log: string[] = []): MembershipLock {
   return {
     take: async () => {
@@ -257,9 +255,9 @@ export interface WorldMore extends Pick<RunDeps, 'recordedRun' | 'persisted'> {
   readonly guard?: Guard;
   readonly lock?: MembershipLock;
   readonly options?: Partial<RunOptions>;
-  /** What a person answers; absent: there is no terminal. */
+  /** The user's answer to the confirmation prompt. If it is absent, there is no terminal. */
   readonly answer?: (steps: readonly PlannedChange[]) => boolean;
-  /** What a person types at a prompt. */
+  /** Returns the user's input at a prompt. */
   prompt?(text: string): string;
   execute?(host: string, job: Job): Promise<Out>;
   readonly connect?: RunDeps['connect'];
@@ -269,7 +267,7 @@ export interface WorldMore extends Pick<RunDeps, 'recordedRun' | 'persisted'> {
   emit?(event: RunEvent): void;
 }
 
-/** A fake outside: hosts that answer by `execute`, a clock, a person. */
+/** Creates fake dependencies for a run: hosts that call `execute`, a clock and a user. */
 export function world(more: WorldMore = {}): World {
   const hosts = more.hosts ?? ['node001'];
   const inventory: Inventory = {
@@ -359,7 +357,7 @@ export function ends(events: readonly RunEvent[]): string[] {
   });
 }
 
-/** Runs steps as one play and gives what came of it. */
+/** Runs steps as one play, and returns the outcome with everything that the fakes have recorded. */
 export async function runSteps(tasks: readonly Step[], more: WorldMore & { play?: Partial<Play> } = {}) {
   const outside = world(more);
   const { outcome } = await run(plan(play(tasks, { hosts: more.hosts ?? ['node001'], ...more.play })), outside.deps);

@@ -31,7 +31,7 @@ export type Attempt = { readonly host: string } & (
       readonly why: string;
       readonly status?: MemberStatus | undefined;
     }
-  /** `isUnmeasured` is true if a limit of quorate's own has passed before etcd was asked. */
+  /** `isUnmeasured` is true if one of quorate's time limits expired before etcd was queried. */
   | { readonly kind: 'no-client'; readonly why: string; readonly unreachable: boolean; readonly isUnmeasured?: boolean }
 );
 
@@ -127,7 +127,8 @@ export type Answering = Extract<Attempt, { kind: 'answers' }>;
 
 /**
  * Returns the first successful attempt, or undefined once all have failed or most hosts report no quorum. One such
- * report is not enough, because that host may be cut off. `lively` lists the hosts that answered the last read.
+ * report is not enough, because that host may be cut off. `responsiveHosts` lists the hosts that answered the last
+ * read.
  */
 export async function firstAnswer(
   attempts: Attempts,
@@ -147,7 +148,7 @@ export async function firstAnswer(
   }
 }
 
-/** Resolves once most hosts have reported no quorum, or the queries to all `lively` hosts have finished. */
+/** Resolves once most hosts have reported no quorum, or the queries to all `responsiveHosts` hosts have finished. */
 async function mostDeny(attempts: Attempts, lively: readonly string[]): Promise<void> {
   const enough = Promise.withResolvers<void>();
   let denying = 0;

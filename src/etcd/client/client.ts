@@ -68,10 +68,10 @@ function exportCommand({ etcdctl, endpoints, tls }: Client): string {
   return ['export', ...path, ...variables].join(' ');
 }
 
-/** An etcd that has only this URL was started by a package, and is no member of the site's cluster. */
+/** An etcd that has only this URL was started by a package, and is not a member of the site's cluster. */
 const DEFAULT_CLIENT_URL = 'http://localhost:2379';
 
-/** False if an etcd on the host may be that of another cluster than the one meant, as when its name is misspelt. */
+/** False if the host's etcd may belong to a different cluster, for example if the cluster's name is misspelt. */
 function isHostOfCluster(probe: Probe, access: ClusterAccess): boolean {
   const cluster = clusterAt(probe, access);
   if (!cluster || (cluster.isAssumed && !cluster.isDefault)) return false;

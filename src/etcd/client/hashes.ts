@@ -79,7 +79,7 @@ interface Hashes {
 
 type Looked = Hashes | { readonly why: string };
 
-/** Calls `read`, unless the probe may take an earlier comparison that includes these voters. */
+/** Calls `read`, unless a cached comparison includes these voters. */
 async function unlessCompared(
   client: Client,
   voters: readonly ObservedMember[],

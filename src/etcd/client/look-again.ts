@@ -20,9 +20,9 @@ export const canLookAgain = ({ linearizable, members }: Cluster): boolean =>
 
 /**
  * Quickly rereads a cluster: it sends all queries at once from one host, which is much faster than a full read. It
- * follows a member that is added, started or promoted, and the removal of one that was no healthy voter. After any other
- * change of the members or their health it returns undefined. `outdated` is called if a member that was down answers,
- * even after this returns.
+ * follows a member that is added, started or promoted, and the removal of one that was no healthy voter. After any
+ * other change of the members or their health it returns undefined. `onOutdated` is called if a member that was down
+ * answers, even after this returns.
  */
 export async function lookAgain(client: Client, last: Cluster, outdated: () => void): Promise<Cluster | undefined> {
   const { clock } = client.probe;

@@ -83,7 +83,7 @@ export async function isCompacted(client: Client, revision: number, nospace: boo
   return out.stderr.includes('has been compacted');
 }
 
-/** The number of runs after the last compaction whose locks are told from the writes of clients. */
+/** The maximum number of quorate's locks since the last compaction that are distinguished from client writes. */
 const MOST_LOCKS = 5;
 
 /**

@@ -12,7 +12,7 @@ export interface NoAnswer {
   readonly isLocked?: true;
   /** Set if a file is missing or its contents make no sense, so that another attempt would not help. */
   readonly isDamaged?: true;
-  /** Set if a limit of quorate's own has passed, or the program that asks has died. That is no evidence about etcd. */
+  /** Set if one of quorate's time limits expired, or the querying program died. It proves nothing about etcd. */
   readonly isUnmeasured?: true;
   /** Set if nothing accepted a TCP connection. */
   readonly isClosed?: true;
@@ -20,10 +20,10 @@ export interface NoAnswer {
   readonly lacksProgram?: true;
 }
 
-/** True if the host cannot be told from one that is off. */
+/** True if the host is indistinguishable from one that is powered off. */
 export const mayBeOff = ({ isUnreachable, isLocked }: NoAnswer): boolean => isUnreachable === true && !isLocked;
 
-/** True if a host is up and could not be read, so that it may hide anything. */
+/** Such a host may run any etcd, and hold any data. */
 export const isHidden = (answer: ValueOrReason<unknown> | undefined): boolean =>
   answer !== undefined && 'why' in answer && !mayBeOff(answer);
 

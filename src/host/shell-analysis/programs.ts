@@ -9,8 +9,8 @@ import { containers, ctr, fuser, ipmitool, kill, power, service, systemctl } fro
 import { isHarmlessVariable } from './shell-words.ts';
 
 /**
- * The programs that can harm a cluster, each with the function that analyses it. All others are in `programs/looks.ts`,
- * or unknown.
+ * The programs that can harm a cluster, each with the function that analyses it. All others are in
+ * `programs/read-only.ts`, or unknown.
  */
 const JUDGES: readonly (readonly [programs: string, judge: Judge])[] = [
   ['etcdctl etcdutl', etcdctl],

@@ -35,6 +35,6 @@ export async function followOutput(
       tell(line);
     }
   } catch {
-    // The job is over, or its host can't be asked: what it printed is in its answer.
+    // The job has ended, or its host is unreachable. The job's result contains all of its output anyway.
   }
 }

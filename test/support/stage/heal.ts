@@ -3,7 +3,7 @@ import type { Repair } from '../../../src/stage/faults.ts';
 import type { Ended, Stage } from '../../../src/stage/stage.ts';
 
 export interface Healed {
-  /** What was typed, and `by hand: KIND` for each repair. */
+  /** The commands that were run, and `by hand: KIND` for each manual repair. */
   readonly steps: readonly string[];
   /** The advice that led to each repair. */
   readonly reasons: readonly string[];
@@ -13,7 +13,7 @@ export interface Healed {
 
 const MOST_STEPS = 9;
 const PAUSE_S = 2;
-/** What was done may take a moment to show. */
+/** A repair may take a moment to show in the status. */
 const MOST_PAUSES = 20;
 const REFUSED = 6;
 

@@ -1,4 +1,6 @@
-// Offers one possible cause for each finding whose cause no rule has named.
+// Adds one possible cause to each finding for which no rule has found a cause. The candidates are leads: recent
+// changes, and differences between a member and its peers. `finding.suspects` says where to search for them: on the
+// finding's member, in the network, or anywhere.
 
 import { describeProperty, sourceOf } from '../../../etcd/model/properties.ts';
 import { manualSteps, runCommand } from '../../commands.ts';
@@ -12,7 +14,7 @@ import { errorsOf, mentionIn } from './mentions.ts';
 import { changedSurroundings } from './surroundings.ts';
 
 export function withGuesses(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
-  // A symptom of the whole cluster may follow from any cause that was named.
+  // A cluster-wide symptom needs no guess if another finding already names a cause.
   const isExplained = findings.some(namesCause);
   return findings.map(finding => {
     const isSymptom = finding.suspects === undefined && lacksCause(finding);
@@ -25,7 +27,7 @@ function withGuess(finding: Finding, evidence: ClusterEvidence): Finding {
   const node = evidence.nodes.filter(isExamined).find(({ name }) => name === finding.node);
   const repairs = laterChanges(finding, evidence);
   const leads = ranked(leadsFor(finding, node, evidence)).filter(({ subject }) => !repairs.has(subject));
-  // The rule's own guess rests on the symptom, so it counts for more than a difference that nothing connects with it.
+  // If the rule has made a guess itself, a lead replaces it only if it is recent or an error mentions it.
   const lead = leads.find(({ isRecent, mention }) => isRecent || mention !== 'none' || finding.guess === undefined);
   const guess = lead ? undoing(lead, node, evidence) : finding.guess;
   const restart = finding.suspects === 'anywhere' ? pendingRepair(evidence) : undefined;
@@ -59,7 +61,7 @@ function recentLeads({ kind }: Finding, evidence: ClusterEvidence): readonly Lea
   return [...networkLeads(names, evidence), ...ofNodes].filter(lead => lead.isRecent && !movesData(lead));
 }
 
-/** Data have been written to the present place and with the present keys, so going back would lose them. */
+/** True if a lead changed the location or the encryption of the data. Undoing it would lose later writes. */
 const movesData = ({ subject, place }: Lead): boolean =>
   /^--(data|wal)-dir$|--encryption-provider|[.]mount$/.test(subject) ||
   sourceOf(subject) === 'volume' ||

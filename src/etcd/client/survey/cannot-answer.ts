@@ -6,7 +6,7 @@ import type { ValueOrReason } from '../../model/answer.ts';
 import { otherHost } from '../client.ts';
 import { addressOf, refusesConnections } from '../reachable-endpoints.ts';
 
-/** A member that serves answers within milliseconds. After this time, its silence is worth a look at its host. */
+/** A healthy member responds within milliseconds. After this time, its host is checked for the cause. */
 const USUAL_MS = 500;
 
 /** Returns the answer of the member at `urls`, or earlier the reason why it cannot give one. */

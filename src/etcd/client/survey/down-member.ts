@@ -15,7 +15,7 @@ const GRACE_MS = 200;
 
 /**
  * True if the member's port is still closed, or the member still hangs. `othersMs` is the time that the healthy members
- * took to answer. `outdated` is called if the member's state has changed, however late that is found out.
+ * took to answer. `onOutdated` is called if the member's state has changed, however late that is found out.
  */
 export async function isStillDown(
   client: Client,

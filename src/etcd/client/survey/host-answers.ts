@@ -5,8 +5,8 @@ import type { NoAnswer, ValueOrReason } from '../../model/answer.ts';
 import { reachableHosts } from '../ask-hosts.ts';
 
 /**
- * Reads all hosts at once, and returns an answer for each, so that a slow one cannot drop out of the evidence. A host
- * that was unreachable before is asked too, but is not waited for.
+ * Reads all hosts in parallel, and returns a result for each, so that a slow one cannot drop out of the evidence. A
+ * host that was unreachable before is queried too, but is not waited for.
  */
 export async function answersOfHosts<T>(
   probe: Probe,

@@ -78,7 +78,7 @@ export function parseFields(text = ''): ReadonlyMap<string, string> {
   );
 }
 
-/** A cluster that has served for a month is taken to be meant, however it began. */
+/** A cluster that has served for a month is assumed to be intended, however it was bootstrapped. */
 const SETTLING_MS = 30 * 86_400_000;
 
 /** Parses the output of member-data.sh. Returns undefined if there is no write-ahead log. */

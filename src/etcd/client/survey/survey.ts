@@ -36,7 +36,7 @@ interface SurveyOptions {
   readonly silentHosts?: readonly string[];
   /** Queries to etcd on these hosts that are already in progress. */
   readonly attempts?: Attempts;
-  /** What has just been read of some hosts, so that the survey agrees with that reading. */
+  /** Installations that the caller has just read. They are reused, so that the survey agrees with the caller. */
   readonly installations?: ReadonlyMap<string, Installation>;
 }
 

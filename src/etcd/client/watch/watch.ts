@@ -35,8 +35,8 @@ export function pauseWatch({ clusterCache }: Probe): void {
 }
 
 /**
- * Continues the watch from a task's reading. It stops at the first reading that fails or finds a member down, and calls `outdated`,
- * so that it never adds to the load of a cluster in trouble.
+ * Continues the watch from a task's reading. It stops at the first reading that fails or finds a member down, and calls
+ * `onOutdated`, so that it never adds to the load of a cluster in trouble.
  */
 export function continueWatch(view: ClusterView, outdated: () => void): void {
   const watch = storeIn(view.client.probe.clusterCache, watchOfRun);

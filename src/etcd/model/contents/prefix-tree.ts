@@ -82,7 +82,7 @@ export class PrefixTree {
     return child;
   }
 
-  /** Lists at most `most` prefixes on each level, the largest first, each followed by those within it. */
+  /** Lists at most `limit` prefixes on each level, the largest first, each followed by those within it. */
   list(most: number): Listing<PrefixUsage> {
     let hasMore = false;
     const rowsBelow = (parent: Folder, start: string, depth: number): readonly PrefixUsage[] => {
