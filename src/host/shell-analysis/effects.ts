@@ -46,10 +46,10 @@ export interface LeadershipEffect {
 export type Effect = MembershipEffect | ServiceEffect | StartEffect | LeadershipEffect;
 
 /**
- * The classification of a program call. `looks` is read-only. `harmless` is a repeatable change that affects neither
- * members nor services. `changes` is any other change, and a list gives the effects on etcd. Undefined means unknown.
+ * The classification of a program call. `harmless` is a repeatable change that affects neither members nor services.
+ * `changes` is any other change, and a list gives the effects on etcd. Undefined means unknown.
  */
-export type Meaning = 'looks' | 'harmless' | 'changes' | readonly Effect[] | undefined;
+export type Meaning = 'read-only' | 'harmless' | 'changes' | readonly Effect[] | undefined;
 
 /** A program about to be run. */
 export interface Call {

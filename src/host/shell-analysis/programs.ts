@@ -68,7 +68,7 @@ function listed(call: Call): Meaning {
   const { program, args } = call;
   if (SETS.test(program) && (program !== 'printf' || /^-v/.test(args[0] ?? '')) && !args.every(isHarmlessVariable))
     return undefined;
-  if (ALWAYS_LOOKS.has(call.program)) return 'looks';
+  if (ALWAYS_LOOKS.has(call.program)) return 'read-only';
   return HARMLESS.has(call.program) ? 'harmless' : reader(call);
 }
 

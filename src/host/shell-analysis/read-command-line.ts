@@ -165,7 +165,7 @@ function known(words: readonly string[], meaning: NonNullable<Meaning>, { hosts 
     );
     return { commands, effects, looks: false, changes: true, opaque: false };
   }
-  const looks = meaning === 'looks';
+  const looks = meaning === 'read-only';
   return { commands, effects: [], looks, changes: !looks, opaque: meaning === 'changes' };
 }
 

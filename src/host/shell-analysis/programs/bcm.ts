@@ -14,7 +14,7 @@ export const etcdManage: Judge = ({ args }) => {
   switch (verb) {
     case undefined:
     case 'status':
-      return 'looks';
+      return 'read-only';
     case 'backup':
       return 'changes';
     case 'add':
@@ -33,6 +33,6 @@ export const etcdManage: Judge = ({ args }) => {
 /** Analyses the tool that updates the Kubernetes control plane. Its updates are safe to repeat. */
 export const kubeadmManage: Judge = ({ args }) => {
   const [verb] = readOptions(args, OPTIONS, 'anywhere').operands;
-  if (verb === undefined || verb === 'status') return 'looks';
+  if (verb === undefined || verb === 'status') return 'read-only';
   return /^update_(configmap|apiserver)$/.test(verb) ? 'harmless' : 'changes';
 };

@@ -17,10 +17,10 @@ const READING_GROUP = /^foreach -[le] [\w.:-]+ \(get \w+\)$/gm;
 export const cmsh: Judge = ({ args, input }) => {
   const { given, operands, understood } = readOptions(args, OPTIONS, 'anywhere');
   const script = given.get('-c')?.join('\n') ?? (given.has('-f') ? undefined : input);
-  if (script === undefined) return given.has('--version') ? 'looks' : undefined;
+  if (script === undefined) return given.has('--version') ? 'read-only' : undefined;
   const { effects, looks } = readLines(script.replaceAll(READING_GROUP, ''));
   if (effects.length > 0) return effects;
-  if (looks && understood && operands.length === 0) return 'looks';
+  if (looks && understood && operands.length === 0) return 'read-only';
   return looks ? undefined : 'changes';
 };
 

@@ -38,7 +38,7 @@ export const etcdctl: Judge = ({ args, folder }) => {
   // `etcdctl lock NAME COMMAND` runs an arbitrary command, so its effect is unknown.
   if (noun === 'lock' && rest.length > 0) return undefined;
   // Without a subcommand, etcdctl only prints its help.
-  if (noun === undefined || starts(LOOKS)) return understood ? 'looks' : undefined;
+  if (noun === undefined || starts(LOOKS)) return understood ? 'read-only' : undefined;
   return starts(CHANGES) ? 'changes' : undefined;
 };
 
@@ -50,7 +50,7 @@ export const kubeadm: Judge = ({ args }) => {
   const isUpgrade = verb === 'upgrade' && (step === 'apply' || step === 'node');
   if (isUpgrade && !args.includes('--etcd-upgrade=false')) return restarts;
   if (verb === 'init' && step === 'phase' && others[0] === 'etcd') return restarts;
-  return verb === 'version' && args.length === 1 ? 'looks' : undefined;
+  return verb === 'version' && args.length === 1 ? 'read-only' : undefined;
 };
 
 function memberChange(verb: string, [target, url]: readonly string[], options: Options): readonly Effect[] | undefined {

@@ -97,7 +97,7 @@ export const sed: Judge = call => {
   const scripts = given.get('-e') ?? operands.slice(0, 1);
   // Only these simple sed commands count as read-only, because others can write files (`w`) or run programs (`e`).
   const prints = /^(\d+|\$)?(,(\d+|\$))?[pdq]$|^s([/|,#])(?:(?!\4).)*\4(?:(?!\4).)*\4[gpiI\d]*$/;
-  return understood && scripts.every(script => prints.test(script)) ? 'looks' : undefined;
+  return understood && scripts.every(script => prints.test(script)) ? 'read-only' : undefined;
 };
 
 export const dd: Judge = ({ args, folder }) =>

@@ -17,7 +17,7 @@ function namesPort(words: readonly string[]): boolean {
 /** Detects iptables rules that drop traffic on etcd's ports, or all traffic. */
 export const iptables: Judge = ({ args }) => {
   const text = ` ${args.join(' ')} `;
-  if (/ (-L|-S|--list|--list-rules|-C|--check)[ \w]/.test(text) && !/ -[AIDRFXPZN] /.test(text)) return 'looks';
+  if (/ (-L|-S|--list|--list-rules|-C|--check)[ \w]/.test(text) && !/ -[AIDRFXPZN] /.test(text)) return 'read-only';
   if (/ (-P|--policy) \w+ DROP /.test(text)) return stops;
   if (!/ (-A|-I|-R|--append|--insert|--replace) /.test(text) || !/ (DROP|REJECT) /.test(text)) return 'changes';
   const isAboutPorts = /port/.test(text);
@@ -28,7 +28,7 @@ export const iptables: Judge = ({ args }) => {
 /** Detects nft, ufw and firewall-cmd commands that block etcd's ports. */
 export const firewall: Judge = ({ program, args }) => {
   const text = args.join(' ');
-  if (program === 'nft' && /^(-\w+ )*list /.test(text)) return 'looks';
+  if (program === 'nft' && /^(-\w+ )*list /.test(text)) return 'read-only';
   const closes =
     { nft: /\b(drop|reject)\b/, ufw: /\b(deny|reject|limit)\b/ }[program] ?? /--remove-(port|service)|reject|drop/;
   const ports = args.flatMap(word => word.split(/[\s=]+/));

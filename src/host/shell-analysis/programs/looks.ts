@@ -157,10 +157,10 @@ export const reader: Judge = ({ program, args }): Meaning => {
   // A word whose value is unknown could turn out to be an option.
   if (!understood || operands.some(word => isOpen(word) && /^[$`]/.test(word))) return undefined;
   if (ONLY[program]?.(args) === false) return undefined;
-  if (known.operands === 'none') return operands.length === 0 ? 'looks' : undefined;
+  if (known.operands === 'none') return operands.length === 0 ? 'read-only' : undefined;
   const text = `${operands.join(' ')} `;
   const allowed = known.operands === 'any' || (operands.length > 0 && known.operands.some(verb => isVerb(verb, text)));
-  return allowed ? 'looks' : undefined;
+  return allowed ? 'read-only' : undefined;
 };
 
 const isVerb = (verb: string, text: string): boolean =>

@@ -60,11 +60,11 @@ export const systemctl: Judge = ({ args }) => {
     if (effects) return on(effects);
   }
   if (verb === 'enable' && given.has('--now') && units.some(isEtcd)) return on(starts);
-  if (given.has('--help') || given.has('--version')) return understood ? 'looks' : undefined;
+  if (given.has('--help') || given.has('--version')) return understood ? 'read-only' : undefined;
   const target = /^(start|restart|isolate|enable)$/.test(verb) ? units.find(unit => TARGETS.test(unit)) : undefined;
   if (target !== undefined && verb !== 'enable') return on(HOST_VERBS[target.replace('.target', '')] ?? stops);
   if (HARMLESS.has(verb)) return understood ? 'harmless' : 'changes';
-  if (LOOKS.has(verb)) return understood ? 'looks' : undefined;
+  if (LOOKS.has(verb)) return understood ? 'read-only' : undefined;
   return UNIT_VERBS[verb] ? 'changes' : undefined;
 };
 
@@ -72,7 +72,7 @@ export const systemctl: Judge = ({ args }) => {
 export const service: Judge = ({ args: [unit = '', verb = ''] }) => unitVerb(unit, verb);
 
 function unitVerb(unit: string, verb: string): Meaning {
-  if (verb === 'status') return 'looks';
+  if (verb === 'status') return 'read-only';
   if (verb === 'start') return isEtcd(unit) ? starts : 'harmless';
   const effects = UNIT_VERBS[verb];
   return effects && isEtcd(unit) ? effects : effects && 'changes';
@@ -98,7 +98,7 @@ const PROCESSES = `-s: --signal: -n: --newest --oldest -o -x --exact -f --full -
 /** Classifies kill, pkill and killall. They stop etcd if their target mentions it, as in `$(pidof etcd)`. */
 export const kill: Judge = ({ program, args }) => {
   const [first = ''] = args;
-  if (/^(-0|-l|-L|--list|--table)$/.test(first) || args.join(' ').startsWith('-s 0 ')) return 'looks';
+  if (/^(-0|-l|-L|--list|--table)$/.test(first) || args.join(' ').startsWith('-s 0 ')) return 'read-only';
   const plain = args.filter((word, at) => at > 0 || !/^-([A-Z]+\d*|\d+)$/.test(word));
   const { operands, given } = readOptions(plain, PROCESSES, 'anywhere');
   const named = [...operands, ...(given.get('-F') ?? []), ...(given.get('--pidfile') ?? [])];
@@ -121,7 +121,7 @@ function matchesEtcd(pattern: string): boolean {
 
 /** Classifies reboot, poweroff, halt, shutdown, init and telinit. */
 export const power: Judge = ({ program, args }) => {
-  if (args.some(word => /^(--help|--version)$/.test(word))) return 'looks';
+  if (args.some(word => /^(--help|--version)$/.test(word))) return 'read-only';
   if (program === 'kexec') return args.some(word => /^(-e|--exec)$/.test(word)) ? restarts : 'changes';
   if (program === 'reboot') return reboots;
   if (program === 'shutdown') {
@@ -142,7 +142,7 @@ export const containers: Judge = ({ args }) => {
   if (/^(stop|kill|rm|pause|stopp|rmp)$/.test(verb)) return isMeant ? stops : 'changes';
   if (/^(start|unpause)$/.test(verb) && names.some(namesEtcd)) return starts;
   if (verb === 'restart') return isMeant ? restarts : 'changes';
-  return /^(ps|images|version|info|inspect|logs|top|stats)$/.test(verb) ? 'looks' : undefined;
+  return /^(ps|images|version|info|inspect|logs|top|stats)$/.test(verb) ? 'read-only' : undefined;
 };
 
 /** Classifies containerd's client `ctr`. A task or container is assumed to run etcd if its name contains "etcd". */
@@ -157,7 +157,7 @@ export const ctr: Judge = ({ args }) => {
  * processes with open files there.
  */
 export const fuser: Judge = ({ args, folder }) => {
-  if (!args.some(word => /^(-[a-zA-Z]*k[a-zA-Z]*|--kill)$/.test(word))) return 'looks';
+  if (!args.some(word => /^(-[a-zA-Z]*k[a-zA-Z]*|--kill)$/.test(word))) return 'read-only';
   const named = args.filter(word => !word.startsWith('-'));
   return named.some(word => PORTS.includes(Number.parseInt(word, 10)) || heldBy(word, folder) !== undefined)
     ? stops
@@ -167,7 +167,7 @@ export const fuser: Judge = ({ args, folder }) => {
 /** Classifies ipmitool's power commands. They affect the local host, or another host if `-H` names its controller. */
 export const ipmitool: Judge = ({ args }) => {
   const [, action = ''] = / (?:power|chassis power) (\w+)/.exec(` ${args.join(' ')}`) ?? [];
-  if (action === 'status') return 'looks';
+  if (action === 'status') return 'read-only';
   if (!/^(off|soft|cycle|reset)$/.test(action)) return undefined;
   const controller = args.includes('-H') ? { hosts: { names: ['hosts that are not named'], known: false } } : {};
   return (/^(off|soft)$/.test(action) ? stops : restarts).map(effect => ({ ...effect, ...controller }));
